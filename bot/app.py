@@ -46,16 +46,16 @@ from bot.features.sessions.tools.service import SessionTools
 from bot.features.sessions.tools.view import format_context_sessions
 from bot.features.sessions.yjs.service import SessionService
 from bot.features.sessions.yjs.store import EditStore
-from bot.github.app_auth import AppAuth, UserAuth, load_key
+from bot.github.app_auth import AppAuth, UserAuth, load_private_key
 from bot.github.client import HttpGitHub
-from bot.github.limits import Limits as GitHubLimits
+from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.own.attribution import Attribution
 from bot.github.own.authorship import Authorship
-from bot.github.own.journal import ADVICE, SCHEMA, Journal
-from bot.github.own.port import Attributed, Sealing
+from bot.github.own.journal import RECOVERY_ADVICE, SCHEMA, Journal
+from bot.github.own.port import AttributingGitHub, SealingGitHub
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
-from bot.github.user_token import AsUser
+from bot.github.user_token import UserTokenGitHub
 from bot.log.history import Snapshot
 from bot.log.ledger import Ledger
 from bot.log.port import Agreement, Log, Role
@@ -162,7 +162,7 @@ def _build_github_auth(
 ) -> AppAuth | UserAuth:
     if settings.user is not None:
         return settings.user
-    key = (pbft and pbft.relay) or load_key(settings.private_key, settings.key_variable)
+    key = (pbft and pbft.relay) or load_private_key(settings.private_key, settings.key_variable)
     # AppAuth gets the uncorrected clock, since it learns GitHub's time by itself.
     return AppAuth(str(settings.app_id), key, machine_clock)
 
@@ -238,7 +238,7 @@ class Bot:
             timeout=timeouts.client_timeout,
         )
         client = self._build_github_client(adapters.now)
-        self._user_client = client if isinstance(client, AsUser) else None
+        self._user_client = client if isinstance(client, UserTokenGitHub) else None
         log: Log = self.member.log if self.member else self.agreement
         if pbft is not None:
             log = pbft.log(log)
@@ -270,10 +270,12 @@ class Bot:
             session=self.sessions.read_contents,
         )
         self._ports = replace(self._ports, machine=machine_clock, as_user=settings.user is not None)
-        self._ports = replace(self._ports, pages=settings.pages, lookout=self._attribution.lookout)
+        self._ports = replace(
+            self._ports, pages=settings.pages, lookout=self._attribution.rival_detector
+        )
         self._ports = replace(self._ports, copied_upto=ledger.note_copy())
         if pbft is None:
-            self._ports = replace(self._ports, attributed=self._attribution.webhook)
+            self._ports = replace(self._ports, attributed=self._attribution.attribute_webhook)
         if (research := settings.research) is not None:
             self._ports = replace(
                 self._ports, library=PaperLibrary(PaperServices(research).query_papers, research)
@@ -298,22 +300,22 @@ class Bot:
         """
         path = own_writes_in(self.settings.data_dir)
         as_user = self.settings.user is not None
-        self._own_writes = Database(path, SCHEMA, ADVICE)
+        self._own_writes = Database(path, SCHEMA, RECOVERY_ADVICE)
         journal = (
             Journal(self._own_writes.run, os.urandom(32)) if as_user or path.exists() else None
         )
         self._attribution = Attribution(Authorship(journal, lambda: self.state))
         if journal is None or not as_user:
             return self.github
-        sealing = Sealing(self.github, self._attribution, journal, now)
-        return AsUser(sealing, list_ecosystem_owners, lambda: self.state)
+        sealing = SealingGitHub(self.github, self._attribution, journal, now)
+        return UserTokenGitHub(sealing, list_ecosystem_owners, lambda: self.state)
 
     def _wrap_with_attribution(self, github: GitHub) -> GitHub:
         """Wrap ``github`` so that its answers attribute ecos's own writes to ecos.
 
         In a PBFT group it is returned unwrapped, since the replicas accept only what GitHub sent.
         """
-        return github if self.pbft else Attributed(github, self._attribution)
+        return github if self.pbft else AttributingGitHub(github, self._attribution)
 
     def _connect_operations(self, access: Access) -> None:
         messaging = self.messaging
@@ -342,8 +344,8 @@ class Bot:
 
     def _connect_clock(self) -> None:
         if (clock := self.clock) is not None:
-            self.github.dated = clock.observe_date_header
-            clock.request_github_time = self.github.ask_date
+            self.github.on_date_header = clock.observe_date_header
+            clock.request_github_time = self.github.request_server_date
             clock.on_correction = self.shell.handle_clock_correction
             clock.on_tick = self.shell.run_due_timers
 

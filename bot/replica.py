@@ -12,7 +12,7 @@ from typing import Any
 from bot.config.policy import check_change, losses, policy_hash
 from bot.errors import Misconfigured
 from bot.github.pacer import Pacer
-from bot.github.reconcile import Attempt
+from bot.github.reconcile import DeliveryAttempt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.admission import is_admitted
 from bot.orchestrator.leader import Leader
@@ -96,7 +96,7 @@ class Replica:
         self.contact = context.contact
         self.freshness = context.freshness
         self.freshness.is_exempt = app.duty is LeaderDuty.DECIDE
-        self.on_delivery_fetched: Callable[[Attempt, bytes], None] = lambda *_: None
+        self.on_delivery_fetched: Callable[[DeliveryAttempt, bytes], None] = lambda *_: None
         """A callback that gets each missed delivery that was read from GitHub, before the delivery is proposed."""
         self._own_endpoint = self._create_endpoint(WebhookSettings(app.id, ()), lambda *_: None)
         inbox = WebhookInbox(
@@ -152,7 +152,7 @@ class Replica:
         GitHub refused.
         """
         return WorkMetricsCollector(
-            self._measure_pending_work, lambda: self._context.notices.refused
+            self._measure_pending_work, lambda: self._context.notices.refusal_counts
         )
 
     def _measure_pending_work(self) -> Iterator[BacklogSize]:
@@ -194,12 +194,12 @@ class Replica:
             },
             "held": held_until,
             "missing": context.notices.missing,
-            "ending": context.notices.ending,
+            "ending": context.notices.sunset_notice,
             "refused": [
                 [*refusal_key, count]
-                for refusal_key, count in sorted(context.notices.refused.items())
+                for refusal_key, count in sorted(context.notices.refusal_counts.items())
             ],
-            "allowances": [asdict(allowance) for allowance in self._pacer.allowances(now)],
+            "allowances": [asdict(allowance) for allowance in self._pacer.list_allowances(now)],
         }
 
     def build_polling_report(self) -> Mapping[str, Any]:
@@ -271,7 +271,7 @@ class Replica:
         )
         return replace(endpoint, count=count, lag=lag)
 
-    async def _receive_fetched_delivery(self, attempt: Attempt, payload: bytes) -> int:
+    async def _receive_fetched_delivery(self, attempt: DeliveryAttempt, payload: bytes) -> int:
         """Handle a delivery that was read from GitHub as the endpoint does, and return the HTTP status. Raises Outage.
 
         Such a delivery has no signature and needs none, since GitHub showed it in answer to the App's key.

@@ -16,7 +16,7 @@ from benchmarks.harness.report import Measures
 from bot.feature_list import register_features
 from bot.features.rollup.layout import render_roll_up
 from bot.github.pacer import Pacer
-from bot.github.port import Answer, Call
+from bot.github.port import Call, GitHubAnswer
 from bot.log.memory import Memory
 from bot.log.port import Fence, Receipt
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -170,8 +170,8 @@ class Replica:
     async def confirm(self, fence: Fence) -> None:
         """There is no other replica."""
 
-    async def send(self, call: Call) -> Answer:
-        return Answer(200, {}, [])
+    async def send(self, call: Call) -> GitHubAnswer:
+        return GitHubAnswer(200, {}, [])
 
     async def webhook(self, nth: int) -> None:
         """Receive one webhook and decide it."""

@@ -12,7 +12,7 @@ from benchmarks.servers.run import until_told
 from bot.app import Timeouts
 from bot.config.group import read_group_file
 from bot.config.settings import read_settings
-from bot.github.limits import Limits
+from bot.github.limits import RateLimits
 from bot.running import run_replica
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import Duration
@@ -20,7 +20,7 @@ from bot.vocabulary import Duration
 ENDLESS = 10**9
 UNPACED = Timeouts(
     github=replace(
-        Limits(),
+        RateLimits(),
         points_per_minute=ENDLESS,
         content_per_hour=ENDLESS,
         write_gap=Duration(0),

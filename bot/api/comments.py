@@ -8,9 +8,9 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import changes, reader
 from bot.github.changes import ChangedComment
-from bot.github.objects import NOBODY, Account, actor, instant
+from bot.github.objects import NOBODY, Account, to_actor, to_instant
 from bot.github.port import Call, Outcome
-from bot.github.writes.marker import marker_of
+from bot.github.writes.marker import find_marker
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, IssueId
@@ -40,7 +40,7 @@ class ListedComment:
 
     async def read_decision(self, passages: Passages) -> str | None:
         """Return its text if only people with rights wrote it. Another installation of ecos may use their account."""
-        if marker_of(self.body) is not None:
+        if find_marker(self.body) is not None:
             return None
         passage = await self.read(passages)
         text = passage.text() if passage.origin == "maintainer" else None
@@ -58,7 +58,7 @@ class Thread:
 def says_something(state: State, author: Account | None, body: str | None) -> bool:
     """Tell whether an agent should read a text: not what ecos wrote, nor a mere command."""
     words = (body or "").strip()
-    if state.app and actor(author).id == state.app.user:
+    if state.app and to_actor(author).id == state.app.user:
         return False
     if words.startswith("/ecos ") and "\n" not in words:
         return _REPAIR_WITH_WORDS.match(words) is not None
@@ -70,7 +70,7 @@ async def fetch_thread(item: IssueId, state: State, send: Send) -> Thread:
     home = state.repositories.get(item.repo)
     if home is None or home.installation is None:
         return Thread(())
-    path = f"{reader.repository_path(home.snapshot.name)}/issues/{item.number}/comments"
+    path = f"{reader.build_repository_path(home.snapshot.name)}/issues/{item.number}/comments"
     first = Call(home.installation, "GET", path, (("per_page", "100"),))
     fetched, missing = await _fetch_pages(first, send)
     comments = [comment for comment in fetched if says_something(state, comment.user, comment.body)]
@@ -79,8 +79,8 @@ async def fetch_thread(item: IssueId, state: State, send: Send) -> Thread:
         ListedComment(
             item,
             comment.body or "",
-            actor(comment.user),
-            instant(comment.created_at),
+            to_actor(comment.user),
+            to_instant(comment.created_at),
             editors.get(comment.node_id, ()),
         )
         for comment in reversed(comments)
@@ -93,8 +93,8 @@ async def _fetch_pages(call: Call, send: Send) -> tuple[list[ChangedComment], st
     try:
         for _ in range(PAGES):
             outcome = await send(call)
-            found += reader.if_present(outcome, list[ChangedComment], "comments") or ()
-            if (onward := reader.next_page(call, outcome)) is None:
+            found += reader.parse_if_present(outcome, list[ChangedComment], "comments") or ()
+            if (onward := reader.build_next_page_call(call, outcome)) is None:
                 return found, None
             call = onward
     except Outage:
@@ -109,10 +109,12 @@ async def _fetch_editors(
     editors: dict[str, tuple[Actor]] = {}
     edited = (comment for comment in comments if comment.updated_at > comment.created_at)
     nodes = [comment.node_id for comment in edited if comment.node_id]
-    for start in range(0, len(nodes), changes.MOST_NODES):
-        batch = nodes[start : start + changes.MOST_NODES]
+    for start in range(0, len(nodes), changes.MAX_NODES_PER_QUERY):
+        batch = nodes[start : start + changes.MAX_NODES_PER_QUERY]
         try:
-            edits = changes.read_editors(await send(changes.editors_call(installation, batch)))
+            edits = changes.read_editors(
+                await send(changes.build_editors_call(installation, batch))
+            )
         except Outage:
             editors |= dict.fromkeys(batch, (NOBODY,))
             continue

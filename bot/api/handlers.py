@@ -11,7 +11,7 @@ from bot.api.caller import Caller
 from bot.api.operator import NO_ACT
 from bot.errors import BrokenInvariant, Outage, UserMistake
 from bot.frozen import dataclass
-from bot.github.registration import ask, may_ask
+from bot.github.registration import fetch_raw_answer, is_allowed_path
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.events.relay import topic_of
@@ -181,11 +181,11 @@ class OperatorActs:
         return result
 
     async def ask(self, _: Caller, asked: types.AskGitHub) -> JsonObject:
-        if not may_ask(asked.ask):
+        if not is_allowed_path(asked.ask):
             raise UserMistake(NO_ACT)
         at = (self.ports.machine or self.ports.now)()
         installation = None if asked.installation is None else InstallationId(asked.installation)
-        return {"at": at, **await ask(self.ports.github, asked.ask, installation)}
+        return {"at": at, **await fetch_raw_answer(self.ports.github, asked.ask, installation)}
 
     async def report(self, _: Caller, __: Nothing) -> JsonObject:
         return {**self.figures()}

@@ -8,7 +8,7 @@ from bot.config.programs import output_of
 from bot.config.settings import Settings
 from bot.config.variables import GITHUB_API, USER_TOKENS
 from bot.errors import Misconfigured
-from bot.github.app_auth import Token, UserAuth, given_token
+from bot.github.app_auth import BearerToken, UserAuth, parse_configured_token
 from bot.system.clock import wall_clock
 
 SIGN_IN = "run `gh auth login`, or set GH_TOKEN"
@@ -32,13 +32,13 @@ def refuse_redirect(settings: Settings, exported: Mapping[str, str]) -> None:
             )
 
 
-def token_for(host: str, environment: Mapping[str, str]) -> tuple[Token | None, str]:
+def token_for(host: str, environment: Mapping[str, str]) -> tuple[BearerToken | None, str]:
     """The token for the GitHub at ``host``, and where it came from. Raises Misconfigured."""
     for name in USER_TOKENS:
         if environment.get(name, "").strip():
-            return given_token(unquoted(environment[name]), name), name
+            return parse_configured_token(unquoted(environment[name]), name), name
     issued = output_of("gh", "auth", "token", "--hostname", host)
-    return (given_token(issued, "`gh auth token`"), "gh") if issued else (None, "")
+    return (parse_configured_token(issued, "`gh auth token`"), "gh") if issued else (None, "")
 
 
 def user_auth(
@@ -49,7 +49,7 @@ def user_auth(
 ) -> UserAuth:
     """``hide`` gets each token before it is used. Raises Misconfigured if there is none."""
 
-    def read() -> tuple[Token | None, str]:
+    def read() -> tuple[BearerToken | None, str]:
         token, source = token_for(host, environment)
         hide([token.value] if token else [])
         return token, source

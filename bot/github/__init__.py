@@ -1,4 +1,4 @@
 """Reads from GitHub and writes to it.
 
-Knows URLs and status codes; never decides what should be said or done.
+This package knows URLs and status codes. It never decides what should be said or done.
 """

@@ -1,6 +1,7 @@
-"""Requests for what changed last in a repository, newest first, and for who edited a text.
+"""Builds and parses the requests for a repository's latest changes, newest first, and for who edited a text.
 
-Like :mod:`bot.github.reader`, it never sends. An entry keeps GitHub's JSON, since a webhook has the same objects.
+Like :mod:`bot.github.reader`, this module sends nothing. Each entry keeps GitHub's JSON, since a webhook has
+the same objects.
 """
 
 from collections.abc import Sequence
@@ -11,37 +12,46 @@ from typing import Any, Generic, TypeVar
 import msgspec
 
 from bot.errors import Outage
-from bot.github.objects import Account, Id, Repository, Shape, instant, parse, verdict_of
-from bot.github.port import GRAPHQL, Answer, Call, Outcome
-from bot.github.reader import Issue, parsed, repository_path, spoken
+from bot.github.objects import (
+    Account,
+    Id,
+    Repository,
+    Shape,
+    parse_review_verdict,
+    parse_shape,
+    to_instant,
+)
+from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
+from bot.github.reader import Issue, build_repository_path, parse_answer, require_answer
 from bot.record.snapshots import Verdict
 from bot.vocabulary import InstallationId, Instant, IssueRef, RepoName
 
 Json = dict[str, Any]
 T = TypeVar("T")
 
-PAGE = 30
-"""Entries of a page. Only the first page is read while little changes, so it is short."""
-MOST_NODES = 100
-"""GraphQL's limit for one query."""
-EDITORS = """query($ids: [ID!]!) { nodes(ids: $ids) { id ... on Comment { body lastEditedAt editor {
+DEFAULT_PAGE_SIZE = 30
+"""The number of entries on a page. It is small, because only the first page is read while little changes."""
+MAX_NODES_PER_QUERY = 100
+"""The greatest number of nodes that one GraphQL query may ask for."""
+EDITORS_QUERY = """query($ids: [ID!]!) { nodes(ids: $ids) { id ... on Comment { body lastEditedAt editor {
   __typename login ... on User { databaseId } ... on Bot { databaseId } } } } }"""
-_UPDATED = (("sort", "updated"), ("direction", "desc"))
+_RECENTLY_UPDATED_FIRST = (("sort", "updated"), ("direction", "desc"))
 
 
 @dataclass(frozen=True, slots=True)
-class Listed(Generic[T]):
-    """One entry of a list, as ``read`` and as GitHub sent it."""
+class ListEntry(Generic[T]):
+    """One entry of a list from GitHub, both parsed (``read``) and as GitHub sent it (``json``)."""
 
     read: T
     json: Json
 
 
 @dataclass(frozen=True, slots=True)
-class Edit:
-    """The last edit of a text. ``by``: an account as in a REST answer; ``None`` if it was deleted."""
+class LastEdit:
+    """Who last edited a text, and when."""
 
     by: Json | None
+    """The editor's account as in a REST answer, or None if the account was deleted."""
     at: Instant
 
 
@@ -62,7 +72,10 @@ class ChangedComment(Shape):
 
 
 class Review(Shape):
-    """One that is not submitted yet has no time, and only its writer sees it."""
+    """A review of a pull request in a REST answer.
+
+    A review that is not submitted yet has no time, and only its writer sees it.
+    """
 
     id: Id
     node_id: str = ""
@@ -74,14 +87,16 @@ class Review(Shape):
 
     @property
     def verdict(self) -> Verdict | None:
-        return verdict_of(self.state)
+        return parse_review_verdict(self.state)
 
 
-class Numbered(Shape):
+class NumberedItem(Shape):
     number: Id
 
 
-class Reference(Numbered):
+class RelatedItem(NumberedItem):
+    """The item at the other end of a relation, as an issue event names it."""
+
     repository: Repository
 
 
@@ -90,19 +105,22 @@ class Label(Shape):
 
 
 class IssueEvent(Shape):
-    """https://docs.github.com/rest/issues/events. The last four fields name the other end of a relation."""
+    """An event in the history of an issue, such as a new label. The last four fields name the other end of a relation.
+
+    https://docs.github.com/rest/issues/events
+    """
 
     id: Id
     event: str
     created_at: datetime
     actor: Account | None = None
-    issue: Numbered | None = None
+    issue: NumberedItem | None = None
     label: Label | None = None
     assignee: Account | None = None
-    sub_issue: Reference | None = None
-    parent_issue: Reference | None = None
-    blocked_by: Reference | None = None
-    blocking: Reference | None = None
+    sub_issue: RelatedItem | None = None
+    parent_issue: RelatedItem | None = None
+    blocked_by: RelatedItem | None = None
+    blocking: RelatedItem | None = None
 
 
 class PushedRepository(Repository):
@@ -116,99 +134,142 @@ class _Editor(Shape, rename="camel"):
     kind: str = msgspec.field(name="__typename", default="User")
 
 
-class _Edited(Shape, rename="camel"):
+class _EditedText(Shape, rename="camel"):
     id: str
     last_edited_at: datetime | None = None
     editor: _Editor | None = None
 
 
 @dataclass(frozen=True, slots=True)
-class ChangeList(Generic[T]):
-    """One of a repository's lists. ``within``: the key of its entries, if the answer is an object."""
+class ListEndpoint(Generic[T]):
+    """Describes one of a repository's lists in the REST API: how to request it and how to parse its pages."""
 
     name: str
     path: str
     shape: type[T]
     query: tuple[tuple[str, str], ...] = ()
     within: str = ""
-    size: int = PAGE
+    """The key under which the entries are, if the answer is an object and not an array."""
+    size: int = DEFAULT_PAGE_SIZE
 
-    def call(self, installation: InstallationId, repo: RepoName) -> Call:
-        """The address never changes, so its ETag holds until the list does."""
+    def build_call(self, installation: InstallationId, repo: RepoName) -> Call:
+        """Build the request for the first page of the list.
+
+        Its URL never changes, so its ETag stays valid until the list changes.
+        """
         query = (*self.query, ("per_page", str(self.size)))
-        return Call(installation, "GET", f"{repository_path(repo)}/{self.path}", query, etag="")
+        return Call(
+            installation, "GET", f"{build_repository_path(repo)}/{self.path}", query, etag=""
+        )
 
-    def page(self, outcome: Outcome) -> list[Listed[T]]:
-        """Raises Outage: NotOffered if GitHub does not show it."""
-        if spoken(outcome, self.name).status in (410, 451):  # issues are off, or withheld by law
+    def parse_page(self, outcome: Outcome) -> list[ListEntry[T]]:
+        """Return the entries of one page, or none if the repository has no such list.
+
+        Raises Outage, and in particular NotOffered if GitHub does not show the list.
+        """
+        if require_answer(outcome, self.name).status in (
+            410,
+            451,
+        ):  # issues are off, or withheld by law
             return []
-        return entries(outcome, self.shape, self.name, self.within)
+        return parse_entries(outcome, self.shape, self.name, self.within)
 
 
-ITEMS = ChangeList("issues", "issues", ChangedItem, (("state", "all"), *_UPDATED))
-COMMENTS = ChangeList("comments", "issues/comments", ChangedComment, _UPDATED)
-LINE_COMMENTS = ChangeList("review comments", "pulls/comments", ChangedComment, _UPDATED)
-EVENTS = ChangeList("issue events", "issues/events", IssueEvent)
+ITEMS = ListEndpoint("issues", "issues", ChangedItem, (("state", "all"), *_RECENTLY_UPDATED_FIRST))
+COMMENTS = ListEndpoint("comments", "issues/comments", ChangedComment, _RECENTLY_UPDATED_FIRST)
+LINE_COMMENTS = ListEndpoint(
+    "review comments", "pulls/comments", ChangedComment, _RECENTLY_UPDATED_FIRST
+)
+EVENTS = ListEndpoint("issue events", "issues/events", IssueEvent)
 
 
-def entries(outcome: Outcome, shape: type[T], what: str, within: str = "") -> list[Listed[T]]:
-    """One page. An entry of another shape is left out, so that it does not hide the others. Raises Outage."""
-    body = parsed(outcome, Json, what).get(within) if within else parsed(outcome, object, what)
+def parse_entries(
+    outcome: Outcome, shape: type[T], subject: str, within: str = ""
+) -> list[ListEntry[T]]:
+    """Parse the entries of one page as ``shape``. Raises Outage.
+
+    An entry of another shape is left out, so that it does not hide the others.
+    """
+    body = (
+        parse_answer(outcome, Json, subject).get(within)
+        if within
+        else parse_answer(outcome, object, subject)
+    )
     page = []
-    for entry in parse(body, list[Json], what):
+    for entry in parse_shape(body, list[Json], subject):
         try:
-            page.append(Listed(msgspec.convert(entry, shape), entry))
+            page.append(ListEntry(msgspec.convert(entry, shape), entry))
         except (msgspec.ValidationError, UnicodeEncodeError):
             continue
     return page
 
 
-def pull_call(installation: InstallationId, pull: IssueRef) -> Call:
-    """https://docs.github.com/rest/pulls/pulls#get-a-pull-request."""
-    return Call(installation, "GET", f"{repository_path(pull.repo)}/pulls/{pull.number}")
+def build_pull_call(installation: InstallationId, pull: IssueRef) -> Call:
+    """Build the request for one pull request.
 
-
-def reviews_call(installation: InstallationId, pull: IssueRef) -> Call:
-    """https://docs.github.com/rest/pulls/reviews#list-reviews-for-a-pull-request."""
-    path = f"{pull_call(installation, pull).path}/reviews"
-    return Call(installation, "GET", path, (("per_page", "100"),))
-
-
-def events_call(installation: InstallationId, issue: IssueRef) -> Call:
-    """https://docs.github.com/rest/issues/events#list-issue-events. Oldest first."""
-    path = f"{repository_path(issue.repo)}/issues/{issue.number}/events"
-    return Call(installation, "GET", path, (("per_page", "100"),))
-
-
-def thread_call(installation: InstallationId, issue: IssueRef) -> Call:
-    """https://docs.github.com/rest/issues/comments#list-issue-comments. Oldest first."""
-    path = f"{repository_path(issue.repo)}/issues/{issue.number}/comments"
-    return Call(installation, "GET", path, (("per_page", "100"),))
-
-
-def editors_call(installation: InstallationId, nodes: Sequence[str]) -> Call:
-    """REST does not say who edited a text, nor whether an item's text was edited."""
-    body = {"query": EDITORS, "variables": {"ids": [*nodes]}}
-    return Call(installation, "POST", GRAPHQL, body=body)
-
-
-def read_editors(outcome: Outcome) -> dict[str, Edit | None]:
-    """By node id; ``None`` for a text that was never edited. Texts that GitHub does not show are left out.
-
-    Raises Outage if it cannot answer now.
+    https://docs.github.com/rest/pulls/pulls#get-a-pull-request
     """
-    match spoken(outcome, "editors"):
-        case Answer(status=200, body={"data": {"nodes": list(nodes)}}):
-            texts = parse(nodes, list[_Edited | None], "editors")
-            return {text.id: _edit(text) for text in texts if text is not None}
-        case Answer(status=200, body={"errors": list(errors)}) if any(map(_is_temporary, errors)):
+    return Call(installation, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")
+
+
+def build_reviews_call(installation: InstallationId, pull: IssueRef) -> Call:
+    """Build the request for the reviews of a pull request.
+
+    https://docs.github.com/rest/pulls/reviews#list-reviews-for-a-pull-request
+    """
+    path = f"{build_pull_call(installation, pull).path}/reviews"
+    return Call(installation, "GET", path, (("per_page", "100"),))
+
+
+def build_issue_events_call(installation: InstallationId, issue: IssueRef) -> Call:
+    """Build the request for the events of an issue, oldest first.
+
+    https://docs.github.com/rest/issues/events#list-issue-events
+    """
+    path = f"{build_repository_path(issue.repo)}/issues/{issue.number}/events"
+    return Call(installation, "GET", path, (("per_page", "100"),))
+
+
+def build_issue_comments_call(installation: InstallationId, issue: IssueRef) -> Call:
+    """Build the request for the comments of an issue, oldest first.
+
+    https://docs.github.com/rest/issues/comments#list-issue-comments
+    """
+    path = f"{build_repository_path(issue.repo)}/issues/{issue.number}/comments"
+    return Call(installation, "GET", path, (("per_page", "100"),))
+
+
+def build_editors_call(installation: InstallationId, nodes: Sequence[str]) -> Call:
+    """Build the GraphQL request for the last editor of each text in ``nodes``.
+
+    REST does not say who edited a text, nor whether an item's text was edited.
+    """
+    body = {"query": EDITORS_QUERY, "variables": {"ids": [*nodes]}}
+    return Call(installation, "POST", GRAPHQL_PATH, body=body)
+
+
+def read_editors(outcome: Outcome) -> dict[str, LastEdit | None]:
+    """Return the last edit of each text by its node id, with None for a text that was never edited.
+
+    Texts that GitHub does not show are left out. Raises Outage if GitHub cannot answer now.
+    """
+    match require_answer(outcome, "editors"):
+        case GitHubAnswer(status=200, body={"data": {"nodes": list(nodes)}}):
+            texts = parse_shape(nodes, list[_EditedText | None], "editors")
+            return {text.id: _convert_last_edit(text) for text in texts if text is not None}
+        case GitHubAnswer(status=200, body={"errors": list(errors)}) if any(
+            map(_is_temporary_graphql_error, errors)
+        ):
             raise Outage("GitHub's GraphQL API failed when asked for editors")
         case _:
             return {}
 
 
-def _is_temporary(error: object) -> bool:
-    """A refusal has a type, and a mistake in the query has extensions. A timeout has neither."""
+def _is_temporary_graphql_error(error: object) -> bool:
+    """Return whether a GraphQL error may go away when the query is repeated.
+
+    A refusal has a type, and a mistake in the query has extensions. A timeout has neither.
+    """
     match error:
         case {"type": kind}:
             return kind in ("RATE_LIMITED", "RATE_LIMIT", "SERVICE_UNAVAILABLE", "INTERNAL")
@@ -218,7 +279,10 @@ def _is_temporary(error: object) -> bool:
             return True
 
 
-def _edit(text: _Edited) -> Edit | None:
+def _convert_last_edit(text: _EditedText) -> LastEdit | None:
+    """Return the last edit of ``text`` with its editor in the form of a REST account, or None if it was never
+    edited.
+    """
     if text.last_edited_at is None:
         return None
     editor = text.editor
@@ -226,4 +290,4 @@ def _edit(text: _Edited) -> Edit | None:
     if editor is not None and editor.database_id is not None:
         login = f"{editor.login}[bot]" if editor.kind == "Bot" else editor.login
         account = {"id": editor.database_id, "login": login, "type": editor.kind}
-    return Edit(account, instant(text.last_edited_at))
+    return LastEdit(account, to_instant(text.last_edited_at))

@@ -1,6 +1,7 @@
-"""Check runs and commit statuses of any CI, and the runs and jobs of GitHub Actions.
+"""Describes the requests for the check runs and commit statuses of any CI, and for the workflow runs and jobs
+of GitHub Actions.
 
-Like :mod:`bot.github.reader`, it never sends.
+Like :mod:`bot.github.reader`, this module sends nothing.
 
 https://docs.github.com/rest/checks/runs and https://docs.github.com/rest/commits/statuses
 """
@@ -8,21 +9,27 @@ https://docs.github.com/rest/checks/runs and https://docs.github.com/rest/commit
 from datetime import datetime
 from hashlib import sha256
 
-from bot.github.changes import ChangeList
+from bot.github.changes import ListEndpoint
 from bot.github.objects import Id, Shape
 
-FAILED = {
+IS_FAILURE_BY_CONCLUSION = {
     "success": False,
     **dict.fromkeys(("failure", "error", "timed_out", "startup_failure"), True),
 }
-"""Other ends, such as ``cancelled`` or ``pending``, say nothing about the code: the result before them still counts."""
+"""Maps a conclusion or a status's state to whether it means that the code failed.
+
+Other values, such as ``cancelled`` or ``pending``, say nothing about the code, so the result before them
+still counts.
+"""
 CANCELLED = "cancelled"
-"""Also the end of a job of GitHub Actions that ran out of time, and of its workflow run."""
-OUT_OF_TIME = "exceeded the maximum execution time"
-"""In the annotation of such a job."""
+"""The conclusion of a cancelled run. A job of GitHub Actions that ran out of time has it too, and so has its
+workflow run.
+"""
+JOB_TIMEOUT_MESSAGE = "exceeded the maximum execution time"
+"""The words in the annotation of a job of GitHub Actions that ran out of time."""
 
 
-class Output(Shape):
+class CheckOutput(Shape):
     title: str | None = None
     summary: str | None = None
 
@@ -36,6 +43,8 @@ class CiApp(Shape):
 
 
 class Check(Shape):
+    """A check run of any CI in a REST answer."""
+
     id: Id
     name: str
     head_sha: str = ""
@@ -43,11 +52,13 @@ class Check(Shape):
     started_at: datetime | None = None
     completed_at: datetime | None = None
     html_url: str | None = None
-    output: Output | None = None
+    output: CheckOutput | None = None
     app: CiApp | None = None
 
 
 class Status(Shape):
+    """A commit status in a REST answer."""
+
     id: Id
     context: str
     state: str
@@ -62,7 +73,7 @@ class CombinedStatus(Shape):
 
 
 class WorkflowRun(Shape):
-    """``conclusion`` is null until it has ended."""
+    """A run of a workflow of GitHub Actions."""
 
     id: Id
     workflow_id: Id
@@ -72,6 +83,7 @@ class WorkflowRun(Shape):
     run_attempt: Id = 1
     event: str = ""
     conclusion: str | None = None
+    """How the run ended, or None until it has ended."""
     name: str | None = None
     run_started_at: datetime | None = None
 
@@ -82,7 +94,10 @@ class Step(Shape):
 
 
 class Job(Shape):
-    """A job of a workflow run. Its ``id`` is also that of its check run. One that never started has no steps."""
+    """A job of a workflow run.
+
+    Its ``id`` is also that of its check run. A job that never started has no steps.
+    """
 
     id: Id
     name: str = ""
@@ -94,7 +109,7 @@ class Job(Shape):
     def failed_step(self) -> str | None:
         """The name of the first step that failed or was cancelled."""
         for step in self.steps:
-            if step.conclusion == CANCELLED or FAILED.get(step.conclusion or ""):
+            if step.conclusion == CANCELLED or IS_FAILURE_BY_CONCLUSION.get(step.conclusion or ""):
                 return step.name
         return None
 
@@ -103,14 +118,19 @@ class Annotation(Shape):
     message: str | None = None
 
 
-ENDED_RUNS = ChangeList(
+COMPLETED_WORKFLOW_RUNS = ListEndpoint(
     "workflow runs", "actions/runs", WorkflowRun, (("status", "completed"),), "workflow_runs"
 )
-"""GitHub sorts it by the start of each run, so a slow or repeated one may be far down when it ends."""
+"""The list of a repository's workflow runs that have ended.
+
+GitHub sorts it by the start of each run, so a slow or repeated run may be far down the list when it ends.
+"""
 
 
-def is_gate(name: str) -> bool:
-    """Whether a check, status or workflow is ecos's own, as ``ecos / dependencies`` and the workflow ``ecos`` are."""
+def is_own_check(name: str) -> bool:
+    """Return whether a check, status or workflow is ecos's own, as ``ecos / dependencies`` and the workflow
+    ``ecos`` are.
+    """
     return name.partition(" / ")[0] == "ecos"
 
 
@@ -120,9 +140,11 @@ def hash_name(group: str, name: str) -> int:
     return int.from_bytes(digest[:6], "big")
 
 
-def checks_of(commit: str) -> ChangeList[Check]:
-    """The newest run of each check. ``commit`` may be the quoted name of a branch."""
-    return ChangeList(
+def build_check_runs_endpoint(commit: str) -> ListEndpoint[Check]:
+    """Describe the list that has the newest run of each check on ``commit``, which may also be the quoted
+    name of a branch.
+    """
+    return ListEndpoint(
         name="check runs",
         path=f"commits/{commit}/check-runs",
         shape=Check,
@@ -132,9 +154,9 @@ def checks_of(commit: str) -> ChangeList[Check]:
     )
 
 
-def statuses_of(commit: str) -> ChangeList[Status]:
-    """The newest status of each context."""
-    return ChangeList(
+def build_statuses_endpoint(commit: str) -> ListEndpoint[Status]:
+    """Describe the list that has the newest commit status of each context on ``commit``."""
+    return ListEndpoint(
         name="commit statuses",
         path=f"commits/{commit}/status",
         shape=Status,
@@ -144,10 +166,10 @@ def statuses_of(commit: str) -> ChangeList[Status]:
     )
 
 
-def runs_of(commit: str) -> ChangeList[WorkflowRun]:
-    """The workflow runs on a commit, also those that have not ended."""
+def build_commit_workflow_runs_endpoint(commit: str) -> ListEndpoint[WorkflowRun]:
+    """Describe the list of the workflow runs on ``commit``, including those that have not ended."""
     query = (("head_sha", commit),)
-    return ChangeList(
+    return ListEndpoint(
         name="workflow runs",
         path="actions/runs",
         shape=WorkflowRun,
@@ -157,10 +179,12 @@ def runs_of(commit: str) -> ChangeList[WorkflowRun]:
     )
 
 
-def runs_on_branch(branch: str) -> ChangeList[WorkflowRun]:
-    """The workflow runs of a branch that have ended, by their start, newest first."""
+def build_branch_workflow_runs_endpoint(branch: str) -> ListEndpoint[WorkflowRun]:
+    """Describe the list of the workflow runs of ``branch`` that have ended. It is sorted by their start,
+    newest first.
+    """
     query = (("branch", branch), ("status", "completed"))
-    return ChangeList(
+    return ListEndpoint(
         name="workflow runs",
         path="actions/runs",
         shape=WorkflowRun,
@@ -170,12 +194,20 @@ def runs_on_branch(branch: str) -> ChangeList[WorkflowRun]:
     )
 
 
-def jobs_of(run: int) -> ChangeList[Job]:
-    """The jobs of a workflow run's newest attempt."""
-    return ChangeList(
-        name="jobs", path=f"actions/runs/{run}/jobs", shape=Job, query=(), within="jobs", size=100
+def build_jobs_endpoint(workflow_run_id: int) -> ListEndpoint[Job]:
+    """Describe the list of the jobs in the newest attempt of a workflow run."""
+    return ListEndpoint(
+        name="jobs",
+        path=f"actions/runs/{workflow_run_id}/jobs",
+        shape=Job,
+        query=(),
+        within="jobs",
+        size=100,
     )
 
 
-def annotations_of(check: int) -> ChangeList[Annotation]:
-    return ChangeList("annotations", f"check-runs/{check}/annotations", Annotation, size=100)
+def build_annotations_endpoint(check_run_id: int) -> ListEndpoint[Annotation]:
+    """Describe the list of the annotations of a check run."""
+    return ListEndpoint(
+        "annotations", f"check-runs/{check_run_id}/annotations", Annotation, size=100
+    )

@@ -1,38 +1,44 @@
-"""One comment, review or review comment: its path, and its text. Like :mod:`bot.github.reader`."""
+"""Builds the request for one comment, review or review comment, and parses its text.
+
+Like :mod:`bot.github.reader`, this module sends nothing.
+"""
 
 from bot.frozen import dataclass
-from bot.github.objects import Comment, Shape, instant
+from bot.github.objects import Comment, Shape, to_instant
 from bot.github.port import Call, Outcome
-from bot.github.reader import if_present, repository_path
+from bot.github.reader import build_repository_path, parse_if_present
 from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Origin
 from bot.vocabulary import InstallationId, Instant, RepoName
 
 
-class _Text(Shape):
-    """What a review has in common with a comment."""
+class _CommentBody(Shape):
+    """The field that a review has in common with a comment."""
 
     body: str
 
 
-def comment_path(repo: RepoName, at: Origin) -> str:
-    """https://docs.github.com/rest/issues/comments and https://docs.github.com/rest/pulls."""
-    kind, number = split_comment_id(at.comment)
-    below = {
+def build_comment_path(repo: RepoName, origin: Origin) -> str:
+    """Return the API path of the comment, review or review comment at ``origin``.
+
+    https://docs.github.com/rest/issues/comments and https://docs.github.com/rest/pulls
+    """
+    kind, number = split_comment_id(origin.comment)
+    subpaths = {
         CommentKind.COMMENT: f"issues/comments/{number}",
-        CommentKind.REVIEW: f"pulls/{at.item.number}/reviews/{number}",
+        CommentKind.REVIEW: f"pulls/{origin.item.number}/reviews/{number}",
         CommentKind.REVIEW_COMMENT: f"pulls/comments/{number}",
     }
-    return f"{repository_path(repo)}/{below[kind]}"
+    return f"{build_repository_path(repo)}/{subpaths[kind]}"
 
 
-def comment_call(installation: InstallationId, repo: RepoName, at: Origin) -> Call:
-    return Call(installation, "GET", comment_path(repo, at))
+def build_comment_call(installation: InstallationId, repo: RepoName, origin: Origin) -> Call:
+    return Call(installation, "GET", build_comment_path(repo, origin))
 
 
-def read_comment(outcome: Outcome) -> str | None:
-    """Its current text; ``None`` if it is gone."""
-    text = if_present(outcome, _Text, "a comment")
+def read_comment_body(outcome: Outcome) -> str | None:
+    """Return the current text of the comment, or None if the comment is gone."""
+    text = parse_if_present(outcome, _CommentBody, "a comment")
     return None if text is None else text.body
 
 
@@ -42,18 +48,21 @@ def read_comment(outcome: Outcome) -> str | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
-    """``since``: when it was written, or last edited if ``edited``."""
+class CurrentComment:
+    """A comment as GitHub shows it now."""
 
     body: str
     since: Instant
+    """When the comment was written, or when it was last edited if ``edited`` is true."""
     edited: bool
 
 
-def read_shown(outcome: Outcome) -> Shown | None:
-    """``None`` if it is gone. Raises Outage if GitHub gives no usable answer."""
-    comment = if_present(outcome, Comment, "a comment")
+def read_current_comment(outcome: Outcome) -> CurrentComment | None:
+    """Return the comment's text and when it last changed, or None if it is gone. Raises Outage if GitHub
+    gives no usable answer.
+    """
+    comment = parse_if_present(outcome, Comment, "a comment")
     if comment is None:
         return None
     edited = comment.updated_at != comment.created_at
-    return Shown(comment.body or "", instant(comment.updated_at), edited)
+    return CurrentComment(comment.body or "", to_instant(comment.updated_at), edited)

@@ -1,7 +1,8 @@
-"""Caches GitHub's last answers, so that it may reply "not modified", which does not count against the rate limit.
+"""Caches GitHub's last answers, so that GitHub may reply "not modified", which does not count against the rate limit.
+
+The cache stores bytes, not objects: they take less memory, and nobody can change them.
 
 https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api#use-conditional-requests
-Stores bytes, not objects: they take less memory, and nobody can change them.
 """
 
 from collections import OrderedDict
@@ -11,41 +12,43 @@ from bot.frozen import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Remembered:
+class CachedResponse:
     etag: str
     headers: Mapping[str, str]
     content: bytes
 
 
-class Etags:
-    """Drops the least recently used answers once all contents exceed ``most`` bytes."""
+class EtagCache:
+    """A cache of answers with their ETags. It drops the least recently used ones once they take more than
+    ``max_bytes`` together.
+    """
 
-    def __init__(self, most: int = 4_000_000) -> None:
-        self._most = most
-        self._held = 0
-        self._known: OrderedDict[Hashable, Remembered] = OrderedDict()
+    def __init__(self, max_bytes: int = 4_000_000) -> None:
+        self._max_bytes = max_bytes
+        self._used_bytes = 0
+        self._responses: OrderedDict[Hashable, CachedResponse] = OrderedDict()
 
-    def get(self, key: Hashable) -> Remembered | None:
-        found = self._known.get(key)
-        if found is not None:
-            self._known.move_to_end(key)
-        return found
+    def get(self, key: Hashable) -> CachedResponse | None:
+        response = self._responses.get(key)
+        if response is not None:
+            self._responses.move_to_end(key)
+        return response
 
-    def put(self, key: Hashable, answer: Remembered) -> None:
-        """Store ``answer``, unless it alone would take more than a quarter of the room."""
-        old = self._known.pop(key, None)
-        self._held -= _room(old) if old else 0
-        if _room(answer) * 4 > self._most:
+    def put(self, key: Hashable, answer: CachedResponse) -> None:
+        """Store ``answer``, unless it alone would take more than a quarter of the cache."""
+        old = self._responses.pop(key, None)
+        self._used_bytes -= _estimate_entry_bytes(old) if old else 0
+        if _estimate_entry_bytes(answer) * 4 > self._max_bytes:
             return
-        self._known[key] = answer
-        self._held += _room(answer)
-        while self._held > self._most:
-            self._held -= _room(self._known.popitem(last=False)[1])
+        self._responses[key] = answer
+        self._used_bytes += _estimate_entry_bytes(answer)
+        while self._used_bytes > self._max_bytes:
+            self._used_bytes -= _estimate_entry_bytes(self._responses.popitem(last=False)[1])
 
 
-ENTRY_ROOM = 2_000
-"""Bytes for headers and bookkeeping, besides the content."""
+ENTRY_OVERHEAD_BYTES = 2_000
+"""The bytes that each entry is assumed to need for headers and bookkeeping, besides its content."""
 
 
-def _room(answer: Remembered) -> int:
-    return len(answer.content) + ENTRY_ROOM
+def _estimate_entry_bytes(answer: CachedResponse) -> int:
+    return len(answer.content) + ENTRY_OVERHEAD_BYTES

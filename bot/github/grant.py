@@ -1,8 +1,7 @@
-"""The permissions and events that the App needs, and which of them an installation lacks. ``app.yml`` asks for just
-these.
+"""Lists the permissions and events that the App needs, and finds those that an installation lacks.
 
-``tests/test_tidy.py`` says why each is needed. GitHub always sends the events about installations, so they are not
-listed here.
+``app.yml`` asks for exactly these, and ``tests/test_tidy.py`` says why each is needed. GitHub always sends
+the events about installations, so they are not listed here.
 """
 
 from collections.abc import Iterator, Mapping
@@ -10,7 +9,7 @@ from typing import Literal
 
 from bot.github.objects import Installation
 from bot.github.port import Call, Outcome
-from bot.github.reader import parsed
+from bot.github.reader import parse_answer
 from bot.record.observed import Lacks
 from bot.vocabulary import InstallationId
 
@@ -30,15 +29,17 @@ EVENTS = (
     *("pull_request_review", "pull_request_review_comment"),
     *("check_run", "merge_group", "push", "workflow_run", "status"),
 )
-OPTIONAL = frozenset(
+OPTIONAL_GRANTS = frozenset(
     (
         *("checks", "contents", "actions", "merge_queues", "statuses"),
         *("pull_request_review", "pull_request_review_comment"),
         *("check_run", "merge_group", "push", "workflow_run", "status"),
     )
 )
-"""An App that was registered for an older ecos lacks these; everything else works without them."""
-WITHOUT: Mapping[str, str] = {
+"""The permissions and events that an App lacks if it was registered for an older ecos. Everything else works
+without them.
+"""
+EFFECT_IF_MISSING: Mapping[str, str] = {
     "metadata: read": "nobody's rights are known, so no command works",
     "issues: write": "nothing is written on issues",
     "pull_requests: write": "nothing is written on pull requests, and comments on their code are not read",
@@ -62,30 +63,39 @@ WITHOUT: Mapping[str, str] = {
     "workflow_run": "failed workflows are neither shown nor repaired",
 }
 """What does not work without each permission and event."""
-_STRENGTH = {"read": 1, "write": 2, "admin": 3}
+_ACCESS_LEVEL_RANK = {"read": 1, "write": 2, "admin": 3}
 
 
-class Grant(Installation, kw_only=True):
+class InstallationGrant(Installation, kw_only=True):
+    """An installation together with the permissions and events that it grants to the App."""
+
     permissions: dict[str, str]
     events: tuple[str, ...] | None = None
 
 
-def lacking(held: Mapping[str, str]) -> Iterator[str]:
-    """The needed permissions that ``held`` does not cover, by name."""
+def find_missing_permissions(granted: Mapping[str, str]) -> Iterator[str]:
+    """Yield the names of the needed permissions that ``granted`` does not cover."""
     for name, level in PERMISSIONS.items():
-        if _STRENGTH.get(held.get(name, ""), 0) < _STRENGTH[level]:
+        if _ACCESS_LEVEL_RANK.get(granted.get(name, ""), 0) < _ACCESS_LEVEL_RANK[level]:
             yield name
 
 
-def grant_call(installation: InstallationId) -> Call:
-    """https://docs.github.com/rest/apps/apps#get-an-installation-for-the-authenticated-app."""
+def build_installation_grant_call(installation: InstallationId) -> Call:
+    """Build the request for an installation with its permissions and events.
+
+    https://docs.github.com/rest/apps/apps#get-an-installation-for-the-authenticated-app
+    """
     return Call(None, "GET", f"/app/installations/{installation}")
 
 
-def read_lacks(outcome: Outcome) -> Lacks:
-    """Raises Outage if GitHub gives no usable answer."""
-    grant = parsed(outcome, Grant, "an installation")
+def read_missing_grants(outcome: Outcome) -> Lacks:
+    """Return the needed permissions and events that the installation lacks. Raises Outage if GitHub gives no
+    usable answer.
+    """
+    grant = parse_answer(outcome, InstallationGrant, "an installation")
     return Lacks(
-        tuple(f"{name}: {PERMISSIONS[name]}" for name in lacking(grant.permissions)),
+        tuple(
+            f"{name}: {PERMISSIONS[name]}" for name in find_missing_permissions(grant.permissions)
+        ),
         tuple(event for event in EVENTS if event not in (grant.events or ())),
     )

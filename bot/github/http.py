@@ -1,4 +1,4 @@
-"""What the bot's and the runner's clients for GitHub share: how they compare addresses, and read a body."""
+"""Helpers that the bot's and the runner's GitHub clients share, for comparing URLs and reading response bodies."""
 
 import json
 from typing import Any
@@ -6,8 +6,10 @@ from typing import Any
 import httpx
 
 API_VERSION = "2022-11-28"
-SHORTEST_TOKEN = 8
-"""A shorter one is no secret, and may be any word of an answer."""
+MIN_TOKEN_LENGTH = 8
+"""The length of the shortest token that is removed from errors. A shorter one is no secret, and may equal any
+word of an answer.
+"""
 
 
 def is_same_origin(url: httpx.URL, other: httpx.URL) -> bool:
@@ -24,6 +26,6 @@ def decode_json(content: bytes | None) -> Any:
 
 def remove_token(token: str, error: bytes | None) -> bytes | None:
     """Remove the token from the body of an error, in which a server or a proxy may quote the request."""
-    if error is None or len(token) < SHORTEST_TOKEN:
+    if error is None or len(token) < MIN_TOKEN_LENGTH:
         return error
     return error.replace(token.encode(), b"(removed)")

@@ -1,30 +1,27 @@
-"""GitHub's rate limits as numbers, and how to recognise an answer that says that a limit was hit.
+"""Defines GitHub's rate limits as numbers, and recognises the answers that say that a limit was hit.
+
+This module keeps no state: the pacer counts calls, and knows who must wait.
 
 https://docs.github.com/rest/using-the-rest-api/rate-limits-for-the-rest-api
+
 https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api
-Keeps no state: the pacer counts calls, and knows who must wait.
 """
 
 from dataclasses import dataclass, replace
 
-from bot.github.port import Answer
+from bot.github.port import GitHubAnswer
 from bot.vocabulary import DAY, HOUR, Duration, Instant
 
 SECOND = Duration(1_000)
 MINUTE = Duration(60_000)
-LONGEST_WAIT = DAY
-"""A ``retry-after`` of more than a day is a mistake."""
+MAX_RETRY_AFTER = DAY
+"""The longest ``retry-after`` that is obeyed. A value of more than a day is a mistake."""
 
 
 @dataclass(frozen=True, slots=True)
-class Limits:
-    """What one installation may do. Counts are per sliding window of ``minute`` or ``hour`` (ms).
-
-    ``write_gap``: the time between two writes of many. ``burst``: how many may go at once after a pause; GitHub allows
-    80 writes of content a minute, and a burst and a minute of gaps are fewer. ``unexplained_wait``: the time after a
-    limit without a date; it doubles each time. ``shared``: all installations have one allowance, a user's.
-    ``response_time``: the sum of the response times of a minute. GitHub allows 90 s; the rest is for calls that take
-    longer than expected. ``background_response_time``: the sum at which reads that nobody waits for stop.
+class RateLimits:
+    """The rate limits of one installation. Each count applies to a sliding window of length ``minute`` or
+    ``hour``, in milliseconds.
     """
 
     minute: Duration = MINUTE
@@ -32,14 +29,29 @@ class Limits:
     points_per_minute: int = 900
     content_per_hour: int = 500
     response_time: Duration = Duration(85 * SECOND)
-    background_response_time: Duration = Duration(72 * SECOND)
-    write_gap: Duration = SECOND
-    burst: int = 10
-    unexplained_wait: Duration = MINUTE
-    shared: bool = False
+    """The greatest sum of the response times within a minute.
 
-    def faster(self, factor: int) -> "Limits":
-        """The same counts in windows ``factor`` times shorter: for a sandbox, never for GitHub."""
+    GitHub allows 90 s. The rest is a margin for calls that take longer than expected.
+    """
+    background_response_time: Duration = Duration(72 * SECOND)
+    """The sum of response times at which reads that nobody waits for are held back."""
+    write_gap: Duration = SECOND
+    """The time between two writes of a long series."""
+    burst: int = 10
+    """How many writes may go at once after a pause.
+
+    GitHub allows 80 writes of content a minute, and a burst plus a minute of spaced writes are fewer than
+    that.
+    """
+    unexplained_wait: Duration = MINUTE
+    """The time to wait after a rate limit that names no end. It doubles each time."""
+    shared: bool = False
+    """Whether all installations share one allowance, that of a user."""
+
+    def speed_up(self, factor: int) -> "RateLimits":
+        """Return limits with the same counts in windows that are ``factor`` times shorter. Use them for a
+        sandbox, never for GitHub.
+        """
         return replace(
             self,
             minute=Duration(self.minute // factor),
@@ -49,61 +61,74 @@ class Limits:
         )
 
 
-def is_limit(answer: Answer) -> bool:
-    """Whether GitHub says "too many requests"; its other refusals may be 403, too."""
+def is_rate_limited(answer: GitHubAnswer) -> bool:
+    """Return whether GitHub's answer means "too many requests". Its other refusals may have the status 403 too."""
     if answer.status == 429:
         return True
     return answer.status == 403 and (
         "retry-after" in answer.headers
         or answer.headers.get("x-ratelimit-remaining") == "0"
-        or "rate limit" in _message(answer)
-        or "abuse" in _message(answer)
+        or "rate limit" in _read_lowercase_message(answer)
+        or "abuse" in _read_lowercase_message(answer)
     )
 
 
-def is_secondary_limit(answer: Answer) -> bool:
-    """Whether GitHub says "too fast", although requests of the hour are left."""
-    return is_limit(answer) and _left(answer) != 0
+def is_secondary_limit(answer: GitHubAnswer) -> bool:
+    """Return whether GitHub's answer means "too fast", although requests of the hour are left."""
+    return is_rate_limited(answer) and _read_remaining_requests(answer) != 0
 
 
-def named_wait(answer: Answer, now: Instant) -> Instant | None:
-    """The time in the headers, or ``None``: ``retry-after`` first, then the reset of a used-up primary limit."""
-    after = _whole(answer.headers.get("retry-after"))
-    if after is not None:
-        return Instant(now + min(after * SECOND, LONGEST_WAIT))
-    return _reset(answer, now) if _left(answer) == 0 else None
+def read_retry_time(answer: GitHubAnswer, now: Instant) -> Instant | None:
+    """Return the time until which the headers say to wait, or None.
+
+    ``retry-after`` counts first, and then the reset of a primary limit that is used up.
+    """
+    retry_after_seconds = _parse_whole_number(answer.headers.get("retry-after"))
+    if retry_after_seconds is not None:
+        return Instant(now + min(retry_after_seconds * SECOND, MAX_RETRY_AFTER))
+    return _read_reset_time(answer, now) if _read_remaining_requests(answer) == 0 else None
 
 
-def primary(answer: Answer, now: Instant) -> tuple[int, int, Instant] | None:
-    """The requests left of the primary limit, that limit, and when it is reset."""
-    left = _left(answer)
-    limit = _whole(answer.headers.get("x-ratelimit-limit"))
-    reset = _reset(answer, now)
+def read_primary_limit(answer: GitHubAnswer, now: Instant) -> tuple[int, int, Instant] | None:
+    """Return how many requests are left of the primary rate limit, that limit, and when it is reset. Return
+    None if a header is missing.
+    """
+    left = _read_remaining_requests(answer)
+    limit = _parse_whole_number(answer.headers.get("x-ratelimit-limit"))
+    reset = _read_reset_time(answer, now)
     return None if left is None or limit is None or reset is None else (left, limit, reset)
 
 
-def nearly_used_up(answer: Answer, share: int, now: Instant) -> Instant | None:
-    """When the primary limit is reset, if less than one part in ``share`` of it is left."""
-    left, limit, reset = primary(answer, now) or (0, 0, None)
+def find_reset_if_nearly_exhausted(
+    answer: GitHubAnswer, share: int, now: Instant
+) -> Instant | None:
+    """Return when the primary rate limit is reset if less than one part in ``share`` of it is left, and
+    otherwise None.
+    """
+    left, limit, reset = read_primary_limit(answer, now) or (0, 0, None)
     return reset if left * share < limit else None
 
 
-def _left(answer: Answer) -> int | None:
-    return _whole(answer.headers.get("x-ratelimit-remaining"))
+def _read_remaining_requests(answer: GitHubAnswer) -> int | None:
+    return _parse_whole_number(answer.headers.get("x-ratelimit-remaining"))
 
 
-def _reset(answer: Answer, now: Instant) -> Instant | None:
-    """The clocks may differ: at least a second from now, at most the hour by which this limit is counted."""
-    reset = _whole(answer.headers.get("x-ratelimit-reset"))
+def _read_reset_time(answer: GitHubAnswer, now: Instant) -> Instant | None:
+    """Return when the primary rate limit is reset, or None if the answer does not say.
+
+    The clocks may differ, so the time is at least a second from now, and at most the hour by which this limit
+    is counted.
+    """
+    reset = _parse_whole_number(answer.headers.get("x-ratelimit-reset"))
     return None if reset is None else Instant(min(max(reset * SECOND, now + SECOND), now + HOUR))
 
 
-def _whole(text: str | None) -> int | None:
+def _parse_whole_number(text: str | None) -> int | None:
     if text is None or not text.isascii() or not text.isdigit() or len(text) > 15:
         return None
     return int(text)
 
 
-def _message(answer: Answer) -> str:
+def _read_lowercase_message(answer: GitHubAnswer) -> str:
     message = answer.body.get("message") if isinstance(answer.body, dict) else None
     return message.lower() if isinstance(message, str) else ""

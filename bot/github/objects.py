@@ -1,7 +1,8 @@
-"""GitHub's accounts, repositories, items and comments in webhooks and REST answers, and what they become in the log.
+"""Defines the JSON shapes of GitHub's accounts, repositories, items and comments in webhooks and REST
+answers, and converts them to the log's types.
 
-A shape lists only the fields that are read. One with a default may be missing: in old recordings, or on an old GitHub
-Enterprise Server. Any value is accepted for one of the type ``object``.
+A shape lists only the fields that are read. A field with a default may be missing: in old recordings, or on
+an old GitHub Enterprise Server. A field of the type ``object`` accepts any value.
 """
 
 from datetime import UTC, datetime
@@ -31,69 +32,87 @@ from bot.vocabulary import (
 )
 
 T = TypeVar("T")
-_ID = msgspec.Meta(ge=1, le=2**63 - 1)
-Id = Annotated[int, _ID]
+_ID_RANGE = msgspec.Meta(ge=1, le=2**63 - 1)
+Id = Annotated[int, _ID_RANGE]
 CommentNumber = Annotated[int, msgspec.Meta(ge=1, le=MAX_COMMENT_NUMBER)]
 Sha = Annotated[str, msgspec.Meta(pattern="^[0-9a-f]{40,64}$")]
 
 NOBODY = Actor(UserId(0), "")
-"""Stands for ``null`` in a webhook, which GitHub sends for a deleted account, and for the sender of what ecos read."""
+"""The actor that stands for ``null`` in a webhook, which GitHub sends for a deleted account. It is also the
+sender of what ecos read by itself.
+"""
 GHOST = Actor(UserId(10137), "ghost")
-"""Stands for ``null`` in a REST answer: the account that GitHub shows in place of a deleted one."""
+"""The actor that stands for ``null`` in a REST answer. It is the account that GitHub shows in place of a
+deleted one.
+"""
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class Shape(msgspec.Struct, gc=False):
-    """The base of what is read from GitHub's JSON, which has no reference cycles."""
+    """The base class of the structs that are parsed from GitHub's JSON. JSON has no reference cycles, so they
+    need no garbage collection.
+    """
 
 
-def parse(body: object, shape: type[T], what: str) -> T:
-    """The decoded ``body`` of a REST answer about ``what``, as ``shape``. Raises Outage, which quotes no value."""
+def parse_shape(body: object, shape: type[T], subject: str) -> T:
+    """Validate the decoded ``body`` of a REST answer about ``subject``, and convert it to ``shape``.
+
+    Raises Outage, whose message quotes no value.
+    """
     try:
         return msgspec.convert(body, shape)
     except msgspec.ValidationError as error:
-        raise unexpected(what, str(error)) from None
+        raise build_unexpected_answer_error(subject, str(error)) from None
     except UnicodeEncodeError:
-        raise unexpected(what, "a key or a time has a lone surrogate") from None
+        raise build_unexpected_answer_error(
+            subject, "a key or a time has a lone surrogate"
+        ) from None
 
 
-def unexpected(what: str, flaw: str) -> Outage:
-    return Outage(f"GitHub answered something unexpected for {what}: {flaw}")
+def build_unexpected_answer_error(subject: str, flaw: str) -> Outage:
+    return Outage(f"GitHub answered something unexpected for {subject}: {flaw}")
 
 
-def instant(at: datetime) -> Instant:
-    """A time without a zone is in UTC."""
-    since = (at if at.tzinfo else at.replace(tzinfo=UTC)) - _EPOCH
+def to_instant(moment: datetime) -> Instant:
+    """Convert a datetime to milliseconds since the epoch. A time without a zone is taken to be in UTC."""
+    since_epoch = (moment if moment.tzinfo else moment.replace(tzinfo=UTC)) - _EPOCH
     # Adding its fields is faster than dividing by a timedelta.
-    return Instant(since.days * 86_400_000 + since.seconds * 1000 + since.microseconds // 1000)
+    return Instant(
+        since_epoch.days * 86_400_000
+        + since_epoch.seconds * 1000
+        + since_epoch.microseconds // 1000
+    )
 
 
-class Named(Shape):
+class ObjectWithId(Shape):
+    """Any object of GitHub's JSON that has a numeric id."""
+
     id: Id
 
 
 class Account(Shape):
-    """An enterprise has a slug where other accounts have a login."""
+    """An account on GitHub. An enterprise has a slug where other accounts have a login."""
 
-    id: Annotated[UserId, _ID]
+    id: Annotated[UserId, _ID_RANGE]
     login: str | None = None
     slug: str | None = None
     type: object = None
 
 
-def actor(account: Account | None, deleted: Actor = NOBODY) -> Actor:
+def to_actor(account: Account | None, deleted: Actor = NOBODY) -> Actor:
+    """Convert ``account`` to the log's ``Actor``. Return ``deleted`` if there is no account."""
     if account is None:
         return deleted
     return Actor(account.id, account.login or account.slug or "", account.type == "Bot")
 
 
 class Owner(Shape):
-    id: Annotated[UserId, _ID]
+    id: Annotated[UserId, _ID_RANGE]
     login: str
 
 
 class Repository(Shape):
-    id: Annotated[RepoId, _ID]
+    id: Annotated[RepoId, _ID_RANGE]
     name: str
     owner: Owner
     private: bool | None = None
@@ -104,34 +123,41 @@ class Repository(Shape):
     description: str | None = None
     has_issues: object = None
 
-    def candidate(self) -> RepositoryCandidate:
+    def to_candidate(self) -> RepositoryCandidate:
+        """Return the facts by which the policy's selection decides whether this repository is served."""
         name = RepoName(self.owner.login, self.name)
         return RepositoryCandidate(name, bool(self.fork), bool(self.archived), self.topics or ())
 
-    def snapshot(self, enterprise: Named | None = None) -> RepositorySnapshot:
-        """Only a webhook names the ``enterprise``."""
+    def to_snapshot(self, enterprise: ObjectWithId | None = None) -> RepositorySnapshot:
+        """Convert the repository to its snapshot for the log. Only a webhook names the ``enterprise``."""
         return RepositorySnapshot(
             id=self.id,
             name=RepoName(self.owner.login, self.name),
             owner=self.owner.id,
-            visibility=visibility(self.visibility, self.private),
+            visibility=resolve_visibility(self.visibility, self.private),
             archived=bool(self.archived),
             enterprise=enterprise.id if enterprise else None,
         )
 
 
-def visibility(named: str | None, private: bool | None) -> Visibility:
-    """The stricter of the two fields, and private if in doubt. Recorded ``privatized`` events still say ``public``."""
-    if not private and (named == "public" or (named is None and private is False)):
+def resolve_visibility(visibility_name: str | None, private: bool | None) -> Visibility:
+    """Return the stricter of what the fields ``visibility`` and ``private`` say, and private if in doubt.
+
+    Recorded ``privatized`` events still say ``public``.
+    """
+    if not private and (
+        visibility_name == "public" or (visibility_name is None and private is False)
+    ):
         return Visibility.PUBLIC
-    return Visibility.INTERNAL if named == "internal" else Visibility.PRIVATE
+    return Visibility.INTERNAL if visibility_name == "internal" else Visibility.PRIVATE
 
 
 @dataclass(frozen=True, slots=True)
-class ItemRead:
-    """An issue or pull request with what people wrote, without sections by ecos. An empty body is ``None``.
+class FetchedItem:
+    """An issue or pull request as read from GitHub, with what people wrote and without sections by ecos.
 
-    ``repository`` and ``number`` are its current place. ``reader.item_from`` adds the fields that have a default.
+    An empty body is None. ``repository`` and ``number`` are the item's current place.
+    ``reader.convert_issue`` adds the fields that have a default.
     """
 
     repository: RepoName
@@ -149,7 +175,8 @@ class ItemRead:
     labels: tuple[str, ...] = ()
     draft: bool = False
 
-    def snapshot(self, repo: RepoId, title: TextId, body: TextId | None) -> ItemSnapshot:
+    def to_snapshot(self, repo: RepoId, title: TextId, body: TextId | None) -> ItemSnapshot:
+        """Convert the item to its snapshot for the log, in which the ids ``title`` and ``body`` stand for its texts."""
         id_ = IssueId(repo, self.number)
         created = self.created_at
         updated = self.updated_at
@@ -167,11 +194,18 @@ class ItemRead:
 
 
 class Merge(Shape):
+    """The ``pull_request`` field of a pull request that appears as an issue. It says when the pull request
+    was merged.
+    """
+
     merged_at: object = None
 
 
 class Item(Shape):
-    """An issue, or a pull request: as itself (``merged_at``) or shown as an issue (``pull_request``)."""
+    """An issue or a pull request in GitHub's JSON.
+
+    A pull request appears either as itself, with ``merged_at``, or as an issue, with ``pull_request``.
+    """
 
     number: Id
     title: str
@@ -186,44 +220,56 @@ class Item(Shape):
     pull_request: Merge | None = None
     draft: object = None
 
-    def read(self, home: RepoName, deleted: Actor, kind: ItemKind | None = None) -> ItemRead:
-        """``kind``: needed for a pull request as itself. Recorded ``pinned`` events have no ``state``."""
+    def to_fetched_item(
+        self, repository: RepoName, deleted: Actor, kind: ItemKind | None = None
+    ) -> FetchedItem:
+        """Convert this JSON object to a ``FetchedItem`` of ``repository``. ``deleted`` stands for an author
+        whose account is gone.
+
+        ``kind`` is needed for a pull request that appears as itself. Recorded ``pinned`` events have no
+        ``state``.
+        """
         if self.merged_at or (self.pull_request and self.pull_request.merged_at):
             state = ItemState.MERGED
         else:
             closed = self.state == "closed" if self.state else self.closed_at is not None
             state = ItemState.CLOSED if closed else ItemState.OPEN
-        return ItemRead(
-            repository=home,
+        return FetchedItem(
+            repository=repository,
             number=self.number,
             kind=kind or (ItemKind.PULL_REQUEST if self.pull_request else ItemKind.ISSUE),
             state=state,
             title=self.title,
             body=strip_sections(self.body) or None,
-            author=actor(self.user, deleted),
-            created_at=instant(self.created_at),
-            updated_at=instant(self.updated_at),
+            author=to_actor(self.user, deleted),
+            created_at=to_instant(self.created_at),
+            updated_at=to_instant(self.updated_at),
             draft=self.draft is True and state is ItemState.OPEN,
         )
 
 
-def label_names(labels: object) -> tuple[str, ...]:
-    """A label is an object, or only its name. Anything else is skipped."""
-    listed = labels if isinstance(labels, list) else ()
-    names = [label.get("name") if isinstance(label, dict) else label for label in listed]
+def extract_label_names(labels: object) -> tuple[str, ...]:
+    """Return the names of ``labels``, each of which is an object or only a name. Anything else is skipped."""
+    entries = labels if isinstance(labels, list) else ()
+    names = [label.get("name") if isinstance(label, dict) else label for label in entries]
     return tuple([name for name in names if isinstance(name, str)])
 
 
-class MarkedIssue(Item):
+class IssueWithLabels(Item):
+    """An item together with its labels and assignees."""
+
     assignees: tuple[Account | None, ...] | None = None
     labels: object = None
 
-    def marks(self) -> Marks:
+    def extract_marks(self) -> Marks:
+        """Return the item's ``Marks``, which are derived from its assignees, labels, state reason and title."""
         logins = [user.login for user in self.assignees or () if user and user.login]
-        return build_marks(logins, label_names(self.labels), self.state_reason, self.title)
+        return build_marks(logins, extract_label_names(self.labels), self.state_reason, self.title)
 
 
-class Home(Named):
+class BranchRepository(ObjectWithId):
+    """The repository of a branch, with only its id and default branch."""
+
     default_branch: str | None = None
 
 
@@ -232,10 +278,11 @@ class Commit(Shape):
 
 
 class Branch(Commit):
-    """``repo`` is null once a fork is deleted."""
+    """The head or base branch of a pull request, with its commit."""
 
     ref: str = ""
-    repo: Home | None = None
+    repo: BranchRepository | None = None
+    """The repository of the branch, or None once a fork is deleted."""
 
 
 class Pull(Item):
@@ -243,17 +290,20 @@ class Pull(Item):
     base: Branch | None = None
     merged_by: Account | None = None
 
-    def branches(self, home: Home | None = None) -> Branches | None:
-        """``home``: its repository, by default that of its base. ``None`` if the default branch is not known."""
+    def extract_branches(self, repository: BranchRepository | None = None) -> Branches | None:
+        """Return the pull request's branches as the log stores them, or None if the default branch is not known.
+
+        ``repository`` is the pull request's repository, by default that of its base.
+        """
         base = self.base
         head = self.head
-        home = home or (base.repo if base else None)
-        if not (base and base.ref and head and home and home.default_branch):
+        repository = repository or (base.repo if base else None)
+        if not (base and base.ref and head and repository and repository.default_branch):
             return None
         return Branches.from_names(
-            None if base.ref == home.default_branch else base.ref,
-            head.ref if head.repo and head.repo.id == home.id else None,
-            instant(self.merged_at) if self.merged_at else Instant(0),
+            None if base.ref == repository.default_branch else base.ref,
+            head.ref if head.repo and head.repo.id == repository.id else None,
+            to_instant(self.merged_at) if self.merged_at else Instant(0),
             find_issue_number_in_branch(head.ref or ""),
         )
 
@@ -266,13 +316,16 @@ class Comment(Shape):
     user: Account | None = None
 
 
-def verdict_of(state: str | None) -> Verdict | None:
-    """``None`` for a review that only comments. REST writes the ``state`` in capitals, and webhooks do not."""
+def parse_review_verdict(state: str | None) -> Verdict | None:
+    """Return the verdict that a review's ``state`` means, or None for a review that only comments.
+
+    REST writes the ``state`` in capitals, and webhooks do not.
+    """
     return next((verdict for verdict in Verdict if verdict == (state or "").lower()), None)
 
 
-class Installation(Named):
-    """Old recordings contain times in seconds."""
+class Installation(ObjectWithId):
+    """An installation of the App in GitHub's JSON. Old recordings give its times in seconds."""
 
     account: Account | None = None
     updated_at: datetime | Annotated[int, msgspec.Meta(ge=0, le=2**40)] | None = None
@@ -280,5 +333,7 @@ class Installation(Named):
 
     @property
     def changed_at(self) -> Instant:
-        at = self.updated_at
-        return instant(at) if isinstance(at, datetime) else Instant((at or 0) * 1000)
+        updated = self.updated_at
+        return (
+            to_instant(updated) if isinstance(updated, datetime) else Instant((updated or 0) * 1000)
+        )

@@ -7,81 +7,100 @@ from typing import Any, Protocol
 
 from bot.vocabulary import InstallationId, RepoName
 
-GRAPHQL = "/graphql"
-"""The path of the GraphQL API. GitHub Enterprise Server has it beside ``/api/v3``, not below."""
-NOT_MODIFIED = "x-ecos-not-modified"
-"""Header of an answer from the client's cache, which GitHub confirmed."""
-REFUSED = "is refused"
-"""In the reason of an outcome, if GitHub or ecos refuses the user's token."""
-_JOB_LOG = re.compile(r"/repos/[^/]+/[^/]+/actions/jobs/[0-9]+/logs")
+GRAPHQL_PATH = "/graphql"
+"""The path of the GraphQL API. On GitHub Enterprise Server it is beside ``/api/v3``, not below it."""
+NOT_MODIFIED_HEADER = "x-ecos-not-modified"
+"""The header that marks an answer which comes from the client's cache after GitHub confirmed it."""
+TOKEN_REFUSED_PHRASE = "is refused"
+"""The words that the reason of an outcome contains if GitHub or ecos refuses the user's token."""
+_JOB_LOG_PATH = re.compile(r"/repos/[^/]+/[^/]+/actions/jobs/[0-9]+/logs")
 
 
 @dataclass(frozen=True, slots=True)
 class Call:
-    """One request. ``path`` starts with ``/`` and is relative to the API's address; no ``installation``: as the App.
-
-    ``body`` is JSON. The code that builds a path must quote the segments that come from people.
-    ``imports``: it reads a page of a large import of this repository, which a worker may do.
-    ``veto``: why it must not be sent any more, if so. A client that waits before it sends asks this after each wait.
-    ``etag``: the caller keeps it, so the client caches nothing, and the status may be 304. Empty for the first time.
-    """
+    """One request to GitHub's API."""
 
     installation: InstallationId | None
+    """The installation whose token is used, or None to call as the App."""
     method: str
     path: str
+    """The path, which starts with ``/`` and is relative to the API's URL.
+
+    The code that builds a path must quote the segments that come from people.
+    """
     query: tuple[tuple[str, str], ...] = ()
     body: Mapping[str, Any] | None = field(default=None, hash=False)
+    """The body, which is sent as JSON."""
     imports: RepoName | None = None
+    """The repository of whose large import this call reads a page, if it does. A worker may make such a call."""
     veto: Callable[[], Awaitable[str | None]] | None = field(
         default=None, compare=False, repr=False
     )
+    """A function that returns why the call must not be sent any more, if so. A client that waits before it
+    sends asks it after each wait.
+    """
     etag: str | None = None
+    """The ETag if the caller keeps it, or an empty string for the caller's first request.
+
+    The client then caches nothing, and the status may be 304.
+    """
 
     @property
-    def writes(self) -> bool:
-        query = self.body.get("query", "") if self.path == GRAPHQL and self.body else ""
+    def is_write(self) -> bool:
+        """Whether the call may change something on GitHub. A GraphQL query does not."""
+        query = self.body.get("query", "") if self.path == GRAPHQL_PATH and self.body else ""
         return self.method not in ("GET", "HEAD") and not query.startswith("query")
 
     @property
-    def reads_log(self) -> bool:
-        """Whether it asks for the log of a job. The body of a good answer is then a text: see ``evidence/``."""
-        return _JOB_LOG.fullmatch(self.path) is not None
+    def is_job_log_request(self) -> bool:
+        """Whether the call asks for the log of a job. The body of a successful answer is then a text: see
+        ``evidence/``.
+        """
+        return _JOB_LOG_PATH.fullmatch(self.path) is not None
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
-    """GitHub answered, with any status. Header names are lower case; ``body`` is decoded JSON, ``None`` when empty."""
+class GitHubAnswer:
+    """The outcome of a call that GitHub answered, with any status."""
 
     status: int
     headers: Mapping[str, str] = field(default_factory=dict)
+    """The headers, with their names in lower case."""
     body: Any = None
+    """The decoded JSON, or None if the body is empty."""
 
     @property
-    def counts(self) -> bool:
-        """Whether it counted against the hourly rate limit."""
-        return self.status != 304 and NOT_MODIFIED not in self.headers
+    def is_counted_by_rate_limit(self) -> bool:
+        """Whether the request counted against the hourly rate limit."""
+        return self.status != 304 and NOT_MODIFIED_HEADER not in self.headers
 
 
 @dataclass(frozen=True, slots=True)
 class NoAnswer:
-    """GitHub did not answer. ``sent``: the request may have taken effect, or may do so within some seconds."""
+    """The outcome of a call that GitHub did not answer."""
 
     reason: str
     sent: bool
+    """Whether the request may have taken effect, or may do so within some seconds."""
 
 
 @dataclass(frozen=True, slots=True)
 class NoToken:
-    """GitHub issues no token for ``installation``: it is suspended, or gone. Nothing was done."""
+    """The outcome of a call for whose ``installation`` GitHub issues no token, since it is suspended or gone.
+    Nothing was done.
+    """
 
     installation: InstallationId
     reason: str
 
 
-Outcome = Answer | NoAnswer | NoToken
+Outcome = GitHubAnswer | NoAnswer | NoToken
 
 
 class GitHub(Protocol):
-    """Sends one call once. Never repeats, never waits for limits, never raises for errors of GitHub or the network."""
+    """The interface that sends one call to GitHub, once.
+
+    It never retries, never waits for rate limits, and never raises for errors of GitHub or the network.
+    """
 
     async def send(self, call: Call) -> Outcome: ...

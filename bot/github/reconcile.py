@@ -1,4 +1,6 @@
-"""Reconcile: compares what GitHub lists as sent with what arrived. GitHub never sends anything again automatically.
+"""Finds missed webhooks by comparing the deliveries that GitHub lists as sent with those that arrived.
+
+GitHub never sends a delivery again automatically.
 
 https://docs.github.com/rest/apps/webhooks#list-deliveries-for-an-app-webhook
 """
@@ -10,18 +12,18 @@ from datetime import datetime
 from email.utils import parsedate_to_datetime
 
 from bot.errors import Outage
-from bot.github.objects import Shape, instant
-from bot.github.port import Answer, Call, Outcome
-from bot.github.reader import NotOffered, next_page, parsed, spoken
+from bot.github.objects import Shape, to_instant
+from bot.github.port import Call, GitHubAnswer, Outcome
+from bot.github.reader import NotOffered, build_next_page_call, parse_answer, require_answer
 from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
 
-IGNORED = 204
+IGNORED_DELIVERY_STATUS = 204
 """The status with which ecos answers a delivery that it does not handle, which is therefore not in the log."""
-PAGE_TRIES = 3
-"""For each page after the first, so that one error does not discard a long list."""
+MAX_TRIES_PER_PAGE = 3
+"""How often each page after the first is tried, so that one error does not discard a long list."""
 
 
-class _Attempt(Shape):
+class _AttemptJson(Shape):
     id: AttemptId
     guid: DeliveryId
     delivered_at: datetime
@@ -39,8 +41,8 @@ class _Delivery(Shape):
 
 
 @dataclass(frozen=True, slots=True)
-class Attempt:
-    """One attempt of GitHub to deliver a webhook. ``status``: that of the answer, 0 if there was none."""
+class DeliveryAttempt:
+    """One attempt of GitHub to deliver a webhook."""
 
     id: AttemptId
     delivery: DeliveryId
@@ -48,132 +50,159 @@ class Attempt:
     event: str
     action: str | None
     status: int
+    """The HTTP status of the answer that GitHub got, or 0 if it got none."""
 
 
 @dataclass(frozen=True, slots=True)
-class Window:
-    """From ``since`` to before ``before``, both by our clock. GitHub gives whole seconds.
+class DeliveryWindow:
+    """The period whose deliveries are checked: from ``since`` to just before ``before``, both by our clock.
 
-    ``grace``: how old, by GitHub's clock, a delivery must be before it is looked for.
+    GitHub gives its times in whole seconds.
     """
 
     since: Instant
     before: Instant
     grace: Duration = Duration(0)
+    """How old a delivery must be, by GitHub's clock, before it is looked for."""
 
-    def cut(self, theirs: Instant | None) -> Instant:
-        """The end of what can be checked: a clock that is ahead must not skip what GitHub has not sent yet."""
-        return self.before if theirs is None else min(self.before, Instant(theirs - self.grace))
+    def compute_end(self, github_now: Instant | None) -> Instant:
+        """Return the end of the period that can be checked at GitHub's time ``github_now``.
 
-    def precedes(self, at: Instant) -> bool:
-        return at < self.since - self.since % 1000
+        If our clock is ahead, it must not skip deliveries that GitHub has not sent yet.
+        """
+        return (
+            self.before
+            if github_now is None
+            else min(self.before, Instant(github_now - self.grace))
+        )
+
+    def starts_after(self, moment: Instant) -> bool:
+        """Return whether the window, with its start rounded down to a whole second, begins after ``moment``."""
+        return moment < self.since - self.since % 1000
 
 
 @dataclass(frozen=True, slots=True)
-class Comparison:
-    """What is missing among all that was sent before ``upto``. ``awaited``: sent later, and not here yet."""
+class MissedDeliveries:
+    """The deliveries that did not arrive, among all that GitHub sent before ``upto``."""
 
-    missing: tuple[Attempt, ...]
+    missing: tuple[DeliveryAttempt, ...]
     upto: Instant
-    awaited: tuple[Attempt, ...] = field(default=(), compare=False)
+    awaited: tuple[DeliveryAttempt, ...] = field(default=(), compare=False)
+    """The deliveries that were sent from ``upto`` on and have not arrived yet."""
 
 
-async def reconcile(
-    window: Window, here: Callable[[Attempt], bool], send: Callable[[Call], Awaitable[Outcome]]
-) -> Comparison | None:
-    """The last attempt of each delivery of ``window`` that did not arrive, oldest first.
+async def find_missed_deliveries(
+    window: DeliveryWindow,
+    has_arrived: Callable[[DeliveryAttempt], bool],
+    send: Callable[[Call], Awaitable[Outcome]],
+) -> MissedDeliveries | None:
+    """Return the last attempt of each delivery in ``window`` that did not arrive, oldest first.
 
-    The status is not reliable: a refused connection looks like many others, and another server may have answered 200.
-    So ``here`` decides. ``None``: this GitHub has no such list. Raises Outage if GitHub gives no usable answer.
+    The status of an attempt is not reliable: a refused connection looks like many other failures, and another
+    server may have answered 200. So ``has_arrived`` decides. Return None if this GitHub has no list of
+    deliveries. Raises Outage if GitHub gives no usable answer.
     """
-    newest: dict[DeliveryId, Attempt] = {}
+    newest: dict[DeliveryId, DeliveryAttempt] = {}
     ignored: set[DeliveryId] = set()
     upto: Instant | None = None
-    call: Call | None = attempts_call()
+    call: Call | None = build_delivery_attempts_call()
     while call is not None:
-        outcome, page = await _page(call, send, 1 if upto is None else PAGE_TRIES)
+        outcome, page = await _fetch_page_with_retry(
+            call, send, 1 if upto is None else MAX_TRIES_PER_PAGE
+        )
         if page is None:
             return None
-        upto = window.cut(date_of(outcome)) if upto is None else upto
+        upto = window.compute_end(read_date_header(outcome)) if upto is None else upto
         for attempt in page:
             newest.setdefault(attempt.delivery, attempt)
-            if attempt.status == IGNORED:
+            if attempt.status == IGNORED_DELIVERY_STATUS:
                 ignored.add(attempt.delivery)
-        over = all(window.precedes(attempt.at) for attempt in page)
-        call = None if over else next_page(call, outcome)
-    asked = [one for one in newest.values() if one.delivery not in ignored]
+        is_past_window = all(window.starts_after(attempt.at) for attempt in page)
+        call = None if is_past_window else build_next_page_call(call, outcome)
+    expected = [attempt for attempt in newest.values() if attempt.delivery not in ignored]
     end = window.before if upto is None else upto
-    sent = (one for one in asked if not window.precedes(one.at) and one.at < end)
-    missing = sorted((one for one in sent if not here(one)), key=lambda one: (one.at, one.id))
-    awaited = (attempt for attempt in asked if attempt.at >= end and not here(attempt))
-    return Comparison(tuple(missing), end, tuple(awaited))
+    sent = (
+        attempt for attempt in expected if not window.starts_after(attempt.at) and attempt.at < end
+    )
+    missing = sorted(
+        (attempt for attempt in sent if not has_arrived(attempt)),
+        key=lambda attempt: (attempt.at, attempt.id),
+    )
+    awaited = (attempt for attempt in expected if attempt.at >= end and not has_arrived(attempt))
+    return MissedDeliveries(tuple(missing), end, tuple(awaited))
 
 
-async def _page(
+async def _fetch_page_with_retry(
     call: Call, send: Callable[[Call], Awaitable[Outcome]], tries: int
-) -> tuple[Outcome, tuple[Attempt, ...] | None]:
+) -> tuple[Outcome, tuple[DeliveryAttempt, ...] | None]:
     outcome = await send(call)
     try:
-        return outcome, read_attempts(outcome)
+        return outcome, read_delivery_attempts(outcome)
     except Outage:
         if tries == 1:
             raise
-    return await _page(call, send, tries - 1)
+    return await _fetch_page_with_retry(call, send, tries - 1)
 
 
-def attempts_call() -> Call:
-    """Newest first."""
+def build_delivery_attempts_call() -> Call:
+    """Build the request for GitHub's attempts to deliver webhooks, newest first."""
     return Call(None, "GET", "/app/hook/deliveries", (("per_page", "100"),))
 
 
-def read_attempts(outcome: Outcome) -> tuple[Attempt, ...] | None:
-    """One page; ``None`` from a GitHub that has no such list."""
-    answer = spoken(outcome, "deliveries")
+def read_delivery_attempts(outcome: Outcome) -> tuple[DeliveryAttempt, ...] | None:
+    """Return the delivery attempts of one page, or None if this GitHub has no such list."""
+    answer = require_answer(outcome, "deliveries")
     if answer.status == 404:
         return None
     return tuple(
-        Attempt(
-            id=a.id,
-            delivery=a.guid,
-            at=instant(a.delivered_at),
-            event=a.event,
-            action=a.action,
-            status=a.status_code,
+        DeliveryAttempt(
+            id=attempt.id,
+            delivery=attempt.guid,
+            at=to_instant(attempt.delivered_at),
+            event=attempt.event,
+            action=attempt.action,
+            status=attempt.status_code,
         )
-        for a in parsed(answer, list[_Attempt], "deliveries")
+        for attempt in parse_answer(answer, list[_AttemptJson], "deliveries")
     )
 
 
-def delivery_call(attempt: AttemptId) -> Call:
-    """https://docs.github.com/rest/apps/webhooks#get-a-delivery-for-an-app-webhook."""
+def build_delivery_call(attempt: AttemptId) -> Call:
+    """Build the request for one delivery attempt with its payload.
+
+    https://docs.github.com/rest/apps/webhooks#get-a-delivery-for-an-app-webhook
+    """
     return Call(None, "GET", f"/app/hook/deliveries/{attempt}")
 
 
-def read_delivery(outcome: Outcome) -> bytes:
-    """The payload that GitHub sent, as JSON. These are not the bytes that were signed.
+def read_delivery_payload(outcome: Outcome) -> bytes:
+    """Return the payload that GitHub sent, as JSON. These are not the bytes that were signed.
 
-    Raises NotOffered if GitHub does not show it, and Outage if it gives no usable answer.
+    Raises NotOffered if GitHub does not show the payload, and Outage if it gives no usable answer.
     """
-    payload = parsed(outcome, _Delivery, "a delivery").request.payload
+    payload = parse_answer(outcome, _Delivery, "a delivery").request.payload
     if payload is None:
         raise NotOffered("GitHub shows a delivery without its payload")
     return json.dumps(payload).encode()
 
 
-def redelivery_call(attempt: AttemptId) -> Call:
-    """https://docs.github.com/rest/apps/webhooks#redeliver-a-delivery-for-an-app-webhook."""
+def build_redelivery_call(attempt: AttemptId) -> Call:
+    """Build the request that asks GitHub to send a delivery again.
+
+    https://docs.github.com/rest/apps/webhooks#redeliver-a-delivery-for-an-app-webhook
+    """
     return Call(None, "POST", f"/app/hook/deliveries/{attempt}/attempts")
 
 
-def read_redelivery(outcome: Outcome) -> bool:
-    """Whether GitHub will send it again. Raises Outage if GitHub gives no usable answer."""
-    answer = spoken(outcome, "a redelivery")
+def is_redelivery_accepted(outcome: Outcome) -> bool:
+    """Return whether GitHub will send the delivery again. Raises Outage if GitHub gives no usable answer."""
+    answer = require_answer(outcome, "a redelivery")
     return answer.status == 202
 
 
-def date_of(outcome: Outcome) -> Instant | None:
-    """GitHub's time (RFC 9110 §6.6.1); None if the answer has no date."""
-    text = outcome.headers.get("date", "") if isinstance(outcome, Answer) else ""
+def read_date_header(outcome: Outcome) -> Instant | None:
+    """Return GitHub's time from the ``Date`` header (RFC 9110 §6.6.1), or None if the outcome has no date."""
+    text = outcome.headers.get("date", "") if isinstance(outcome, GitHubAnswer) else ""
     try:
         return Instant(int(parsedate_to_datetime(text).timestamp()) * 1000)
     except ValueError:

@@ -1,58 +1,70 @@
-"""What GitHub knows about the App: its permissions, where its webhooks go, where it is installed. For ``ecos doctor``.
+"""Fetches for ``ecos doctor`` what GitHub knows about the App: its permissions, where its webhooks go, and
+where it is installed.
 
-Answers are passed on as they are, and not checked.
+Answers are passed on as they are, without validation.
 """
 
 import re
 from collections.abc import Mapping
 from typing import Any
 
-from bot.github.port import Answer, Call, GitHub
-from bot.github.reader import next_page
+from bot.github.port import Call, GitHub, GitHubAnswer
+from bot.github.reader import build_next_page_call
 from bot.vocabulary import InstallationId
 
-APP = "/app"
-HOOK = "/app/hook/config"
-INSTALLATIONS = "/app/installations"
-RATE_LIMIT = "/rate_limit"
-DELIVERIES = "/app/hook/deliveries"
-USER = "/user"
-SCOPES = "x-oauth-scopes"
-EXPIRY = "github-authentication-token-expiration"
-_PATHS = frozenset({USER, APP, HOOK, INSTALLATIONS, RATE_LIMIT, DELIVERIES})
-_REPOSITORY = re.compile(r"/repos/[\w.-]+/[\w.-]+(?:/rules/branches/[\w.%-]+)?", re.ASCII)
+APP_PATH = "/app"
+WEBHOOK_CONFIG_PATH = "/app/hook/config"
+INSTALLATIONS_PATH = "/app/installations"
+RATE_LIMIT_PATH = "/rate_limit"
+DELIVERIES_PATH = "/app/hook/deliveries"
+USER_PATH = "/user"
+SCOPES_HEADER = "x-oauth-scopes"
+TOKEN_EXPIRY_HEADER = "github-authentication-token-expiration"
+_ALLOWED_PATHS = frozenset(
+    {USER_PATH, APP_PATH, WEBHOOK_CONFIG_PATH, INSTALLATIONS_PATH, RATE_LIMIT_PATH, DELIVERIES_PATH}
+)
+_ALLOWED_REPOSITORY_PATH = re.compile(
+    r"/repos/[\w.-]+/[\w.-]+(?:/rules/branches/[\w.%-]+)?", re.ASCII
+)
 
-_HEADERS = ("date", SCOPES, EXPIRY)
-_PAGE = (("per_page", "100"),)
+_FORWARDED_HEADERS = ("date", SCOPES_HEADER, TOKEN_EXPIRY_HEADER)
+_PAGE_SIZE_QUERY = (("per_page", "100"),)
 
 
-def may_ask(path: str) -> bool:
-    """Whether ``path`` may be requested: the App, the user, a repository itself, and the rules of its branches.
+def is_allowed_path(path: str) -> bool:
+    """Return whether ``path`` may be requested. Allowed are the App, the user, a repository itself, and the
+    rules of its branches.
 
-    https://docs.github.com/rest/apps, https://docs.github.com/rest/rate-limit, https://docs.github.com/rest/repos/rules
+    https://docs.github.com/rest/apps, https://docs.github.com/rest/rate-limit,
+    https://docs.github.com/rest/repos/rules
     """
-    return path in _PATHS or (_REPOSITORY.fullmatch(path) is not None and ".." not in path)
+    return path in _ALLOWED_PATHS or (
+        _ALLOWED_REPOSITORY_PATH.fullmatch(path) is not None and ".." not in path
+    )
 
 
-async def ask(github: GitHub, path: str, installation: int | None) -> Mapping[str, Any]:
-    """Request all pages and return the answer as JSON: ``status``, ``headers`` and ``body``, or a ``reason``.
+async def fetch_raw_answer(
+    github: GitHub, path: str, installation: int | None
+) -> Mapping[str, Any]:
+    """Request all pages of ``path`` and return the answer as JSON: ``status``, ``headers`` and ``body``, or a
+    ``reason`` if there is none.
 
     Of the deliveries, only the newest page is read.
     """
-    query = _PAGE if path in (INSTALLATIONS, DELIVERIES) else ()
+    query = _PAGE_SIZE_QUERY if path in (INSTALLATIONS_PATH, DELIVERIES_PATH) else ()
     caller = None if installation is None else InstallationId(installation)
     call = Call(caller, "GET", path, query)
-    listed = []
+    entries = []
     while True:
         outcome = await github.send(call)
-        if not isinstance(outcome, Answer):
+        if not isinstance(outcome, GitHubAnswer):
             return {"reason": outcome.reason}
-        onward = next_page(call, outcome)
+        next_call = build_next_page_call(call, outcome)
         if isinstance(outcome.body, list):
-            listed += outcome.body
-        if onward is None or path == DELIVERIES:
+            entries += outcome.body
+        if next_call is None or path == DELIVERIES_PATH:
             break
-        call = onward
-    headers = {name: value for name, value in outcome.headers.items() if name in _HEADERS}
-    body = listed if isinstance(outcome.body, list) else outcome.body
+        call = next_call
+    headers = {name: value for name, value in outcome.headers.items() if name in _FORWARDED_HEADERS}
+    body = entries if isinstance(outcome.body, list) else outcome.body
     return {"status": outcome.status, "headers": headers, "body": body}

@@ -126,7 +126,7 @@ class Access:
         )
         if installation is None:
             raise UserMistake("ecos cannot look up users before the App is installed")
-        user = reader.read_user(await self.github.send(reader.user_call(installation, login)))
+        user = reader.read_user(await self.github.send(reader.build_user_call(installation, login)))
         if user is None:
             raise UserMistake(f"GitHub has no user {quoted(login)}")
         return user
@@ -167,7 +167,7 @@ class Access:
         now = self._now()
         if known is None or known.installation is None or known.is_out_of_reach:
             return _Role(Permission.NONE, now)
-        call = reader.permission_call(known.installation, known.snapshot.name, user.login)
+        call = reader.build_permission_call(known.installation, known.snapshot.name, user.login)
         try:
             return _Role(reader.read_permission(await self.github.send(call), user.id), now)
         except reader.NotOffered:  # as in a suspended installation, which must not stop all readers

@@ -78,11 +78,13 @@ class LabelNames:
         home = self._state().repositories.get(repo)
         if home is None or home.installation is None:
             return None
-        path = f"{reader.repository_path(home.snapshot.name)}/{path}"
+        path = f"{reader.build_repository_path(home.snapshot.name)}/{path}"
         call = Call(home.installation, "GET", path, (("per_page", "100"),))
         try:
-            labels = await listing.whole(
-                self._github.send, call, lambda page: reader.parsed(page, list[_Label], "labels")
+            labels = await listing.fetch_all_pages(
+                self._github.send,
+                call,
+                lambda page: reader.parse_answer(page, list[_Label], "labels"),
             )
         except Outage:
             return None

@@ -3,7 +3,12 @@
 from bot.errors import Outage
 from bot.github.objects import Shape
 from bot.github.port import Call, GitHub
-from bot.github.reader import next_page, parsed, repository_path, spoken
+from bot.github.reader import (
+    build_next_page_call,
+    build_repository_path,
+    parse_answer,
+    require_answer,
+)
 from bot.vocabulary import IssueRef
 
 
@@ -13,15 +18,15 @@ class _BodyResponse(Shape):
 
 async def post_comment_once(github: GitHub, pull: IssueRef, body: str, mark: str) -> None:
     """Post ``body`` on ``pull``, unless its description or one of its comments contains ``mark``. Raises Outage."""
-    path = f"{repository_path(pull.repo)}/issues/{pull.number}"
-    texts = [parsed(await github.send(Call(None, "GET", path)), _BodyResponse, str(pull))]
+    path = f"{build_repository_path(pull.repo)}/issues/{pull.number}"
+    texts = [parse_answer(await github.send(Call(None, "GET", path)), _BodyResponse, str(pull))]
     page: Call | None = Call(None, "GET", f"{path}/comments", (("per_page", "100"),))
     while page:
         outcome = await github.send(page)
-        texts += parsed(outcome, list[_BodyResponse], f"the comments on {pull}")
-        page = next_page(page, outcome)
+        texts += parse_answer(outcome, list[_BodyResponse], f"the comments on {pull}")
+        page = build_next_page_call(page, outcome)
     if not any(mark in (text.body or "") for text in texts):
         outcome = await github.send(Call(None, "POST", f"{path}/comments", body={"body": body}))
-        answer = spoken(outcome, f"a comment on {pull}")
+        answer = require_answer(outcome, f"a comment on {pull}")
         if answer.status != 201:
             raise Outage(f"GitHub refused a comment on {pull} with {answer.status}")

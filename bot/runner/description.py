@@ -10,8 +10,8 @@ from dataclasses import dataclass
 
 from bot.errors import Outage
 from bot.features.claims.runs.arguments import Job, Joint
-from bot.github.own.agent_mark import write_agent_mark
-from bot.github.writes.marker import digest
+from bot.github.own.agent_mark import render_agent_mark
+from bot.github.writes.marker import hash_text
 from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed
 from bot.text.escape import quote_as_code
 from bot.text.hidden import strip_hidden_text, strip_invisible_characters
@@ -71,7 +71,7 @@ def render_commit_subject(job: Job) -> str:
 
 def render_report_marker(job: Job, report: Report) -> str:
     """Return the hidden marker line that identifies the description or comment with this report."""
-    return write_agent_mark(digest(f"{job.turn} {report}"))
+    return render_agent_mark(hash_text(f"{job.turn} {report}"))
 
 
 def render_update_comment(job: Job, report: Report) -> str:
@@ -118,7 +118,7 @@ def render_joint_pull_title(job: Job, joint: Joint) -> str:
 def render_joint_pull_opening(job: Job, joint: Joint, template: str) -> str:
     """Return the text with which a plan's joint pull request begins, before the sections of its issues."""
     return _join_blocks(
-        write_agent_mark(digest(joint.branch)),
+        render_agent_mark(hash_text(joint.branch)),
         _get_texts(job).joint_opening(),
         _render_pull_template(template, f"Closes #{job.number}", MAX_PART_LENGTH),
     )
@@ -129,7 +129,7 @@ def add_issue_section(description: str, job: Job, report: Report, issue: str) ->
 
     ``issue`` is the issue's text. Raises Outage if not even the lines that close the issue fit.
     """
-    mark = write_agent_mark(digest(f"section {job.number}"))
+    mark = render_agent_mark(hash_text(f"section {job.number}"))
     if mark in description:
         return description
     external_dependencies = (

@@ -20,8 +20,8 @@ from githubkit.throttling import LocalThrottler
 
 from bot.github.app_auth import UserAuth
 from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
-from bot.github.limits import is_limit
-from bot.github.port import Answer, Call, NoAnswer, Outcome
+from bot.github.limits import is_rate_limited
+from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.system.network.clients import create_transport
 from bot.system.network.failures import describe_connection_error
 
@@ -98,9 +98,13 @@ class RunnerGitHub:
         """Send a call. It is repeated only if it had no effect: after a rate limit, or with a renewed token."""
         token = self._auth.token
         outcome = await self._send_request(call)
-        if _is_unauthorized(outcome) and await self._auth.renewed(token):
+        if _is_unauthorized(outcome) and await self._auth.try_renew_token(token):
             outcome = await self._send_request(call)
-        return NoAnswer(self._auth.refusal, sent=False) if _is_unauthorized(outcome) else outcome
+        return (
+            NoAnswer(self._auth.refusal_message, sent=False)
+            if _is_unauthorized(outcome)
+            else outcome
+        )
 
     async def _send_request(self, call: Call) -> Outcome:
         try:
@@ -120,14 +124,14 @@ class RunnerGitHub:
         except TimeoutError:
             return NoAnswer(f"no answer within {TIMEOUT_SECONDS:g} s", sent=True)
         except _RateLimitTooLong:
-            return Answer(429)
+            return GitHubAnswer(429)
         return self._parse_response(response.raw_response)
 
-    def _parse_response(self, response: httpx.Response) -> Answer:
+    def _parse_response(self, response: httpx.Response) -> GitHubAnswer:
         content: bytes | None = response.content
         if not response.is_success:
             content = remove_token(self._auth.token.value, content)
-        return Answer(response.status_code, dict(response.headers), decode_json(content))
+        return GitHubAnswer(response.status_code, dict(response.headers), decode_json(content))
 
     async def _authorize(self, request: httpx.Request) -> None:
         """Add the current token to ``request``, unless it goes to another host. This also runs for each redirect."""
@@ -140,7 +144,7 @@ class RunnerGitHub:
         if isinstance(error, RateLimitExceeded):
             # githubkit would take 0 for a minute.
             seconds = min(max(error.retry_after.total_seconds(), 1), MAX_RATE_LIMIT_SECONDS)
-        elif isinstance(error, RequestFailed) and is_limit(
+        elif isinstance(error, RequestFailed) and is_rate_limited(
             self._parse_response(error.exc.response)
         ):
             seconds = DEFAULT_RATE_LIMIT_SECONDS  # githubkit knows a limit only by its headers
@@ -159,4 +163,4 @@ async def _repair_rate_limit_headers(response: httpx.Response) -> None:
 
 
 def _is_unauthorized(outcome: Outcome) -> bool:
-    return isinstance(outcome, Answer) and outcome.status == 401
+    return isinstance(outcome, GitHubAnswer) and outcome.status == 401

@@ -9,9 +9,15 @@ from typing import Literal
 from urllib.parse import urlsplit
 
 from bot.errors import Outage
-from bot.github.objects import ItemRead, Named, Shape, parse
-from bot.github.port import Answer, Call, GitHub
-from bot.github.reader import if_present, parsed, read_item, repository_path, spoken
+from bot.github.objects import FetchedItem, ObjectWithId, Shape, parse_shape
+from bot.github.port import Call, GitHub, GitHubAnswer
+from bot.github.reader import (
+    build_repository_path,
+    parse_answer,
+    parse_if_present,
+    read_item,
+    require_answer,
+)
 from bot.system.network.proxies import LOOPBACK_HOSTS
 from bot.vocabulary import IssueRef, RepoName
 
@@ -20,7 +26,7 @@ class UnreadableRepository(Outage):
     """Raised for a repository that does not exist, or that the token cannot read."""
 
 
-class RemoteRepository(Named):
+class RemoteRepository(ObjectWithId):
     """A repository on GitHub, with its clone address and default branch."""
 
     clone_url: str
@@ -79,8 +85,8 @@ class PullRequestClient:
 
     async def fetch_repository(self, repo: RepoName) -> RemoteRepository:
         """Fetch ``repo``, and check that its clone address is on the host of the API."""
-        outcome = await self.github.send(Call(None, "GET", repository_path(repo)))
-        remote = if_present(outcome, RemoteRepository, f"the repository {repo}")
+        outcome = await self.github.send(Call(None, "GET", build_repository_path(repo)))
+        remote = parse_if_present(outcome, RemoteRepository, f"the repository {repo}")
         if remote is None:
             raise UnreadableRepository(
                 f"cannot clone {repo}: it does not exist, or your token cannot read it"
@@ -92,42 +98,48 @@ class PullRequestClient:
     async def find_last_pushed_repository(self) -> RepoName | None:
         """Find the user's own repository with the newest push that is not archived."""
         call = Call(None, "GET", "/user/repos", (("affiliation", "owner"), ("sort", "pushed")))
-        listed = parsed(await self.github.send(call), list[_ListedRepository], "your repositories")
+        listed = parse_answer(
+            await self.github.send(call), list[_ListedRepository], "your repositories"
+        )
         names = (repository.full_name for repository in listed if not repository.archived)
         return next((RepoName(*name.split("/")) for name in names), None)
 
     async def list_root_files(self, repo: RepoName) -> set[str]:
         """Return the names in the root of the default branch. An empty repository has none."""
-        outcome = await self.github.send(Call(None, "GET", f"{repository_path(repo)}/contents/"))
-        answer = spoken(outcome, f"the files of {repo}")
+        outcome = await self.github.send(
+            Call(None, "GET", f"{build_repository_path(repo)}/contents/")
+        )
+        answer = require_answer(outcome, f"the files of {repo}")
         if answer.status == 404:
             return set()
-        return {file.name for file in parsed(answer, list[_FileResponse], f"the files of {repo}")}
+        return {
+            file.name for file in parse_answer(answer, list[_FileResponse], f"the files of {repo}")
+        }
 
     async def has_issue_ended(self, ref: IssueRef) -> bool:
         """Return whether the issue is closed, deleted or transferred.
 
         An issue that the token cannot see does not count, since it may still be open.
         """
-        path = f"{repository_path(ref.repo)}/issues/{ref.number}"
-        answer = spoken(await self.github.send(Call(None, "GET", path)), str(ref))
+        path = f"{build_repository_path(ref.repo)}/issues/{ref.number}"
+        answer = require_answer(await self.github.send(Call(None, "GET", path)), str(ref))
         if answer.status == 410:
             return True
-        issue = if_present(answer, _IssueResponse, str(ref))
+        issue = parse_if_present(answer, _IssueResponse, str(ref))
         if issue is None:
             return False
         return issue.state == "closed" or issue.number != ref.number
 
-    async def fetch_issue(self, ref: IssueRef) -> ItemRead | None:
+    async def fetch_issue(self, ref: IssueRef) -> FetchedItem | None:
         """Return the issue as GitHub shows it now, or ``None`` if it is gone."""
-        path = f"{repository_path(ref.repo)}/issues/{ref.number}"
+        path = f"{build_repository_path(ref.repo)}/issues/{ref.number}"
         return read_item(await self.github.send(Call(None, "GET", path)))
 
     async def add_label(self, ref: IssueRef, label: str) -> None:
-        path = f"{repository_path(ref.repo)}/issues/{ref.number}/labels"
+        path = f"{build_repository_path(ref.repo)}/issues/{ref.number}/labels"
         subject = f"a label for {ref}"
         outcome = await self.github.send(Call(None, "POST", path, body={"labels": [label]}))
-        answer = spoken(outcome, subject)
+        answer = require_answer(outcome, subject)
         if answer.status != 200:
             raise Outage(
                 f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
@@ -145,34 +157,39 @@ class PullRequestClient:
             return existing
         base = (await self.fetch_repository(ref.repo)).default_branch
         payload = {"title": title, "body": body, "head": branch, "base": base}
-        path = f"{repository_path(ref.repo)}/pulls"
+        path = f"{build_repository_path(ref.repo)}/pulls"
         subject = f"a pull request for {ref}"
         outcome = await self.github.send(Call(None, "POST", path, body=payload | {"draft": True}))
         if (
-            isinstance(outcome, Answer)
+            isinstance(outcome, GitHubAnswer)
             and "draft pull requests are not" in _extract_error_message(outcome).lower()
         ):
             outcome = await self.github.send(Call(None, "POST", path, body=payload))
-        if isinstance(outcome, Answer) and outcome.status == 201:
+        if isinstance(outcome, GitHubAnswer) and outcome.status == 201:
             return PullRequest(
-                parse(outcome.body, _PullResponse, subject).number, "open", created=True, base=base
+                parse_shape(outcome.body, _PullResponse, subject).number,
+                "open",
+                created=True,
+                base=base,
             )
         # The answer may have been lost, or an earlier request arrived late. GitHub allows one for each branch.
         if (existing := await self.find_branch_pull(ref.repo, branch)) and existing.state == "open":
             return existing
-        answer = spoken(outcome, subject)
+        answer = require_answer(outcome, subject)
         raise Outage(
             f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
         )
 
     async def read_description(self, pull: IssueRef) -> str:
-        call = Call(None, "GET", f"{repository_path(pull.repo)}/pulls/{pull.number}")
-        return parsed(await self.github.send(call), _DescriptionResponse, str(pull)).body or ""
+        call = Call(None, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")
+        return (
+            parse_answer(await self.github.send(call), _DescriptionResponse, str(pull)).body or ""
+        )
 
     async def write_description(self, pull: IssueRef, body: str) -> None:
-        path = f"{repository_path(pull.repo)}/issues/{pull.number}"
+        path = f"{build_repository_path(pull.repo)}/issues/{pull.number}"
         subject = f"the description of {pull}"
-        answer = spoken(
+        answer = require_answer(
             await self.github.send(Call(None, "PATCH", path, body={"body": body})), subject
         )
         if answer.status != 200:
@@ -183,8 +200,8 @@ class PullRequestClient:
     async def find_branch_pull(self, repo: RepoName, branch: str) -> PullRequest | None:
         """Return the open pull request of ``branch``, or else its newest one, or None if it has none."""
         query = (("head", f"{repo.owner}:{branch}"), ("state", "all"), ("per_page", "100"))
-        call = Call(None, "GET", f"{repository_path(repo)}/pulls", query)
-        pulls = parsed(
+        call = Call(None, "GET", f"{build_repository_path(repo)}/pulls", query)
+        pulls = parse_answer(
             await self.github.send(call), list[_PullResponse], f"the pull requests of {repo}"
         )
         pull = max(
@@ -199,7 +216,7 @@ class PullRequestClient:
         )
 
 
-def _extract_error_message(answer: Answer) -> str:
+def _extract_error_message(answer: GitHubAnswer) -> str:
     """Return GitHub's error message from ``answer``, together with its messages about single fields."""
     body = answer.body if isinstance(answer.body, dict) else {}
     errors = body["errors"] if isinstance(body.get("errors"), list) else []

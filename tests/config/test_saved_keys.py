@@ -18,7 +18,7 @@ from cryptography.hazmat.primitives.serialization import (
 from bot.config.given import as_given
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured
-from bot.github.app_auth import load_key
+from bot.github.app_auth import load_private_key
 from tests.config.variants import SAME, Save
 from tests.lab.sandbox.client import private_key
 
@@ -28,7 +28,7 @@ MODEL = REST | {"ECOS_PRIVATE_KEY": "a key", "ECOS_LLM": "openai/some-model"}
 
 @cache
 def key() -> RSAPrivateKey:
-    return load_key(private_key())
+    return load_private_key(private_key())
 
 
 def opened(form: PrivateFormat, *password: bytes) -> str:
@@ -72,9 +72,9 @@ def test_the_apps_key_is_the_same_however_it_was_saved(tmp_path: Path, save: Sav
     file = tmp_path / "key.pem"
     file.write_bytes(save(private_key()))
 
-    read = read_settings(REST | {"ECOS_PRIVATE_KEY_PATH": str(file)}, load_key)
+    read = read_settings(REST | {"ECOS_PRIVATE_KEY_PATH": str(file)}, load_private_key)
 
-    assert load_key(read.private_key).private_numbers() == key().private_numbers()
+    assert load_private_key(read.private_key).private_numbers() == key().private_numbers()
 
 
 @pytest.mark.parametrize(("made", "cause"), WRONG.values(), ids=WRONG)
@@ -85,7 +85,7 @@ def test_what_is_not_the_apps_key_is_refused_with_the_cause(
     file.write_text(text)
 
     with pytest.raises(Misconfigured) as refused:
-        read_settings(REST | {"ECOS_PRIVATE_KEY_PATH": str(file)}, load_key)
+        read_settings(REST | {"ECOS_PRIVATE_KEY_PATH": str(file)}, load_private_key)
 
     told = str(refused.value)
     assert told.startswith("ECOS_PRIVATE_KEY_PATH ")
@@ -111,4 +111,6 @@ def test_a_key_in_the_environment_is_read_on_one_line_and_in_quotes() -> None:
     for text in (private_key().replace("\n", " "), private_key().replace("\n", "\\n")):
         given = as_given({"ECOS_PRIVATE_KEY": f'"{text}"'})
 
-        assert load_key(given["ECOS_PRIVATE_KEY"]).private_numbers() == key().private_numbers()
+        assert (
+            load_private_key(given["ECOS_PRIVATE_KEY"]).private_numbers() == key().private_numbers()
+        )

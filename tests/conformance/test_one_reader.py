@@ -12,7 +12,7 @@ import pytest
 from bot.frozen import replace
 from bot.github import listing, reader
 from bot.github.objects import GHOST, NOBODY
-from bot.github.port import Answer
+from bot.github.port import GitHubAnswer
 from bot.record.inbound import CommentWritten, ItemWritten
 from bot.record.snapshots import Actor
 from bot.vocabulary import DeliveryId, TextId, Visibility
@@ -24,8 +24,8 @@ EVERY = 10
 """Of the real items and comments, each tenth is compared, and all by deleted accounts."""
 
 
-def ok(body: object) -> Answer:
-    return Answer(200, body=body)
+def ok(body: object) -> GitHubAnswer:
+    return GitHubAnswer(200, body=body)
 
 
 def as_in_rest(author: Actor) -> Actor:
@@ -49,7 +49,7 @@ def compare(event: str, payload: Json) -> Counter[str]:
     if "issue" in payload:
         item = reader.read_item(ok(payload["issue"]))
         assert item is not None
-        snapshot = item.snapshot(home.id, ids[item.title], ids.get(item.body))
+        snapshot = item.to_snapshot(home.id, ids[item.title], ids.get(item.body))
         assert snapshot == replace(written.item, author=as_in_rest(written.item.author))
         compared["items"] += 1
         if isinstance(written, ItemWritten) and written.marks is not None:
@@ -64,7 +64,7 @@ def compare(event: str, payload: Json) -> Counter[str]:
         compared["comments"] += 1
         compared["by deleted accounts"] += comment.author == GHOST
     elif "pull_request" in payload:
-        (head,) = listing.read_heads(ok([payload["pull_request"]]))
+        (head,) = listing.read_pull_heads(ok([payload["pull_request"]]))
         assert head.commit == written.head
         if "repo" in payload["pull_request"]["base"]:  # the real recordings leave it out
             assert head.branches == written.branches
@@ -107,7 +107,7 @@ def test_real_rest_answers_read_as_webhooks(conformance_data: Path) -> None:
         ):
             items = {item["number"]: item for item in recorded[parents]}
             for comment in sample(recorded[listed]):
-                item = items[reader.number_at(comment[f"{key}_url"])]
+                item = items[reader.parse_item_number(comment[f"{key}_url"])]
                 compared += compare(event, home | {key: item, "comment": comment})
 
     assert set(compared) >= {"items", "with labels", "comments", "by deleted accounts"}

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.features.claims.runs.operations import PREVIEW
-from bot.github.own.seal import sealed
+from bot.github.own.seal import append_seal
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import Visitor, form_in, with_key
@@ -101,7 +101,9 @@ def test_run_despite_a_failing_base_lasts_while_it_fails_again():
 @long
 def test_the_note_of_ecos_is_left_out_of_the_page_but_not_of_the_text_to_approve():
     harness = RunHarness(policy=STRICT)
-    wish = harness.open("rita", "WAZAA", "A wish", sealed("Add a cart.", "A note", b"key", 1, ""))
+    wish = harness.open(
+        "rita", "WAZAA", "A wish", append_seal("Add a cart.", "A note", b"key", 1, "")
+    )
     harness.settle()
     anna = Visitor(harness, "anna")
     assert anna.json(path_of(wish))["text"] == "Add a cart."

@@ -6,7 +6,7 @@ import sys
 
 from bot.app import Timeouts
 from bot.config.settings import read_settings
-from bot.github.limits import Limits as GitHubLimits
+from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
 from bot.orchestrator.runtime.limits import Limits
@@ -17,7 +17,7 @@ TIMEOUT = WriteTimeouts(Duration(1_000), Duration(500))
 QUICK = Timeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
-    github=GitHubLimits().faster(50),
+    github=GitHubLimits().speed_up(50),
     loop=Limits(
         first_retry=Duration(100),
         reconcile=Duration(200),

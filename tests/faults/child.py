@@ -31,8 +31,8 @@ from bot.config.settings import Settings
 from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.tools.arguments import AgentRow
 from bot.github.client import HttpGitHub
-from bot.github.limits import Limits
-from bot.github.writes.marker import marker_of, marks_roll_up
+from bot.github.limits import RateLimits
+from bot.github.writes.marker import find_marker, is_roll_up_marker
 from bot.github.writes.task import WriteTimeouts
 from bot.log.history import Change
 from bot.log.ledger import Ledger
@@ -53,7 +53,7 @@ SECOND = Duration(1_000)
 TIMEOUTS = replace(
     QUICK,
     hook=WebhookSettings,
-    github=Limits().faster(1_000),
+    github=RateLimits().speed_up(1_000),
     loop=replace(
         QUICK.loop,
         longest_retry=SECOND,
@@ -125,8 +125,8 @@ class Orders:
         times = count()
 
         def freeze(body: object) -> None:
-            marker = marker_of(str(body))
-            if marker and not marks_roll_up(marker) and not next(times):
+            marker = find_marker(str(body))
+            if marker and not is_roll_up_marker(marker) and not next(times):
                 tell("seen", {"frozen_at": marker})
                 os.kill(os.getpid(), signal.SIGSTOP)
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from bot.github.app_auth import AppAuth
-from bot.github.port import Answer, Call, Outcome
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import (
     read_app,
     read_installation,
@@ -68,13 +68,13 @@ def test_githubs_own_examples_are_read(github: Conformance, path: str) -> None:
     found = examples(github, path)
     assert found
     for each in found:
-        assert EXAMPLES[path](Answer(200, {}, each))
+        assert EXAMPLES[path](GitHubAnswer(200, {}, each))
 
 
 def test_githubs_example_of_a_permission_is_read(github: Conformance) -> None:
     for each in examples(github, "/repos/{owner}/{repo}/collaborators/{username}/permission"):
         user = UserId(each["user"]["id"])
-        assert read_permission(Answer(200, {}, each), user) is Permission.ADMIN
+        assert read_permission(GitHubAnswer(200, {}, each), user) is Permission.ADMIN
 
 
 async def _never(call: Call) -> Outcome:
@@ -88,11 +88,11 @@ def test_the_request_for_a_token_exists_and_its_example_is_taken(github: Conform
     async def scene() -> None:
         async def exchange(call: Call) -> Outcome:
             asked.append(call)
-            return Answer(201, {}, examples(github, template, "post", "201")[0])
+            return GitHubAnswer(201, {}, examples(github, template, "post", "201")[0])
 
         auth = AppAuth("1", key(), Clock(HERE))
-        token = await auth.token(INSTALLATION, exchange)
-        assert token is await auth.token(INSTALLATION, _never)
+        token = await auth.get_installation_token(INSTALLATION, exchange)
+        assert token is await auth.get_installation_token(INSTALLATION, _never)
 
     asyncio.run(scene())
     github.check_request(asked[0].method, asked[0].path, b"")

@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.github.writes.marker import kept_marker, signed
-from bot.github.writes.task import Postponed, Settled, Tries
+from bot.github.writes.marker import append_marker, build_kept_comment_marker
+from bot.github.writes.task import EarlierAttempts, Postponed, Settled
 from bot.lab.sandbox import faults
 from bot.orchestrator.act.action_run import perform_task, settle_task
 from bot.vocabulary import Duration, Instant
@@ -17,7 +17,7 @@ def stage() -> Stage:
 
 
 def test_it_is_deleted_and_written_anew_and_counts_as_no_twin(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
+    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
 
     done = run(stage, perform_task(links(stage, comment=known, anew=True)))
 
@@ -28,7 +28,7 @@ def test_it_is_deleted_and_written_anew_and_counts_as_no_twin(stage: Stage) -> N
 
 
 def test_it_goes_even_if_it_says_the_right_thing_today(stage: Stage) -> None:
-    known = write(stage, signed(TEXT, kept_marker("links", TEXT)))
+    known = write(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
 
     done = run(stage, perform_task(links(stage, comment=known, anew=True)))
 
@@ -37,10 +37,10 @@ def test_it_goes_even_if_it_says_the_right_thing_today(stage: Stage) -> None:
 
 
 def test_one_whose_end_nobody_saw_is_found_and_kept(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
+    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
     first = run(stage, perform_task(links(stage, comment=known, anew=True)))
     stage.now = Instant(stage.now + 1_000)
-    tries = Tries(1, stage.now, stage.now, uncertain=True)
+    tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
 
     again = run(stage, perform_task(links(stage, comment=known, anew=True, tries=tries)))
 
@@ -50,11 +50,11 @@ def test_one_whose_end_nobody_saw_is_found_and_kept(stage: Stage) -> None:
 
 
 def test_one_that_may_yet_land_is_waited_for(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
+    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
     late = faults.Rule(faults.LateWrite(Duration(24_000)), "POST")
     stage.suffer(faults.FaultPlan((late,)))
     run(stage, perform_task(links(stage, comment=known, anew=True)))
-    tries = Tries(1, stage.now, stage.now, uncertain=True)
+    tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
 
     again = run(stage, perform_task(links(stage, comment=known, anew=True, tries=tries)))
 
@@ -64,7 +64,7 @@ def test_one_that_may_yet_land_is_waited_for(stage: Stage) -> None:
 
 
 def test_with_nothing_to_say_it_only_goes(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
+    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
 
     run(stage, perform_task(links(stage, comment=known, anew=True, text=None)))
 
@@ -72,7 +72,7 @@ def test_with_nothing_to_say_it_only_goes(stage: Stage) -> None:
 
 
 def test_the_second_look_leaves_it_to_who_writes_it_anew(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
+    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
 
     assert run(stage, settle_task(links(stage, comment=known, anew=True))) == Settled()
 

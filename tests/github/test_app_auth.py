@@ -13,9 +13,9 @@ from cryptography.hazmat.primitives.serialization import (
 )
 
 from bot.errors import Misconfigured
-from bot.github.app_auth import AppAuth, Token, load_key
+from bot.github.app_auth import AppAuth, BearerToken, load_private_key
 from bot.github.client import HttpGitHub
-from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
+from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.system.tasks import cancel_and_wait
 from tests.github.app import (
     HERE,
@@ -41,9 +41,9 @@ def pem(form: PrivateFormat, encryption: KeySerializationEncryption | None = Non
 
 @pytest.mark.parametrize("form", [PrivateFormat.TraditionalOpenSSL, PrivateFormat.PKCS8])
 def test_both_pem_forms_of_a_key_are_read(form: PrivateFormat) -> None:
-    assert load_key(pem(form)).private_numbers() == key().private_numbers()
+    assert load_private_key(pem(form)).private_numbers() == key().private_numbers()
     folded = pem(form).replace("\n", "\\n")
-    assert load_key(folded).private_numbers() == key().private_numbers()
+    assert load_private_key(folded).private_numbers() == key().private_numbers()
 
 
 BAD_KEYS = {
@@ -60,7 +60,7 @@ BAD_KEYS = {
 @pytest.mark.parametrize("name", BAD_KEYS)
 def test_a_bad_key_is_refused_without_being_quoted(name: str) -> None:
     with pytest.raises(Misconfigured, match="ECOS_PRIVATE_KEY") as refused:
-        load_key(BAD_KEYS[name])
+        load_private_key(BAD_KEYS[name])
     assert refused.value.__suppress_context__ or refused.value.__context__ is None
     assert "hunter2" not in str(refused.value)
     assert "BEGIN" not in str(refused.value)
@@ -98,7 +98,7 @@ def mints(server: TinyServer) -> int:
 
 def test_the_jwt_is_back_dated_and_short() -> None:
     auth = AppAuth("12", key(), Clock())
-    read = claims(Asked("GET", "/", {"authorization": f"Bearer {auth.jwt().value}"}))
+    read = claims(Asked("GET", "/", {"authorization": f"Bearer {auth.get_jwt().value}"}))
     assert read["iss"] == "12"
     assert read["iat"] == HERE // 1000 - 60
     assert HERE // 1000 < read["exp"] <= HERE // 1000 + 9 * 60
@@ -107,11 +107,11 @@ def test_the_jwt_is_back_dated_and_short() -> None:
 def test_the_jwt_is_signed_again_only_after_some_minutes() -> None:
     clock = Clock()
     auth = AppAuth("12", key(), clock)
-    first = auth.jwt()
+    first = auth.get_jwt()
     clock.now += 4 * MINUTE
-    assert auth.jwt() is first
+    assert auth.get_jwt() is first
     clock.now += 2 * MINUTE
-    assert auth.jwt() is not first
+    assert auth.get_jwt() is not first
 
 
 def test_fifty_calls_on_a_cold_cache_fetch_one_token() -> None:
@@ -119,7 +119,7 @@ def test_fifty_calls_on_a_cold_cache_fetch_one_token() -> None:
         return list(await asyncio.gather(*(github.send(get(f"/x/{n}")) for n in range(50))))
 
     outcomes, server = scene(minting("one"), play)
-    assert {outcome.status for outcome in outcomes if isinstance(outcome, Answer)} == {200}
+    assert {outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)} == {200}
     assert (len(bearers(server)), mints(server)) == (50, 1)
 
 
@@ -133,7 +133,7 @@ def test_whoever_gives_up_waiting_leaves_the_token_to_the_others() -> None:
         return [await background]
 
     [outcome], server = scene(minting("one"), play)
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert (server.paths("GET"), mints(server)) == (["/b"], 1)
 
 
@@ -208,7 +208,10 @@ def test_a_refused_token_is_replaced_and_the_write_is_sent_once_more() -> None:
         return [await github.send(comment()), await github.send(comment())]
 
     outcomes, server = scene(refusing("two"), play)
-    assert [outcome.status for outcome in outcomes if isinstance(outcome, Answer)] == [200, 200]
+    assert [outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)] == [
+        200,
+        200,
+    ]
     assert bearers(server) == ["one", "two", "two"]
 
 
@@ -217,7 +220,7 @@ def test_a_second_refusal_is_the_answer() -> None:
         return [await github.send(comment())]
 
     [outcome], server = scene(refusing(), play)
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert outcome.status == 401
     assert bearers(server) == ["one", "two"]
 
@@ -227,7 +230,7 @@ def test_many_refusals_of_one_token_fetch_one_new_token() -> None:
         return list(await asyncio.gather(*(github.send(get(f"/x/{n}")) for n in range(20))))
 
     outcomes, server = scene(refusing("two"), play)
-    assert {outcome.status for outcome in outcomes if isinstance(outcome, Answer)} == {200}
+    assert {outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)} == {200}
     assert mints(server) == 2
 
 
@@ -271,7 +274,7 @@ def test_a_token_that_was_good_is_none_once_its_installation_is_suspended() -> N
 
     (_, refused, again), server = scene(script, play)
     assert refused == NoToken(INSTALLATION, "the installation is suspended")
-    assert isinstance(again, Answer)
+    assert isinstance(again, GitHubAnswer)
     assert bearers(server) == ["t3", "t3", "t1"]
 
 
@@ -318,7 +321,7 @@ def test_a_limit_on_tokens_is_githubs_answer() -> None:
         return [await github.send(comment())]
 
     [outcome], _ = scene(script, play)
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert outcome.headers["retry-after"] == "30"
 
 
@@ -334,7 +337,10 @@ def test_a_clock_that_is_wrong_is_set_by_githubs_date() -> None:
         return [await github.send(Call(None, "GET", "/app")) for _ in range(2)]
 
     outcomes, server = scene(script, play)
-    assert [outcome.status for outcome in outcomes if isinstance(outcome, Answer)] == [200, 200]
+    assert [outcome.status for outcome in outcomes if isinstance(outcome, GitHubAnswer)] == [
+        200,
+        200,
+    ]
     assert len(server.asked) == 3
 
 
@@ -360,15 +366,15 @@ def test_a_wrong_key_is_not_tried_again() -> None:
         return [await github.send(Call(None, "GET", "/app"))]
 
     [outcome], server = scene(script, play)
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert (outcome.status, len(server.asked)) == (401, 1)
 
 
 def test_a_token_does_not_show_itself() -> None:
-    assert "ghs" not in repr(Token("ghs_secret", HERE))
+    assert "ghs" not in repr(BearerToken("ghs_secret", HERE))
 
 
 @pytest.mark.parametrize("name", BAD_KEYS)
 def test_a_bad_key_is_told_by_the_variable_that_gave_it(name: str) -> None:
     with pytest.raises(Misconfigured, match=r"^ECOS_PRIVATE_KEY_PATH is "):
-        load_key(BAD_KEYS[name], "ECOS_PRIVATE_KEY_PATH")
+        load_private_key(BAD_KEYS[name], "ECOS_PRIVATE_KEY_PATH")

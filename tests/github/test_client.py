@@ -9,7 +9,7 @@ import pytest
 
 from bot.github.http import API_VERSION
 from bot.github.listing import read_comments
-from bot.github.port import GRAPHQL, NOT_MODIFIED, Answer, Call, NoAnswer, Outcome
+from bot.github.port import GRAPHQL_PATH, NOT_MODIFIED_HEADER, Call, GitHubAnswer, NoAnswer, Outcome
 from bot.vocabulary import DAY
 from tests.github.app import INSTALLATION, client, comment, get, is_mint, key, token
 from tests.github.test_listing import COMMENT
@@ -33,7 +33,7 @@ def ask(script: Script, *calls: Call) -> tuple[list[Outcome], TinyServer]:
 
 def test_a_call_carries_the_token_the_version_and_its_body() -> None:
     [outcome], server = ask(answers(Say(201, {"id": 5}, {"X-Thing": "a"})), comment())
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert (outcome.status, outcome.body, outcome.headers["x-thing"]) == (201, {"id": 5}, "a")
     asked = server.asked[-1]
     assert (asked.method, asked.path, asked.body) == (*("POST", comment().path), {"body": "hello"})
@@ -63,7 +63,7 @@ def test_a_veto_is_asked_after_each_wait_for_a_token(call: Call, tokens: int) ->
 def test_a_refusal_is_an_answer_also_if_retry_after_is_a_date() -> None:
     date = "Thu, 28 May 2026 21:26:40 GMT"
     [outcome], _ = ask(answers(Say(429, headers={"Retry-After": date})), get())
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert (outcome.status, outcome.headers["retry-after"]) == (429, date)
 
 
@@ -91,7 +91,7 @@ def test_query_and_quoted_path_arrive_as_written() -> None:
 
 
 def test_an_enterprise_server_has_graphql_beside_rest() -> None:
-    _, server = ask(answers(Say()), Call(INSTALLATION, "POST", GRAPHQL, body={"query": "{}"}))
+    _, server = ask(answers(Say()), Call(INSTALLATION, "POST", GRAPHQL_PATH, body={"query": "{}"}))
     assert server.asked[-1].path == "/api/graphql"
 
 
@@ -103,7 +103,7 @@ def test_a_lone_surrogate_in_a_text_can_be_sent() -> None:
 @pytest.mark.parametrize("status", [500, 502, 503, 504])
 def test_a_failing_server_sees_a_post_exactly_once(status: int) -> None:
     [outcome], server = ask(answers(Say(status)), comment())
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert outcome.status == status
     assert server.paths("POST").count(comment().path) == 1
 
@@ -112,7 +112,7 @@ def test_a_failing_server_sees_a_post_exactly_once(status: int) -> None:
 def test_a_rate_limit_is_an_answer_and_nobody_waits_for_it(status: int) -> None:
     said = Say(status, {"message": "no"}, {"retry-after": "Wed, 21 Oct 2026 07:28:00 GMT"})
     [outcome], server = ask(answers(said), comment())
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert outcome.status == status
     assert len(server.asked) == 2
 
@@ -201,14 +201,17 @@ def test_what_is_not_modified_comes_back_as_it_was() -> None:
         )
 
     [first, second, other], server = ask(script, get(), get(), get("/repos/o/r/issues/2"))
-    assert isinstance(first, Answer)
-    assert isinstance(second, Answer)
-    assert isinstance(other, Answer)
+    assert isinstance(first, GitHubAnswer)
+    assert isinstance(second, GitHubAnswer)
+    assert isinstance(other, GitHubAnswer)
     assert (second.status, second.body) == (200, {"title": "t"})
     assert (second.headers["link"], second.headers["x-ratelimit-remaining"]) == ("<x>", "9")
-    assert (first.headers.get(NOT_MODIFIED), second.headers[NOT_MODIFIED]) == (None, "1")
+    assert (first.headers.get(NOT_MODIFIED_HEADER), second.headers[NOT_MODIFIED_HEADER]) == (
+        None,
+        "1",
+    )
     assert [a.headers.get("if-none-match") for a in server.asked[1:]] == [None, 'W/"abc"', None]
-    assert NOT_MODIFIED not in other.headers
+    assert NOT_MODIFIED_HEADER not in other.headers
 
 
 def test_a_changed_remembered_body_does_not_change_the_memory() -> None:
@@ -221,12 +224,12 @@ def test_a_changed_remembered_body_does_not_change_the_memory() -> None:
         async with TinyServer(script) as server, client(server) as github:
             for _ in range(2):
                 outcome = await github.send(get())
-                assert isinstance(outcome, Answer)
+                assert isinstance(outcome, GitHubAnswer)
                 outcome.body.append("b")
             return await github.send(get())
 
     outcome = asyncio.run(scene())
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert outcome.body == ["a"]
 
 
@@ -245,13 +248,13 @@ def moved(status: int, location: str) -> Script:
 def test_a_read_follows_a_moved_item(status: int) -> None:
     script = moved(status, "http://{host}/api/v3/repositories/3/issues/9")
     [outcome], _ = ask(script, get())
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert (outcome.status, outcome.body) == (200, {"number": 9})
 
 
 def test_a_write_does_not_follow() -> None:
     [outcome], server = ask(moved(307, "/api/v3/repositories/3/issues/9"), comment())
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert outcome.status == 307
     assert len(server.asked) == 2
 
@@ -262,7 +265,7 @@ def test_a_write_does_not_follow() -> None:
 )
 def test_a_token_never_goes_to_another_server(location: str) -> None:
     [outcome], server = ask(moved(301, location), get())
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert outcome.status == 301
     assert len(server.asked) == 2
 
@@ -286,14 +289,16 @@ def test_redirects_in_circles_end() -> None:
 @pytest.mark.parametrize("content", [b"<html>", b"", b"\xff\xfe", b"[" * 100_000, b"{" * 10])
 def test_what_is_no_json_is_no_body(content: bytes) -> None:
     [outcome], _ = ask(answers(Say(200, content=content)), get())
-    assert outcome == Answer(200, outcome.headers if isinstance(outcome, Answer) else {}, None)
+    assert outcome == GitHubAnswer(
+        200, outcome.headers if isinstance(outcome, GitHubAnswer) else {}, None
+    )
 
 
 def test_an_endless_body_is_not_read_to_its_end(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.github.client.MOST_BYTES", 100_000)
+    monkeypatch.setattr("bot.github.client.MAX_RESPONSE_BYTES", 100_000)
     [outcome, after], _ = ask(answers(Say(200, content=b'"' + b"a" * 200_000 + b'"')), get(), get())
-    assert isinstance(outcome, Answer)
-    assert isinstance(after, Answer)
+    assert isinstance(outcome, GitHubAnswer)
+    assert isinstance(after, GitHubAnswer)
     assert (outcome.status, outcome.body, after.status) == (200, None, 200)
 
 
@@ -312,20 +317,22 @@ def test_a_full_page_of_the_longest_comments_is_read() -> None:
 def test_large_answers_are_read_one_after_another_and_none_fails_for_it(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("bot.github.client.LARGE", 100_000)
+    monkeypatch.setattr("bot.github.client.LARGE_RESPONSE_BYTES", 100_000)
     say = Say(200, ["a" * 1_000_000])
 
     async def scene() -> list[Outcome]:
         async with TinyServer(answers(say)) as server, client(server) as github:
             return await asyncio.gather(*(github.send(get(f"/{nth}")) for nth in range(8)))
 
-    assert [isinstance(one, Answer) and one.body for one in asyncio.run(scene())] == [say.body] * 8
+    assert [isinstance(one, GitHubAnswer) and one.body for one in asyncio.run(scene())] == [
+        say.body
+    ] * 8
 
 
 def test_the_time_to_read_a_large_answer_begins_with_its_turn(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("bot.github.client.LARGE", 100_000)
+    monkeypatch.setattr("bot.github.client.LARGE_RESPONSE_BYTES", 100_000)
     say = Say(200, ["a" * 1_000_000])
 
     class Turn(asyncio.Lock):
@@ -340,7 +347,7 @@ def test_the_time_to_read_a_large_answer_begins_with_its_turn(
     async def scene() -> Outcome:
         loop, turn = asyncio.get_running_loop(), Turn()
         async with TinyServer(answers(say)) as server, client(server) as github:
-            github._large = turn
+            github._large_response_lock = turn
             async with turn:
                 turn.wanted.clear()
                 sent = asyncio.create_task(github.send(get()))
@@ -351,7 +358,7 @@ def test_the_time_to_read_a_large_answer_begins_with_its_turn(
             return await sent
 
     outcome = asyncio.run(scene())
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert outcome.body == say.body
 
 

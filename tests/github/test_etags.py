@@ -1,12 +1,12 @@
-from bot.github.etags import ENTRY_ROOM, Etags, Remembered
+from bot.github.etags import ENTRY_OVERHEAD_BYTES, CachedResponse, EtagCache
 
 
-def remembered(size: int, etag: str = "e") -> Remembered:
-    return Remembered(etag, {}, b"a" * (size - ENTRY_ROOM))
+def remembered(size: int, etag: str = "e") -> CachedResponse:
+    return CachedResponse(etag, {}, b"a" * (size - ENTRY_OVERHEAD_BYTES))
 
 
 def test_what_was_not_used_for_longest_is_forgotten_first() -> None:
-    etags = Etags(most=40_000)
+    etags = EtagCache(max_bytes=40_000)
     for name in "abcd":
         etags.put(name, remembered(10_000))
     assert etags.get("a")
@@ -15,7 +15,7 @@ def test_what_was_not_used_for_longest_is_forgotten_first() -> None:
 
 
 def test_a_newer_answer_takes_the_place_of_the_older() -> None:
-    etags = Etags(most=40_000)
+    etags = EtagCache(max_bytes=40_000)
     for round_ in range(10):
         etags.put("a", remembered(10_000, str(round_)))
         etags.put("b", remembered(10_000))
@@ -25,7 +25,7 @@ def test_a_newer_answer_takes_the_place_of_the_older() -> None:
 
 
 def test_an_answer_too_large_to_remember_pushes_nothing_out() -> None:
-    etags = Etags(most=40_000)
+    etags = EtagCache(max_bytes=40_000)
     etags.put("a", remembered(10_000))
     etags.put("b", remembered(10_000))
     etags.put("b", remembered(10_001))

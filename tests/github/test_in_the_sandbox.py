@@ -8,18 +8,20 @@ from dataclasses import replace
 import pytest
 from immutables import Map
 
-from bot.github.app_auth import AppAuth, load_key
+from bot.github.app_auth import AppAuth, load_private_key
 from bot.github.client import HttpGitHub
-from bot.github.limits import is_limit, named_wait
-from bot.github.port import NOT_MODIFIED, Answer, Call, NoAnswer, Outcome
+from bot.github.limits import is_rate_limited, read_retry_time
+from bot.github.port import NOT_MODIFIED_HEADER, Call, GitHubAnswer, NoAnswer, Outcome
 from bot.github.reader import (
-    app_call,
-    bot_user_call,
-    installation_repositories_call,
-    installations_call,
-    item_call,
-    next_page,
-    permission_call,
+    build_app_call,
+    build_bot_user_call,
+    build_installation_repositories_call,
+    build_installations_call,
+    build_item_call,
+    build_next_page_call,
+    build_permission_call,
+    build_repository_call,
+    build_repository_installation_call,
     read_app,
     read_installation,
     read_installations,
@@ -28,8 +30,6 @@ from bot.github.reader import (
     read_repositories,
     read_repository,
     read_user,
-    repository_call,
-    repository_installation_call,
 )
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.faults import (
@@ -75,7 +75,7 @@ def in_the_sandbox(
     world = world_from(parse_story(SMALL, "small.yml"), observer, FaultPlan(rules))
 
     async def run() -> None:
-        auth = AppAuth(str(APP_ID), load_key(private_key()), Clock(START))
+        auth = AppAuth(str(APP_ID), load_private_key(private_key()), Clock(START))
         async with (
             shell.running(world, None, None, Clock(START)) as box,
             HttpGitHub(box.api_url, auth, timeout=DAY / 1000) as github,
@@ -88,7 +88,7 @@ def in_the_sandbox(
 
 
 async def home(github: HttpGitHub) -> InstallationId:
-    [found] = read_installations(await github.send(installations_call()))
+    [found] = read_installations(await github.send(build_installations_call()))
     return found.id
 
 
@@ -104,21 +104,23 @@ def created(world: World) -> int:
 
 def test_the_app_learns_who_and_where_it_is() -> None:
     async def play(github: HttpGitHub, world: World) -> None:
-        app = read_app(await github.send(app_call()))
+        app = read_app(await github.send(build_app_call()))
         assert (app.id, app.slug) == (APP_ID, "ecos")
         here = await home(github)
-        user = read_user(await github.send(bot_user_call(here, app.slug)))
+        user = read_user(await github.send(build_bot_user_call(here, app.slug)))
         assert user is not None
         assert (user.login, user.bot) == ("ecos[bot]", True)
-        listing = installation_repositories_call(here)
+        listing = build_installation_repositories_call(here)
         outcome = await github.send(listing)
         assert {str(found.name) for found in read_repositories(outcome)} >= {str(WAZAA)}
-        assert next_page(listing, outcome) is None
-        where = read_installation(await github.send(repository_installation_call(WAZAA)))
+        assert build_next_page_call(listing, outcome) is None
+        where = read_installation(await github.send(build_repository_installation_call(WAZAA)))
         assert where is not None
         assert where.id == here
         abroad = RepoName("elsewhere", "Open")
-        assert read_installation(await github.send(repository_installation_call(abroad))) is None
+        assert (
+            read_installation(await github.send(build_repository_installation_call(abroad))) is None
+        )
 
     in_the_sandbox(play)
 
@@ -131,7 +133,7 @@ def test_pages_are_followed_to_the_last() -> None:
         while call is not None:
             outcome = await github.send(call)
             names += [found.name.name for found in read_repositories(outcome)]
-            call = next_page(call, outcome)
+            call = build_next_page_call(call, outcome)
         assert sorted(names) == ["Inner", "Vault", "WAZAA"]
 
     in_the_sandbox(play)
@@ -140,22 +142,22 @@ def test_pages_are_followed_to_the_last() -> None:
 def test_items_and_repositories_are_read() -> None:
     async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
-        issue = read_item(await github.send(item_call(here, PLAN)))
+        issue = read_item(await github.send(build_item_call(here, PLAN)))
         assert issue is not None
         assert (issue.repository, issue.number, issue.kind) == (WAZAA, 29, ItemKind.ISSUE)
         assert (issue.title, issue.body) == ("The plan", "The plan of all.")
-        pull = read_item(await github.send(item_call(here, IssueRef(WAZAA, 30))))
+        pull = read_item(await github.send(build_item_call(here, IssueRef(WAZAA, 30))))
         assert pull is not None
         assert pull.kind is ItemKind.PULL_REQUEST
         inner = read_repository(
-            await github.send(repository_call(here, RepoName("GERIVDB", "inner")))
+            await github.send(build_repository_call(here, RepoName("GERIVDB", "inner")))
         )
         assert inner is not None
         assert (inner.visibility, inner.name) == (Visibility.INTERNAL, RepoName("gerivdb", "Inner"))
         for hidden in (RepoName("elsewhere", "Closed"), RepoName("..", "..")):
-            assert read_repository(await github.send(repository_call(here, hidden))) is None
-            assert read_item(await github.send(item_call(here, IssueRef(hidden, 1)))) is None
-        assert read_item(await github.send(item_call(here, IssueRef(WAZAA, 999)))) is None
+            assert read_repository(await github.send(build_repository_call(here, hidden))) is None
+            assert read_item(await github.send(build_item_call(here, IssueRef(hidden, 1)))) is None
+        assert read_item(await github.send(build_item_call(here, IssueRef(WAZAA, 999)))) is None
 
     in_the_sandbox(play)
 
@@ -173,7 +175,7 @@ def test_roles_are_read(login: str, expected: Permission) -> None:
     async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
         user = read_user(await github.send(Call(here, "GET", f"/users/{login}")))
-        outcome = await github.send(permission_call(here, WAZAA, login))
+        outcome = await github.send(build_permission_call(here, WAZAA, login))
         assert read_permission(outcome, user.id if user else UserId(1)) is expected
         assert read_permission(outcome, UserId(999_999)) is Permission.NONE
 
@@ -183,15 +185,15 @@ def test_roles_are_read(login: str, expected: Permission) -> None:
 def test_an_unchanged_item_costs_no_second_answer() -> None:
     async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
-        first = await github.send(item_call(here, PLAN))
-        again = await github.send(item_call(here, PLAN))
-        assert isinstance(again, Answer)
-        assert again.headers.get(NOT_MODIFIED) == "1"
+        first = await github.send(build_item_call(here, PLAN))
+        again = await github.send(build_item_call(here, PLAN))
+        assert isinstance(again, GitHubAnswer)
+        assert again.headers.get(NOT_MODIFIED_HEADER) == "1"
         assert read_item(again) == read_item(first)
         await github.send(comment(here))
-        changed = await github.send(item_call(here, PLAN))
-        assert isinstance(changed, Answer)
-        assert NOT_MODIFIED not in changed.headers
+        changed = await github.send(build_item_call(here, PLAN))
+        assert isinstance(changed, GitHubAnswer)
+        assert NOT_MODIFIED_HEADER not in changed.headers
 
     in_the_sandbox(play)
 
@@ -199,9 +201,9 @@ def test_an_unchanged_item_costs_no_second_answer() -> None:
 def test_a_token_that_github_knows_no_more_is_replaced() -> None:
     async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
-        assert read_item(await github.send(item_call(here, PLAN)))
+        assert read_item(await github.send(build_item_call(here, PLAN)))
         world.store = replace(world.store, tokens=Map())
-        assert read_item(await github.send(item_call(here, PLAN)))
+        assert read_item(await github.send(build_item_call(here, PLAN)))
 
     world = in_the_sandbox(play)
     asked = [entry for entry in world.journal if isinstance(entry, Requested)]
@@ -236,13 +238,13 @@ def test_a_write_without_an_answer_may_have_been_done_and_is_not_repeated(
 @pytest.mark.parametrize("code", [500, 502, 503])
 def test_a_broken_server_is_asked_once(code: int) -> None:
     outcome, world = silence(Status(code))
-    assert isinstance(outcome, Answer)
+    assert isinstance(outcome, GitHubAnswer)
     assert outcome.status == code
     assert created(world) == 0
 
 
 def test_a_secondary_limit_names_its_end() -> None:
     outcome, _ = silence(Status(429, retry_after_s=30))
-    assert isinstance(outcome, Answer)
-    assert is_limit(outcome)
-    assert named_wait(outcome, START) == START + 30_000
+    assert isinstance(outcome, GitHubAnswer)
+    assert is_rate_limited(outcome)
+    assert read_retry_time(outcome, START) == START + 30_000

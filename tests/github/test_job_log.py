@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from bot.github.evidence.job_log import GAP, find_failed_step, shorten_log
+from bot.github.evidence.job_log import GAP_MARKER, extract_failed_step_lines, shorten_log
 
 EXIT = "##[error]Process completed with exit code 1."
 PASSING = [f"ok {number} adds up" for number in range(2_000)]
@@ -26,19 +26,19 @@ def test_only_the_failed_step_remains_without_timestamps_and_escapes():
         ),
         *("##[group]Run docker logs", "noise", "##[error]no container", "Post job cleanup."),
     )
-    assert find_failed_step(log) == ["Run pytest", "100%", "<b> != 1", EXIT]
+    assert extract_failed_step_lines(log) == ["Run pytest", "100%", "<b> != 1", EXIT]
 
 
 def test_the_error_of_a_step_that_may_fail_is_passed_over():
     log = stamp("##[group]Run lint", "long line", EXIT)
     log += stamp("##[group]Run pytest", "1 != 2", EXIT, second=30)
     started_at = datetime(2026, 3, 2, 9, 0, 30, tzinfo=UTC)
-    assert find_failed_step(log, started_at) == ["Run pytest", "1 != 2", EXIT]
+    assert extract_failed_step_lines(log, started_at) == ["Run pytest", "1 != 2", EXIT]
 
 
 def test_an_error_keeps_the_further_lines_of_its_message():
     log = stamp("##[group]Run an/action", "##[error]Missing input:") + "path\n"
-    assert find_failed_step(log + stamp("Post job cleanup."))[1:] == [
+    assert extract_failed_step_lines(log + stamp("Post job cleanup."))[1:] == [
         "##[error]Missing input:",
         "path",
     ]
@@ -47,7 +47,7 @@ def test_an_error_keeps_the_further_lines_of_its_message():
 def test_secrets_are_masked_also_in_colour_and_over_several_lines():
     key = ["-----BEGIN " + "PRIVATE KEY-----", "Ab1" * 20, "Cd2" * 20, "-----END PRIVATE KEY-----"]
     log = stamp(f"token \x1b[1mghp_{'aB3' * 6}\x1b[0m{'aB3' * 6}", *key, EXIT)
-    assert find_failed_step(log) == ["token ***", "***", EXIT]
+    assert extract_failed_step_lines(log) == ["token ***", "***", EXIT]
 
 
 @pytest.mark.parametrize("size", [400, 1_200, 8_000])
@@ -58,10 +58,10 @@ def test_a_cause_far_above_the_error_is_kept(cause, size):
     shown = shorten_log(["Run tests", *PASSING, cause, *PASSING, "x" * 9_000, EXIT], size)
     assert len(shown) <= size
     assert f"\n{cause}\n" in shown
-    assert GAP in shown
+    assert GAP_MARKER in shown
     assert shown.endswith(EXIT)
 
 
 def test_a_short_log_stays_whole_and_one_without_an_error_keeps_its_end():
     assert shorten_log(["Run tests", "1 != 2", EXIT], 400) == f"Run tests\n1 != 2\n{EXIT}"
-    assert shorten_log(find_failed_step(stamp(*PASSING)), 400).endswith(PASSING[-1])
+    assert shorten_log(extract_failed_step_lines(stamp(*PASSING)), 400).endswith(PASSING[-1])

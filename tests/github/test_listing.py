@@ -4,17 +4,17 @@ import pytest
 
 from bot.errors import Outage
 from bot.github.listing import (
-    CommentRead,
-    comments_call,
-    items_call,
+    FetchedComment,
+    build_items_call,
+    build_repository_comments_call,
+    build_review_comments_call,
     read_comments,
     read_items,
     read_review_comments,
-    review_comments_call,
 )
 from bot.github.objects import GHOST
-from bot.github.port import Answer, NoAnswer
-from bot.github.reader import next_page
+from bot.github.port import GitHubAnswer, NoAnswer
+from bot.github.reader import build_next_page_call
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
 from bot.vocabulary import CommentId, InstallationId, Instant, RepoName, UserId
@@ -41,8 +41,8 @@ COMMENT: dict[str, Any] = {
 
 
 def test_the_lists_are_asked_for_whole_and_oldest_first() -> None:
-    items, comments = items_call(HERE, WAZAA), comments_call(HERE, WAZAA)
-    at_lines = review_comments_call(HERE, WAZAA)
+    items, comments = build_items_call(HERE, WAZAA), build_repository_comments_call(HERE, WAZAA)
+    at_lines = build_review_comments_call(HERE, WAZAA)
 
     assert (items.path, comments.path, at_lines.path) == (
         "/repos/acme/WAZAA/issues",
@@ -60,7 +60,7 @@ def test_a_page_of_items_holds_issues_and_pull_requests() -> None:
         "state": "closed",
         "pull_request": {"merged_at": "2026-01-02T03:04:05Z"},
     }
-    found = read_items(Answer(200, body=[ITEM, ITEM | merged]))
+    found = read_items(GitHubAnswer(200, body=[ITEM, ITEM | merged]))
 
     assert [(one.number, one.kind, one.state) for one in found] == [
         (29, "issue", "open"),
@@ -70,18 +70,20 @@ def test_a_page_of_items_holds_issues_and_pull_requests() -> None:
 
 def test_a_comment_tells_its_item_and_its_author() -> None:
     found = read_comments(
-        Answer(200, body=[COMMENT, COMMENT | {"id": 4, "user": None, "body": ""}])
+        GitHubAnswer(200, body=[COMMENT, COMMENT | {"id": 4, "user": None, "body": ""}])
     )
 
     at = Instant(1_767_323_045_000)
     bob = Actor(UserId(6), "bob")
-    assert found[0] == CommentRead(CommentId(3), 29, bob, "Depends on #1", at, Instant(at + 1_000))
+    assert found[0] == FetchedComment(
+        CommentId(3), 29, bob, "Depends on #1", at, Instant(at + 1_000)
+    )
     assert (found[1].author, found[1].body) == (GHOST, None)
 
 
 def test_a_comment_at_a_line_is_told_from_a_comment_of_the_same_number() -> None:
     url = "https://api.github.com/repos/acme/WAZAA/pulls/30"
-    (found,) = read_review_comments(Answer(200, body=[COMMENT | {"pull_request_url": url}]))
+    (found,) = read_review_comments(GitHubAnswer(200, body=[COMMENT | {"pull_request_url": url}]))
 
     assert (found.number, found.id) == (30, make_comment_id(CommentKind.REVIEW_COMMENT, 3))
 
@@ -89,28 +91,28 @@ def test_a_comment_at_a_line_is_told_from_a_comment_of_the_same_number() -> None
 def test_a_comment_of_something_else_is_of_no_item() -> None:
     odd = COMMENT | {"issue_url": "https://api.github.com/repos/acme/WAZAA/commits/cafe"}
 
-    assert read_comments(Answer(200, body=[odd]))[0].number == 0
+    assert read_comments(GitHubAnswer(200, body=[odd]))[0].number == 0
 
 
 @pytest.mark.parametrize("status", [410, 451])
 def test_a_repository_that_lists_none_has_none(status: int) -> None:
-    assert read_items(Answer(status)) == ()
-    assert read_comments(Answer(status)) == ()
+    assert read_items(GitHubAnswer(status)) == ()
+    assert read_comments(GitHubAnswer(status)) == ()
 
 
 @pytest.mark.parametrize(
     "outcome",
     [
-        Answer(403),
-        Answer(404),
-        Answer(502),
+        GitHubAnswer(403),
+        GitHubAnswer(404),
+        GitHubAnswer(502),
         NoAnswer("cut", sent=True),
-        Answer(200, body={}),
-        Answer(200, body=[{}]),
+        GitHubAnswer(200, body={}),
+        GitHubAnswer(200, body=[{}]),
     ],
     ids=["forbidden", "not found", "bad gateway", "no answer", "no list", "no item"],
 )
-def test_what_cannot_be_read_is_asked_for_again(outcome: Answer | NoAnswer) -> None:
+def test_what_cannot_be_read_is_asked_for_again(outcome: GitHubAnswer | NoAnswer) -> None:
     with pytest.raises(Outage):
         read_items(outcome)
     with pytest.raises(Outage):
@@ -118,9 +120,9 @@ def test_what_cannot_be_read_is_asked_for_again(outcome: Answer | NoAnswer) -> N
 
 
 def test_the_next_page_keeps_what_was_asked_for() -> None:
-    call = items_call(HERE, WAZAA)
+    call = build_items_call(HERE, WAZAA)
     link = '<https://api.github.com/repositories/1/issues?state=all&page=2>; rel="next"'
 
-    following = next_page(call, Answer(200, {"link": link}))
+    following = build_next_page_call(call, GitHubAnswer(200, {"link": link}))
     assert following is not None
     assert (following.path, following.query) == (call.path, (("state", "all"), ("page", "2")))

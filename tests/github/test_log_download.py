@@ -6,7 +6,7 @@ import httpx
 import pytest
 
 from bot.github.evidence import log_download
-from bot.github.port import Answer, NoAnswer
+from bot.github.port import GitHubAnswer, NoAnswer
 from tests.github.app import client, get, is_mint, token
 from tests.github.tiny_server import HangUp, Say, TinyServer
 
@@ -47,7 +47,7 @@ def serve(log, *, ranges=False):
 @pytest.mark.parametrize("same_host", [False, True])
 def test_the_link_gets_no_token(same_host):
     outcome, (asked,) = download(serve(FAILURE), same_host=same_host)
-    assert outcome == Answer(200, body=FAILURE.decode())
+    assert outcome == GitHubAnswer(200, body=FAILURE.decode())
     assert "authorization" not in asked.headers
 
 
@@ -63,7 +63,7 @@ def test_of_a_long_log_only_the_error_and_the_end_are_kept(place, ranges):
 
 def test_a_log_of_nothing_but_errors_is_bounded_too():
     outcome, _ = download(serve(FAILURE * 300_000))
-    assert len(outcome.body) < 2 * log_download.MOST_KEPT
+    assert len(outcome.body) < 2 * log_download.MAX_ERROR_CONTEXT_BYTES
 
 
 def test_a_download_that_breaks_off_leaves_the_whole_lines_that_came():
@@ -77,7 +77,7 @@ def test_a_download_that_breaks_off_leaves_the_whole_lines_that_came():
             link = f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}/log"
             return await log_download.download_log(link, httpx.URL(link))
 
-    assert asyncio.run(scene()).body == f"{FAILURE.decode()}{log_download.UNFINISHED}\n"
+    assert asyncio.run(scene()).body == f"{FAILURE.decode()}{log_download.UNFINISHED_NOTICE}\n"
 
 
 @pytest.mark.parametrize("answer", [Say(403), Say(302, headers={"location": "/log2"}), None])

@@ -1,5 +1,5 @@
 from bot.github.notices import Notices
-from bot.github.port import Answer, Call
+from bot.github.port import Call, GitHubAnswer
 from bot.vocabulary import InstallationId
 
 HOME = InstallationId(1)
@@ -9,9 +9,11 @@ def test_a_read_that_finds_nothing_is_no_refusal_and_a_write_is() -> None:
     notices = Notices(lambda _: None)
     for method in ("GET", "POST"):
         for status in (404, 410, 502):
-            notices.hear(Call(HOME, method, "/repos/a/b/issues/1/parent"), Answer(status))
+            notices.observe_outcome(
+                Call(HOME, method, "/repos/a/b/issues/1/parent"), GitHubAnswer(status)
+            )
 
-    assert set(notices.refused) == {
+    assert set(notices.refusal_counts) == {
         ("read", "server-error"),
         ("write", "not-found"),
         ("write", "gone"),
@@ -22,7 +24,9 @@ def test_a_read_that_finds_nothing_is_no_refusal_and_a_write_is() -> None:
 def test_a_404_that_may_be_about_a_deleted_comment_proves_no_missing_feature() -> None:
     warned: list[str] = []
     notices = Notices(warned.append)
-    notices.hear(Call(HOME, "POST", "/repos/a/b/issues/comments/1/reactions"), Answer(404))
+    notices.observe_outcome(
+        Call(HOME, "POST", "/repos/a/b/issues/comments/1/reactions"), GitHubAnswer(404)
+    )
 
     (line,) = warned
     assert line.startswith("seems not available: reactions (")

@@ -1,9 +1,9 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.github.limits import Limits
-from bot.github.pacer import Pacer, creates_content, points
-from bot.github.port import Answer, Call, NoAnswer, Outcome
+from bot.github.limits import RateLimits
+from bot.github.pacer import Pacer, creates_content, get_point_cost
+from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.vocabulary import Duration, InstallationId, Instant
 
 T = Instant(1_780_000_000_000)
@@ -14,7 +14,7 @@ EDIT = Call(ONE, "PATCH", "/repos/o/r/issues/comments/5")
 REACTION = Call(ONE, "POST", "/repos/o/r/issues/comments/5/reactions")
 DELETE = Call(ONE, "DELETE", "/repos/o/r/issues/comments/5")
 
-SMALL = Limits(
+SMALL = RateLimits(
     minute=Duration(60),
     hour=Duration(600),
     points_per_minute=23,
@@ -30,7 +30,7 @@ def at(ms: int) -> Instant:
 
 def test_what_counts_as_what() -> None:
     calls = [READ, COMMENT, EDIT, REACTION, DELETE]
-    assert [points(call) for call in calls] == [1, 5, 5, 5, 5]
+    assert [get_point_cost(call) for call in calls] == [1, 5, 5, 5, 5]
     assert [creates_content(call) for call in calls] == [False, True, True, False, False]
     assert creates_content(Call(ONE, "POST", "/repos/o/r/issues"))
     assert not creates_content(Call(ONE, "POST", "/repos/o/issues/labels"))
@@ -51,14 +51,14 @@ def test_relations_between_issues_are_content_also_when_they_go() -> None:
 
 def send(pacer: Pacer, call: Call, now: Instant) -> None:
     """Count a call that is answered at once."""
-    pacer.admit(call, now)
-    pacer.note(call, Answer(200), now)
+    pacer.record_send(call, now)
+    pacer.record_outcome(call, GitHubAnswer(200), now)
 
 
 def burst(pacer: Pacer, call: Call, now: Instant, *, background: bool = False) -> int:
     """How many go at once."""
     sent = 0
-    while pacer.ready_at(call, now, background=background) == now:
+    while pacer.find_send_time(call, now, background=background) == now:
         send(pacer, call, now)
         sent += 1
     return sent
@@ -67,16 +67,18 @@ def burst(pacer: Pacer, call: Call, now: Instant, *, background: bool = False) -
 def test_ten_writes_go_at_once_and_then_one_each_second() -> None:
     pacer = Pacer()
     assert burst(pacer, REACTION, T) == 10
-    assert [pacer.ready_at(call, T) for call in (COMMENT, REACTION, EDIT, DELETE)] == [at(1000)] * 4
+    assert [pacer.find_send_time(call, T) for call in (COMMENT, REACTION, EDIT, DELETE)] == [
+        at(1000)
+    ] * 4
     assert burst(pacer, COMMENT, at(1000)) == 1
-    assert pacer.ready_at(READ, at(1000)) == at(1000)
+    assert pacer.find_send_time(READ, at(1000)) == at(1000)
     assert burst(pacer, REACTION, at(11_000)) == 10
 
 
 def test_a_background_write_leaves_half_of_the_burst_to_others() -> None:
     pacer = Pacer()
     assert burst(pacer, COMMENT, T, background=True) == 5
-    assert pacer.ready_at(COMMENT, T, background=True) == at(1000)
+    assert pacer.find_send_time(COMMENT, T, background=True) == at(1000)
     for second in range(1, 100):
         assert burst(pacer, COMMENT, at(1000 * second), background=True) == 1
     assert burst(pacer, COMMENT, at(99_000)) == 5
@@ -85,8 +87,8 @@ def test_a_background_write_leaves_half_of_the_burst_to_others() -> None:
 def test_one_installation_does_not_wait_for_another() -> None:
     pacer = Pacer()
     burst(pacer, COMMENT, T)
-    pacer.note(COMMENT, Answer(429, {"retry-after": "9"}), T)
-    assert pacer.ready_at(Call(TWO, "POST", COMMENT.path), T) == T
+    pacer.record_outcome(COMMENT, GitHubAnswer(429, {"retry-after": "9"}), T)
+    assert pacer.find_send_time(Call(TWO, "POST", COMMENT.path), T) == T
 
 
 @given(
@@ -100,20 +102,20 @@ def test_a_schedule_that_obeys_never_exceeds_a_limit(plan: list[tuple[Call, int]
     sent: list[tuple[Instant, Call]] = []
     for call, pause in plan:
         now = Instant(now + pause)
-        ready = pacer.ready_at(call, now)
+        ready = pacer.find_send_time(call, now)
         # It keeps its word: at the instant it names, the call may go, and not a millisecond before.
-        assert pacer.ready_at(call, ready) == ready
-        assert ready == now or pacer.ready_at(call, Instant(ready - 1)) == ready
+        assert pacer.find_send_time(call, ready) == ready
+        assert ready == now or pacer.find_send_time(call, Instant(ready - 1)) == ready
         now = ready
         send(pacer, call, now)
         sent.append((now, call))
     for start, _ in sent:
         minute = [call for when, call in sent if start <= when < start + SMALL.minute]
         hour = [call for when, call in sent if start <= when < start + SMALL.hour]
-        assert sum(map(points, minute)) <= SMALL.points_per_minute
+        assert sum(map(get_point_cost, minute)) <= SMALL.points_per_minute
         assert sum(map(creates_content, hour)) <= SMALL.content_per_hour
         for later, _ in sent:
-            wrote = [call for when, call in sent if call.writes and start <= when <= later]
+            wrote = [call for when, call in sent if call.is_write and start <= when <= later]
             assert len(wrote) <= SMALL.burst + max(0, later - start) // SMALL.write_gap
 
 
@@ -121,10 +123,10 @@ def test_the_limits_are_githubs() -> None:
     """For reads 900 a minute, for content 80 a minute and 500 an hour."""
     pacer, sent = Pacer(), list[Instant]()
     assert burst(pacer, READ, T) == 900
-    assert pacer.ready_at(READ, T) == at(60_000)
+    assert pacer.find_send_time(READ, T) == at(60_000)
     pacer, now = Pacer(), T
     while now < at(3_600_000):
-        now = pacer.ready_at(EDIT, now)
+        now = pacer.find_send_time(EDIT, now)
         send(pacer, EDIT, now)
         sent.append(now)
     assert sent.index(at(3_600_000)) == 500
@@ -134,45 +136,45 @@ def test_the_limits_are_githubs() -> None:
 def test_a_background_call_leaves_a_fifth_of_each_allowance_to_others() -> None:
     pacer = Pacer()
     assert burst(pacer, READ, T, background=True) == 720
-    assert pacer.ready_at(READ, T, background=True) == at(60_000)
+    assert pacer.find_send_time(READ, T, background=True) == at(60_000)
     assert burst(pacer, READ, T) == 180
     pacer, now, sent = Pacer(), T, 0
-    while (now := pacer.ready_at(EDIT, now, background=True)) < at(3_600_000):
+    while (now := pacer.find_send_time(EDIT, now, background=True)) < at(3_600_000):
         send(pacer, EDIT, now)
         sent += 1
     assert sent == 400
-    assert pacer.ready_at(EDIT, at(3_599_000)) == at(3_599_000)
+    assert pacer.find_send_time(EDIT, at(3_599_000)) == at(3_599_000)
 
 
 def test_a_clock_that_is_set_back_changes_no_wait() -> None:
     pacer = Pacer(SMALL)
     for _ in range(3):
-        pacer.admit(EDIT, T)
-    pacer.note(READ, Answer(429, {"retry-after": "30"}), T)
-    pacer.set_back(Duration(T - 1_000))
+        pacer.record_send(EDIT, T)
+    pacer.record_outcome(READ, GitHubAnswer(429, {"retry-after": "30"}), T)
+    pacer.set_clock_back(Duration(T - 1_000))
 
-    assert pacer.ready_at(READ, Instant(1_000)) == 31_000
-    assert pacer.ready_at(EDIT, Instant(1_010)) == 31_000
-    pacer.admit(EDIT, Instant(31_000))
-    assert pacer.ready_at(EDIT, Instant(31_000)) == 31_000
+    assert pacer.find_send_time(READ, Instant(1_000)) == 31_000
+    assert pacer.find_send_time(EDIT, Instant(1_010)) == 31_000
+    pacer.record_send(EDIT, Instant(31_000))
+    assert pacer.find_send_time(EDIT, Instant(31_000)) == 31_000
 
 
 def test_a_named_wait_blocks_everything_until_then() -> None:
     pacer = Pacer()
-    pacer.note(COMMENT, Answer(403, {"retry-after": "30"}), T)
-    assert pacer.ready_at(READ, T) == at(30_000)
-    assert pacer.ready_at(READ, at(30_000)) == at(30_000)
+    pacer.record_outcome(COMMENT, GitHubAnswer(403, {"retry-after": "30"}), T)
+    assert pacer.find_send_time(READ, T) == at(30_000)
+    assert pacer.find_send_time(READ, at(30_000)) == at(30_000)
 
 
 def test_a_spent_allowance_blocks_until_its_reset_even_after_a_success() -> None:
     pacer = Pacer()
     reset = str(T // 1000 + 90)
     headers = {"x-ratelimit-remaining": "0", "x-ratelimit-reset": reset}
-    pacer.note(READ, Answer(200, headers), T)
-    assert pacer.ready_at(READ, T) == at(90_000)
+    pacer.record_outcome(READ, GitHubAnswer(200, headers), T)
+    assert pacer.find_send_time(READ, T) == at(90_000)
     left = {"x-ratelimit-remaining": "1", "x-ratelimit-reset": str(T // 1000 + 900)}
-    pacer.note(READ, Answer(200, left), T)
-    assert pacer.ready_at(READ, T) == at(90_000)
+    pacer.record_outcome(READ, GitHubAnswer(200, left), T)
+    assert pacer.find_send_time(READ, T) == at(90_000)
 
 
 def test_when_little_is_left_of_the_hour_background_calls_wait_for_the_next() -> None:
@@ -180,9 +182,9 @@ def test_when_little_is_left_of_the_hour_background_calls_wait_for_the_next() ->
     reset = str(T // 1000 + 90)
     for left, ready in ((1_000, T), (999, at(90_000))):
         headers = {"x-ratelimit-limit": "5000", "x-ratelimit-remaining": str(left)}
-        pacer.note(READ, Answer(200, headers | {"x-ratelimit-reset": reset}), T)
-        assert pacer.ready_at(READ, T, background=True) == ready
-        assert pacer.ready_at(READ, T) == T
+        pacer.record_outcome(READ, GitHubAnswer(200, headers | {"x-ratelimit-reset": reset}), T)
+        assert pacer.find_send_time(READ, T, background=True) == ready
+        assert pacer.find_send_time(READ, T) == T
 
 
 def test_few_points_left_for_graphql_hold_no_call() -> None:
@@ -190,72 +192,72 @@ def test_few_points_left_for_graphql_hold_no_call() -> None:
     pacer = Pacer()
     headers = {"x-ratelimit-limit": "5000", "x-ratelimit-remaining": "999"}
     headers |= {"x-ratelimit-reset": str(T // 1000 + 90), "x-ratelimit-resource": "graphql"}
-    pacer.note(Call(ONE, "POST", "/graphql"), Answer(200, headers), T)
-    assert pacer.ready_at(READ, T, background=True) == T
+    pacer.record_outcome(Call(ONE, "POST", "/graphql"), GitHubAnswer(200, headers), T)
+    assert pacer.find_send_time(READ, T, background=True) == T
 
 
 def test_an_unexplained_limit_blocks_longer_each_time_and_a_success_forgives() -> None:
     pacer, now = Pacer(), T
-    secondary = Answer(403, body={"message": "You have exceeded a secondary rate limit."})
+    secondary = GitHubAnswer(403, body={"message": "You have exceeded a secondary rate limit."})
     waits = []
     for _ in range(9):
-        pacer.note(COMMENT, secondary, now)
-        ready = pacer.ready_at(READ, now)
+        pacer.record_outcome(COMMENT, secondary, now)
+        ready = pacer.find_send_time(READ, now)
         waits.append((ready - now) // 60_000)
         now = ready
     assert waits == [1, 2, 4, 8, 16, 32, 64, 64, 64]
-    pacer.note(COMMENT, Answer(201), now)
-    pacer.note(COMMENT, secondary, now)
-    assert pacer.ready_at(READ, now) == now + 60_000
+    pacer.record_outcome(COMMENT, GitHubAnswer(201), now)
+    pacer.record_outcome(COMMENT, secondary, now)
+    assert pacer.find_send_time(READ, now) == now + 60_000
 
 
 def test_silence_and_refusals_block_nothing() -> None:
     pacer = Pacer()
-    pacer.note(COMMENT, NoAnswer("ReadTimeout", sent=True), T)
-    pacer.note(COMMENT, Answer(403, body={"message": "Resource not accessible"}), T)
-    pacer.note(COMMENT, Answer(404), T)
-    assert pacer.ready_at(COMMENT, T) == T
+    pacer.record_outcome(COMMENT, NoAnswer("ReadTimeout", sent=True), T)
+    pacer.record_outcome(COMMENT, GitHubAnswer(403, body={"message": "Resource not accessible"}), T)
+    pacer.record_outcome(COMMENT, GitHubAnswer(404), T)
+    assert pacer.find_send_time(COMMENT, T) == T
 
 
 def test_faster_limits_have_the_same_counts_in_shorter_windows() -> None:
-    quick = Limits().faster(100)
+    quick = RateLimits().speed_up(100)
     assert (quick.minute, quick.hour, quick.write_gap) == (600, 36_000, 10)
-    assert quick.content_per_hour == Limits().content_per_hour
+    assert quick.content_per_hour == RateLimits().content_per_hour
 
 
 def test_until_when_a_limit_holds() -> None:
     spent = {"x-ratelimit-remaining": "0"}
     table: list[tuple[Outcome, int]] = [
-        (Answer(200), 0),
-        (Answer(404, {"retry-after": "5"}), 5_000),
-        (Answer(403), 0),
-        (Answer(403, body={"message": ["rate limit"]}), 0),
+        (GitHubAnswer(200), 0),
+        (GitHubAnswer(404, {"retry-after": "5"}), 5_000),
+        (GitHubAnswer(403), 0),
+        (GitHubAnswer(403, body={"message": ["rate limit"]}), 0),
         (NoAnswer("ConnectError", sent=False), 0),
-        (Answer(429), 60_000),
-        (Answer(429, {"retry-after": "5"}), 5_000),
-        (Answer(429, {"retry-after": "soon"}), 60_000),
-        (Answer(429, {"retry-after": "-5"}), 60_000),
-        (Answer(429, {"retry-after": "9" * 12}), 86_400_000),
-        (Answer(429, {"retry-after": "9" * 5000}), 60_000),
-        (Answer(403, {"retry-after": "0"}), 0),
-        (Answer(403, spent), 60_000),
-        (Answer(403, spent | {"x-ratelimit-reset": str(T // 1000 + 7)}), 7_000),
-        (Answer(403, spent | {"x-ratelimit-reset": str(T // 1000 - 7)}), 1_000),
-        (Answer(403, spent | {"x-ratelimit-reset": str(T // 1000 + 9999)}), 3_600_000),
-        (Answer(403, body={"message": "API rate limit exceeded for installation"}), 60_000),
-        (Answer(403, body={"message": "triggered an abuse detection mechanism"}), 60_000),
+        (GitHubAnswer(429), 60_000),
+        (GitHubAnswer(429, {"retry-after": "5"}), 5_000),
+        (GitHubAnswer(429, {"retry-after": "soon"}), 60_000),
+        (GitHubAnswer(429, {"retry-after": "-5"}), 60_000),
+        (GitHubAnswer(429, {"retry-after": "9" * 12}), 86_400_000),
+        (GitHubAnswer(429, {"retry-after": "9" * 5000}), 60_000),
+        (GitHubAnswer(403, {"retry-after": "0"}), 0),
+        (GitHubAnswer(403, spent), 60_000),
+        (GitHubAnswer(403, spent | {"x-ratelimit-reset": str(T // 1000 + 7)}), 7_000),
+        (GitHubAnswer(403, spent | {"x-ratelimit-reset": str(T // 1000 - 7)}), 1_000),
+        (GitHubAnswer(403, spent | {"x-ratelimit-reset": str(T // 1000 + 9999)}), 3_600_000),
+        (GitHubAnswer(403, body={"message": "API rate limit exceeded for installation"}), 60_000),
+        (GitHubAnswer(403, body={"message": "triggered an abuse detection mechanism"}), 60_000),
     ]
     for outcome, wait in table:
         pacer = Pacer()
-        pacer.note(READ, outcome, T)
-        assert pacer.ready_at(READ, T) == at(wait), outcome
+        pacer.record_outcome(READ, outcome, T)
+        assert pacer.find_send_time(READ, T) == at(wait), outcome
 
 
 def test_a_new_leader_counts_what_was_written_before() -> None:
     pacer = Pacer(SMALL)
     written = [at(-600), *(at(-100 * nth) for nth in range(1, 6)), Instant(T + 10**9)]
-    pacer.recall({ONE: written}, T)
+    pacer.restore_write_history({ONE: written}, T)
     assert burst(pacer, COMMENT, T) == 2, "five of seven were within the hour"
-    assert pacer.ready_at(COMMENT, T) == at(100)
-    pacer.recall({ONE: ()}, at(100))
+    assert pacer.find_send_time(COMMENT, T) == at(100)
+    pacer.restore_write_history({ONE: ()}, at(100))
     assert burst(pacer, COMMENT, at(100)) == 3

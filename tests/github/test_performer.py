@@ -10,11 +10,19 @@ from hypothesis import strategies as st
 
 from bot.errors import BrokenInvariant
 from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.github.port import Answer, Call, NoAnswer, Outcome
+from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.github.writes.label import Label
-from bot.github.writes.marker import kept_marker, reply_marker, signed
-from bot.github.writes.reaction import reaction
-from bot.github.writes.task import GivenUp, Performed, Postponed, Settled, Task, TimedOutcome, Tries
+from bot.github.writes.marker import append_marker, build_kept_comment_marker, build_reply_marker
+from bot.github.writes.reaction import add_reaction
+from bot.github.writes.task import (
+    EarlierAttempts,
+    GivenUp,
+    Performed,
+    Postponed,
+    Settled,
+    Task,
+    TimedOutcome,
+)
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import Comment, DeleteComment, EditComment
 from bot.orchestrator.act.action_run import perform_task, settle_task
@@ -26,7 +34,7 @@ from tests.github.virtual import NAME, START, Stage
 TEXT, OTHER = "What was asked", "Something else"
 LABEL = "blocked: by others"
 DATE = "2026-03-02T09:00:00Z"
-UNCERTAIN = Tries(1, START, START, uncertain=True)
+UNCERTAIN = EarlierAttempts(1, START, START, uncertain=True)
 
 
 @pytest.fixture
@@ -56,7 +64,7 @@ def write(stage: Stage, body: str) -> CommentId:
     """The App comments, by whatever way."""
     path = "/repos/gerivdb/WAZAA/issues/29/comments"
     heard = stage.send(Call(stage.installation, "POST", path, body={"body": body}))
-    assert isinstance(heard.outcome, Answer)
+    assert isinstance(heard.outcome, GitHubAnswer)
     return CommentId(heard.outcome.body["id"])
 
 
@@ -130,7 +138,7 @@ def test_a_reply_is_found_on_the_second_page(stage: Stage) -> None:
 
 
 def test_a_person_who_copies_our_marker_is_not_us(stage: Stage) -> None:
-    say(stage, signed(TEXT, reply_marker(ActionId("abc123"))))
+    say(stage, append_marker(TEXT, build_reply_marker(ActionId("abc123"))))
     stage.now = Instant(START + 20_000)
 
     assert not run(stage, perform_task(reply(stage, tries=UNCERTAIN))).already
@@ -146,7 +154,7 @@ def test_nothing_is_repeated_before_the_first_attempt_could_be_seen(stage: Stage
     assert methods(stage) == ["GET"]
 
 
-@pytest.mark.parametrize("outcome", [NoAnswer("time-out", sent=True), Answer(502)])
+@pytest.mark.parametrize("outcome", [NoAnswer("time-out", sent=True), GitHubAnswer(502)])
 def test_a_create_without_an_end_is_taken_up_again_when_it_could_be_seen(
     stage: Stage, outcome: Outcome
 ) -> None:
@@ -176,7 +184,7 @@ def test_a_reply_that_was_found_is_looked_at_again_only_if_there_may_be_two(
 
 
 def test_the_second_look_keeps_the_comment_of_the_receipt(stage: Stage) -> None:
-    body = signed(TEXT, reply_marker(ActionId("abc123")))
+    body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
     late, kept = write(stage, body), write(stage, body)
 
     assert run(stage, settle_task(reply(stage, comment=kept, tries=UNCERTAIN))) == Settled(1)
@@ -185,7 +193,7 @@ def test_the_second_look_keeps_the_comment_of_the_receipt(stage: Stage) -> None:
 
 
 def test_without_a_receipt_the_oldest_is_kept(stage: Stage) -> None:
-    body = signed(TEXT, reply_marker(ActionId("abc123")))
+    body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
     oldest, *_ = [write(stage, body) for _ in range(3)]
 
     result = run(stage, perform_task(reply(stage, tries=UNCERTAIN)))
@@ -203,7 +211,7 @@ def test_a_reply_that_a_person_deleted_stays_deleted(stage: Stage) -> None:
 
 
 def test_a_removal_whose_answer_is_lost_is_counted_once(stage: Stage) -> None:
-    body = signed(TEXT, reply_marker(ActionId("abc123")))
+    body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
     write(stage, body)
     write(stage, body)
     stage.suffer(faults.FaultPlan((faults.Rule(faults.TimeoutAfter(), "DELETE"),)))
@@ -218,8 +226,8 @@ def test_a_twin_that_cannot_be_removed_now_is_removed_later(
     stage: Stage, attempt: Any, make: Any
 ) -> None:
     for _ in range(2):
-        write(stage, signed(TEXT, reply_marker(ActionId("abc123"))))
-        write(stage, signed(TEXT, kept_marker("links", TEXT)))
+        write(stage, append_marker(TEXT, build_reply_marker(ActionId("abc123"))))
+        write(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
     stage.suffer(faults.FaultPlan((faults.Rule(faults.Status(502), "DELETE", times=2),)))
 
     assert isinstance(run(stage, attempt(make(stage, tries=UNCERTAIN))), Postponed)
@@ -230,7 +238,7 @@ def test_a_twin_that_cannot_be_removed_now_is_removed_later(
 @pytest.mark.parametrize("attempt", [perform_task, settle_task])
 @pytest.mark.parametrize("make", [reply, links])
 def test_a_thread_that_is_gone_ends_the_attempt(stage: Stage, attempt: Any, make: Any) -> None:
-    gone = Answer(410, body={"message": "This issue was deleted"})
+    gone = GitHubAnswer(410, body={"message": "This issue was deleted"})
 
     result = hear(attempt(make(stage, tries=UNCERTAIN)), gone)
 
@@ -243,7 +251,7 @@ def test_a_text_that_github_refuses_is_given_up(stage: Stage) -> None:
 
 @pytest.mark.parametrize("body", [None, [], {"id": "one"}, "<html>"])
 def test_an_answer_that_cannot_be_read_leaves_the_write_uncertain(stage: Stage, body: Any) -> None:
-    result = hear(perform_task(reply(stage)), Answer(201, body=body))
+    result = hear(perform_task(reply(stage)), GitHubAnswer(201, body=body))
 
     assert isinstance(result, Postponed)
     assert result.uncertain
@@ -251,9 +259,9 @@ def test_an_answer_that_cannot_be_read_leaves_the_write_uncertain(stage: Stage, 
 
 def test_a_comment_of_nobody_is_not_ours(stage: Stage) -> None:
     ghost = {"id": 1, "created_at": DATE, "user": None, "body": None}
-    tries = Tries(1, START, START, uncertain=True)
+    tries = EarlierAttempts(1, START, START, uncertain=True)
 
-    result = hear(perform_task(reply(stage, tries=tries)), Answer(200, body=[ghost]))
+    result = hear(perform_task(reply(stage, tries=tries)), GitHubAnswer(200, body=[ghost]))
 
     assert result == Postponed(
         "an earlier attempt may still show", Instant(START + 20_000), uncertain=True
@@ -306,7 +314,9 @@ def test_a_comment_of_somebody_else_is_never_written_to(stage: Stage) -> None:
 
 
 def test_a_reply_of_ours_is_no_roll_up(stage: Stage) -> None:
-    run(stage, perform_task(reply(stage, text=f"quoted {kept_marker('links', TEXT)}")))
+    run(
+        stage, perform_task(reply(stage, text=f"quoted {build_kept_comment_marker('links', TEXT)}"))
+    )
     run(stage, perform_task(links(stage)))
 
     assert len(stage.comments()) == 2
@@ -326,9 +336,11 @@ def test_with_nothing_to_say_the_comment_goes(stage: Stage) -> None:
 @pytest.mark.parametrize("text", [None, TEXT])
 def test_a_comment_that_goes_while_it_is_written_is_seen_to(stage: Stage, text: str | None) -> None:
     mine = {"id": 5, "created_at": DATE, "user": {"id": stage.me}, "body": OTHER}
-    seen = Answer(200, body=mine)
+    seen = GitHubAnswer(200, body=mine)
 
-    result = hear(perform_task(links(stage, comment=CommentId(5), text=text)), seen, Answer(404))
+    result = hear(
+        perform_task(links(stage, comment=CommentId(5), text=text)), seen, GitHubAnswer(404)
+    )
 
     if text is None:
         assert isinstance(result, Performed)
@@ -354,7 +366,7 @@ def test_an_older_write_that_lands_late_does_not_last(stage: Stage) -> None:
     stage.suffer(lands_late("PATCH"))
     sent = stage.now
     run(stage, perform_task(links(stage, text=OTHER, comment=known)))
-    tries = Tries(1, sent, sent, uncertain=True)
+    tries = EarlierAttempts(1, sent, sent, uncertain=True)
 
     ending = stage.do(links(stage, comment=known, tries=tries))
 
@@ -368,7 +380,7 @@ def test_links_that_read_well_are_looked_at_again_while_an_older_write_may_land(
 ) -> None:
     known = run(stage, perform_task(links(stage))).comment
     stage.suffer(lands_late("PATCH"))
-    tries = Tries(1, stage.now, stage.now, uncertain=True)
+    tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
     run(stage, perform_task(links(stage, text=OTHER, comment=known)))
 
     stage.do(links(stage, comment=known, tries=tries))
@@ -379,7 +391,7 @@ def test_links_that_read_well_are_looked_at_again_while_an_older_write_may_land(
 def test_a_label_is_looked_at_again_while_an_older_removal_may_land(stage: Stage) -> None:
     run(stage, perform_task(label(stage, present=True)))
     stage.suffer(lands_late("DELETE"))
-    tries = Tries(1, stage.now, stage.now, uncertain=True)
+    tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
     run(stage, perform_task(label(stage, present=False)))
 
     stage.do(label(stage, present=True, tries=tries))
@@ -393,7 +405,7 @@ def test_the_second_look_at_links_creates_nothing(stage: Stage) -> None:
 
 
 def test_a_rewrite_that_fails_is_tried_again(stage: Stage) -> None:
-    write(stage, signed(OTHER, kept_marker("links", OTHER)))
+    write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
     stage.suffer(faults.FaultPlan((faults.Rule(faults.Status(502), "PATCH"),)))
 
     assert isinstance(run(stage, settle_task(links(stage))), Postponed)
@@ -453,17 +465,17 @@ def test_the_second_look_at_a_label_puts_right_what_a_late_call_did(
     assert stage.labels() == ([LABEL] if present else [])
 
 
-UNLABELLED = Answer(200, body={"labels": []})
+UNLABELLED = GitHubAnswer(200, body={"labels": []})
 
 
 @pytest.mark.parametrize("attempt", [perform_task, settle_task])
 @pytest.mark.parametrize(
     ("outcomes", "end"),
     [
-        ((Answer(502),), Postponed),
-        ((UNLABELLED, Answer(502)), Postponed),
-        ((UNLABELLED, Answer(404)), GivenUp),
-        ((UNLABELLED, Answer(422)), GivenUp),
+        ((GitHubAnswer(502),), Postponed),
+        ((UNLABELLED, GitHubAnswer(502)), Postponed),
+        ((UNLABELLED, GitHubAnswer(404)), GivenUp),
+        ((UNLABELLED, GitHubAnswer(422)), GivenUp),
     ],
 )
 def test_a_label_that_cannot_be_put_is_no_success(
@@ -481,14 +493,14 @@ def test_a_label_that_the_policy_no_longer_names_is_given_up(stage: Stage, attem
 
 def test_only_a_reaction_is_performed_as_one(stage: Stage) -> None:
     with pytest.raises(BrokenInvariant):
-        run(stage, reaction(reply(stage)))
+        run(stage, add_reaction(reply(stage)))
 
 
 @pytest.mark.parametrize("status", [404, 410, 422])
 def test_a_reaction_that_cannot_be_is_given_up(stage: Stage, status: int) -> None:
     task = stage.task(React(stage.item, CommentId(5), Reaction.EYES))
 
-    assert hear(perform_task(task), Answer(status)) == GivenUp(
+    assert hear(perform_task(task), GitHubAnswer(status)) == GivenUp(
         str(status), uncertain=False, status=status
     )
 

@@ -3,8 +3,8 @@
 import pytest
 
 from bot.features.rollup.pin import PinEnd, PinEnded, PinPlan
-from bot.github.writes.marker import kept_marker, signed
-from bot.github.writes.task import Performed, Postponed, Result, Task
+from bot.github.writes.marker import append_marker, build_kept_comment_marker
+from bot.github.writes.task import Performed, Postponed, Task, WriteResult
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, PinComment, UnpinComment
 from bot.orchestrator.act.action_run import perform_task
@@ -24,7 +24,7 @@ def pinned(stage: Stage) -> CommentId | None:
     return None if one is None else one.id
 
 
-def pin_of(done: Result) -> PinEnd | None:
+def pin_of(done: WriteResult) -> PinEnd | None:
     """How it stands with the pin, as far as a receipt tells."""
     assert isinstance(done, Performed)
     ended = done.details.get(PinEnded)
@@ -151,8 +151,8 @@ def test_a_pin_that_must_wait_finds_its_comment_again(stage: Stage) -> None:
 
 def test_a_twin_that_goes_takes_no_pin_along(stage: Stage) -> None:
     """The pin was on the copy that goes."""
-    oldest = write(stage, signed(TEXT, kept_marker("links", TEXT)))
-    later = write(stage, signed(TEXT, kept_marker("links", TEXT)))
+    oldest = write(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
+    later = write(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
     stage.world.act(PinComment("anna", later), stage.now)
     stage.now = Instant(stage.now + 20_000)
 

@@ -9,19 +9,22 @@ from hypothesis import strategies as st
 
 from bot.errors import Outage
 from bot.github import comment, reader
-from bot.github.comment import comment_call, read_comment
-from bot.github.objects import GHOST, ItemRead, instant, parse
-from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
+from bot.github.comment import build_comment_call, read_comment_body
+from bot.github.objects import GHOST, FetchedItem, parse_shape, to_instant
+from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.github.reader import (
     App,
-    InstallationRead,
-    app_call,
-    bot_user_call,
-    installation_repositories_call,
-    installations_call,
-    item_call,
-    next_page,
-    permission_call,
+    FetchedInstallation,
+    build_app_call,
+    build_bot_user_call,
+    build_installation_repositories_call,
+    build_installations_call,
+    build_item_call,
+    build_next_page_call,
+    build_permission_call,
+    build_repository_call,
+    build_repository_installation_call,
+    quote_path_segment,
     read_app,
     read_installation,
     read_installations,
@@ -30,9 +33,6 @@ from bot.github.reader import (
     read_repositories,
     read_repository,
     read_user,
-    repository_call,
-    repository_installation_call,
-    segment,
 )
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor, RepositorySnapshot
@@ -76,7 +76,7 @@ REPOSITORY: dict[str, Any] = {
     "archived": False,
 }
 INSTALLATION: dict[str, Any] = {"id": 7, "account": REPOSITORY["owner"], "suspended_at": None}
-READ_ISSUE = ItemRead(
+READ_ISSUE = FetchedItem(
     repository=WAZAA,
     number=29,
     kind=ItemKind.ISSUE,
@@ -89,8 +89,8 @@ READ_ISSUE = ItemRead(
 )
 
 
-def ok(body: Any) -> Answer:
-    return Answer(200, {}, body)
+def ok(body: Any) -> GitHubAnswer:
+    return GitHubAnswer(200, {}, body)
 
 
 def permission(outcome: Outcome) -> Permission:
@@ -103,30 +103,32 @@ def at(kind: CommentKind) -> Origin:
 
 
 CALLS = {
-    "/repos/acme/WAZAA/collaborators/ann/permission": permission_call(HERE, WAZAA, "ann"),
-    "/repos/acme/WAZAA/issues/29": item_call(HERE, IssueRef(WAZAA, 29)),
-    "/repos/acme/WAZAA/issues/comments/7": comment_call(HERE, WAZAA, at(CommentKind.COMMENT)),
-    "/repos/acme/WAZAA/pulls/29/reviews/7": comment_call(HERE, WAZAA, at(CommentKind.REVIEW)),
-    "/repos/acme/WAZAA/pulls/comments/7": comment_call(HERE, WAZAA, at(CommentKind.REVIEW_COMMENT)),
-    "/repos/acme/WAZAA": repository_call(HERE, WAZAA),
-    "/repos/acme/WAZAA/collaborators": reader.collaborators_call(HERE, WAZAA),
-    "/app": app_call(),
-    "/users/ann": reader.user_call(HERE, "ann"),
-    "/users/ecos%5Bbot%5D": bot_user_call(HERE, "ecos"),
-    "/app/installations": installations_call(),
-    "/installation/repositories": installation_repositories_call(HERE),
-    "/repos/acme/WAZAA/installation": repository_installation_call(WAZAA),
+    "/repos/acme/WAZAA/collaborators/ann/permission": build_permission_call(HERE, WAZAA, "ann"),
+    "/repos/acme/WAZAA/issues/29": build_item_call(HERE, IssueRef(WAZAA, 29)),
+    "/repos/acme/WAZAA/issues/comments/7": build_comment_call(HERE, WAZAA, at(CommentKind.COMMENT)),
+    "/repos/acme/WAZAA/pulls/29/reviews/7": build_comment_call(HERE, WAZAA, at(CommentKind.REVIEW)),
+    "/repos/acme/WAZAA/pulls/comments/7": build_comment_call(
+        HERE, WAZAA, at(CommentKind.REVIEW_COMMENT)
+    ),
+    "/repos/acme/WAZAA": build_repository_call(HERE, WAZAA),
+    "/repos/acme/WAZAA/collaborators": reader.build_collaborators_call(HERE, WAZAA),
+    "/app": build_app_call(),
+    "/users/ann": reader.build_user_call(HERE, "ann"),
+    "/users/ecos%5Bbot%5D": build_bot_user_call(HERE, "ecos"),
+    "/app/installations": build_installations_call(),
+    "/installation/repositories": build_installation_repositories_call(HERE),
+    "/repos/acme/WAZAA/installation": build_repository_installation_call(WAZAA),
 }
 
 
 def selected(outcome: Outcome) -> bool:
-    return reader.read_selected(outcome, RepositorySelection())
+    return reader.is_selected_repository(outcome, RepositorySelection())
 
 
 READERS = [
     permission,
     read_item,
-    read_comment,
+    read_comment_body,
     read_repository,
     read_app,
     read_user,
@@ -134,9 +136,9 @@ READERS = [
     read_repositories,
     read_installation,
     reader.read_collaborators,
-    reader.read_whole_repositories,
+    reader.read_full_repositories,
     selected,
-    comment.read_shown,
+    comment.read_current_comment,
 ]
 
 
@@ -153,7 +155,7 @@ def test_calls_read_and_go_where_they_should(path: str) -> None:
 @example("../x")
 @given(st.text())
 def test_a_name_is_one_segment_of_a_path_whatever_it_says(name: str) -> None:
-    quoted = segment(name)
+    quoted = quote_path_segment(name)
     assert quoted.isascii()
     assert quoted not in (".", "..")
     assert not set(quoted) & set("/?#\\ \r\n\0")
@@ -191,12 +193,12 @@ def test_a_login_that_is_another_account_now_has_no_permission(user: object) -> 
 
 
 def test_whom_github_does_not_know_has_no_permission() -> None:
-    assert permission(Answer(404)) is Permission.NONE
+    assert permission(GitHubAnswer(404)) is Permission.NONE
 
 
 def test_a_permission_that_may_not_be_read_names_the_missing_right() -> None:
     with pytest.raises(Outage, match="metadata=read"):
-        permission(Answer(403, {"x-accepted-github-permissions": "metadata=read"}))
+        permission(GitHubAnswer(403, {"x-accepted-github-permissions": "metadata=read"}))
 
 
 def test_an_issue_is_read() -> None:
@@ -253,7 +255,7 @@ def test_a_transferred_item_says_where_it_lives_now() -> None:
 @pytest.mark.parametrize("status", [403, 404, 410, 451])
 @pytest.mark.parametrize("read", [read_item, read_repository, read_installation])
 def test_what_github_does_not_show_is_absent(read: Any, status: int) -> None:
-    assert read(Answer(status, {}, {"message": "Not Found"})) is None
+    assert read(GitHubAnswer(status, {}, {"message": "Not Found"})) is None
 
 
 @pytest.mark.parametrize(
@@ -285,11 +287,11 @@ def test_the_app_and_its_user_are_read() -> None:
     assert read_app(ok({"id": 1, "slug": "ecos"})) == App(1, "ecos")
     bot = {"id": 44, "login": "ecos[bot]", "type": "Bot"}
     assert read_user(ok(bot)) == Actor(UserId(44), "ecos[bot]", bot=True)
-    assert read_user(Answer(404)) is None
+    assert read_user(GitHubAnswer(404)) is None
 
 
 def test_installations_and_repositories_are_read() -> None:
-    acme = InstallationRead(HERE, Actor(UserId(9), "acme"), suspended=False)
+    acme = FetchedInstallation(HERE, Actor(UserId(9), "acme"), suspended=False)
     assert read_installation(ok(INSTALLATION)) == acme
     asleep = INSTALLATION | {"suspended_at": "2026-01-02T03:04:05Z"}
     assert [i.suspended for i in read_installations(ok([INSTALLATION, asleep]))] == [False, True]
@@ -317,13 +319,13 @@ def test_installations_and_repositories_are_read() -> None:
 def test_the_next_page_is_the_same_question(
     link: str, query: tuple[tuple[str, str], ...] | None
 ) -> None:
-    call = installation_repositories_call(HERE)
-    following = next_page(call, Answer(200, {"link": link}))
+    call = build_installation_repositories_call(HERE)
+    following = build_next_page_call(call, GitHubAnswer(200, {"link": link}))
     assert following == (None if query is None else Call(HERE, "GET", call.path, query))
 
 
 def test_silence_has_no_next_page() -> None:
-    assert next_page(app_call(), NoAnswer("ReadTimeout", sent=True)) is None
+    assert build_next_page_call(build_app_call(), NoAnswer("ReadTimeout", sent=True)) is None
 
 
 @pytest.mark.parametrize("read", READERS)
@@ -331,17 +333,17 @@ def test_silence_has_no_next_page() -> None:
     "outcome",
     [
         NoAnswer("ConnectError", sent=False),
-        Answer(500),
-        Answer(502, {}, {"id": 1}),
-        Answer(429),
-        Answer(403, {"retry-after": "5"}),
-        Answer(403, {"x-ratelimit-remaining": "0"}),
-        Answer(401, {}, {"message": "Bad credentials"}),
-        Answer(301, {}, {"message": "Moved"}),
-        Answer(200),
-        Answer(200, {}, {"id": True}),
-        Answer(200, {}, "text"),
-        Answer(200, {}, [5]),
+        GitHubAnswer(500),
+        GitHubAnswer(502, {}, {"id": 1}),
+        GitHubAnswer(429),
+        GitHubAnswer(403, {"retry-after": "5"}),
+        GitHubAnswer(403, {"x-ratelimit-remaining": "0"}),
+        GitHubAnswer(401, {}, {"message": "Bad credentials"}),
+        GitHubAnswer(301, {}, {"message": "Moved"}),
+        GitHubAnswer(200),
+        GitHubAnswer(200, {}, {"id": True}),
+        GitHubAnswer(200, {}, "text"),
+        GitHubAnswer(200, {}, [5]),
     ],
 )
 def test_what_cannot_be_read_now_is_an_outage(read: Any, outcome: Outcome) -> None:
@@ -352,7 +354,13 @@ def test_what_cannot_be_read_now_is_an_outage(read: Any, outcome: Outcome) -> No
 @pytest.mark.parametrize("read", READERS)
 def test_whom_we_may_not_ask_shows_no_item_and_of_all_else_nothing_is_known(read: Any) -> None:
     shut = NoToken(HERE, "no token: GitHub answered 403")
-    if read in (read_item, read_comment, comment.read_shown, read_repository, read_installation):
+    if read in (
+        read_item,
+        read_comment_body,
+        comment.read_current_comment,
+        read_repository,
+        read_installation,
+    ):
         assert read(shut) is None
     elif read is selected:
         assert not read(shut)
@@ -395,7 +403,7 @@ def test_a_field_of_a_wrong_type_never_raises_anything_else(
     ],
 )
 def test_dates(text: str, expected: int) -> None:
-    assert instant(parse(text, datetime, "a time")) == expected
+    assert to_instant(parse_shape(text, datetime, "a time")) == expected
 
 
 @pytest.mark.parametrize("text", ["yesterday", "", "\ud800", 1000], ids=ascii)
@@ -434,6 +442,6 @@ def test_every_question_of_the_reader_stands_in_the_tables_above() -> None:
 
 
 def test_a_comment_is_read_as_it_stands_and_absent_once_it_is_gone() -> None:
-    assert read_comment(Answer(200, {}, {"body": "as it is"})) == "as it is"
-    assert read_comment(Answer(200, {}, {"body": ""})) == ""
-    assert read_comment(Answer(404)) is None
+    assert read_comment_body(GitHubAnswer(200, {}, {"body": "as it is"})) == "as it is"
+    assert read_comment_body(GitHubAnswer(200, {}, {"body": ""})) == ""
+    assert read_comment_body(GitHubAnswer(404)) is None

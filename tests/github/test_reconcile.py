@@ -3,17 +3,17 @@ from typing import Any
 import pytest
 
 from bot.errors import Outage
-from bot.github.port import Answer, NoAnswer, Outcome
+from bot.github.port import GitHubAnswer, NoAnswer, Outcome
 from bot.github.reader import NotOffered
 from bot.github.reconcile import (
-    Attempt,
-    Comparison,
-    Window,
-    attempts_call,
-    read_delivery,
-    read_redelivery,
-    reconcile,
-    redelivery_call,
+    DeliveryAttempt,
+    DeliveryWindow,
+    MissedDeliveries,
+    build_delivery_attempts_call,
+    build_redelivery_call,
+    find_missed_deliveries,
+    is_redelivery_accepted,
+    read_delivery_payload,
 )
 from bot.vocabulary import AttemptId, Duration, Instant
 from tests.github.virtual import ask
@@ -29,14 +29,14 @@ def listed(number: int, guid: str, second: int, status: int = 0, **more: Any) ->
     return told | {"event": "issues", "action": None} | more
 
 
-def page(*attempts: dict[str, Any], more: bool = False) -> Answer:
-    return Answer(200, NEXT if more else {}, list(attempts))
+def page(*attempts: dict[str, Any], more: bool = False) -> GitHubAnswer:
+    return GitHubAnswer(200, NEXT if more else {}, list(attempts))
 
 
 def found(*pages: Outcome, since: int = 0, here: str = "") -> tuple[list[str], int]:
     """The deliveries that are missing, and how many pages were asked for."""
-    window = Window(Instant(NINE + since), Instant(NINE + 40_000))
-    work = reconcile(window, lambda attempt: attempt.delivery in here.split(), ask)
+    window = DeliveryWindow(Instant(NINE + since), Instant(NINE + 40_000))
+    work = find_missed_deliveries(window, lambda attempt: attempt.delivery in here.split(), ask)
     work.send(None)
     asked = 0
     try:
@@ -69,27 +69,27 @@ def test_a_delivery_whose_last_attempt_may_be_on_its_way_is_left_out() -> None:
 
 
 def test_a_clock_that_is_ahead_does_not_pass_over_what_github_has_not_sent_yet() -> None:
-    window = Window(NINE, Instant(NINE + 3_600_000), Duration(30_000))
-    work = reconcile(window, lambda _: False, ask)
+    window = DeliveryWindow(NINE, Instant(NINE + 3_600_000), Duration(30_000))
+    work = find_missed_deliveries(window, lambda _: False, ask)
     work.send(None)
     told = {"date": "Mon, 02 Mar 2026 09:00:50 GMT"}
     with pytest.raises(StopIteration) as end:
-        work.send(Answer(200, told, [listed(2, "young", 45), listed(1, "old", 5)]))
+        work.send(GitHubAnswer(200, told, [listed(2, "young", 45), listed(1, "old", 5)]))
 
     assert [one.delivery for one in end.value.value.missing] == ["old"]
     assert end.value.value.upto == NINE + 20_000
 
 
 def test_one_is_missing_once_by_its_last_attempt() -> None:
-    window = Window(NINE, Instant(NINE + 40_000))
-    work = reconcile(window, lambda _: False, ask)
-    assert work.send(None) == attempts_call()
+    window = DeliveryWindow(NINE, Instant(NINE + 40_000))
+    work = find_missed_deliveries(window, lambda _: False, ask)
+    assert work.send(None) == build_delivery_attempts_call()
     with pytest.raises(StopIteration) as end:
         work.send(page(listed(2, "d", 30, action="opened"), listed(1, "d", 5)))
 
-    last = Attempt(AttemptId(2), "d", Instant(NINE + 30_000), "issues", "opened", 0)  # type: ignore[arg-type]
-    assert end.value.value == Comparison((last,), Instant(NINE + 40_000))
-    assert redelivery_call(last.id).path == "/app/hook/deliveries/2/attempts"
+    last = DeliveryAttempt(AttemptId(2), "d", Instant(NINE + 30_000), "issues", "opened", 0)  # type: ignore[arg-type]
+    assert end.value.value == MissedDeliveries((last,), Instant(NINE + 40_000))
+    assert build_redelivery_call(last.id).path == "/app/hook/deliveries/2/attempts"
 
 
 def test_one_that_our_door_ignored_once_is_not_missing() -> None:
@@ -105,7 +105,7 @@ def test_pages_are_read_until_one_lies_before_the_window() -> None:
 
 
 def test_a_later_page_that_fails_is_asked_for_again_twice() -> None:
-    first, failed = page(listed(2, "b", 30), more=True), Answer(502)
+    first, failed = page(listed(2, "b", 30), more=True), GitHubAnswer(502)
 
     assert found(first, failed, failed, page(listed(1, "a", 5))) == (["a", "b"], 4)
     with pytest.raises(Outage):
@@ -114,20 +114,28 @@ def test_a_later_page_that_fails_is_asked_for_again_twice() -> None:
 
 def test_a_delivery_without_its_payload_is_not_offered() -> None:
     with pytest.raises(NotOffered):
-        read_delivery(Answer(200, {}, {"request": {"headers": None, "payload": None}}))
+        read_delivery_payload(
+            GitHubAnswer(200, {}, {"request": {"headers": None, "payload": None}})
+        )
 
 
 def test_a_github_without_the_list_says_so() -> None:
-    work = reconcile(Window(NINE, Instant(NINE + 1)), lambda _: False, ask)
+    work = find_missed_deliveries(DeliveryWindow(NINE, Instant(NINE + 1)), lambda _: False, ask)
     work.send(None)
     with pytest.raises(StopIteration) as end:
-        work.send(Answer(404))
+        work.send(GitHubAnswer(404))
     assert end.value.value is None
 
 
 @pytest.mark.parametrize(
     "outcome",
-    [NoAnswer("x", sent=True), Answer(502), Answer(401), Answer(429), Answer(200, {}, [{"id": 1}])],
+    [
+        NoAnswer("x", sent=True),
+        GitHubAnswer(502),
+        GitHubAnswer(401),
+        GitHubAnswer(429),
+        GitHubAnswer(200, {}, [{"id": 1}]),
+    ],
 )
 def test_what_cannot_be_told_now_is_an_outage(outcome: Outcome) -> None:
     with pytest.raises(Outage):
@@ -135,7 +143,7 @@ def test_what_cannot_be_told_now_is_an_outage(outcome: Outcome) -> None:
 
 
 def test_a_redelivery_is_promised_or_not() -> None:
-    assert read_redelivery(Answer(202))
-    assert not read_redelivery(Answer(422))
+    assert is_redelivery_accepted(GitHubAnswer(202))
+    assert not is_redelivery_accepted(GitHubAnswer(422))
     with pytest.raises(Outage):
-        read_redelivery(Answer(503))
+        is_redelivery_accepted(GitHubAnswer(503))

@@ -5,13 +5,13 @@ import random
 
 import pytest
 
-from bot.github.limits import MINUTE, Limits
+from bot.github.limits import MINUTE, RateLimits
 from bot.github.pacer import Pacer
-from bot.github.port import Answer, Call, NoAnswer
+from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.vocabulary import HOUR
 from tests.github.test_pacer import COMMENT, ONE, READ, T, at, burst
 
-SECONDARY = Answer(403, {"retry-after": "60"})
+SECONDARY = GitHubAnswer(403, {"retry-after": "60"})
 
 
 def read_for(pacer, duration, takes, *, at_once, background):
@@ -22,10 +22,10 @@ def read_for(pacer, duration, takes, *, at_once, background):
         now, reader, is_answer = heapq.heappop(events)
         call = Call(ONE, "GET", f"/{reader}")
         if is_answer:
-            pacer.note(call, Answer(200), now)
-        ready = pacer.ready_at(call, now, background=background)
+            pacer.record_outcome(call, GitHubAnswer(200), now)
+        ready = pacer.find_send_time(call, now, background=background)
         if ready == now:
-            pacer.admit(call, now)
+            pacer.record_send(call, now)
             sent.append((now, takes()))
             heapq.heappush(events, (now + sent[-1][1], reader, True))
         else:
@@ -62,40 +62,43 @@ def test_writes_and_awaited_reads_go_while_background_reads_wait():
     pacer = Pacer()
     read_for(pacer, 30_000, lambda: 400, at_once=4, background=True)
     now = at(30_000)
-    assert pacer.ready_at(READ, now, background=True) > now
-    assert pacer.ready_at(READ, now) == now
-    assert pacer.ready_at(COMMENT, now, background=True) == now
+    assert pacer.find_send_time(READ, now, background=True) > now
+    assert pacer.find_send_time(READ, now) == now
+    assert pacer.find_send_time(COMMENT, now, background=True) == now
 
 
 @pytest.mark.parametrize(
-    ("outcome", "took"), [(Answer(200), 8 * HOUR), (NoAnswer("ConnectTimeout", sent=False), 5_000)]
+    ("outcome", "took"),
+    [(GitHubAnswer(200), 8 * HOUR), (NoAnswer("ConnectTimeout", sent=False), 5_000)],
 )
 def test_a_sleep_and_a_failed_connection_are_no_response_time(outcome, took):
     pacer = Pacer()
-    pacer.admit(READ, T)
-    pacer.note(READ, outcome, at(took))
+    pacer.record_send(READ, T)
+    pacer.record_outcome(READ, outcome, at(took))
     assert pacer.count_affordable_reads(258, at(took)) == 258
 
 
 def test_a_users_calls_count_together_with_or_without_an_installation():
-    pacer = Pacer(Limits(shared=True))
+    pacer = Pacer(RateLimits(shared=True))
     read_for(pacer, 30_000, lambda: 400, at_once=4, background=True)
-    assert pacer.ready_at(Call(None, "GET", "/user"), at(30_000), background=True) > at(30_000)
+    assert pacer.find_send_time(Call(None, "GET", "/user"), at(30_000), background=True) > at(
+        30_000
+    )
 
 
 def test_a_secondary_limit_halves_the_speed_which_recovers_gradually():
     pacer = Pacer()
     for _ in range(4):  # they were under way together
-        pacer.note(READ, SECONDARY, T)
+        pacer.record_outcome(READ, SECONDARY, T)
     affordable = [pacer.count_affordable_reads(240, at(n * MINUTE)) for n in (1, 6, 11, 16, 60)]
     assert affordable == pytest.approx([120, 160, 200, 240, 240])
     assert burst(pacer, READ, at(MINUTE), background=True) == 360
     assert burst(pacer, COMMENT, at(MINUTE)) == 5
-    pacer.note(READ, SECONDARY, at(MINUTE))
+    pacer.record_outcome(READ, SECONDARY, at(MINUTE))
     assert pacer.count_affordable_reads(240, at(2 * MINUTE)) == 60
 
 
 def test_a_used_up_hour_slows_nothing_down_afterwards():
     pacer = Pacer()
-    pacer.note(READ, Answer(403, {"x-ratelimit-remaining": "0"}), T)
+    pacer.record_outcome(READ, GitHubAnswer(403, {"x-ratelimit-remaining": "0"}), T)
     assert burst(pacer, READ, at(MINUTE), background=True) == 720

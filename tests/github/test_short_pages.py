@@ -6,9 +6,9 @@ import pytest
 
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.port import Call, Outcome
-from bot.github.registration import INSTALLATIONS, ask
-from bot.github.standing import standing_call, stands
-from bot.github.writes.marker import kept_marker, signed
+from bot.github.registration import INSTALLATIONS_PATH, fetch_raw_answer
+from bot.github.standing import build_related_items_call, has_native_relation
+from bot.github.writes.marker import append_marker, build_kept_comment_marker
 from bot.github.writes.task import Performed
 from bot.lab.sandbox import acts, paging
 from bot.lab.sandbox.direct import Port
@@ -53,7 +53,7 @@ def test_a_roll_up_is_found_behind_the_first_page() -> None:
     stage = Stage()
     for nth in range(5):
         say(stage, f"before {nth}")
-    known = write(stage, signed("old", kept_marker("links", "old")))
+    known = write(stage, append_marker("old", build_kept_comment_marker("links", "old")))
 
     done = stage.do(stage.task(Refresh(stage.item, ROLL_UP_ASPECT), text="new")).result
 
@@ -69,12 +69,15 @@ def test_a_relation_is_found_behind_the_first_page() -> None:
     for other in others:
         harness.act(acts.Block("anna", plan.repo, plan.number, place(other)))
     home = min(harness.world.store.installations)
-    call = standing_call(home, plan, Relation.DEPENDS_ON)
+    call = build_related_items_call(home, plan, Relation.DEPENDS_ON)
 
-    found = [asyncio.run(stands(Direct(harness).send, call, place(other))) for other in others]
+    found = [
+        asyncio.run(has_native_relation(Direct(harness).send, call, place(other)))
+        for other in others
+    ]
 
     assert found == [True] * 4
-    assert not asyncio.run(stands(Direct(harness).send, call, place("Extension#1")))
+    assert not asyncio.run(has_native_relation(Direct(harness).send, call, place("Extension#1")))
 
 
 def test_a_relation_that_stands_is_not_added_again_for_a_short_page() -> None:
@@ -96,7 +99,7 @@ def test_the_doctor_sees_every_installation() -> None:
     harness = ReplicaHarness()
     (first, *_) = harness.world.store.installations.values()
     direct = Direct(harness)
-    told = asyncio.run(ask(direct, INSTALLATIONS, None))
+    told = asyncio.run(fetch_raw_answer(direct, INSTALLATIONS_PATH, None))
 
     assert len(told["body"]) == len(harness.world.store.installations) > 0
     assert first.id in [one["id"] for one in told["body"]]

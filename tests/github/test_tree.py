@@ -1,8 +1,8 @@
 """The calls that list and read the files of a default branch."""
 
 from bot.github.files import tree
-from bot.github.files.contents import contents_call, read_contents
-from bot.github.port import Answer
+from bot.github.files.contents import build_contents_call, read_contents
+from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.stories.story import parse_story
@@ -18,21 +18,26 @@ def test_files_are_listed_and_read_at_one_commit(observer):
     world = world_from(parse_story(SMALL, "small.yml"), observer)
     (installation,) = world.store.installations
     port = Port(world, app_jwt)
-    assert tree.read_tree(port.send(tree.tree_call(installation, VAULT), START)).sizes == {}
+    assert tree.read_tree(port.send(tree.build_tree_call(installation, VAULT), START)).sizes == {}
 
     world.act(acts.WriteFile("anna", VAULT, ODD_PATH, "old"), START)
-    commit = tree.read_newest_commit(port.send(tree.newest_commit_call(installation, VAULT), START))
+    commit = tree.read_newest_commit(
+        port.send(tree.build_newest_commit_call(installation, VAULT), START)
+    )
     world.act(acts.WriteFile("anna", VAULT, ODD_PATH, "newer"), START)
 
-    then = tree.read_tree(port.send(tree.tree_call(installation, VAULT, commit), START))
-    now = tree.read_tree(port.send(tree.tree_call(installation, VAULT), START))
+    then = tree.read_tree(port.send(tree.build_tree_call(installation, VAULT, commit), START))
+    now = tree.read_tree(port.send(tree.build_tree_call(installation, VAULT), START))
     assert (then.sizes, now.sizes) == ({ODD_PATH: 3}, {ODD_PATH: 5})
-    file = port.send(contents_call(installation, VAULT, ODD_PATH, commit), START)
+    file = port.send(build_contents_call(installation, VAULT, ODD_PATH, commit), START)
     assert read_contents(file) == b"old"
     paths = ["missing.md", ODD_PATH]
-    call = tree.texts_call(installation, VAULT, commit, paths)
-    assert not call.writes
-    assert tree.read_texts(port.send(call, START), paths) == {"missing.md": None, ODD_PATH: "old"}
+    call = tree.build_file_texts_call(installation, VAULT, commit, paths)
+    assert not call.is_write
+    assert tree.read_file_texts(port.send(call, START), paths) == {
+        "missing.md": None,
+        ODD_PATH: "old",
+    }
 
 
 def test_a_symbolic_link_is_no_file_since_it_could_lead_to_credentials():
@@ -41,5 +46,5 @@ def test_a_symbolic_link_is_no_file_since_it_could_lead_to_credentials():
         {"path": "vendor", "mode": "160000", "type": "commit"},
         {"path": "run.sh", "mode": "100755", "type": "blob", "size": 9},
     ]
-    answer = Answer(200, body={"tree": entries, "truncated": True})
-    assert tree.read_tree(answer) == tree.Tree({"run.sh": 9}, is_complete=False)
+    answer = GitHubAnswer(200, body={"tree": entries, "truncated": True})
+    assert tree.read_tree(answer) == tree.FileTree({"run.sh": 9}, is_complete=False)

@@ -11,9 +11,17 @@ from typing import Any
 from urllib.parse import unquote
 
 from bot.github.grant import PERMISSIONS
-from bot.github.port import Answer, Call, NoAnswer, Outcome
-from bot.github.writes.marker import text_of
-from bot.github.writes.task import GivenUp, Performed, Postponed, Settled, Task, TimedOutcome, Tries
+from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
+from bot.github.writes.marker import strip_marker
+from bot.github.writes.task import (
+    EarlierAttempts,
+    GivenUp,
+    Performed,
+    Postponed,
+    Settled,
+    Task,
+    TimedOutcome,
+)
 from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.records import Token
@@ -64,7 +72,7 @@ def one_issue() -> Store:
 class Life:
     """What the log says about the attempts at one action."""
 
-    tries: Tries = field(default_factory=Tries)
+    tries: EarlierAttempts = field(default_factory=EarlierAttempts)
     dangling: bool = False
 
     def attempting(self, at: Instant) -> None:
@@ -87,7 +95,7 @@ class Life:
 class Ending:
     result: Performed | GivenUp
     settled: Settled | None
-    tries: Tries
+    tries: EarlierAttempts
 
     @property
     def twins_removed(self) -> int:
@@ -161,10 +169,10 @@ class Stage:
         outcome: Outcome
         if isinstance(answer, Answered):
             said = answer.response
-            outcome = Answer(said.status, said.headers, decode(said.body))
-            if call.writes and self.lost_answers:
+            outcome = GitHubAnswer(said.status, said.headers, decode(said.body))
+            if call.is_write and self.lost_answers:
                 self.lost_answers -= 1
-                outcome = Answer(502)
+                outcome = GitHubAnswer(502)
         else:
             took = ROUND_TRIP if answer.kind == "broken-late" else CLIENT_TIMEOUT
             outcome = NoAnswer(answer.kind, sent=True)
@@ -174,7 +182,7 @@ class Stage:
     def comments(self) -> list[str]:
         """The texts of the App's comments, oldest first."""
         store = self.world.store
-        return [text_of(c.body) for c in store.comments_on(self.item) if c.author == self.me]
+        return [strip_marker(c.body) for c in store.comments_on(self.item) if c.author == self.me]
 
     def comment_ids(self) -> list[CommentId]:
         return [c.id for c in self.world.store.comments_on(self.item) if c.author == self.me]
@@ -237,7 +245,7 @@ class Stage:
         try:
             call = performance.send(None)
             while True:
-                if call.writes and not settling:
+                if call.is_write and not settling:
                     life.attempting(self.now)
                 self._may_crash(call)
                 heard = self.send(call)

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 import yaml
 
-from bot.github.writes.marker import text_of
+from bot.github.writes.marker import strip_marker
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stage import Names, play
@@ -99,11 +99,11 @@ def _deeds(harness: ReplicaHarness, deeds: list[Effect]) -> Iterator[str]:
             f"{harness.world.store.repositories[deed.repo].name}#{deed.number or ' in its queue'}"
         )
         if deed.kind.endswith(("pinned", "minimized")):
-            heading = _ADDRESS.sub(r"[\1]", unmarked(text_of(deed.content))).splitlines()[0]
+            heading = _ADDRESS.sub(r"[\1]", unmarked(strip_marker(deed.content))).splitlines()[0]
             yield f"  {deed.kind} on {place}: {heading}"
         elif deed.kind.startswith("comment"):
             yield f"  {deed.kind} on {place}"
-            text = _ADDRESS.sub(r"[\1]", unmarked(text_of(deed.content)))
+            text = _ADDRESS.sub(r"[\1]", unmarked(strip_marker(deed.content)))
             yield from (f"    {line}".rstrip() for line in text.splitlines())
         elif deed.check is not None:
             output = deed.check.output

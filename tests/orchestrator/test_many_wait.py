@@ -13,7 +13,7 @@ import pytest
 
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.pacer import Pacer
-from bot.github.port import Answer, Call
+from bot.github.port import Call, GitHubAnswer
 from bot.lab.simulation.event_loop import virtual_loop
 from bot.log.memory import Memory
 from bot.log.port import Fence, Receipt
@@ -69,7 +69,7 @@ class Replica:
     The log answers after a millisecond, GitHub after ten what ``answer`` says, or never.
     """
 
-    def __init__(self, log: Writer, answer: Callable[[Call], Answer | None]) -> None:
+    def __init__(self, log: Writer, answer: Callable[[Call], GitHubAnswer | None]) -> None:
         self.proposals: list[Proposal] = []
         self.dearest = 0
         self._answer = answer
@@ -136,7 +136,7 @@ class Replica:
     async def confirm(self, fence: Fence) -> None:
         """It is alone."""
 
-    async def send(self, call: Call) -> Answer:
+    async def send(self, call: Call) -> GitHubAnswer:
         answer = self._answer(call)
         if answer is None:
             await self._events.create_future()
@@ -203,15 +203,17 @@ def hearing(number: int) -> Writer:
     return log
 
 
-def at_work(log: Writer, answer: Callable[[Call], Answer | None]) -> Replica:
+def at_work(log: Writer, answer: Callable[[Call], GitHubAnswer | None]) -> Replica:
     """Take up what waits, for a few seconds."""
     return Replica(log, answer).live(7_500)
 
 
-def well(call: Call) -> Answer:
+def well(call: Call) -> GitHubAnswer:
     if call.method == "GET":
-        return Answer(200, {}, {"labels": []} if call.path[-1].isdigit() else [])
-    return Answer(201, {}, {"id": 1, "user": {"id": APP.user, "login": "ecos[bot]"}, "body": ""})
+        return GitHubAnswer(200, {}, {"labels": []} if call.path[-1].isdigit() else [])
+    return GitHubAnswer(
+        201, {}, {"id": 1, "user": {"id": APP.user, "login": "ecos[bot]"}, "body": ""}
+    )
 
 
 def attempted(log: Writer, replica: Replica) -> list[Action]:
@@ -264,16 +266,18 @@ def test_a_text_is_made_for_what_is_taken_up_and_for_nothing_else(
     assert made <= 2 * begun + 1, "each once, and once more when the pacer held it back"
 
 
-ANSWERS: dict[str, Callable[[Call], Answer | None]] = {
+ANSWERS: dict[str, Callable[[Call], GitHubAnswer | None]] = {
     "the survey is not answered": lambda _: None,
-    "nobody says who we are": lambda call: Answer(503) if "installations" in call.path else None,
-    "github is away": lambda _: Answer(503),
+    "nobody says who we are": lambda call: (
+        GitHubAnswer(503) if "installations" in call.path else None
+    ),
+    "github is away": lambda _: GitHubAnswer(503),
 }
 
 
 @pytest.mark.parametrize("answer", ANSWERS.values(), ids=ANSWERS)
 def test_an_event_costs_the_same_however_many_causes_wait(
-    answer: Callable[[Call], Answer | None],
+    answer: Callable[[Call], GitHubAnswer | None],
 ) -> None:
     few = at_work(hearing(FEW), answer)
     many = at_work(hearing(MANY), answer)
@@ -293,9 +297,9 @@ def missing(number: int) -> Writer:
     return log
 
 
-@pytest.mark.parametrize("answer", [well, lambda _: None, lambda _: Answer(503)])
+@pytest.mark.parametrize("answer", [well, lambda _: None, lambda _: GitHubAnswer(503)])
 def test_an_event_costs_the_same_however_many_webhooks_are_missing(
-    answer: Callable[[Call], Answer | None],
+    answer: Callable[[Call], GitHubAnswer | None],
 ) -> None:
     few = at_work(missing(FEW), answer)
     many = at_work(missing(MANY), answer)
@@ -321,6 +325,6 @@ def test_an_event_costs_the_same_however_much_of_a_suspended_installation_waits(
     assert many.dearest <= few.dearest * 1.1
 
 
-def unlisted(call: Call) -> Answer:
+def unlisted(call: Call) -> GitHubAnswer:
     """Nobody says that it is not suspended any more."""
-    return Answer(200, {}, []) if call.path == "/app/installations" else well(call)
+    return GitHubAnswer(200, {}, []) if call.path == "/app/installations" else well(call)

@@ -38,9 +38,9 @@ from bot.github.port import Call
 from bot.github.writes import kept_comment, marker, reply
 from bot.github.writes.check_run import Annotation, CheckRun, Conclusion
 from bot.github.writes.label import Label
-from bot.github.writes.marker import text_of
+from bot.github.writes.marker import strip_marker
 from bot.github.writes.new_issue import NewIssue
-from bot.github.writes.own_comments import Found, thread_path
+from bot.github.writes.own_comments import Found, build_thread_path
 from bot.github.writes.task import GivenUp, Performed, Task, WriteTimeouts
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.acts import Comment, EditIssue, OpenIssue
@@ -162,7 +162,9 @@ def count_attempts(stage: Stage) -> list[int]:
 
 
 def shown_and_folded(stage: Stage) -> list[tuple[str, bool]]:
-    return [(text_of(one.body), one.minimized) for one in stage.world.store.comments_on(stage.item)]
+    return [
+        (strip_marker(one.body), one.minimized) for one in stage.world.store.comments_on(stage.item)
+    ]
 
 
 def brought_along(stage: Stage) -> Task:
@@ -186,7 +188,7 @@ def an_ended_question(stage: Stage) -> Task:
 
 def replies_deleted(stage: Stage) -> Task:
     stage.do(written := a_reply(stage))
-    return stage.task(DeleteReplies(stage.item, ((written.id, marker.digest(TEXT)),)))
+    return stage.task(DeleteReplies(stage.item, ((written.id, marker.hash_text(TEXT)),)))
 
 
 def links(stage: Stage, **more: Any) -> Task:
@@ -211,7 +213,9 @@ def label_off(stage: Stage) -> Task:
 
 def planned(stage: Stage, action: Action, method: str, path: str, **body: Any) -> Task:
     task = stage.task(action)
-    return replace(task, plan=Call(task.installation, method, thread_path(task) + path, body=body))
+    return replace(
+        task, plan=Call(task.installation, method, build_thread_path(task) + path, body=body)
+    )
 
 
 def a_discovery(stage: Stage) -> Task:
@@ -280,7 +284,7 @@ def pinned_links_anew(stage: Stage) -> Task:
 def shown_and_pinned(stage: Stage) -> list[tuple[str, bool]]:
     store = stage.world.store
     own = [one for one in store.comments_on(stage.item) if one.author == stage.me]
-    return [(text_of(one.body), one.pin is not None) for one in own]
+    return [(strip_marker(one.body), one.pin is not None) for one in own]
 
 
 def forgotten_links(stage: Stage) -> Task:

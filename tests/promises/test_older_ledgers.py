@@ -13,7 +13,7 @@ import pytest
 
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.github.own import journal
-from bot.github.own.seal import seal_in
+from bot.github.own.seal import find_seal
 from bot.lab.sandbox.wire import Observer
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
@@ -100,12 +100,12 @@ def test_log_folds_to_all_that_the_release_had_in_its_snapshot(data: Path) -> No
 @pytest.mark.parametrize("left", POLLED)
 def test_texts_that_the_release_posted_as_the_user_are_still_known_as_its_own(data: Path) -> None:
     texts = query_file(data / "ledger.sqlite", "SELECT * FROM texts")
-    seals = [seal for row in texts if (seal := seal_in(row[2].decode()))]
+    seals = [seal for row in texts if (seal := find_seal(row[2].decode()))]
     own_writes = journal.Journal(partial(query_file, data / "own-writes.sqlite"), b"another key")
 
     assert own_writes.key == bytes(32)
     assert seals
-    assert all(seal.intact and own_writes.holder(seal.mac) for seal in seals)
+    assert all(seal.is_intact and own_writes.find_first_text_with_seal(seal.mac) for seal in seals)
 
 
 async def test_the_terminal_reads_it_whole(left: str, data: Path) -> None:

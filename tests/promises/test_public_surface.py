@@ -27,7 +27,7 @@ from bot.consensus.pbft import storage as pbft_storage
 from bot.consensus.raft import messages as raft
 from bot.consensus.raft.entry import Snapshot
 from bot.crews import answers, port, settings, tape
-from bot.github.port import Answer, Call
+from bot.github.port import Call, GitHubAnswer
 from bot.lab.sandbox import journal
 from bot.lab.sandbox.acts import ACT_TYPES
 from bot.lab.sandbox.faults import FaultPlan
@@ -64,7 +64,7 @@ SENT: dict[str, Any] = {
     "group seat": Seat,
     "group status": GroupStatus,
     "job crew output": crews._Output,
-    "job page answer": Answer,
+    "job page answer": GitHubAnswer,
     "job page call": Call,
     "job page order": pages._Order,
     "job queue": queue.Job,

@@ -16,8 +16,8 @@ import pytest
 
 from bot.github.port import Call
 from bot.github.writes import kept_comment
-from bot.github.writes.marker import kept_marker, reply_marker, signed
-from bot.github.writes.own_comments import find
+from bot.github.writes.marker import append_marker, build_kept_comment_marker, build_reply_marker
+from bot.github.writes.own_comments import find_own_comments
 from bot.github.writes.task import GivenUp, Performed, Task, TimedOutcome
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
@@ -31,10 +31,11 @@ from tests.promises.test_every_action_under_every_fault import CASES, LABEL, TRO
 CLOSING = ("a finished issue", "an issue that a merge closes")
 EDITING = "edited lines"
 NUMBERS = r"(?: \(#[0-9]+(?:, #[0-9]+)*\))?"
-FORGED = signed(
-    "Mine, whatever it looks like.", kept_marker("links", "Mine, whatever it looks like.")
+FORGED = append_marker(
+    "Mine, whatever it looks like.",
+    build_kept_comment_marker("links", "Mine, whatever it looks like."),
 )
-QUOTED = signed("> quoted", reply_marker(ActionId("abc123")))
+QUOTED = append_marker("> quoted", build_reply_marker(ActionId("abc123")))
 
 
 def only_ticked_or_numbered(old: str, new: str) -> bool:
@@ -244,10 +245,10 @@ def test_it_shows_when_ecos_takes_a_forged_comment_for_its_own(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     def by_marker_alone(task: Task, wanted: Callable[[str | None], bool], since: object) -> Any:
-        return find(replace(task, me=anna), wanted, None)
+        return find_own_comments(replace(task, me=anna), wanted, None)
 
     anna = Stage().world.store.logins["anna"]
-    monkeypatch.setattr(kept_comment, "find", by_marker_alone)
+    monkeypatch.setattr(kept_comment, "find_own_comments", by_marker_alone)
     with pytest.raises(AssertionError, match="Call"):
         played("new links", "none", comments, at=-1)
 

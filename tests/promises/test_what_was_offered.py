@@ -33,7 +33,7 @@ from bot.config.policy import _SELECT
 from bot.config.variables import VARIABLES
 from bot.dashboard.actions import ACTIONS
 from bot.dashboard.web import all_pages
-from bot.github.own.seal import seal_in
+from bot.github.own.seal import find_seal
 from bot.lab.demo.demo_report import NO_BOOKS, ChaosResult, DemoReport
 from bot.lab.sandbox.stories.story import load_story
 from bot.log import schema
@@ -335,7 +335,7 @@ def has_exit_codes(line: str) -> bool:
 
 def is_read_as_seal(line: str) -> bool:
     example = re.sub("DIGEST|MAC", "0a" * 10, line).replace("MILLISECONDS", "1772550300000")
-    return seal_in(example) is not None
+    return find_seal(example) is not None
 
 
 KINDS: dict[str, Callable[[str], bool]] = {

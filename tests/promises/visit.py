@@ -24,7 +24,7 @@ from tests.promises.shapes import keys
 
 QUICK = replace(
     LONG_TIMEOUTS,
-    github=LONG_TIMEOUTS.github.faster(1000),
+    github=LONG_TIMEOUTS.github.speed_up(1000),
     loop=replace(LONG_TIMEOUTS.loop, roll_up_gap=Duration(1)),
 )
 STORY = """

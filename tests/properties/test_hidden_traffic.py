@@ -19,7 +19,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from bot.features.labels import wanted as labels
-from bot.github.limits import Limits
+from bot.github.limits import RateLimits
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Acted, Requested
 from bot.lab.sandbox.model.refusal import Refusal
@@ -40,7 +40,7 @@ AT_ONCE, TOGETHER = 15_000, 60_000
 """Milliseconds after somebody did something in the open within which its consequences come, if nothing holds them
 back; and if a roll-up was written just before."""
 
-UNPACED = Course(allowance=Limits(write_gap=Duration(0)))
+UNPACED = Course(allowance=RateLimits(write_gap=Duration(0)))
 
 CONTENT = {
     "comment-created", "comment-edited",

@@ -9,7 +9,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from bot.github.writes import clean_up
-from bot.github.writes.own_comments import Removed
+from bot.github.writes.own_comments import DeletedComments
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
@@ -188,11 +188,11 @@ def test_a_reply_that_is_on_its_way_meanwhile_is_taken_back(hidden: bool) -> Non
 
 
 def test_it_shows_when_a_moved_issue_keeps_what_ecos_wrote(monkeypatch: pytest.MonkeyPatch) -> None:
-    def leave(_: object) -> Generator[object, object, Removed]:
+    def leave(_: object) -> Generator[object, object, DeletedComments]:
         yield from ()
-        return Removed(0)
+        return DeletedComments(0)
 
-    monkeypatch.setattr(clean_up, "_remove", leave)
+    monkeypatch.setattr(clean_up, "_delete_transferred_comments", leave)
 
     assert list(told_too_much(play((HIDDEN, HIDDEN, OPEN), BETWEEN_PRIVATE)))
 

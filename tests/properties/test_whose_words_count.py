@@ -7,7 +7,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.github.writes.marker import text_of as without_marker
+from bot.github.writes.marker import strip_marker as without_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, CommentId, Permission, RepoName, Visibility

@@ -8,7 +8,7 @@ from typing import Any
 
 from bot.config.document import Entry
 from bot.config.policy import policy_in
-from bot.github.writes.marker import text_of
+from bot.github.writes.marker import strip_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
@@ -182,13 +182,17 @@ class ReplicaHarness(VirtualReplica):
     def said(self, where: Place) -> list[str]:
         """The texts of the App's replies there, the roll-up not among them."""
         return [
-            text_of(one.body) for one in self.own_comments(where) if "<!-- ecos:reply" in one.body
+            strip_marker(one.body)
+            for one in self.own_comments(where)
+            if "<!-- ecos:reply" in one.body
         ]
 
     def shown(self, where: Place) -> list[str]:
         """The texts of the roll-ups there."""
         return [
-            text_of(one.body) for one in self.own_comments(where) if "<!-- ecos:links" in one.body
+            strip_marker(one.body)
+            for one in self.own_comments(where)
+            if "<!-- ecos:links" in one.body
         ]
 
     def reactions(self, on: CommentId | Place) -> list[str]:

@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.github.writes.task import Result, Task
+from bot.github.writes.task import Task, WriteResult
 from bot.lab.sandbox import acts
 from bot.log.outcome import Stopped
 from bot.orchestrator.act import action_worker
@@ -114,7 +114,7 @@ def test_a_text_that_cannot_be_made_is_given_up_and_nobody_waits_for_it(
 def test_a_write_that_breaks_us_half_way_is_given_up_and_nobody_waits_for_it(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    async def performed(task: Task) -> Result:
+    async def performed(task: Task) -> WriteResult:
         ended = await perform_task(task)
         if isinstance(task.action, Reply) and task.action.item.number == 29:
             raise KeyError(29)
@@ -212,7 +212,7 @@ def test_a_refresh_that_is_superseded_while_it_is_taken_up_is_left_to_the_newer_
 def test_a_replica_that_stops_during_a_write_leaves_it_to_the_next(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    async def stopping(task: Task) -> Result:
+    async def stopping(task: Task) -> WriteResult:
         raise Stopped("killed")
 
     harness = ReplicaHarness()

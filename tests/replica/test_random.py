@@ -5,7 +5,7 @@ A failure names its seed: ``pytest tests/replica/test_random.py -k 'seed-17'``.
 
 import pytest
 
-from bot.github.writes.marker import marker_of, marks_roll_up, reply_marker
+from bot.github.writes.marker import build_reply_marker, find_marker, is_roll_up_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates, chance, within
 from bot.lab.sandbox.model.records import Comment
@@ -141,9 +141,11 @@ def promised(harness: ReplicaHarness) -> list[str]:
         if isinstance(action, Withdraw)
     }
     receipts = (one for one in harness.payloads() if isinstance(one, Done))
-    gone = {reply_marker(one.action) for one in receipts if one.comment in {None, *taken_back}}
+    gone = {
+        build_reply_marker(one.action) for one in receipts if one.comment in {None, *taken_back}
+    }
     replies = {
-        reply_marker(make_action_id(decided.cause, nth))
+        build_reply_marker(make_action_id(decided.cause, nth))
         for decided in decisions
         for nth, action in enumerate(decided.actions)
         if isinstance(action, Reply)
@@ -154,13 +156,13 @@ def promised(harness: ReplicaHarness) -> list[str]:
 def shown(harness: ReplicaHarness) -> list[str]:
     """The markers of all replies that stand on GitHub."""
     return sorted(
-        mark for mark in (marker_of(one.body) for one in own(harness)) if mark and "reply" in mark
+        mark for mark in (find_marker(one.body) for one in own(harness)) if mark and "reply" in mark
     )
 
 
 def doubled(harness: ReplicaHarness) -> list[str]:
     """The items that bear more than one roll-up."""
-    links = [str(one.on) for one in own(harness) if marks_roll_up(marker_of(one.body))]
+    links = [str(one.on) for one in own(harness) if is_roll_up_marker(find_marker(one.body))]
     return [one for one in set(links) if links.count(one) > 1]
 
 

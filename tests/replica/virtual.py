@@ -15,14 +15,14 @@ from typing import Self
 
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
-from bot.github.limits import Limits as Allowance
+from bot.github.limits import RateLimits as Allowance
 from bot.github.own.attribution import Attribution
 from bot.github.own.authorship import Authorship
 from bot.github.own.journal import SCHEMA, Journal
-from bot.github.own.port import Attributed, Sealing
+from bot.github.own.port import AttributingGitHub, SealingGitHub
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHub, NoAnswer, Outcome
-from bot.github.user_token import AsUser
+from bot.github.user_token import UserTokenGitHub
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.faults import chance, within
 from bot.lab.sandbox.wire import Webhook
@@ -246,9 +246,11 @@ class Life:
             github, attribution = self._github()
             ports = Ports(self._clock, harness.history, self, github, self, harness.warnings.append)
             ports = replace(ports, session=harness.course.session, library=harness.course.library)
-            ports = replace(ports, as_user=token is not None, attributed=attribution.webhook)
             ports = replace(
-                ports, lookout=attribution.lookout, copied_upto=harness.course.copied_upto
+                ports, as_user=token is not None, attributed=attribution.attribute_webhook
+            )
+            ports = replace(
+                ports, lookout=attribution.rival_detector, copied_upto=harness.course.copied_upto
             )
             pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
             self.replica = Replica(App(app.id), ports, harness.salt, pacer, harness.course.limits)
@@ -265,9 +267,9 @@ class Life:
         journal = Journal(harness.own_writes.run, harness.salt()) if harness.own_writes else None
         attribution = Attribution(Authorship(journal, lambda: self.replica.state))
         if journal and harness.course.token:
-            sealing = Sealing(self, attribution, journal, self._clock)
-            github = AsUser(sealing, list_ecosystem_owners, lambda: self.replica.state)
-        return Attributed(github, attribution), attribution
+            sealing = SealingGitHub(self, attribution, journal, self._clock)
+            github = UserTokenGitHub(sealing, list_ecosystem_owners, lambda: self.replica.state)
+        return AttributingGitHub(github, attribution), attribution
 
     @property
     def busy(self) -> bool:

@@ -10,7 +10,7 @@ from msgspec import structs
 from bot.errors import Outage
 from bot.features.claims.runs.arguments import Job
 from bot.github.own.agent_mark import has_agent_mark
-from bot.github.port import Answer, Call, Outcome
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.scripts import Step
 from bot.runner.delivery import (
@@ -66,10 +66,10 @@ class Scene:
             texts.append(
                 {**cast("Any", call.body), "number": 2, "state": "open", "base": {"ref": "main"}}
             )
-            return Answer(self.status, body=texts[-1])
+            return GitHubAnswer(self.status, body=texts[-1])
         if call.path.endswith("/api"):
-            return Answer(200, body={"id": 7, "clone_url": SITE, "default_branch": "main"})
-        return Answer(200, body=texts[0] if call.path.endswith("/2") else texts)
+            return GitHubAnswer(200, body={"id": 7, "clone_url": SITE, "default_branch": "main"})
+        return GitHubAnswer(200, body=texts[0] if call.path.endswith("/2") else texts)
 
     def write_summary(self, job: Job, text: str) -> None:
         clear_agent_summary(self.parts, job)

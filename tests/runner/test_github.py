@@ -8,8 +8,8 @@ from contextlib import asynccontextmanager
 import pytest
 
 from bot.errors import Outage
-from bot.github.app_auth import UserAuth, given_token
-from bot.github.port import Answer, Call, NoAnswer
+from bot.github.app_auth import UserAuth, parse_configured_token
+from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.runner import github as runner_github
 from bot.runner.github import RunnerGitHub
 from bot.runner.pulls import PullRequestClient
@@ -33,9 +33,9 @@ async def connect(*answers: Say) -> AsyncIterator[tuple[RunnerGitHub, TinyServer
     async def give_answer(_: Asked) -> Say:
         return await waiting.get()
 
-    renewed = given_token("the-second-token", "gh")
+    renewed = parse_configured_token("the-second-token", "gh")
     auth = UserAuth(
-        given_token("the-first-token", "gh"), "gh", lambda: renewed, lambda: Instant(DAY)
+        parse_configured_token("the-first-token", "gh"), "gh", lambda: renewed, lambda: Instant(DAY)
     )
     async with TinyServer(give_answer) as server, RunnerGitHub(server.url, auth) as github:
         yield github, server
@@ -97,7 +97,7 @@ async def test_refused_token_is_renewed_and_an_error_never_quotes_it() -> None:
     async with connect(Say(401), Say(400, "Bad: the-second-token")) as (github, server):
         answer = await github.send(READ)
     assert server.asked[1].headers["authorization"] == "Bearer the-second-token"
-    assert isinstance(answer, Answer)
+    assert isinstance(answer, GitHubAnswer)
     assert answer.body == "Bad: (removed)"
 
 

@@ -5,7 +5,7 @@ import socket
 import struct
 from select import select
 
-from bot.github.app_auth import Token
+from bot.github.app_auth import BearerToken
 from bot.github.client import HttpGitHub
 from bot.github.port import Call, NoAnswer, Outcome
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
@@ -31,7 +31,7 @@ async def reset_after(turns: int, client: HttpGitHub, server: socket.socket) -> 
 
 def test_a_reset_in_any_turn_is_no_answer() -> None:
     async def calls(server: socket.socket) -> list[Outcome]:
-        url, token = f"http://127.0.0.1:{server.getsockname()[1]}", Token("t", Instant(2**60))
+        url, token = f"http://127.0.0.1:{server.getsockname()[1]}", BearerToken("t", Instant(2**60))
         async with HttpGitHub(url, token, timeout=CLIENT_TIMEOUT) as client:
             return [await reset_after(n, client, server) for n in range(TURNS)]
 

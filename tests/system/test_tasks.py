@@ -6,8 +6,8 @@ from contextlib import suppress
 import pytest
 
 from bot.cluster.untrusted.deliveries import Deliveries
-from bot.github.port import Answer, Call
-from bot.github.reconcile import Attempt, attempts_call
+from bot.github.port import Call, GitHubAnswer
+from bot.github.reconcile import DeliveryAttempt, build_delivery_attempts_call
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import AttemptId, DeliveryId, Instant
 
@@ -17,10 +17,10 @@ DAY = 86_400
 class NoDeliveries:
     """Lists none, and never answers a request for a payload."""
 
-    async def send(self, call: Call) -> Answer:
-        if call.path != attempts_call().path:
+    async def send(self, call: Call) -> GitHubAnswer:
+        if call.path != build_delivery_attempts_call().path:
             await asyncio.Event().wait()
-        return Answer(200, {}, [])
+        return GitHubAnswer(200, {}, [])
 
 
 async def pass_turns(count: int) -> None:
@@ -46,7 +46,7 @@ def test_a_loop_ends_when_it_is_cancelled_just_after_it_was_woken(turns: int) ->
 def test_no_request_for_a_payload_outlives_the_reader_of_deliveries() -> None:
     async def story() -> None:
         deliveries = Deliveries(NoDeliveries(), print, DAY)
-        attempt = Attempt(AttemptId(1), DeliveryId("one"), Instant(0), "issues", None, 202)
+        attempt = DeliveryAttempt(AttemptId(1), DeliveryId("one"), Instant(0), "issues", None, 202)
         running = asyncio.create_task(deliveries.run(0, DAY))
         asking = asyncio.create_task(deliveries.payload(attempt))
         await pass_turns(10)

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from bot.github.writes.check_run import DEPENDENCIES
+from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from tests.features.claims.harness import AGENTS, AgentHarness
@@ -42,7 +42,7 @@ class Gate(AgentHarness):
         self.does(acts.MergePull, by, pull)
 
     def again(self, pull: str) -> None:
-        self.does(acts.PressButton, "anna", pull, DEPENDENCIES, "Check again")
+        self.does(acts.PressButton, "anna", pull, DEPENDENCIES_CHECK_NAME, "Check again")
 
     def _check(self, pull: str) -> Any:
         store = self.world.store

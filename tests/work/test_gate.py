@@ -8,7 +8,7 @@ import pytest
 
 from bot.cli.plans import check
 from bot.config.settings import read_settings
-from bot.github.port import Answer, Call, Outcome
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.writes.check_run import Conclusion
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
@@ -108,7 +108,7 @@ def verdict_of_ecos_check(gate: Gate, pull: str) -> bool:
 
     def ask(call: Call) -> Outcome:
         said = client.call(call.method, call.path, **dict(call.query))
-        return Answer(said.status, said.headers, json.loads(said.body or "null"))
+        return GitHubAnswer(said.status, said.headers, json.loads(said.body or "null"))
 
     settings = replace(read_settings({}, complete=False), policy=gate.state.policy)
     (run,), _ = check._checked(place(pull), None, settings, check._retrying(ask))

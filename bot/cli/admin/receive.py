@@ -23,7 +23,7 @@ from bot.config.plain_text import NotText, decoded, read_text
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings, read_settings
 from bot.errors import Misconfigured, UserMistake
-from bot.github.app_auth import AppAuth, load_key
+from bot.github.app_auth import AppAuth, load_private_key
 from bot.github.client import HttpGitHub
 from bot.orchestrator.inputs.admission import is_admitted
 from bot.orchestrator.say.audience import Audience
@@ -154,7 +154,7 @@ def _settings(environment: Environment, offline: bool) -> Settings:
     """All settings; or, if GitHub is not asked, those that are set."""
     keys = ("ECOS_APP_ID", "ECOS_PRIVATE_KEY", "ECOS_PRIVATE_KEY_PATH")
     if not offline and any(environment.get(key, "").strip() for key in keys):
-        return read_settings(environment, load_key)
+        return read_settings(environment, load_private_key)
     return read_settings(environment, complete=False)
 
 
@@ -165,7 +165,9 @@ def _asking(settings: Settings) -> Iterator[Ask]:
         yield OfflineGitHub()
         return
     auth = AppAuth(
-        str(settings.app_id), load_key(settings.private_key, settings.key_variable), wall_clock
+        str(settings.app_id),
+        load_private_key(settings.private_key, settings.key_variable),
+        wall_clock,
     )
     with asking(HttpGitHub(settings.github_api_url, auth)) as ask:
         yield ask

@@ -22,7 +22,7 @@ from bot.config.policy import doubts
 from bot.config.settings import Settings, misspelt, read_settings
 from bot.config.user_token import refuse_redirect, user_auth
 from bot.errors import BrokenInvariant, Misconfigured, Outage
-from bot.github.app_auth import load_key
+from bot.github.app_auth import load_private_key
 from bot.running import Running, run_replica
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import freeze_and_tune_collector
@@ -79,7 +79,7 @@ def serve(
 def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile | None) -> Settings:
     """Read a bot's settings and the user's token, and log what looks wrong. Raises Misconfigured."""
     pbft = file if isinstance(file, PbftFile) else None
-    settings = read_settings(environment, load_key, make_folder, pbft=pbft)
+    settings = read_settings(environment, load_private_key, make_folder, pbft=pbft)
     if settings.poll and file is not None:
         raise Misconfigured("A group needs webhooks: leave out --poll, and unset ECOS_POLL")
     if not settings.app_id:

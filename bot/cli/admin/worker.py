@@ -22,7 +22,7 @@ from bot.config.variables import texts_of
 from bot.crews.missing import explain_missing_crewai
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured, Outage
-from bot.github.app_auth import given_token
+from bot.github.app_auth import parse_configured_token
 from bot.github.client import HttpGitHub
 from bot.messaging.jobs import crews, pages
 from bot.messaging.jobs.worker import SLOTS, Assignment, GoOn, Report, Reported, Worker, pause
@@ -102,4 +102,4 @@ async def _queues(client: Client, tell: Callable[[str], None]) -> list[str]:
 
 
 def _github(api: str, token: str) -> HttpGitHub:
-    return HttpGitHub(api, given_token(token, "the job's token"))
+    return HttpGitHub(api, parse_configured_token(token, "the job's token"))

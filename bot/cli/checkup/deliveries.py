@@ -7,9 +7,9 @@ from bot.cli.checkup.finding import Finding, ok, skip, warn
 from bot.cli.checkup.registration import Ask, answered
 from bot.cli.output.formatting import counted
 from bot.errors import Outage
-from bot.github.port import Answer
-from bot.github.reconcile import IGNORED, Attempt, read_attempts
-from bot.github.registration import DELIVERIES
+from bot.github.port import GitHubAnswer
+from bot.github.reconcile import IGNORED_DELIVERY_STATUS, DeliveryAttempt, read_delivery_attempts
+from bot.github.registration import DELIVERIES_PATH
 from bot.log.history import Reading
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.recovery import get_entry_time
@@ -40,9 +40,9 @@ def noted(state: State, report: Mapping[str, Any]) -> Iterator[Finding]:
 
 def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Finding]:
     """Compares the newest page of GitHub's list with the log."""
-    answer = ask(DELIVERIES, None)
+    answer = ask(DELIVERIES_PATH, None)
     try:
-        attempts = read_attempts(Answer(200, {}, answered(answer))) or ()
+        attempts = read_delivery_attempts(GitHubAnswer(200, {}, answered(answer))) or ()
     except Outage as outage:
         yield warn(ABOUT, f"cannot be checked, so some may be missing: {outage}")
         return
@@ -50,7 +50,7 @@ def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Findi
     begun = get_entry_time(history, Index(1)) if history.head().index else now
     # GitHub gives whole seconds, and what was sent before the log began is not expected in it.
     since = max(begun - begun % 1000, now - get_redelivery_window(state))
-    ignored = {one.delivery for one in attempts if one.status == IGNORED}
+    ignored = {one.delivery for one in attempts if one.status == IGNORED_DELIVERY_STATUS}
     sent = {one.delivery: one for one in reversed(attempts) if one.at >= since}
     absent = {
         cause: one
@@ -69,7 +69,7 @@ def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Findi
         yield ok(ABOUT, f"none missing of the newest {len(sent)} that GitHub lists, since {first}")
 
 
-def _absent(new: Mapping[str, Attempt], now: Instant) -> Iterator[Finding]:
+def _absent(new: Mapping[str, DeliveryAttempt], now: Instant) -> Iterator[Finding]:
     """``new``: those that the log does not have as missing yet."""
     if not new:
         return

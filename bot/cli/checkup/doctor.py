@@ -30,7 +30,7 @@ from bot.config.folder import ledger_in, settings_in
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.github.notices import without
+from bot.github.notices import describe_missing_feature
 from bot.log.history import Reading
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover_state
@@ -256,7 +256,7 @@ def _report(
     if report.get("ending"):
         yield warn("GitHub", report["ending"])
     for what, problem in report.get("missing", {}).items():
-        yield warn("GitHub", without(what, problem))
+        yield warn("GitHub", describe_missing_feature(what, problem))
     for wait in list_pending_work(state, history, report):
         if wait.what is not BacklogKind.PARKED:  # they have a line of their own
             yield _wait(wait, wall_clock())

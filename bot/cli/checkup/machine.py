@@ -14,7 +14,7 @@ from bot.config.folder import ledger_to_read, private_files
 from bot.config.settings import misspelt, read_settings
 from bot.config.variables import KEY, KEY_PATH, VARIABLES, data_dir
 from bot.errors import Misconfigured, Outage
-from bot.github.app_auth import load_key
+from bot.github.app_auth import load_private_key
 from bot.log.reader import LedgerReader
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.state.model import State
@@ -69,7 +69,7 @@ def _fault(environment: Mapping[str, str], given: tuple[str, ...]) -> str | None
     try:
         read = read_settings(sound | tried)
         if KEY in given:
-            load_key(read.private_key, read.key_variable)
+            load_private_key(read.private_key, read.key_variable)
     except Misconfigured as wrong_:
         return str(wrong_)
     return None

@@ -18,8 +18,8 @@ from bot.config.values import yes_or_no
 from bot.config.variables import KEY, KEY_PATH, texts_of
 from bot.errors import Misconfigured, Outage
 from bot.features.polling.worker import POLLING_PROGRESS_KEY
-from bot.github.port import REFUSED
-from bot.github.registration import EXPIRY, RATE_LIMIT, SCOPES, USER
+from bot.github.port import TOKEN_REFUSED_PHRASE
+from bot.github.registration import RATE_LIMIT_PATH, SCOPES_HEADER, TOKEN_EXPIRY_HEADER, USER_PATH
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.state.model import State
 
@@ -64,7 +64,7 @@ def progress(report: Mapping[str, Any]) -> Iterator[Finding]:
     if polling is None:
         return
     if why := polling["unreachable"]:
-        say = wrong if REFUSED in why else warn
+        say = wrong if TOKEN_REFUSED_PHRASE in why else warn
         yield say("polling", f"{how_far(polling)}; ecos keeps trying, and then catches up")
         yield skip("GitHub", "not asked, since it does not answer the bot")
         return
@@ -81,13 +81,17 @@ def progress(report: Mapping[str, Any]) -> Iterator[Finding]:
 
 def user(ask: Ask, state: State) -> Iterator[Finding]:
     """What GitHub says of the user's token. Raises Outage."""
-    answer = ask(USER, None)
+    answer = ask(USER_PATH, None)
     answered(answer)
-    ends = f" until {answer['headers'][EXPIRY]}" if EXPIRY in answer["headers"] else ""
+    ends = (
+        f" until {answer['headers'][TOKEN_EXPIRY_HEADER]}"
+        if TOKEN_EXPIRY_HEADER in answer["headers"]
+        else ""
+    )
     yield ok("GitHub", f"it accepts the token{ends}")
-    yield _scopes(answer["headers"].get(SCOPES))
+    yield _scopes(answer["headers"].get(SCOPES_HEADER))
     yield clock(answer, answer["at"], signs=False)
-    yield rate("rate limit", ask(RATE_LIMIT, None))
+    yield rate("rate limit", ask(RATE_LIMIT_PATH, None))
     reached = {known.installation for known in state.repositories.values()}
     for installation, account in sorted(state.installations.items()):
         if installation not in reached:

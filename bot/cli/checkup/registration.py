@@ -8,11 +8,23 @@ from typing import Any
 
 from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.errors import Outage
-from bot.github.app_auth import BACK_DATED, SKEW_NOTICED
-from bot.github.grant import EVENTS, OPTIONAL, PERMISSIONS, WITHOUT, Grant, lacking
-from bot.github.objects import Installation, Shape, actor, parse
+from bot.github.app_auth import JWT_BACKDATING, MIN_CLOCK_CORRECTION
+from bot.github.grant import (
+    EFFECT_IF_MISSING,
+    EVENTS,
+    OPTIONAL_GRANTS,
+    PERMISSIONS,
+    InstallationGrant,
+    find_missing_permissions,
+)
+from bot.github.objects import Installation, Shape, parse_shape, to_actor
 from bot.github.reader import App
-from bot.github.registration import APP, HOOK, INSTALLATIONS, RATE_LIMIT
+from bot.github.registration import (
+    APP_PATH,
+    INSTALLATIONS_PATH,
+    RATE_LIMIT_PATH,
+    WEBHOOK_CONFIG_PATH,
+)
 from bot.vocabulary import Instant
 
 FEW = 0.1
@@ -47,7 +59,7 @@ class Registered:
 def registered(ask: Ask, *, keyless: bool) -> Registered | None:
     """``None`` if GitHub does not show it; :func:`registration` says why."""
     try:
-        app = parse(answered(ask(APP, None)), App, "the App")
+        app = parse_shape(answered(ask(APP_PATH, None)), App, "the App")
     except Outage:
         return None
     if app.owner is None:
@@ -55,10 +67,12 @@ def registered(ask: Ask, *, keyless: bool) -> Registered | None:
     installed = None
     if not keyless:
         with suppress(Outage):
-            listed = parse(answered(ask(INSTALLATIONS, None)), list[Installation], "installations")
-            working = (actor(each.account) for each in listed if each.suspended_at is None)
+            listed = parse_shape(
+                answered(ask(INSTALLATIONS_PATH, None)), list[Installation], "installations"
+            )
+            working = (to_actor(each.account) for each in listed if each.suspended_at is None)
             installed = frozenset(account.login.casefold() for account in working if account.login)
-    return Registered(app.id, actor(app.owner).login, app.owner.type == "User", installed)
+    return Registered(app.id, to_actor(app.owner).login, app.owner.type == "User", installed)
 
 
 def registration(
@@ -74,10 +88,10 @@ def registration(
     ``keyless``: the bot is a PBFT replica, for which the executor asks only about the App itself. An App that
     ``polls`` needs no webhook and no events.
     """
-    answer = ask(APP, None)
+    answer = ask(APP_PATH, None)
     at = Instant(answer.get("at", now()))  # the bot signs by its own clock
     try:
-        app = parse(answered(answer), App, "the App")
+        app = parse_shape(answered(answer), App, "the App")
     except Outage as outage:
         where = " at the executor" if keyless else ""
         causes = "the network" if "reason" in answer else "ECOS_APP_ID, the private key"
@@ -93,20 +107,20 @@ def registration(
         yield from _events(app.events or ())
     if not keyless:
         if not polls:
-            yield from _hook(ask(HOOK, None))
+            yield from _hook(ask(WEBHOOK_CONFIG_PATH, None))
         yield from _installations(ask, owners, app, () if polls else app.events or ())
 
 
 def _permissions(held: Mapping[str, str]) -> Iterator[Finding]:
-    short = set(lacking(held))
+    short = set(find_missing_permissions(held))
     for name, level in PERMISSIONS.items():
         has = held.get(name, "none")
         if name not in short:
             yield ok(f"permission {name}", has)
-        elif name in OPTIONAL:
+        elif name in OPTIONAL_GRANTS:
             yield warn(
                 f"permission {name}",
-                f"{has}, so {WITHOUT[f'{name}: {level}']}; to change that, give {level} in the App's settings",
+                f"{has}, so {EFFECT_IF_MISSING[f'{name}: {level}']}; to change that, give {level} in the App's settings",
             )
         else:
             yield wrong(
@@ -120,10 +134,10 @@ def _events(subscribed: Iterable[str]) -> Iterator[Finding]:
     for name in EVENTS:
         if name in heard:
             yield ok(f"event {name}", "subscribed")
-        elif name in OPTIONAL:
+        elif name in OPTIONAL_GRANTS:
             yield warn(
                 f"event {name}",
-                f"not subscribed, so {WITHOUT[name]}; to change that, tick it in the App's settings",
+                f"not subscribed, so {EFFECT_IF_MISSING[name]}; to change that, tick it in the App's settings",
             )
         else:
             yield wrong(f"event {name}", "not subscribed: tick it in the App's settings")
@@ -131,7 +145,7 @@ def _events(subscribed: Iterable[str]) -> Iterator[Finding]:
 
 def _hook(answer: GitHubAnswer) -> Iterator[Finding]:
     try:
-        hook = parse(answered(answer), dict[str, object], "the webhook")
+        hook = parse_shape(answered(answer), dict[str, object], "the webhook")
     except Outage as outage:
         yield warn("webhook", f"cannot be checked: {outage}")
         return
@@ -160,9 +174,9 @@ def _hook(answer: GitHubAnswer) -> Iterator[Finding]:
 
 
 def _installations(ask: Ask, owners: frozenset[str], app: App, events: Events) -> Iterator[Finding]:
-    answer = ask(INSTALLATIONS, None)
+    answer = ask(INSTALLATIONS_PATH, None)
     try:
-        grants = parse(answered(answer), list[Grant], "installations")
+        grants = parse_shape(answered(answer), list[InstallationGrant], "installations")
     except Outage as outage:
         yield warn("installations", f"cannot be checked: {outage}")
         return
@@ -173,9 +187,9 @@ def _installations(ask: Ask, owners: frozenset[str], app: App, events: Events) -
 
 
 def _installation(
-    grant: Grant, ask: Ask, owners: frozenset[str], app: App, events: Events
+    grant: InstallationGrant, ask: Ask, owners: frozenset[str], app: App, events: Events
 ) -> Iterator[Finding]:
-    login = actor(grant.account).login
+    login = to_actor(grant.account).login
     about = f"installation {login}"
     if grant.suspended_at is not None:
         yield warn(
@@ -187,21 +201,21 @@ def _installation(
         return
     pending = tuple(_not_accepted(grant, app, events))
     for name in pending:
-        say = warn if name.partition(":")[0] in OPTIONAL else wrong
+        say = warn if name.partition(":")[0] in OPTIONAL_GRANTS else wrong
         kind = "permission" if ":" in name else "event"
         yield say(
             about,
-            f"has not accepted the {kind} {name}, so {WITHOUT[name]}: its owner accepts it on GitHub",
+            f"has not accepted the {kind} {name}, so {EFFECT_IF_MISSING[name]}: its owner accepts it on GitHub",
         )
     if not pending:
         yield ok(about, "has accepted all that the App asks for")
-    yield rate(f"rate limit of {login}", ask(RATE_LIMIT, grant.id))
+    yield rate(f"rate limit of {login}", ask(RATE_LIMIT_PATH, grant.id))
 
 
-def _not_accepted(grant: Grant, app: App, subscribed: Events) -> Iterator[str]:
+def _not_accepted(grant: InstallationGrant, app: App, subscribed: Events) -> Iterator[str]:
     """What ecos needs and the App asks for, and the installation does not give yet."""
-    for name in lacking(grant.permissions):
-        if name not in lacking(app.permissions or {}):
+    for name in find_missing_permissions(grant.permissions):
+        if name not in find_missing_permissions(app.permissions or {}):
             yield f"{name}: {PERMISSIONS[name]}"
     heard = grant.events
     if heard is not None:
@@ -223,7 +237,7 @@ class _Limits(Shape):
 
 def rate(about: str, answer: GitHubAnswer) -> Finding:
     try:
-        core = parse(answered(answer), _Limits, "the rate limit").resources.core
+        core = parse_shape(answered(answer), _Limits, "the rate limit").resources.core
     except Outage as outage:
         return warn(about, f"cannot be checked: {outage}")
     say = ok if core.remaining >= core.limit * FEW else warn
@@ -238,12 +252,12 @@ def clock(answer: GitHubAnswer, at: Instant, *, signs: bool = True) -> Finding:
         return warn("clock", "cannot be checked: GitHub named no date")
     off = (at - round(theirs.timestamp() * 1000)) / 1000
     words = f"{off:+.0f} s from GitHub's"
-    if signs and abs(off) * 1000 >= BACK_DATED:
+    if signs and abs(off) * 1000 >= JWT_BACKDATING:
         return wrong(
             "clock",
             f"{words}: GitHub rejects ecos's signatures; set the clock, and keep it right with NTP",
         )
-    if abs(off) * 1000 >= SKEW_NOTICED:
+    if abs(off) * 1000 >= MIN_CLOCK_CORRECTION:
         return warn("clock", f"{words}: keep it right with NTP")
     return ok("clock", words)
 

@@ -12,7 +12,7 @@ from typing import TypeVar
 
 from bot.errors import BrokenInvariant
 from bot.github.client import HttpGitHub
-from bot.github.port import Answer, Call, Outcome
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.decide.gather import GatherDependencies, gather_inputs
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
@@ -46,7 +46,7 @@ class OfflineGitHub:
 
     def __call__(self, call: Call) -> Outcome:
         self.calls.append(call)
-        return Answer(404)
+        return GitHubAnswer(404)
 
 
 @contextmanager
@@ -55,7 +55,7 @@ def asking(client: HttpGitHub) -> Iterator[Ask]:
     with asyncio.Runner() as runner:
 
         def ask(call: Call) -> Outcome:
-            if call.writes:
+            if call.is_write:
                 raise BrokenInvariant(f"a dry run was about to {call.method} {call.path}")
             return runner.run(client.send(call))
 

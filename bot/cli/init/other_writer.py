@@ -7,8 +7,8 @@ from bot.cli.scan.running import Reader
 from bot.cli.scan.session import Session
 from bot.errors import Outage
 from bot.github import changes
-from bot.github.objects import instant
-from bot.github.own.attribution import text_in
+from bot.github.objects import to_instant
+from bot.github.own.attribution import parse_observed_text
 from bot.orchestrator.say.wording import format_minute
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.imports import make_scan_installation_id
@@ -51,13 +51,13 @@ async def _find_writes(
     async with reader.connect(attributed=False) as github:
         try:
             for repo in repositories:
-                call = changes.COMMENTS.call(make_scan_installation_id(repo.owner), repo.name)
+                call = changes.COMMENTS.build_call(make_scan_installation_id(repo.owner), repo.name)
                 answer = await github.send(call)
-                for comment in changes.COMMENTS.page(answer):
-                    text = text_in(comment.json)
+                for comment in changes.COMMENTS.parse_page(answer):
+                    text = parse_observed_text(comment.json)
                     author = comment.json.get("user") or {}
-                    if text and text.seal and text.seal.intact and author.get("login") == login:
-                        writes.append((instant(comment.read.updated_at), text.item))
+                    if text and text.seal and text.seal.is_intact and author.get("login") == login:
+                        writes.append((to_instant(comment.read.updated_at), text.item))
         except Outage as outage:
             return writes, outage
     return writes, None

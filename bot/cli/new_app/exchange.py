@@ -6,7 +6,7 @@ from urllib.parse import quote, urlsplit
 import httpx
 
 from bot.errors import Outage, UserMistake
-from bot.github.objects import Account, Named, actor, parse
+from bot.github.objects import Account, ObjectWithId, parse_shape, to_actor
 from bot.system.network.clients import create_client
 
 TIMEOUT = 30.0
@@ -35,7 +35,7 @@ class RegisteredApp:
         return f"{self.page}/installations/new"
 
 
-class _NewApp(Named):
+class _NewApp(ObjectWithId):
     name: str
     owner: Account
     html_url: str
@@ -75,8 +75,10 @@ def _read(answer: httpx.Response) -> RegisteredApp:
         body = answer.json()
     except ValueError:
         body = None
-    app = parse(body, _NewApp, "the new App")
+    app = parse_shape(body, _NewApp, "the new App")
     if urlsplit(app.html_url).scheme not in ("http", "https"):
         raise Outage("GitHub gave the new App no page")
     optional = (value or "" for value in (app.webhook_secret, app.client_id, app.client_secret))
-    return RegisteredApp(app.id, app.name, actor(app.owner).login, app.html_url, app.pem, *optional)
+    return RegisteredApp(
+        app.id, app.name, to_actor(app.owner).login, app.html_url, app.pem, *optional
+    )

@@ -37,7 +37,7 @@ from bot.config.group import EtcdAddress, member_name
 from bot.config.settings import read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage
-from bot.github.app_auth import load_key
+from bot.github.app_auth import load_private_key
 from bot.runner.agents.profiles import list_user_profile_names
 from bot.system.terminal import WINDOWS
 
@@ -136,7 +136,7 @@ def _run(
     runner: asyncio.Runner,
     github: "Simulated | None",
 ) -> None:
-    settings = read_settings(environment, load_key)
+    settings = read_settings(environment, load_private_key)
     data = settings.data_dir
     profiles = (
         {} if github else {name.lower(): name for name in list_user_profile_names(environment)}

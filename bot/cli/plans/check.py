@@ -16,12 +16,12 @@ from bot.config.policy import policy_hash
 from bot.config.settings import Settings, read_settings
 from bot.config.user_token import refuse_redirect, token_for
 from bot.errors import Misconfigured, UserMistake
-from bot.github.app_auth import Token, given_token
+from bot.github.app_auth import BearerToken, parse_configured_token
 from bot.github.client import HttpGitHub
-from bot.github.limits import is_limit
+from bot.github.limits import is_rate_limited
 from bot.github.own.attribution import Attribution
-from bot.github.own.port import attributed
-from bot.github.port import Answer, Call, Outcome
+from bot.github.own.port import attribute_outcome
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.writes.check_run import CheckRun, Conclusion
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Urgency
@@ -96,13 +96,15 @@ def _settings(environment: Environment) -> Settings:
     return read_settings({**environment, **named}, complete=False)
 
 
-def _token(settings: Settings, environment: Environment) -> Token:
+def _token(settings: Settings, environment: Environment) -> BearerToken:
     """Without the variable of a workflow, the user's own, as for ``ecos serve --poll``."""
     given = environment.get("GITHUB_TOKEN", "")
     if given.strip():
-        return given_token(given, "GITHUB_TOKEN")
+        return parse_configured_token(given, "GITHUB_TOKEN")
     refuse_redirect(settings, click.get_current_context().obj.environment)
-    return token_for(settings.github_host, environment)[0] or given_token(given, "GITHUB_TOKEN")
+    return token_for(settings.github_host, environment)[0] or parse_configured_token(
+        given, "GITHUB_TOKEN"
+    )
 
 
 def _meant(words: str, settings: Settings) -> IssueRef:
@@ -114,7 +116,7 @@ def _meant(words: str, settings: Settings) -> IssueRef:
 
 def _attributing(ask: Ask) -> Ask:
     """What ecos wrote with a user's token is not that user's words."""
-    return lambda call: attributed(call, ask(call), Attribution())
+    return lambda call: attribute_outcome(call, ask(call), Attribution())
 
 
 def _retrying(ask: Ask) -> Ask:
@@ -127,22 +129,22 @@ def _retrying(ask: Ask) -> Ask:
     @cache
     def answer(method: str, path: str, query: tuple[tuple[str, str], ...]) -> Outcome:
         if path.startswith("/app/"):
-            return Answer(404)
+            return GitHubAnswer(404)
         call = Call(None, method, path, query)
         outcome = ask(call)
         for seconds in PAUSES:
-            if isinstance(outcome, Answer) and outcome.status < 500:
+            if isinstance(outcome, GitHubAnswer) and outcome.status < 500:
                 break
             sleep(seconds)
             outcome = ask(call)
-        if not isinstance(outcome, Answer) or is_limit(outcome):
+        if not isinstance(outcome, GitHubAnswer) or is_rate_limited(outcome):
             return outcome
         if outcome.status == 401:
             raise Misconfigured(
                 "GITHUB_TOKEN: GitHub refuses it, or the token in its place; it may have expired, so give a new one"
             )
         if outcome.status == 403 and path.endswith("/permission"):
-            return Answer(404)
+            return GitHubAnswer(404)
         return outcome
 
     return lambda call: answer(call.method, call.path, call.query)

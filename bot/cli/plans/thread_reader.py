@@ -11,12 +11,12 @@ from dataclasses import dataclass, field, replace
 from bot.cli.client.dry_run import DryRun, at_once
 from bot.config.repository_file import config_file
 from bot.github import listing, reader
-from bot.github.files.contents import contents_call, read_contents
-from bot.github.listing import CommentRead
-from bot.github.objects import GHOST, ItemRead
+from bot.github.files.contents import build_contents_call, read_contents
+from bot.github.listing import FetchedComment
+from bot.github.objects import GHOST, FetchedItem
 from bot.github.port import Call, Outcome
 from bot.github.reader import NotOffered
-from bot.github.standing import read_related, standing_call
+from bot.github.standing import build_related_items_call, read_related_items
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.sync.import_piece import Texts
 from bot.record.inbound import (
@@ -80,7 +80,7 @@ class ThreadReader:
     def repository(self, name: RepoName) -> RepositorySnapshot | None:
         """The repository, which counts as one with ecos from now on; ``None`` if GitHub does not show it."""
         self.asked.add(name.casefold())
-        found = reader.read_repository(self._ask(reader.repository_call(_NOBODYS, name)))
+        found = reader.read_repository(self._ask(reader.build_repository_call(_NOBODYS, name)))
         if found is not None:
             account = Actor(found.owner, found.name.owner)
             source = Source(_DELIVERY, _installation(found), None, account)
@@ -108,14 +108,14 @@ class ThreadReader:
         return [place.path for place, file in files if file.wrong]
 
     def _file(self, home: RepositorySnapshot, kind: FileKind) -> ConfigFile:
-        call = contents_call(_installation(home), home.name, CONFIG_FILE_PATHS[kind])
+        call = build_contents_call(_installation(home), home.name, CONFIG_FILE_PATHS[kind])
         data = read_contents(self._ask(call))
         return ConfigFile() if data is None else config_file(data, kind, home.name, None)
 
     def thread(self, home: RepositorySnapshot, number: int) -> ItemSnapshot | None:
         """The item and its comments, those of bots excepted; ``None`` if GitHub does not show it."""
         ref = IssueRef(home.name, number)
-        found = reader.read_item(self._ask(reader.item_call(_installation(home), ref)))
+        found = reader.read_item(self._ask(reader.build_item_call(_installation(home), ref)))
         if found is None:
             return None
         if (found.repository.casefold(), found.number) != (home.name.casefold(), number):
@@ -125,7 +125,9 @@ class ThreadReader:
             self._relations(home, item, Relation.DEPENDS_ON)
             if found.relatives.parent is not None:
                 self._relations(home, item, Relation.PART_OF)
-        for comment in at_once(listing.thread(self.rehearsal.send, _installation(home), found)):
+        for comment in at_once(
+            listing.fetch_item_comments(self.rehearsal.send, _installation(home), found)
+        ):
             if not comment.author.bot and comment.body is not None:
                 self._comment(home, item, comment, comment.body)
         return item
@@ -150,9 +152,11 @@ class ThreadReader:
         """Read the open items that name ``item`` on its timeline: they may say that it needs them."""
         state = self.rehearsal.state
         home = state.repositories[item.repo].snapshot
-        call = listing.timeline_call(_installation(home), IssueRef(home.name, item.number))
+        call = listing.build_timeline_call(_installation(home), IssueRef(home.name, item.number))
         try:
-            naming = at_once(listing.whole(self.rehearsal.send, call, listing.read_references))
+            naming = at_once(
+                listing.fetch_all_pages(self.rehearsal.send, call, listing.read_cross_references)
+            )
         except NotOffered:
             return
         ours = (one for one in naming if name_lookup.is_in_ecosystem(one.repository, home, state))
@@ -170,7 +174,7 @@ class ThreadReader:
             if link.source == item and link.relation in _FOLLOWED and telling:
                 yield link.target
 
-    def _item(self, home: RepositorySnapshot, found: ItemRead) -> ItemSnapshot:
+    def _item(self, home: RepositorySnapshot, found: FetchedItem) -> ItemSnapshot:
         self._look_up(home, found.body or "")
         texts = _texts(Place(home.id, found.number))
         item = texts.build_item_snapshot(found)
@@ -181,12 +185,16 @@ class ThreadReader:
 
     def _relations(self, home: RepositorySnapshot, item: ItemSnapshot, relation: Relation) -> None:
         """GitHub's own blockers or parent of an issue. They take triage rights, and GitHub names nobody."""
-        first = standing_call(_installation(home), IssueRef(home.name, item.id.number), relation)
+        first = build_related_items_call(
+            _installation(home), IssueRef(home.name, item.id.number), relation
+        )
         try:
             others = (
-                read_related(self._ask(first))
+                read_related_items(self._ask(first))
                 if relation is Relation.PART_OF
-                else at_once(listing.whole(self.rehearsal.send, first, listing.read_items))
+                else at_once(
+                    listing.fetch_all_pages(self.rehearsal.send, first, listing.read_items)
+                )
             )
         except NotOffered:
             return  # an older GitHub Enterprise Server has none
@@ -201,7 +209,7 @@ class ThreadReader:
                 self.rehearsal.decide(f"{relation.value}:{item.id}/{other.id}", made, texts.all)
 
     def _comment(
-        self, home: RepositorySnapshot, item: ItemSnapshot, found: CommentRead, words: str
+        self, home: RepositorySnapshot, item: ItemSnapshot, found: FetchedComment, words: str
     ) -> None:
         """Commands count, such as a waiver: nobody is answered, since nothing is written."""
         texts = _texts(Place(home.id, item.id.number, found.id))

@@ -10,9 +10,9 @@ from urllib.parse import urlsplit
 
 from bot.config.user_token import SIGN_IN
 from bot.errors import BrokenInvariant, Outage
-from bot.github.limits import MINUTE, Limits, is_limit, named_wait
-from bot.github.port import Answer, Call, GitHub, Outcome
-from bot.github.spending.response_times import LONGEST_RESPONSE, ResponseTimes
+from bot.github.limits import MINUTE, RateLimits, is_rate_limited, read_retry_time
+from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
+from bot.github.spending.response_times import MAX_RESPONSE_TIME, ResponseTimes
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.clock import wall_clock
 from bot.system.network.failures import has_remedy
@@ -47,16 +47,16 @@ class ReadOnly:
         self._host = urlsplit(api).netloc
         self._room = asyncio.Semaphore(AT_ONCE)
         self._response_times = ResponseTimes(MINUTE)
-        self._most_time: int = Limits().background_response_time
+        self._most_time: int = RateLimits().background_response_time
         self.resume = Instant(0)
         self.date: str | None = None
         self._failure: Interrupted | None = None
 
-    async def send(self, call: Call) -> Answer:
+    async def send(self, call: Call) -> GitHubAnswer:
         if call.method != "GET":
             raise BrokenInvariant(f"a scan was about to {call.method} {call.path}")
         if not self.source and "/collaborators" in call.path:
-            return Answer(403)  # GitHub never shows collaborators to an anonymous client.
+            return GitHubAnswer(403)  # GitHub never shows collaborators to an anonymous client.
         async with self._room:
             try:
                 answer = await self._answered(call)
@@ -68,16 +68,16 @@ class ReadOnly:
         headers = {name: one for name, one in answer.headers.items() if "ratelimit" not in name}
         return replace(answer, headers=headers)
 
-    async def _answered(self, call: Call) -> Answer:
+    async def _answered(self, call: Call) -> GitHubAnswer:
         for pause in (*PAUSES, None):
             outcome = await self._send_paced(call)
-            if isinstance(outcome, Answer) and is_limit(outcome):
+            if isinstance(outcome, GitHubAnswer) and is_rate_limited(outcome):
                 self._limited(outcome, last=pause is None)
-            elif isinstance(outcome, Answer) and outcome.status < 500:
+            elif isinstance(outcome, GitHubAnswer) and outcome.status < 500:
                 return self._accepted(outcome)
             elif pause is not None:
                 await asyncio.sleep(pause)
-        if isinstance(outcome, Answer):
+        if isinstance(outcome, GitHubAnswer):
             raise Interrupted(f"GitHub answers {outcome.status}: run the scan again later")
         if has_remedy(outcome.reason):
             raise Interrupted(f"No answer from {self._host}: {outcome.reason}")
@@ -89,21 +89,21 @@ class ReadOnly:
         """Send ``call`` once, when no rate limit and no sum of response times is in the way."""
         while self._failure is None:
             now = wall_clock()
-            ready = max(self.resume, self._response_times.find_room(self._most_time, now))
+            ready = max(self.resume, self._response_times.find_send_time(self._most_time, now))
             if ready <= now:
                 break
             await asyncio.sleep((ready - now) / 1000)
         if self._failure is not None:
             raise self._failure
         self.requests += 1
-        self._response_times.begin(call, wall_clock())
+        self._response_times.record_send(call, wall_clock())
         outcome = await self._client.send(call)
-        self._response_times.end(call, outcome, wall_clock())
+        self._response_times.record_outcome(call, outcome, wall_clock())
         return outcome
 
-    def _limited(self, answer: Answer, *, last: bool) -> None:
+    def _limited(self, answer: GitHubAnswer, *, last: bool) -> None:
         now = wall_clock()
-        until = named_wait(answer, now) or Instant(now + MINUTE)
+        until = read_retry_time(answer, now) or Instant(now + MINUTE)
         used_up = answer.headers.get("x-ratelimit-remaining") == "0"
         if last or used_up or until - now > SHORT_LIMIT:
             again = (
@@ -116,10 +116,10 @@ class ReadOnly:
             )
         # Halve the budget only once for requests that were under way together.
         if now >= self.resume:
-            self._most_time = max(LONGEST_RESPONSE, self._most_time // 2)
+            self._most_time = max(MAX_RESPONSE_TIME, self._most_time // 2)
         self.resume = max(self.resume, until)
 
-    def _accepted(self, answer: Answer) -> Answer:
+    def _accepted(self, answer: GitHubAnswer) -> GitHubAnswer:
         if answer.status == 200 and answer.body is None:
             raise Interrupted(
                 "The answer is not from GitHub's API: check ECOS_GITHUB_API_URL (it ends in /api/v3 for a server)"
@@ -140,6 +140,6 @@ class ReadOnly:
         return answer
 
 
-def message_of(answer: Answer) -> str:
+def message_of(answer: GitHubAnswer) -> str:
     message = answer.body.get("message") if isinstance(answer.body, dict) else None
     return " ".join(message.split())[:200] if isinstance(message, str) else ""

@@ -16,11 +16,11 @@ from immutables import Map
 from bot.cli.scan.scanner import Scanner
 from bot.errors import UserMistake
 from bot.github import listing, reader
-from bot.github.listing import CommentRead
-from bot.github.objects import ItemRead
+from bot.github.listing import FetchedComment
+from bot.github.objects import FetchedItem
 from bot.github.port import Call, Outcome
 from bot.github.reader import NotOffered
-from bot.github.standing import read_related, standing_call
+from bot.github.standing import build_related_items_call, read_related_items
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.orchestrator.say.audience import get_other_end
@@ -54,7 +54,7 @@ class PlanReader:
     def __init__(self, scanner: Scanner) -> None:
         self._scanner = scanner
         self._entries: dict[RepoId, ImportEntryWriter] = {}
-        self._found: dict[IssueId, ItemRead] = {}
+        self._found: dict[IssueId, FetchedItem] = {}
         self._asked: set[IssueId] = set()
         self._locks = defaultdict[object, asyncio.Lock](asyncio.Lock)
         # Two items may have the same neighbours. This lock ensures that each text is logged only once.
@@ -121,7 +121,7 @@ class PlanReader:
         entries = self._entries[item.repo]
         work = entries.work
         home = entries.work.repository.snapshot
-        comments = await listing.thread(work.send_request, work.installation, found)
+        comments = await listing.fetch_item_comments(work.send_request, work.installation, found)
         named = [
             *await self._named(home, [found.body or ""], plain=is_plan, plan=True),
             *await self._named(home, _bodies(comments), plain=False, plan=False),
@@ -147,7 +147,7 @@ class PlanReader:
         entries = self._entries[item.repo]
         work = entries.work
         found = self._found[item]
-        comments = await listing.thread(work.send_request, work.installation, found)
+        comments = await listing.fetch_item_comments(work.send_request, work.installation, found)
         async with self._logging:
             await entries.log_comments(comments)
             await log_deleted_comments(work, found, comments)
@@ -183,11 +183,11 @@ class PlanReader:
         refs = (name_lookup.resolve_mention(one, home, scanner.state) for one in wanted)
         return [*dict.fromkeys(filter(None, refs))]
 
-    async def _add(self, ref: IssueRef, found: ItemRead | None = None) -> None:
+    async def _add(self, ref: IssueRef, found: FetchedItem | None = None) -> None:
         if ref.repo.owner.casefold() in name_lookup.list_ecosystem_owners(self._scanner.state):
             await self._item(ref, found)
 
-    async def _item(self, ref: IssueRef, found: ItemRead | None = None) -> IssueId | None:
+    async def _item(self, ref: IssueRef, found: FetchedItem | None = None) -> IssueId | None:
         """Put it into the log as it is now. Its body is not read for links yet."""
         entries = await self._entries_of(ref.repo)
         if entries is None:
@@ -205,7 +205,7 @@ class PlanReader:
                     found = await fetch_item_or_log_removal(work, item)
                 elif found is None:
                     found = reader.read_item(
-                        await work.send_request(reader.item_call(work.installation, ref))
+                        await work.send_request(reader.build_item_call(work.installation, ref))
                     )
                 if found is not None and is_item_at_ref(found, work.build_issue_ref(ref.number)):
                     await entries.log_items([found])
@@ -213,20 +213,24 @@ class PlanReader:
         return item if item in self._found else None
 
 
-async def _around(work: RepositoryImport, item: ItemRead) -> list[ItemRead]:
+async def _around(work: RepositoryImport, item: FetchedItem) -> list[FetchedItem]:
     """The items that name ``item``, its parts and its blockers."""
     ref = work.build_issue_ref(item.number)
-    found = list[ItemRead]()
+    found = list[FetchedItem]()
     with suppress(NotOffered):
-        timeline = listing.timeline_call(work.installation, ref)
-        found += await listing.whole(work.send_request, timeline, listing.read_references)
+        timeline = listing.build_timeline_call(work.installation, ref)
+        found += await listing.fetch_all_pages(
+            work.send_request, timeline, listing.read_cross_references
+        )
     if item.relatives.parts:
-        found += await listing.whole(
-            work.send_request, listing.parts_call(work.installation, ref), read_related
+        found += await listing.fetch_all_pages(
+            work.send_request,
+            listing.build_sub_issues_call(work.installation, ref),
+            read_related_items,
         )
     if item.relatives.blockers:
-        blockers = standing_call(work.installation, ref, Relation.DEPENDS_ON)
-        found += await listing.whole(work.send_request, blockers, read_related)
+        blockers = build_related_items_call(work.installation, ref, Relation.DEPENDS_ON)
+        found += await listing.fetch_all_pages(work.send_request, blockers, read_related_items)
     return found
 
 
@@ -241,5 +245,5 @@ def _related(item: IssueId, state: State) -> set[IssueId]:
     }
 
 
-def _bodies(comments: Iterable[CommentRead]) -> list[str]:
+def _bodies(comments: Iterable[FetchedComment]) -> list[str]:
     return [one.body for one in comments if one.body and not one.author.bot]

@@ -18,7 +18,7 @@ from bot.config.folder import (
 from bot.config.programs import refuse_tracked
 from bot.config.saved import read_saved
 from bot.errors import Misconfigured
-from bot.github.limits import Limits as Allowance
+from bot.github.limits import RateLimits as Allowance
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
 from bot.log.ledger import Ledger

@@ -10,8 +10,8 @@ from bot.cli.scan.github import ReadOnly, message_of
 from bot.config.user_token import SIGN_IN
 from bot.errors import UserMistake
 from bot.github import reader
-from bot.github.objects import Owner, Repository, instant, parse
-from bot.github.port import Answer, Call
+from bot.github.objects import Owner, Repository, parse_shape, to_instant
+from bot.github.port import Call, GitHubAnswer
 from bot.github.user_token import is_read_only
 from bot.record.policy import RepositoryCandidate
 from bot.record.snapshots import RepositorySnapshot
@@ -64,14 +64,14 @@ class Repositories:
         """Raises UserMistake if GitHub does not show it."""
         if target.repo is None:
             return [one for one in await self._of_owner(target.owner, None) if not one.unused]
-        outcome = await self._github.send(reader.repository_call(_ANY, target.name))
+        outcome = await self._github.send(reader.build_repository_call(_ANY, target.name))
         found = _found(self._shown(outcome, f"repository {target.name}"))
         self._named[found.snapshot.name.casefold()] = found
         return [found]
 
     async def named(self, name: RepoName) -> Found | None:
         if (key := name.casefold()) not in self._named:
-            answer = await self._github.send(reader.repository_call(_ANY, name))
+            answer = await self._github.send(reader.build_repository_call(_ANY, name))
             shown = answer.status == 200
             self._named[key] = _found(answer.body) if shown else None
         return self._named[key]
@@ -93,7 +93,7 @@ class Repositories:
     async def _listed(self, owner: str, pages: int | None) -> list[Found]:
         """Only the list of the token's own account has its private repositories."""
         send = self._github.send
-        name = reader.segment(owner)
+        name = reader.quote_path_segment(owner)
         call = Call(_ANY, "GET", f"/orgs/{name}/repos", _PAGE)
         outcome = await send(call)
         if outcome.status == 404:
@@ -103,9 +103,11 @@ class Repositories:
             outcome = await send(call)
         found: list[Found] = []
         for page in count(1):
-            listed = parse(self._shown(outcome, f"account {owner}"), list[object], "repositories")
+            listed = parse_shape(
+                self._shown(outcome, f"account {owner}"), list[object], "repositories"
+            )
             found += map(_found, listed)
-            if page == pages or (onward := reader.next_page(call, outcome)) is None:
+            if page == pages or (onward := reader.build_next_page_call(call, outcome)) is None:
                 break
             outcome = await send(onward)
         return found
@@ -116,7 +118,7 @@ class Repositories:
         user = reader.read_user(outcome) if outcome and outcome.status == 200 else None
         return user.login if user else None
 
-    def _shown(self, answer: Answer, what: str) -> object:
+    def _shown(self, answer: GitHubAnswer, what: str) -> object:
         if answer.status == 200:
             return answer.body
         if answer.status != 404:
@@ -128,7 +130,7 @@ class Repositories:
         )
         raise UserMistake(f"GitHub shows no {what}: check the name{private}")
 
-    def _remedy(self, answer: Answer) -> str:
+    def _remedy(self, answer: GitHubAnswer) -> str:
         scopes = answer.headers.get("x-oauth-scopes")
         if not self._github.source:
             return SIGN_IN
@@ -138,14 +140,14 @@ class Repositories:
 
 
 def _found(body: object) -> Found:
-    repository = parse(body, _Repository, "a repository")
+    repository = parse_shape(body, _Repository, "a repository")
     closed = repository.has_issues is False and not repository.open_issues_count
     return Found(
-        snapshot=repository.snapshot(),
+        snapshot=repository.to_snapshot(),
         host=urlsplit(repository.html_url or "").netloc,
-        pushed_at=instant(repository.pushed_at) if repository.pushed_at else FOREVER,
+        pushed_at=to_instant(repository.pushed_at) if repository.pushed_at else FOREVER,
         unused=bool(repository.fork) and closed,
-        candidate=repository.candidate(),
+        candidate=repository.to_candidate(),
         read_only=is_read_only(body),
         is_personal=repository.owner.type == "User",
     )

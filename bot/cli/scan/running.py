@@ -23,10 +23,10 @@ from bot.config.settings import Settings
 from bot.config.user_token import token_for
 from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured
-from bot.github.app_auth import ANONYMOUS, Token
+from bot.github.app_auth import ANONYMOUS, BearerToken
 from bot.github.client import HttpGitHub
 from bot.github.own.attribution import Attribution
-from bot.github.own.port import Attributed
+from bot.github.own.port import AttributingGitHub
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
@@ -42,7 +42,7 @@ class Reader:
     """GitHub with the user's token. ``source``: of the token; empty without one."""
 
     settings: Settings
-    token: Token
+    token: BearerToken
     source: str
     reads_collaborators: bool = False
 
@@ -93,7 +93,7 @@ class Reader:
         """``attributed``: what any ecos wrote with a user's token is shown as a bot's."""
         api = self.settings.github_api_url
         async with HttpGitHub(api, self.token, timeout=TIMEOUT) as client:
-            github = Attributed(client, Attribution()) if attributed else client
+            github = AttributingGitHub(client, Attribution()) if attributed else client
             yield ReadOnly(github, api, self.source)
 
     async def _scan(

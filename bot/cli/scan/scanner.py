@@ -12,10 +12,10 @@ from bot.cli.scan.repositories import Found, Repositories
 from bot.config.repository_file import config_file
 from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
 from bot.features.plan_finder.listing import is_file_list_current, update_file_list
-from bot.github.files.contents import contents_call, read_contents
+from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.objects import GHOST
 from bot.github.port import Call, Outcome
-from bot.github.reader import InstallationRead, NotOffered
+from bot.github.reader import FetchedInstallation, NotOffered
 from bot.log.salts import salt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
@@ -139,7 +139,7 @@ class Scanner:
             owner = Actor(one.snapshot.owner, one.snapshot.name.owner)
             owners.setdefault(owner, []).append(one.snapshot)
         for owner, own in owners.items():
-            installation = InstallationRead(
+            installation = FetchedInstallation(
                 make_scan_installation_id(owner.id), owner, suspended=False
             )
             for piece in survey.build_installation_changes(
@@ -190,7 +190,7 @@ class Scanner:
             place = FilePlace(repo, kind)
             try:
                 data = read_contents(
-                    await self.send(contents_call(work.installation, name, place.path))
+                    await self.send(build_contents_call(work.installation, name, place.path))
                 )
             except NotOffered:
                 return

@@ -13,8 +13,14 @@ import structlog
 
 from bot.errors import Outage
 from bot.github.port import Call, GitHub
-from bot.github.reader import next_page
-from bot.github.reconcile import Attempt, attempts_call, delivery_call, read_attempts, read_delivery
+from bot.github.reader import build_next_page_call
+from bot.github.reconcile import (
+    DeliveryAttempt,
+    build_delivery_attempts_call,
+    build_delivery_call,
+    read_delivery_attempts,
+    read_delivery_payload,
+)
 from bot.system.tasks import cancel_and_wait, wait_for
 from bot.vocabulary import AttemptId, DeliveryId
 
@@ -32,13 +38,15 @@ class Deliveries:
     A delivery is sorted by its start and listed after its end. So for ``listed`` seconds it can appear on any page.
     """
 
-    def __init__(self, github: GitHub, appeared: Callable[[Attempt], None], listed: float) -> None:
+    def __init__(
+        self, github: GitHub, appeared: Callable[[DeliveryAttempt], None], listed: float
+    ) -> None:
         self._github, self._appeared, self._listed = github, appeared, listed
         self._newest: deque[tuple[float, AttemptId]] = deque()
         """Of each recent reading, its end and its first attempt."""
         self._complete: AttemptId | None = None
         """All attempts up to this one were seen."""
-        self._known: OrderedDict[DeliveryId, Attempt] = OrderedDict()
+        self._known: OrderedDict[DeliveryId, DeliveryAttempt] = OrderedDict()
         self._payloads: OrderedDict[DeliveryId, asyncio.Task[bytes | Outage]] = OrderedDict()
         self._asked = asyncio.Event()
         self.trouble: str | None = None
@@ -53,7 +61,7 @@ class Deliveries:
             return None
         return attempt.event, await self.payload(attempt)
 
-    def learn(self, attempt: Attempt, payload: bytes) -> None:
+    def learn(self, attempt: DeliveryAttempt, payload: bytes) -> None:
         """Keep a delivery that the executor has read elsewhere, since the replicas are about to ask for it."""
 
         async def given() -> bytes | Outage:
@@ -62,7 +70,7 @@ class Deliveries:
         self._remember(attempt)
         self._load(attempt.delivery, given)
 
-    async def payload(self, attempt: Attempt) -> bytes:
+    async def payload(self, attempt: DeliveryAttempt) -> bytes:
         """All replicas ask for it, and GitHub is asked once. Raises Outage."""
         delivery = attempt.delivery
         self._load(delivery, lambda: self._fetch(attempt))
@@ -106,7 +114,7 @@ class Deliveries:
                 self._appeared(attempt)
             self._remember(attempt)
 
-    def _remember(self, attempt: Attempt) -> None:
+    def _remember(self, attempt: DeliveryAttempt) -> None:
         self._known[attempt.delivery] = attempt
         if len(self._known) > KNOWN:
             self._known.popitem(last=False)
@@ -119,23 +127,23 @@ class Deliveries:
             if len(self._payloads) > PAYLOADS:
                 self._payloads.popitem(last=False)
 
-    async def _new(self) -> list[Attempt]:
+    async def _new(self) -> list[DeliveryAttempt]:
         """Newest first, down to the page below which all were seen. Raises Outage."""
-        found: list[Attempt] = []
-        call: Call | None = attempts_call()
+        found: list[DeliveryAttempt] = []
+        call: Call | None = build_delivery_attempts_call()
         for _ in range(PAGES):
             if call is None:
                 break
             outcome = await self._github.send(call)
-            if (page := read_attempts(outcome)) is None:
+            if (page := read_delivery_attempts(outcome)) is None:
                 raise Outage("this GitHub has no list of deliveries, and PBFT needs it: use Raft")
             found += page
             done = any(one.id == self._complete for one in page)
-            call = None if done else next_page(call, outcome)
+            call = None if done else build_next_page_call(call, outcome)
         return found
 
-    async def _fetch(self, attempt: Attempt) -> bytes | Outage:
+    async def _fetch(self, attempt: DeliveryAttempt) -> bytes | Outage:
         try:
-            return read_delivery(await self._github.send(delivery_call(attempt.id)))
+            return read_delivery_payload(await self._github.send(build_delivery_call(attempt.id)))
         except Outage as outage:
             return outage

@@ -12,8 +12,8 @@ from typing import Any
 from bot.cluster.pbft.requests import replica_of
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.errors import Outage, UserMistake
-from bot.github.grant import grant_call
-from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
+from bot.github.grant import build_installation_grant_call
+from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
 from bot.messaging.peers import Identity, Peers
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.inbound import InstallationChanged
@@ -63,8 +63,8 @@ class Gateway:
                 call = await self._allowed(method, path, applied)
             case _:
                 raise UserMistake("a call has a method, a path and an index")
-        outcome = await self._github.send(call) if call else Answer(403)
-        if not isinstance(outcome, Answer):
+        outcome = await self._github.send(call) if call else GitHubAnswer(403)
+        if not isinstance(outcome, GitHubAnswer):
             raise Outage(outcome.reason)
         if call and outcome.status in (403, 404) and (found := _INSTALLATION.fullmatch(path)):
             self._replica.note_token_refused(InstallationId(int(found[1])))
@@ -85,7 +85,7 @@ class Gateway:
         if not self._serves(installation):
             return None
         if not found[2]:
-            return grant_call(installation)
+            return build_installation_grant_call(installation)
         return Call(None, method, path, body={"permissions": await self._readable(installation)})
 
     async def _readable(self, installation: InstallationId) -> dict[str, str]:
@@ -93,8 +93,8 @@ class Gateway:
 
         If they cannot be read, all of ``READ_ONLY`` are asked for, and the replica gets GitHub's answer to that.
         """
-        match await self._github.send(grant_call(installation)):
-            case Answer(status=200, body={"permissions": dict(held)}):
+        match await self._github.send(build_installation_grant_call(installation)):
+            case GitHubAnswer(status=200, body={"permissions": dict(held)}):
                 return {name: "read" for name in READ_ONLY if name in held or name == "metadata"}
             case _:
                 return dict.fromkeys(READ_ONLY, "read")
@@ -123,7 +123,7 @@ class Relay:
     async def as_app(self, call: Call) -> Outcome:
         asked = json.dumps((call.method, call.path, self._progress.applied)).encode()
         try:
-            return Answer(*json.loads(await self._ask(_CALL, asked)))
+            return GitHubAnswer(*json.loads(await self._ask(_CALL, asked)))
         except Outage as outage:
             return NoAnswer(str(outage), sent=False)
 

@@ -15,7 +15,7 @@ from bot.cluster.untrusted.review import REPEATED
 from bot.cluster.untrusted.times import Times
 from bot.errors import Outage
 from bot.github.port import GitHub
-from bot.github.reconcile import Attempt
+from bot.github.reconcile import DeliveryAttempt
 from bot.log.outcome import OutcomeUnknown, Overloaded
 from bot.log.port import Log
 from bot.record.entry import Proposal
@@ -79,7 +79,7 @@ class Sweeper:
         state = replica.state
         self._since = Instant((state.reconciled or state.recorded_at or now()) - 1_000)
         self._round = 0
-        self._due = defaultdict[int, list[tuple[Attempt, int]]](list)
+        self._due = defaultdict[int, list[tuple[DeliveryAttempt, int]]](list)
 
     async def run(self) -> None:
         async with asyncio.TaskGroup() as tasks:
@@ -91,12 +91,12 @@ class Sweeper:
                     if await self._tried(attempt, tries) and tries < TRIES:
                         self._due[self._round + 2**tries].append((attempt, tries + 1))
 
-    def _appeared(self, attempt: Attempt) -> None:
+    def _appeared(self, attempt: DeliveryAttempt) -> None:
         """Whatever the answer to it was: that may be a lie, too. The replicas get a whole period to commit it."""
         if attempt.at >= self._since and has_translator(attempt.event, attempt.action):
             self._due[self._round + 2].append((attempt, 0))
 
-    async def _tried(self, attempt: Attempt, tries: int) -> bool:
+    async def _tried(self, attempt: DeliveryAttempt, tries: int) -> bool:
         """False if there is nothing to do: it is in the log, ecos ignores it, or ``CatchUp`` gets it."""
         cause = make_webhook_cause(self._replica.app_id, attempt.delivery)
         if self._replica.is_accounted_for(cause) or cause in self._replica.state.missed:

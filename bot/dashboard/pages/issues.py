@@ -14,8 +14,8 @@ from bot.errors import Outage
 from bot.features.claims.runs.limits import is_base_failing
 from bot.features.claims.runs.service.issue_text import hash_issue_text, is_text_trusted
 from bot.features.claims.runs.service.requesting import is_plan
-from bot.github.own.attribution import ANOTHER, SLUG
-from bot.github.own.seal import seal_in
+from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
+from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -86,20 +86,20 @@ def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> Data:
     audience = viewer.audience
     issue = audience.state.items[item]
     body = (audience.words(issue.body) if issue.body else None) or ""
-    seal = None if with_note else seal_in(body)
+    seal = None if with_note else find_seal(body)
     return {
         "item": viewer.item(item),
         "author": _name_author(issue.author),
-        "text": strip_hidden_text(seal.removed() if seal else body).strip(),
+        "text": strip_hidden_text(seal.strip_seal() if seal else body).strip(),
         "version": hash_issue_text(audience.words(issue.title) or "", body),
     }
 
 
 def _name_author(author: Actor) -> str | None:
     """Name the author. With a personal token ecos has no account, and anybody can pose as another ecos."""
-    if author.id == ANOTHER["id"]:
+    if author.id == OTHER_ECOS_ACCOUNT["id"]:
         return None
-    return SLUG if author.id == STAND_IN_USER_ID else author.login
+    return STAND_IN_SLUG if author.id == STAND_IN_USER_ID else author.login
 
 
 async def _needs_approval(viewer: Viewer, item: IssueId, parts: Parts) -> bool:

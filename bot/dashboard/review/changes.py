@@ -11,14 +11,14 @@ from bot.dashboard.review.diffs import describe_files, reveal_hidden
 from bot.dashboard.threads import Jobs, in_thread
 from bot.errors import Outage
 from bot.github.files.comparison import (
-    MOST_FILES,
+    MAX_COMPARISON_FILES,
     Commit,
     Comparison,
-    PullEnds,
-    comparison_call,
-    pull_ends_call,
+    PullCommitRange,
+    build_comparison_call,
+    build_pull_commit_range_call,
     read_comparison,
-    read_pull_ends,
+    read_pull_commit_range,
 )
 from bot.vocabulary import InstallationId, IssueId, RepoId, RepoName
 
@@ -73,15 +73,15 @@ class Changes:
         self._kept[key] = self._kept.pop(key)
         return cast("Result", self._kept[key])
 
-    async def _fetch_ends(self, pull: IssueId) -> PullEnds:
-        call = pull_ends_call(*self._locate(pull.repo), pull.number)
-        return read_pull_ends(await self._parts.calls.ports.github.send(call))
+    async def _fetch_ends(self, pull: IssueId) -> PullCommitRange:
+        call = build_pull_commit_range_call(*self._locate(pull.repo), pull.number)
+        return read_pull_commit_range(await self._parts.calls.ports.github.send(call))
 
-    async def _compare_ends(self, pull: IssueId, ends: PullEnds) -> Branch:
+    async def _compare_ends(self, pull: IssueId, ends: PullCommitRange) -> Branch:
         comparison = await self._compare(pull.repo, ends.base.sha, ends.head.sha)
         diff = {
             "files": await in_thread(describe_files, comparison.files),
-            "more_files": len(comparison.files) >= MOST_FILES,
+            "more_files": len(comparison.files) >= MAX_COMPARISON_FILES,
         }
         more_commits = comparison.total_commits - len(comparison.commits)
         return Branch(ends.head.sha, comparison.commits, more_commits, diff)
@@ -95,16 +95,16 @@ class Changes:
         )
         files = first.files
         for other in others:
-            if len(other.files) < MOST_FILES:
+            if len(other.files) < MAX_COMPARISON_FILES:
                 differing = {file.filename for file in other.files}
                 files = tuple(file for file in files if file.filename in differing)
         return {
             "files": await in_thread(describe_files, files),
-            "more_files": len(first.files) >= MOST_FILES,
+            "more_files": len(first.files) >= MAX_COMPARISON_FILES,
         }
 
     async def _compare(self, repo: RepoId, base: str, head: str) -> Comparison:
-        call = comparison_call(*self._locate(repo), base, head)
+        call = build_comparison_call(*self._locate(repo), base, head)
         return read_comparison(await self._parts.calls.ports.github.send(call))
 
     def _locate(self, repo: RepoId) -> tuple[InstallationId, RepoName]:

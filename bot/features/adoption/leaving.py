@@ -1,9 +1,15 @@
 """Deletes ecos's replies and reactions in a thread that it leaves."""
 
-from bot.github.writes.classify import failure
-from bot.github.writes.marker import digest, marker_of, reply_marker, text_of
-from bot.github.writes.own_comments import Found, Removed, SeenComment, find, remove
-from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import postpone_or_give_up
+from bot.github.writes.marker import build_reply_marker, find_marker, hash_text, strip_marker
+from bot.github.writes.own_comments import (
+    DeletedComments,
+    FetchedComment,
+    Found,
+    delete_comments,
+    find_own_comments,
+)
+from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -24,7 +30,7 @@ def clean_up_left_thread(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((), tuple(actions))
 
 
-async def delete_replies(task: Task) -> Result:
+async def delete_replies(task: Task) -> WriteResult:
     """Delete ecos's replies in a thread, except those that a person has edited.
 
     The replies are found by their markers, which also works after a transfer. If a reply is missing, GitHub's
@@ -32,41 +38,47 @@ async def delete_replies(task: Task) -> Result:
     """
     assert isinstance(task.action, DeleteReplies), "no other action is written here"
     digests_by_marker: dict[str | None, str] = {
-        reply_marker(name): text_digest for name, text_digest in task.action.replies
+        build_reply_marker(name): text_digest for name, text_digest in task.action.replies
     }
-    search = await find(task, digests_by_marker.__contains__, None)
+    search = await find_own_comments(task, digests_by_marker.__contains__, None)
     if not isinstance(search, Found):
-        return failure(task, search)
+        return postpone_or_give_up(task, search)
     edited = [
         comment
         for comment in search.comments
-        if _is_edited(comment, digests_by_marker[marker_of(comment.body)])
+        if _is_edited(comment, digests_by_marker[find_marker(comment.body)])
     ]
-    removed = await remove(task, [comment for comment in search.comments if comment not in edited])
-    if not isinstance(removed, Removed):
-        return failure(task, removed)
-    edited_markers = {marker_of(comment.body) for comment in edited}
+    removed = await delete_comments(
+        task, [comment for comment in search.comments if comment not in edited]
+    )
+    if not isinstance(removed, DeletedComments):
+        return postpone_or_give_up(task, removed)
+    edited_markers = {find_marker(comment.body) for comment in edited}
     kept_replies = tuple(
-        name for name, _ in task.action.replies if reply_marker(name) in edited_markers
+        name for name, _ in task.action.replies if build_reply_marker(name) in edited_markers
     )
     is_any_missing = len(search.comments) < len(digests_by_marker)
     return Performed(
         200,
         already=not removed.count,
-        settle_at=Instant(search.at + 2 * task.timeouts.quiet) if is_any_missing else None,
+        settle_at=Instant(search.at + 2 * task.timeouts.quiet_period) if is_any_missing else None,
         details=Details(RepliesKept(kept_replies)) if kept_replies else Details(),
     )
 
 
-def _is_edited(comment: SeenComment, written_digest: str) -> bool:
+def _is_edited(comment: FetchedComment, written_digest: str) -> bool:
     """Return whether a person has edited the reply, by comparing its text with the digest of what ecos wrote.
 
     The receipts of a few notices have no digest. For them, GitHub's ``edited`` flag decides.
     """
-    return digest(text_of(comment.body)) != written_digest if written_digest else comment.edited
+    return (
+        hash_text(strip_marker(comment.body)) != written_digest
+        if written_digest
+        else comment.edited
+    )
 
 
-async def settle_reply_deletion(task: Task) -> Settlement:
+async def settle_reply_deletion(task: Task) -> SettleResult:
     """Settle a deletion of replies whose outcome is uncertain, by deleting them again."""
     result = await delete_replies(task)
     return Settled() if isinstance(result, Performed) else result

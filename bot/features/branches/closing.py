@@ -10,7 +10,12 @@ from dataclasses import replace
 
 from bot.features.branches.tracking import list_pulls_carried_by_merge
 from bot.github import reader
-from bot.github.writes.planned import closing_call, send_again, send_planned, unplanned
+from bot.github.writes.planned import (
+    build_close_issue_call,
+    resend_planned_call,
+    send_planned_call,
+    skip_if_no_call_planned,
+)
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs import adoption, name_lookup, needs, reply_limit
@@ -219,7 +224,9 @@ async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources)
     ]
     merger = merge.merged_by or merge.source.sender
     repos = sorted({issue.repo for issue in issues})
-    calls = tuple(reader.permission_call(*closing_repos[repo], merger.login) for repo in repos)
+    calls = tuple(
+        reader.build_permission_call(*closing_repos[repo], merger.login) for repo in repos
+    )
     outcomes = await needs.ask_github(fetcher, calls, request.own)
     rights = {
         repo: reader.read_permission(outcome, merger.id)
@@ -268,7 +275,7 @@ def _attach_close_call(task: Task, action: CloseMerged, audience: Audience) -> T
     """Return ``task`` with the call that closes the issue, unless that was closed or reopened since the merge."""
     if not _is_open_since_merge(action.item, action.at, audience.state):
         return task
-    return replace(task, plan=closing_call(task))
+    return replace(task, plan=build_close_issue_call(task))
 
 
 MESSAGE_RENDERER = MessageRenderer(
@@ -283,9 +290,9 @@ WRITE_KIND = WriteKind(
     target=make_item_target("state"),
     urgency=Urgency.GATE,
     late_duplicate=LateWriteHarm.NONE,
-    perform=send_planned,
-    settle=send_again,
+    perform=send_planned_call,
+    settle=resend_planned_call,
     describe=lambda action, log: f"close {log.format_item(action.item)}",
     worded=_attach_close_call,
-    idle=lambda task, _: unplanned(task),
+    idle=lambda task, _: skip_if_no_call_planned(task),
 )

@@ -6,11 +6,11 @@ No commits are compared, so a squash counts like any other merge.
 from collections.abc import Iterator
 
 from bot.frozen import replace
-from bot.github.changes import pull_call
+from bot.github.changes import build_pull_call
 from bot.github.objects import Pull
 from bot.github.port import Call, Outcome
-from bot.github.pulls import Send, branches_of
-from bot.github.reader import if_present
+from bot.github.pulls import Send, fetch_pull_branches
+from bot.github.reader import parse_if_present
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.needs import (
     DecisionNeeds,
@@ -200,7 +200,7 @@ async def _fetch_branches(request: GatherRequest, fetcher: GatherSources) -> Gat
         details += await _fetch_current_head_and_branches(written, request, send)
     for awaited in pulls[:MAX_PULLS_FETCHED_PER_DECISION]:
         ref = IssueRef(awaited.repository, awaited.item.id.number)
-        if (branches := await branches_of(send, awaited.installation, ref)) is not None:
+        if (branches := await fetch_pull_branches(send, awaited.installation, ref)) is not None:
             details.append(BranchesSeen(awaited.item.id, branches))
             request.wanted.update(
                 map(make_item_key, list_issues_closed_by(awaited.item.id, request.state))
@@ -216,12 +216,15 @@ async def _fetch_current_head_and_branches(
     item = written.item.id
     if repository is None or request.own is None:
         return []
-    call = pull_call(request.own, IssueRef(repository.name, item.number))
-    pull = if_present(await send(call), Pull, "a pull request")
+    call = build_pull_call(request.own, IssueRef(repository.name, item.number))
+    pull = parse_if_present(await send(call), Pull, "a pull request")
     if pull is None or pull.merged_at:
         return []  # If it was merged, the webhook of the merge reports its branches.
     head = [HeadSeen(pull.head.sha)] if pull.head and pull.head.sha else []
-    return [*head, *([BranchesSeen(item, branches)] if (branches := pull.branches()) else ())]
+    return [
+        *head,
+        *([BranchesSeen(item, branches)] if (branches := pull.extract_branches()) else ()),
+    ]
 
 
 def _fold_branches_observed(

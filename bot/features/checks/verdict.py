@@ -7,7 +7,13 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
 from bot.features.checks.facts import HEAD_CHECK
-from bot.github.writes.check_run import DEPENDENCIES, Annotation, Button, CheckRun, Conclusion
+from bot.github.writes.check_run import (
+    DEPENDENCIES_CHECK_NAME,
+    Annotation,
+    Button,
+    CheckRun,
+    Conclusion,
+)
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import Dependency, DependencyFindings
@@ -60,7 +66,7 @@ def render_check_run(
             for findings, part in zip(all_findings, parts, strict=True)
         ]
     check_run = CheckRun(
-        name=DEPENDENCIES,
+        name=DEPENDENCIES_CHECK_NAME,
         commit=commit,
         conclusion=_choose_conclusion(all(findings.can_merge for findings in all_findings), level),
         title=_render_title(all_findings, audience),
@@ -106,7 +112,9 @@ def _convert_to_commit_status(
         why=Markdown(reason),
     )
     name = audience.state.repositories[item.repo].snapshot.name
-    return check_run.as_status(str(description), f"{audience.pages}/{name}/issues/{item.number}")
+    return check_run.convert_to_commit_status(
+        str(description), f"{audience.pages}/{name}/issues/{item.number}"
+    )
 
 
 def _render_level_note(

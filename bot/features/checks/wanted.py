@@ -18,12 +18,12 @@ from bot.features.checks.reruns import (
 )
 from bot.features.checks.verdict import TEXTS, render_check_run
 from bot.github.listing import OpenPull
-from bot.github.objects import parse
+from bot.github.objects import parse_shape
 from bot.github.port import Call
-from bot.github.writes.check_run import CheckRun, check_run
-from bot.github.writes.classify import Success, ask, failure
-from bot.github.writes.own_comments import repository_path
-from bot.github.writes.task import Performed, Result, Task
+from bot.github.writes.check_run import CheckRun, write_check_run
+from bot.github.writes.classify import Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.own_comments import build_repository_path
+from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.incoming_text import is_imported
@@ -128,7 +128,9 @@ def request_refresh_if_outdated(item: IssueId, audience: Audience) -> SweepDue |
         return None
     run = build_check_run(Refresh(item, HEAD_CHECK), audience)
     return (
-        None if run is None or (own_check and own_check.text == run.digest()) else SweepDue((item,))
+        None
+        if run is None or (own_check and own_check.text == run.compute_digest())
+        else SweepDue((item,))
     )
 
 
@@ -173,23 +175,25 @@ def _list_pulls_merging_with_commit(action: Refresh, commit: str, state: State) 
     return list_queued_pulls_up_to(action.item, state)
 
 
-async def write_pull_check(task: Task) -> Result:
+async def write_pull_check(task: Task) -> WriteResult:
     """Write the check run to GitHub.
 
     The newest commit of an imported pull request is not known, and is fetched first.
     """
     run = task.plan
     if isinstance(run, CheckRun) and not run.commit:
-        path = f"{repository_path(task)}/pulls/{task.action.item.number}"
-        response = await ask(task, Call(task.installation, "GET", path), _parse_head_commit)
+        path = f"{build_repository_path(task)}/pulls/{task.action.item.number}"
+        response = await send_and_classify(
+            task, Call(task.installation, "GET", path), _parse_head_commit
+        )
         if not isinstance(response, Success):
-            return failure(task, response)
+            return postpone_or_give_up(task, response)
         task = replace(task, plan=replace(run, commit=response.body))
-    return await check_run(task)
+    return await write_check_run(task)
 
 
 def _parse_head_commit(body: object) -> str:
-    return parse(body, OpenPull, "a pull request").head.sha
+    return parse_shape(body, OpenPull, "a pull request").head.sha
 
 
 def list_check_refreshes(
@@ -313,6 +317,11 @@ def skip_unneeded_write(task: Task, state: State) -> Performed | None:
         return Performed(0, as_of=task.as_of, already=True)
     assert isinstance(run, CheckRun), "its plan is a check"
     own_check = state.own.get((action.item, action.aspect))
-    if task.tries.uncertain or own_check is None or run.cleared or own_check.text != run.digest():
+    if (
+        task.tries.uncertain
+        or own_check is None
+        or run.cleared
+        or own_check.text != run.compute_digest()
+    ):
         return None
     return Performed(0, text=own_check.text, as_of=task.as_of, already=True)

@@ -11,8 +11,8 @@ from typing import TypeVar
 from bot.features.ci.base import compare_with_base
 from bot.frozen import dataclass, replace
 from bot.github import ci, reader
-from bot.github.changes import ChangeList, PushedRepository
-from bot.github.objects import instant
+from bot.github.changes import ListEndpoint, PushedRepository
+from bot.github.objects import to_instant
 from bot.github.port import Call
 from bot.orchestrator.inputs.needs import GatheredDetails, GatherRequest, GatherSources, ask_github
 from bot.record.detail import Detail
@@ -50,7 +50,7 @@ class _RepositoryReader:
     installation: InstallationId
     name: RepoName
 
-    async def fetch_list(self, listing: ChangeList[T], pages: int = 1) -> list[T]:
+    async def fetch_list(self, listing: ListEndpoint[T], pages: int = 1) -> list[T]:
         """Fetch the entries on the first ``pages`` pages of a list. A list that ecos may not read counts as empty."""
         call: Call | None = self._build_first_page_call(listing)
         entries: list[T] = []
@@ -58,29 +58,29 @@ class _RepositoryReader:
             if call is None:
                 break
             (outcome,) = await ask_github(self.asking, (call,), self.installation)
-            if reader.spoken(outcome, listing.name).status != 200:
+            if reader.require_answer(outcome, listing.name).status != 200:
                 break
-            entries += (entry.read for entry in listing.page(outcome))
-            call = reader.next_page(call, outcome)
+            entries += (entry.read for entry in listing.parse_page(outcome))
+            call = reader.build_next_page_call(call, outcome)
         return entries
 
     async def fetch_default_branch(self) -> str:
-        call = reader.repository_call(self.installation, self.name)
+        call = reader.build_repository_call(self.installation, self.name)
         repository = await self._fetch_object(call, PushedRepository, "a repository")
         return repository.default_branch if repository else ""
 
     async def fetch_statuses(self, ref: str) -> ci.CombinedStatus | None:
-        call = self._build_first_page_call(ci.statuses_of(ref))
+        call = self._build_first_page_call(ci.build_statuses_endpoint(ref))
         return await self._fetch_object(call, ci.CombinedStatus, "commit statuses")
 
     async def _fetch_object(self, call: Call, shape: type[T], description: str) -> T | None:
         (outcome,) = await ask_github(self.asking, (call,), self.installation)
-        is_readable = reader.spoken(outcome, description).status == 200
-        return reader.parsed(outcome, shape, description) if is_readable else None
+        is_readable = reader.require_answer(outcome, description).status == 200
+        return reader.parse_answer(outcome, shape, description) if is_readable else None
 
-    def _build_first_page_call(self, listing: ChangeList[T]) -> Call:
+    def _build_first_page_call(self, listing: ListEndpoint[T]) -> Call:
         """Build the call for the first page of ``listing``. It has no ETag, since the client keeps that itself."""
-        return dataclasses.replace(listing.call(self.installation, self.name), etag=None)
+        return dataclasses.replace(listing.build_call(self.installation, self.name), etag=None)
 
 
 async def examine_failed_run(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
@@ -112,10 +112,10 @@ async def _examine_jobs(
     """Return the failed ``run`` completed with what its jobs show, or ``None`` if they show that it is no result."""
     if run.kind is not RunKind.WORKFLOW:
         return run
-    jobs = await repository.fetch_list(ci.jobs_of(run.id), MAX_JOB_PAGES)
+    jobs = await repository.fetch_list(ci.build_jobs_endpoint(run.id), MAX_JOB_PAGES)
     if any(job.run_attempt > run.attempt for job in jobs):
         return None
-    failed_jobs = [job for job in jobs if ci.FAILED.get(job.conclusion or "")]
+    failed_jobs = [job for job in jobs if ci.IS_FAILURE_BY_CONCLUSION.get(job.conclusion or "")]
     cancelled_jobs = [job for job in jobs if job.conclusion == ci.CANCELLED]
     if cancelled:
         timed_out_jobs = [
@@ -138,8 +138,8 @@ async def _examine_jobs(
 
 async def _has_timed_out(job: ci.Job, repository: _RepositoryReader) -> bool:
     """Return whether the cancelled ``job`` ran out of time. GitHub says that only in an annotation."""
-    annotations = await repository.fetch_list(ci.annotations_of(job.id))
-    return any(ci.OUT_OF_TIME in (annotation.message or "") for annotation in annotations)
+    annotations = await repository.fetch_list(ci.build_annotations_endpoint(job.id))
+    return any(ci.JOB_TIMEOUT_MESSAGE in (annotation.message or "") for annotation in annotations)
 
 
 async def _fetch_base_runs(run: RunSnapshot, repository: _RepositoryReader) -> list[RunSnapshot]:
@@ -149,11 +149,11 @@ async def _fetch_base_runs(run: RunSnapshot, repository: _RepositoryReader) -> l
         return []
     if run.kind is not RunKind.WORKFLOW:
         return await _fetch_base_checks(run, branch, repository)
-    listed_runs = await repository.fetch_list(ci.runs_on_branch(branch))
+    listed_runs = await repository.fetch_list(ci.build_branch_workflow_runs_endpoint(branch))
     base_runs = []
     for listed_run in listed_runs:
         cancelled = listed_run.conclusion == ci.CANCELLED
-        failed = ci.FAILED.get(listed_run.conclusion or "")
+        failed = ci.IS_FAILURE_BY_CONCLUSION.get(listed_run.conclusion or "")
         # A fork's branch may have the same name.
         if listed_run.workflow_id != run.workflow or listed_run.event.startswith("pull_request"):
             continue
@@ -168,7 +168,7 @@ async def _fetch_base_runs(run: RunSnapshot, repository: _RepositoryReader) -> l
             on_default=True,
             of_pull=False,
             failed=failed is not False,
-            at=instant(listed_run.updated_at),
+            at=to_instant(listed_run.updated_at),
         )
         if not base.failed:
             base_runs.append(base)
@@ -183,22 +183,27 @@ async def _fetch_base_checks(
     run: RunSnapshot, branch: str, repository: _RepositoryReader
 ) -> list[RunSnapshot]:
     """Fetch the check or status with the name of ``run`` on the newest commit of ``branch``."""
-    ref = reader.segment(branch)
+    ref = reader.quote_path_segment(branch)
     base_runs = []
 
     def add_if_same_check(
         id_: int, name: str, conclusion: str | None, commit: str, finished_at: datetime | None
     ) -> None:
-        failed = ci.FAILED.get(conclusion or "")
+        failed = ci.IS_FAILURE_BY_CONCLUSION.get(conclusion or "")
         if failed is not None and finished_at and ci.hash_name(run.kind, name) == run.workflow:
             base_runs.append(
                 replace(
-                    run, id=id_, number=id_, commit=commit, failed=failed, at=instant(finished_at)
+                    run,
+                    id=id_,
+                    number=id_,
+                    commit=commit,
+                    failed=failed,
+                    at=to_instant(finished_at),
                 )
             )
 
     if run.kind is RunKind.CHECK:
-        for check in await repository.fetch_list(ci.checks_of(ref)):
+        for check in await repository.fetch_list(ci.build_check_runs_endpoint(ref)):
             add_if_same_check(
                 check.id, check.name, check.conclusion, check.head_sha, check.completed_at
             )

@@ -9,11 +9,11 @@ https://docs.github.com/rest/actions/workflow-runs#re-run-failed-jobs-from-a-wor
 from bot.frozen import replace
 from bot.github.ci import WorkflowRun
 from bot.github.limits import MINUTE
-from bot.github.objects import parse
+from bot.github.objects import parse_shape
 from bot.github.port import Call
-from bot.github.reader import repository_path
-from bot.github.writes.classify import Denied, Success, ask, failure
-from bot.github.writes.task import Performed, Result, Task
+from bot.github.reader import build_repository_path
+from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -96,25 +96,27 @@ def _skip_outdated_rerun(task: Task, state: State) -> Performed | None:
     return Performed(status=0, already=True)
 
 
-async def _send_rerun(task: Task) -> Result:
+async def _send_rerun(task: Task) -> WriteResult:
     """Ask GitHub to re-run the failed jobs, unless a later attempt has already begun."""
     assert isinstance(task.action, Rerun), "no other action is written here"
-    path = f"{repository_path(task.repo)}/actions/runs/{task.action.run}"
-    response = await ask(task, Call(task.installation, "GET", path), _parse_run_attempt)
+    path = f"{build_repository_path(task.repo)}/actions/runs/{task.action.run}"
+    response = await send_and_classify(
+        task, Call(task.installation, "GET", path), _parse_run_attempt
+    )
     if isinstance(response, Success):
         if response.body > task.action.attempt:
             return Performed(response.status, already=True)
         call = Call(task.installation, "POST", f"{path}/rerun-failed-jobs", body={})
-        response = await ask(task, call)
+        response = await send_and_classify(task, call)
     if isinstance(response, Success):
         return Performed(response.status, request_id=response.request_id)
     if isinstance(response, Denied):  # ecos asks for no right to do this, so a refusal is no fault.
         return Performed(response.status, already=True)
-    return failure(task, response)
+    return postpone_or_give_up(task, response)
 
 
 def _parse_run_attempt(body: object) -> int:
-    return parse(body, WorkflowRun, "a workflow run").run_attempt
+    return parse_shape(body, WorkflowRun, "a workflow run").run_attempt
 
 
 def _record_rerun_response(

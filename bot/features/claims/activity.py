@@ -248,7 +248,7 @@ async def _fetch_marks_on_conflict(
     if stored.at != written.item.updated_at or written.marks in (None, stored.marks):
         return (), ()
     ref = IssueRef(written.source.repository.name, written.item.id.number)
-    (outcome,) = await ask_github(fetcher, (reader.item_call(request.own, ref),), request.own)
+    (outcome,) = await ask_github(fetcher, (reader.build_item_call(request.own, ref),), request.own)
     fetched = reader.read_item(outcome)
     return ((MarksSeen(fetched.marks),) if fetched else ()), ()
 

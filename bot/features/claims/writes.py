@@ -11,9 +11,14 @@ from functools import partial
 
 from bot.features.claims.hold_facts import FinishPosted
 from bot.github.port import Call
-from bot.github.writes.label import Label, settle_label, stands, write_label
-from bot.github.writes.own_comments import thread_path
-from bot.github.writes.planned import closing_call, send_again, send_planned, unplanned
+from bot.github.writes.label import Label, is_own_label_present, settle_label, write_label
+from bot.github.writes.own_comments import build_thread_path
+from bot.github.writes.planned import (
+    build_close_issue_call,
+    resend_planned_call,
+    send_planned_call,
+    skip_if_no_call_planned,
+)
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs import adoption
@@ -165,7 +170,7 @@ def _attach_assignment_call(task: Task, action: Assign, audience: Audience) -> T
         or not is_workable(item, state)
     ):
         return task
-    path = f"{thread_path(task)}/assignees"
+    path = f"{build_thread_path(task)}/assignees"
     body = {"assignees": [action.login]}
     return replace(
         task, plan=Call(task.installation, "POST" if is_holder else "DELETE", path, body=body)
@@ -181,7 +186,7 @@ def _attach_close_call(task: Task, action: Close, audience: Audience) -> Task:
         or audience.work.find_reasons_against_closing(action.item)
     ):
         return task
-    return replace(task, plan=closing_call(task))
+    return replace(task, plan=build_close_issue_call(task))
 
 
 def _find_earliest_close_time(action: Close, context: Context) -> Instant:
@@ -196,7 +201,7 @@ def _find_earliest_close_time(action: Close, context: Context) -> Instant:
     )
 
 
-KEPT_LABEL = MaintainedAspect(CLAIM_LABEL_ASPECT, stands)
+KEPT_LABEL = MaintainedAspect(CLAIM_LABEL_ASPECT, is_own_label_present)
 WRITE_KINDS = (
     WriteKind(
         action=Refresh,
@@ -216,24 +221,24 @@ WRITE_KINDS = (
         target=make_item_target("assignees"),
         urgency=Urgency.KEPT,
         late_duplicate=LateWriteHarm.STALE,
-        perform=partial(send_planned, settles=True),
-        settle=send_again,
+        perform=partial(send_planned_call, needs_recheck=True),
+        settle=resend_planned_call,
         describe=lambda action, log: (
             f"update whether {action.login} has {log.format_item(action.item)}"
         ),
         worded=_attach_assignment_call,
-        idle=lambda task, _: unplanned(task),
+        idle=lambda task, _: skip_if_no_call_planned(task),
     ),
     WriteKind(
         action=Close,
         target=make_item_target("state"),
         urgency=Urgency.GATE,
         late_duplicate=LateWriteHarm.NONE,
-        perform=send_planned,
-        settle=send_again,
+        perform=send_planned_call,
+        settle=resend_planned_call,
         describe=lambda action, log: f"close {log.format_item(action.item)}",
         worded=_attach_close_call,
         rested=_find_earliest_close_time,
-        idle=lambda task, _: unplanned(task),
+        idle=lambda task, _: skip_if_no_call_planned(task),
     ),
 )

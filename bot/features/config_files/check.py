@@ -10,20 +10,27 @@ from typing import Any
 
 from bot.config.repository_file import FileRead, read_file
 from bot.frozen import dataclass
-from bot.github.files.contents import contents_call, read_body
-from bot.github.objects import Shape, parse
+from bot.github.files.contents import build_contents_call, decode_file_contents
+from bot.github.objects import Shape, parse_shape
 from bot.github.port import Call
 from bot.github.writes.check_run import (
-    MOST_ANNOTATIONS,
+    MAX_ANNOTATIONS_PER_REQUEST,
     Annotation,
     CheckRun,
     Conclusion,
-    check_run,
     settle_check_run,
+    write_check_run,
 )
-from bot.github.writes.classify import Denied, Later, Success, ask, ask_all, failure
-from bot.github.writes.own_comments import repository_path
-from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import (
+    Denied,
+    RetryLater,
+    Success,
+    fetch_pages_and_classify,
+    postpone_or_give_up,
+    send_and_classify,
+)
+from bot.github.writes.own_comments import build_repository_path
+from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.incoming_text import is_imported
@@ -125,19 +132,19 @@ def skip_if_nothing_to_check(task: Task, state: State) -> Performed | None:
     return None if task.plan else Performed(0, as_of=task.as_of, already=True)
 
 
-async def write_config_check(task: Task) -> Result:
+async def write_config_check(task: Task) -> WriteResult:
     """Write the check on GitHub, if the pull request changes a configuration file."""
     run = await _fetch_and_check_files(task)
     match run:
         case CheckRun():
-            return await check_run(replace(task, plan=run))
+            return await write_check_run(replace(task, plan=run))
         case None:
             return Performed(200, as_of=task.as_of, already=True)
         case _:
-            return failure(task, run)
+            return postpone_or_give_up(task, run)
 
 
-async def settle_config_check(task: Task) -> Settlement:
+async def settle_config_check(task: Task) -> SettleResult:
     """Write the check again if an older write took effect after it."""
     run = await _fetch_and_check_files(task) if task.plan else None
     match run:
@@ -146,10 +153,10 @@ async def settle_config_check(task: Task) -> Settlement:
         case None:
             return Settled()
         case _:
-            return failure(task, run)
+            return postpone_or_give_up(task, run)
 
 
-async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | Later | None:
+async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | RetryLater | None:
     """Read the configuration files of the pull request, and return the check run that it should show.
 
     The result is None if the pull request changes none of these files, and the failure if a request to GitHub
@@ -159,8 +166,10 @@ async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | Later | None
     assert isinstance(plan, ConfigCheckPlan), "without a commit nothing is checked"
     files_by_path: dict[str, FileRead] = {}
     for kind, overriding_aliases in plan.taken.items():
-        call = contents_call(task.installation, task.repo, CONFIG_FILE_PATHS[kind], plan.commit)
-        response = await ask(task, call, read_body)
+        call = build_contents_call(
+            task.installation, task.repo, CONFIG_FILE_PATHS[kind], plan.commit
+        )
+        response = await send_and_classify(task, call, decode_file_contents)
         if isinstance(response, Denied) and response.status in _UNAVAILABLE_FILE_STATUSES:
             continue
         if not isinstance(response, Success):
@@ -171,8 +180,8 @@ async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | Later | None
             )
     if not files_by_path:
         return None
-    path = f"{repository_path(task)}/pulls/{task.action.item.number}/files"
-    changed_files = await ask_all(
+    path = f"{build_repository_path(task)}/pulls/{task.action.item.number}/files"
+    changed_files = await fetch_pages_and_classify(
         task, Call(task.installation, "GET", path, (("per_page", "100"),)), _parse_file_names
     )
     if not isinstance(changed_files, Success):
@@ -192,7 +201,7 @@ class _ChangedFile(Shape):
 
 
 def _parse_file_names(body: Any) -> list[str]:
-    return [file.filename for file in parse(body, list[_ChangedFile], "files")]
+    return [file.filename for file in parse_shape(body, list[_ChangedFile], "files")]
 
 
 def _build_check_run(files_by_path: dict[str, FileRead], plan: ConfigCheckPlan) -> CheckRun | None:
@@ -215,9 +224,11 @@ def _build_check_run(files_by_path: dict[str, FileRead], plan: ConfigCheckPlan) 
         commit=plan.commit,
         conclusion=Conclusion.FAILURE if mistake_count else Conclusion.SUCCESS,
         title=str(texts.wrong(count=mistake_count) if mistake_count else texts.right()),
-        summary=str(texts.summary(paths=paths, wrong=mistake_count, most=MOST_ANNOTATIONS)),
+        summary=str(
+            texts.summary(paths=paths, wrong=mistake_count, most=MAX_ANNOTATIONS_PER_REQUEST)
+        ),
         annotations=tuple(
-            annotations[:MOST_ANNOTATIONS]
+            annotations[:MAX_ANNOTATIONS_PER_REQUEST]
         ),  # one request, whatever the file contains
         known=plan.known,
     )
@@ -227,12 +238,12 @@ def _build_check_run(files_by_path: dict[str, FileRead], plan: ConfigCheckPlan) 
         annotations, key=lambda annotation: annotation.level != "failure", default=None
     )
     if first_annotation is None:
-        return run.as_status(run.title, f"{plan.files}/{next(iter(files_by_path))}")
+        return run.convert_to_commit_status(run.title, f"{plan.files}/{next(iter(files_by_path))}")
     description = texts.status(
         title=Markdown(run.title),
         line=first_annotation.line,
         why=Markdown(first_annotation.message),
     )
-    return run.as_status(
+    return run.convert_to_commit_status(
         str(description), f"{plan.files}/{first_annotation.path}#L{first_annotation.line}"
     )

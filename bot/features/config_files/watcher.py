@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from bot.config.repository_file import config_file
 from bot.errors import Outage
 from bot.frozen import dataclass
-from bot.github.files.contents import contents_call, read_contents
+from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.decide.repository_recheck import may_be_out_of_reach
@@ -111,7 +111,9 @@ class ConfigFileWatcher(FeatureWorker):
                 file = await self._read_file(place, address, stored_file)
             except NotOffered as refusal:
                 self._forbidden_places.add(place)
-                self._context.notices.note(f"{WORKER_NAME} of {address.name.owner}", str(refusal))
+                self._context.notices.record_availability(
+                    f"{WORKER_NAME} of {address.name.owner}", str(refusal)
+                )
                 continue
             except Outage as outage:
                 self._schedule.pop(place, None)
@@ -120,7 +122,9 @@ class ConfigFileWatcher(FeatureWorker):
             self._last_failure_times.pop(place, None)
             if place in self._forbidden_places:
                 self._forbidden_places.remove(place)
-                self._context.notices.note(f"{WORKER_NAME} of {address.name.owner}", None)
+                self._context.notices.record_availability(
+                    f"{WORKER_NAME} of {address.name.owner}", None
+                )
             if file != stored_file:
                 changes.append((place, file))
         return changes, None
@@ -144,7 +148,7 @@ class ConfigFileWatcher(FeatureWorker):
 
         If the repository may only be out of reach, ``stored_file`` is returned instead of None.
         """
-        call = contents_call(address.installation, address.name, place.path)
+        call = build_contents_call(address.installation, address.name, place.path)
         data = read_contents(
             await self._context.send(call, background=place.kind is not FileKind.OWNER)
         )

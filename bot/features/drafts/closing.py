@@ -9,10 +9,15 @@ from dataclasses import replace
 
 from bot.features.drafts.texts import TEXTS
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Success, ask, failure
-from bot.github.writes.marker import digest, marks_kept, text_of
-from bot.github.writes.own_comments import Found, comment_path, find, read_comment
-from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.marker import hash_text, is_kept_comment_marker, strip_marker
+from bot.github.writes.own_comments import (
+    Found,
+    build_comment_path,
+    find_own_comments,
+    parse_comment,
+)
+from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
@@ -40,24 +45,24 @@ class ProposalClosed(WriteDetail):
     """The digest of the comment's text before the change, which shows whether a person had edited it."""
 
 
-async def close_proposal(task: Task) -> Result:
+async def close_proposal(task: Task) -> WriteResult:
     """Mark each of the draft's proposal comments that still asks for approval as closed.
 
     GitHub's list of comments may not show a new proposal yet. So if none is found, the thread is checked
     again later.
     """
-    search_result = await find(
-        task, lambda marker: marker is not None and not marks_kept(marker), None
+    search_result = await find_own_comments(
+        task, lambda marker: marker is not None and not is_kept_comment_marker(marker), None
     )
     if not isinstance(search_result, Found):
-        return failure(task, search_result)
+        return postpone_or_give_up(task, search_result)
     open_proposal_ids = [
         comment.id
         for comment in search_result.comments
         if _replace_approval_line(task, comment.body) != comment.body
     ]
-    result: Result = Performed(
-        200, already=True, settle_at=Instant(search_result.at + 2 * task.timeouts.quiet)
+    result: WriteResult = Performed(
+        200, already=True, settle_at=Instant(search_result.at + 2 * task.timeouts.quiet_period)
     )
     for comment in reversed(open_proposal_ids):
         if not isinstance(result := await _close_comment(task, comment), Performed):
@@ -65,31 +70,35 @@ async def close_proposal(task: Task) -> Result:
     return result
 
 
-async def settle_proposal(task: Task) -> Settlement:
+async def settle_proposal(task: Task) -> SettleResult:
     """Check the thread again, and close a proposal that has appeared since the first search."""
     result = await close_proposal(task)
     return Settled() if isinstance(result, Performed) else result
 
 
-async def _close_comment(task: Task, comment: CommentId) -> Result:
+async def _close_comment(task: Task, comment: CommentId) -> WriteResult:
     """Replace the line that asks for approval in one comment.
 
     The comment itself is read first, since the list of comments may lack a person's latest edit.
     """
-    path = comment_path(task, comment)
-    response = await ask(task, Call(task.installation, "GET", path), read_comment)
+    path = build_comment_path(task, comment)
+    response = await send_and_classify(task, Call(task.installation, "GET", path), parse_comment)
     if isinstance(response, Success):
         old_body = response.body.body
         new_body = _replace_approval_line(task, response.body.body)
         if new_body == old_body:
             return Performed(response.status, already=True)
-        response = await ask(task, Call(task.installation, "PATCH", path, body={"body": new_body}))
+        response = await send_and_classify(
+            task, Call(task.installation, "PATCH", path, body={"body": new_body})
+        )
         if isinstance(response, Success):
-            details = Details(ProposalClosed(digest(text_of(old_body))))
-            return Performed(response.status, comment, digest(text_of(new_body)), details=details)
+            details = Details(ProposalClosed(hash_text(strip_marker(old_body))))
+            return Performed(
+                response.status, comment, hash_text(strip_marker(new_body)), details=details
+            )
     if isinstance(response, Denied) and response.status in (404, 410):
         return Performed(response.status, already=True)
-    return failure(task, response)
+    return postpone_or_give_up(task, response)
 
 
 def _replace_approval_line(task: Task, body: str) -> str:

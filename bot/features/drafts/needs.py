@@ -26,7 +26,7 @@ from bot.features.drafts.table import (
     find_draft_in_comment,
     list_open_drafts,
 )
-from bot.github.comment import Shown, comment_call, read_shown
+from bot.github.comment import CurrentComment, build_comment_call, read_current_comment
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.orchestrator.inputs.needs import DecisionNeeds, GatherRequest, GatherSources, ask_github
@@ -288,15 +288,15 @@ async def _read_edited_draft(
 
 async def _fetch_proposal_comment(
     asking: GatherSources, draft: Draft, state: State, own_installation: InstallationId | None
-) -> Shown | None:
+) -> CurrentComment | None:
     """Fetch the comment that proposes ``draft``, as it is on GitHub now."""
     repository = state.repositories.get(draft.item.repo)
     if draft.comment is None or repository is None or repository.installation is None:
         return None
     origin = Origin(draft.item, draft.comment)
-    call = comment_call(repository.installation, repository.snapshot.name, origin)
+    call = build_comment_call(repository.installation, repository.snapshot.name, origin)
     (outcome,) = await ask_github(asking, (call,), own_installation)
-    return read_shown(outcome)
+    return read_current_comment(outcome)
 
 
 def _is_proposal_in_outbox(draft_id: DraftId, state: State) -> bool:

@@ -7,9 +7,9 @@ from bot.features.drafts.facts import SECTION_ASPECTS, ProposalSeen
 from bot.features.drafts.section import BodyTooLong, place_section
 from bot.features.drafts.table import Draft, Section
 from bot.features.drafts.texts import DRAFT_SECTION
-from bot.github.comment import Shown
+from bot.github.comment import CurrentComment
 from bot.github.objects import Item
-from bot.github.reader import if_present, item_call
+from bot.github.reader import build_item_call, parse_if_present
 from bot.orchestrator.runtime.context import Context
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentSnapshot
@@ -57,7 +57,7 @@ def is_same_text(text: str | None, other_text: str | None) -> bool:
 
 
 def is_edit_superseded(
-    edited_comment: CommentSnapshot, edited_text: str, current_comment: Shown | None
+    edited_comment: CommentSnapshot, edited_text: str, current_comment: CurrentComment | None
 ) -> bool:
     """Return whether the ``edited_text`` of an edit has been replaced since, or the comment is gone.
 
@@ -115,7 +115,11 @@ def find_placement_flaw(
 
 
 def compare_proposal_with_draft(
-    draft_id: DraftId, draft: Draft, draft_text: str | None, issue_body: str, comment: Shown | None
+    draft_id: DraftId,
+    draft: Draft,
+    draft_text: str | None,
+    issue_body: str,
+    comment: CurrentComment | None,
 ) -> ProposalSeen:
     """Compare the text in the proposal ``comment`` with ``draft_text``, and return the result as a ``ProposalSeen``."""
     if comment is None:
@@ -147,8 +151,8 @@ async def fetch_current_section_text(
     is_written = last_write is not None and last_write.text == hash_section_content(approved_text)
     if repository.installation is None or (approved_text and not is_written):
         return approved_text
-    call = item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
-    issue = if_present(await context.send(call), Item, "an item")
+    call = build_item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
+    issue = parse_if_present(await context.send(call), Item, "an item")
     if issue is None:
         return approved_text
     current_section = find_section(issue.body or "", aspect)

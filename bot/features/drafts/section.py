@@ -8,11 +8,11 @@ from dataclasses import replace
 
 from bot.features.drafts.facts import SectionEnd, SectionEnded
 from bot.frozen import dataclass
-from bot.github.writes.classify import Success, failure
-from bot.github.writes.issue_body import BODY_LIMIT, read_body, write_body
-from bot.github.writes.repetition import settle_at
-from bot.github.writes.reply import reply, settle_reply
-from bot.github.writes.task import GivenUp, Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import Success, postpone_or_give_up
+from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
+from bot.github.writes.repetition import compute_settle_time
+from bot.github.writes.reply import post_reply, settle_reply
+from bot.github.writes.task import GivenUp, Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.action import Refresh
 from bot.record.detail import Details
 from bot.text.section import (
@@ -55,19 +55,21 @@ def place_section(body: str, name: str, text: str | None) -> str:
         or hash_section_content(new_section.content) != hash_section_content(text)
     ):
         raise SectionPlacementError("it would not be found again there")
-    if len(new_body) > BODY_LIMIT:
-        raise BodyTooLong(f"the body would be longer than GitHub's {BODY_LIMIT} characters")
+    if len(new_body) > MAX_BODY_CODE_POINTS:
+        raise BodyTooLong(
+            f"the body would be longer than GitHub's {MAX_BODY_CODE_POINTS} characters"
+        )
     return new_body
 
 
-async def write_section(task: Task) -> Result:
+async def write_section(task: Task) -> WriteResult:
     """Write ``task.text`` into its section of the issue's body on GitHub, or remove the section if there is no text.
 
     The receipt's ``text`` is the digest of the section, or None if the section was removed.
     """
-    current = await read_body(task)
+    current = await fetch_issue_body(task)
     if not isinstance(current, Success):
-        return failure(task, current)
+        return postpone_or_give_up(task, current)
     if not _may_write_section(task, find_section(current.body, _get_section_name(task))):
         return Performed(
             200, as_of=task.as_of, already=True, details=_make_outcome_details(SectionEnd.THEIRS)
@@ -78,30 +80,30 @@ async def write_section(task: Task) -> Result:
         return await _post_does_not_fit_notice(task, f"no section: {error}")
     end = SectionEnd.GONE if task.text is None else SectionEnd.WRITTEN
     is_unchanged = new_body == current.body
-    written = current if is_unchanged else await write_body(task, new_body)
+    written = current if is_unchanged else await write_issue_body(task, new_body)
     if not isinstance(written, Success):
-        return failure(task, written)
+        return postpone_or_give_up(task, written)
     return Performed(
         written.status,
         text=_digest_task_text(task),
         as_of=task.as_of,
         already=is_unchanged,
         request_id=None if is_unchanged else written.request_id,
-        settle_at=settle_at(task, written.at),
+        settle_at=compute_settle_time(task, written.at),
         details=_make_outcome_details(end),
     )
 
 
-async def settle_section(task: Task) -> Settlement:
+async def settle_section(task: Task) -> SettleResult:
     """Read the section again, and rewrite it if an earlier write arrived late and replaced it.
 
     A section that a person has edited or removed since is left alone.
     """
     if task.comment is not None:  # Only the notice that the section does not fit was written.
         return await settle_reply(task)
-    current = await read_body(task)
+    current = await fetch_issue_body(task)
     if not isinstance(current, Success):
-        return failure(task, current)
+        return postpone_or_give_up(task, current)
     current_section = find_section(current.body, _get_section_name(task))
     if (
         current_section is None
@@ -113,9 +115,9 @@ async def settle_section(task: Task) -> Settlement:
         new_body = place_section(current.body, _get_section_name(task), task.text)
     except SectionPlacementError as error:
         return GivenUp(f"no section: {error}", task.tries.uncertain)
-    written = await write_body(task, new_body)
+    written = await write_issue_body(task, new_body)
     if not isinstance(written, Success):
-        return failure(task, written)
+        return postpone_or_give_up(task, written)
     return Settled(rewritten=True, text=_digest_task_text(task), as_of=task.as_of)
 
 
@@ -135,13 +137,13 @@ def _may_write_section(task: Task, current_section: SectionContent | None) -> bo
     return task.tries.uncertain and current_section.intact
 
 
-async def _post_does_not_fit_notice(task: Task, reason: str) -> Result:
+async def _post_does_not_fit_notice(task: Task, reason: str) -> WriteResult:
     """Post the notice that the section does not fit, unless it was posted before. The body stays unchanged."""
     notice = _get_write_plan(task).notice
     if notice is None:
-        result: Result = Performed(200, as_of=task.as_of, already=True)
+        result: WriteResult = Performed(200, as_of=task.as_of, already=True)
     else:
-        result = await reply(replace(task, text=notice))
+        result = await post_reply(replace(task, text=notice))
     if not isinstance(result, Performed):
         return result
     return replace(

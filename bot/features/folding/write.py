@@ -6,12 +6,12 @@ https://docs.github.com/graphql/reference/mutations#minimizecomment
 from functools import partial
 from typing import Any
 
-from bot.github.objects import actor, parse, unexpected
+from bot.github.objects import build_unexpected_answer_error, parse_shape, to_actor
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Success, ask, failure
-from bot.github.writes.own_comments import ThreadComment, comment_path
-from bot.github.writes.planned import mutate, send_again
-from bot.github.writes.task import Performed, Result, Task
+from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.own_comments import ThreadComment, build_comment_path
+from bot.github.writes.planned import resend_planned_call, send_mutation
+from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.record.action import Action
 from bot.record.kind import kind
@@ -31,35 +31,35 @@ class Minimize(Action):
     comment: CommentId
 
 
-async def minimize_comment(task: Task) -> Result:
+async def minimize_comment(task: Task) -> WriteResult:
     """Hide a comment of ecos on GitHub as outdated, unless it is gone, pinned or hidden already."""
     assert isinstance(task.action, Minimize), "no other action is written here"
-    call = Call(task.installation, "GET", comment_path(task, task.action.comment))
-    response = await ask(task, call, partial(_parse_hideable_node_id, task.me))
+    call = Call(task.installation, "GET", build_comment_path(task, task.action.comment))
+    response = await send_and_classify(task, call, partial(_parse_hideable_node_id, task.me))
     if isinstance(response, Success):
         if response.body is None:
             return Performed(response.status, already=True)
-        response = await mutate(task, MINIMIZE_MUTATION, id=response.body)
+        response = await send_mutation(task, MINIMIZE_MUTATION, id=response.body)
     match response:
         case Success():
             return Performed(response.status, request_id=response.request_id)
         case Denied(status=404 | 410):
             return Performed(response.status, already=True)
         case _:
-            return failure(task, response)
+            return postpone_or_give_up(task, response)
 
 
 def _parse_hideable_node_id(own_user: UserId, body: Any) -> str | None:
     """Return the comment's GraphQL id, or ``None`` if the comment is somebody else's, pinned, or hidden already."""
-    comment = parse(body, ThreadComment, "a comment")
+    comment = parse_shape(body, ThreadComment, "a comment")
     if (
-        actor(comment.user).id != own_user
+        to_actor(comment.user).id != own_user
         or comment.pin is not None
         or comment.minimized is not None
     ):
         return None
     if comment.node_id is None:
-        raise unexpected("a comment", "it has no node_id")
+        raise build_unexpected_answer_error("a comment", "it has no node_id")
     return comment.node_id
 
 
@@ -69,7 +69,7 @@ WRITE = WriteKind(
     urgency=Urgency.KEPT,
     late_duplicate=LateWriteHarm.NONE,
     perform=minimize_comment,
-    settle=send_again,
+    settle=resend_planned_call,
     describe=lambda action, log: (
         f"fold our comment {action.comment} of {log.format_item(action.item)}"
     ),

@@ -10,7 +10,7 @@ from bot.features.labels.wanted import (
     render_label_preview,
     request_sweep_if_outdated,
 )
-from bot.github.writes.label import settle_label, stands, write_label
+from bot.github.writes.label import is_own_label_present, settle_label, write_label
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
@@ -38,7 +38,7 @@ LABELS = Feature(
             shown=describe_label_write,
         ),
     ),
-    maintained_aspects=(MaintainedAspect(BLOCKED_LABEL, stands),),
+    maintained_aspects=(MaintainedAspect(BLOCKED_LABEL, is_own_label_present),),
     receipt_handlers=(RECEIPT,),
     follow_ups=(FollowUp(request_sweep_if_outdated, BLOCKED_LABEL),),
     rules=(owner.decide_label_takeover,),

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.github.writes.label import Label, stands
+from bot.github.writes.label import Label, is_own_label_present
 from bot.github.writes.task import Task
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
@@ -81,7 +81,7 @@ def _record_label_removal(
     Otherwise the label would count as a hold until its webhook arrives.
     """
     action = pending.action
-    if action == Refresh(action.item, BLOCKED_LABEL) and stands(done) is False:
+    if action == Refresh(action.item, BLOCKED_LABEL) and is_own_label_present(done) is False:
         item_marks = get_stored_marks(action.item, branch)
         removed_digest = hash_label(get_blocked_label(branch, action.item.repo) or "")
         if removed_digest in item_marks.marks.labels:

@@ -7,7 +7,7 @@ from functools import partial
 
 from bot.errors import Outage
 from bot.github import reader
-from bot.github.pulls import branches_of
+from bot.github.pulls import fetch_pull_branches
 from bot.orchestrator.inputs import upstream
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -92,7 +92,7 @@ async def _has_changed_on_github(item: IssueId, context: Context) -> bool:
     ref = IssueRef(repository.snapshot.name, item.number)
     if repository.installation is None:
         fetched_repository = reader.read_repository(
-            await send(reader.repository_call(installation, ref.repo))
+            await send(reader.build_repository_call(installation, ref.repo))
         )
         is_public = (
             fetched_repository is not None and fetched_repository.visibility is Visibility.PUBLIC
@@ -100,7 +100,9 @@ async def _has_changed_on_github(item: IssueId, context: Context) -> bool:
         if is_public != (repository.snapshot.visibility is Visibility.PUBLIC):
             return True
         fetched_item = (
-            reader.read_item(await send(reader.item_call(installation, ref))) if is_public else None
+            reader.read_item(await send(reader.build_item_call(installation, ref)))
+            if is_public
+            else None
         )
         if fetched_item is not None and (fetched_item.state, fetched_item.updated_at) != (
             stored_item.state,
@@ -109,4 +111,7 @@ async def _has_changed_on_github(item: IssueId, context: Context) -> bool:
             return True
     if not is_on_side_branch(item, state):
         return False
-    return await branches_of(send, installation, ref) not in (None, BRANCHES.of(state)[item])
+    return await fetch_pull_branches(send, installation, ref) not in (
+        None,
+        BRANCHES.of(state)[item],
+    )

@@ -22,11 +22,11 @@ from bot.features.merging.rules import list_cancellations
 from bot.features.merging.texts import MergeAccepted, MergeCancelled, MergeRefused, Refusal
 from bot.features.merging.write import is_merge_under_way
 from bot.frozen import dataclass
-from bot.github.objects import instant
+from bot.github.objects import to_instant
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
-from bot.github.writes.marker import marker_of
+from bot.github.writes.marker import find_marker
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -207,7 +207,7 @@ async def _is_new_comment_by_person(
     grammar = name_lookup.get_thread_grammar(asked.state, asked.app, None)
     texts = await asking.read_texts(TextRequest((comment.body,), (), grammar))
     words = texts.contents.get(comment.body)
-    return words is not None and not has_agent_mark(words) and marker_of(words) is None
+    return words is not None and not has_agent_mark(words) and find_marker(words) is None
 
 
 async def _list_unproven_heads(
@@ -216,7 +216,7 @@ async def _list_unproven_heads(
     """List the pull requests whose head and base cannot be shown to be older than ``written_at``."""
     return tuple(
         [
-            UnprovenHead(pull, remote_pull.head_commit, instant(remote_pull.updated_at))
+            UnprovenHead(pull, remote_pull.head_commit, to_instant(remote_pull.updated_at))
             for pull, remote_pull in listing.pulls.items()
             if not await _is_head_older_than(pull, remote_pull, written_at, state, send)
         ]
@@ -230,7 +230,7 @@ async def _is_head_older_than(
 
     GitHub does not say when a commit was pushed, so the time when ecos first saw the commit counts.
     """
-    if instant(remote_pull.updated_at) < written_at:
+    if to_instant(remote_pull.updated_at) < written_at:
         return True
     if state.heads.get(pull) != remote_pull.head_commit or not 0 < state.headed[pull] < written_at:
         return False

@@ -12,7 +12,7 @@ from bot.features.merging.reading import (
     is_any_obstacle_unmet,
 )
 from bot.frozen import dataclass
-from bot.github.objects import actor
+from bot.github.objects import to_actor
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.plan_order import compute_merge_order, is_pull, list_contributing_items
@@ -88,7 +88,7 @@ async def fetch_merge_listing(
         ahead = [other for other in pulls if not pulls[other].is_for_side_branch]
         if pull not in old_enough:
             left_out.append(LeftOut(pull, Omission.JOINED_LATER))
-        elif pull != item and not await may_merge(actor(remote_pull.user), [pull], state, send):
+        elif pull != item and not await may_merge(to_actor(remote_pull.user), [pull], state, send):
             left_out.append(LeftOut(pull, Omission.OUTSIDER))
         elif await _must_wait(pull, ahead, audience, send):
             left_out.append(

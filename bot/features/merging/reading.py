@@ -9,8 +9,8 @@ from typing import TypeVar
 
 from bot.frozen import dataclass
 from bot.github import changes, listing, reader
-from bot.github.changes import ChangeList, IssueEvent
-from bot.github.objects import Account, Pull, Shape, instant
+from bot.github.changes import IssueEvent, ListEndpoint
+from bot.github.objects import Account, Pull, Shape, to_instant
 from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -53,7 +53,7 @@ class MergeablePull(Pull):
 
     @property
     def is_for_side_branch(self) -> bool:
-        branches = self.branches()
+        branches = self.extract_branches()
         return branches is None or bool(branches.base)
 
 
@@ -79,24 +79,29 @@ class RemoteRepository:
     name: RepoName
 
     async def fetch_pull(self, number: int) -> MergeablePull | None:
-        call = changes.pull_call(self.installation, IssueRef(self.name, number))
-        return reader.if_present(await self.send(call), MergeablePull, "a pull request")
+        call = changes.build_pull_call(self.installation, IssueRef(self.name, number))
+        return reader.parse_if_present(await self.send(call), MergeablePull, "a pull request")
 
-    async def fetch_list(self, entries: ChangeList[T]) -> list[T] | None:
+    async def fetch_list(self, entries: ListEndpoint[T]) -> list[T] | None:
         """Fetch all pages of a list. Return ``None`` if ecos may not read it."""
-        call = dataclasses.replace(entries.call(self.installation, self.name), etag=None)
+        call = dataclasses.replace(entries.build_call(self.installation, self.name), etag=None)
         try:
-            return [entry.read for entry in await listing.whole(self.send, call, entries.page)]
+            return [
+                entry.read
+                for entry in await listing.fetch_all_pages(self.send, call, entries.parse_page)
+            ]
         except reader.NotOffered:
             return None
 
     async def fetch_recent_pulls(self, count: int) -> list[Pull]:
         query = (("state", "all"), ("per_page", str(count)))
-        call = Call(self.installation, "GET", f"{reader.repository_path(self.name)}/pulls", query)
-        return reader.parsed(await self.send(call), list[Pull], "pull requests")
+        call = Call(
+            self.installation, "GET", f"{reader.build_repository_path(self.name)}/pulls", query
+        )
+        return reader.parse_answer(await self.send(call), list[Pull], "pull requests")
 
     async def is_item_open(self, number: int) -> bool:
-        call = reader.item_call(self.installation, IssueRef(self.name, number))
+        call = reader.build_item_call(self.installation, IssueRef(self.name, number))
         item = reader.read_item(await self.send(call))
         return item is not None and item.state is ItemState.OPEN
 
@@ -118,15 +123,17 @@ class RemoteRepository:
         """
         if person == DASHBOARD_OPERATOR:
             return True
-        path = f"{reader.repository_path(self.name)}/branches/{reader.segment(branch)}"
+        path = f"{reader.build_repository_path(self.name)}/branches/{reader.quote_path_segment(branch)}"
         call = Call(self.installation, "GET", f"{path}/protection/restrictions")
-        restrictions = reader.if_present(await self.send(call), _PushRestrictions, "who may push")
+        restrictions = reader.parse_if_present(
+            await self.send(call), _PushRestrictions, "who may push"
+        )
         if restrictions is None or any(user.id == person.id for user in restrictions.users):
             return True
         return (await self._fetch_permission(person)).is_at_least(Permission.ADMIN)
 
     async def _fetch_permission(self, person: Actor) -> Permission:
-        call = reader.permission_call(self.installation, self.name, person.login)
+        call = reader.build_permission_call(self.installation, self.name, person.login)
         return reader.read_permission(await self.send(call), person.id)
 
     async def was_retargeted_or_force_pushed(self, number: int, since: Instant) -> bool:
@@ -134,18 +141,20 @@ class RemoteRepository:
 
         If ecos may not read the events, the answer is ``True``.
         """
-        events = await self.fetch_list(ChangeList("events", f"issues/{number}/events", IssueEvent))
+        events = await self.fetch_list(
+            ListEndpoint("events", f"issues/{number}/events", IssueEvent)
+        )
         return events is None or any(
-            event.event in _BRANCH_REPLACING_EVENTS and instant(event.created_at) >= since
+            event.event in _BRANCH_REPLACING_EVENTS and to_instant(event.created_at) >= since
             for event in events
         )
 
     async def choose_merge_method(self, base: str) -> str:
         """Return the first of "merge", "squash" and "rebase" that the repository allows for the branch ``base``."""
-        call = reader.repository_call(self.installation, self.name)
-        allowed = reader.parsed(await self.send(call), _AllowedMergeMethods, "a repository")
-        path = f"rules/branches/{reader.segment(base)}"
-        rules = await self.fetch_list(ChangeList("rules", path, _BranchRule)) or []
+        call = reader.build_repository_call(self.installation, self.name)
+        allowed = reader.parse_answer(await self.send(call), _AllowedMergeMethods, "a repository")
+        path = f"rules/branches/{reader.quote_path_segment(base)}"
+        rules = await self.fetch_list(ListEndpoint("rules", path, _BranchRule)) or []
         needs_linear_history = any(rule.type == "required_linear_history" for rule in rules)
         if allowed.allow_merge_commit and not needs_linear_history:
             return "merge"

@@ -6,15 +6,15 @@ from datetime import datetime
 from bot.features.merging.reading import RemoteRepository
 from bot.frozen import dataclass
 from bot.github import ci
-from bot.github.objects import instant
-from bot.github.writes.check_run import DEPENDENCIES
+from bot.github.objects import to_instant
+from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.vocabulary import Instant
 
 RECENT_PULLS_TO_SAMPLE = 5
 """The number of other pull requests that ecos looks at to learn whether a repository has checks."""
 _PASSED_CONCLUSIONS = ("success", "neutral")
 _SKIPPED_CONCLUSION = "skipped"
-_DEPENDENCY_GATES = ("ecos", DEPENDENCIES)
+_DEPENDENCY_GATES = ("ecos", DEPENDENCIES_CHECK_NAME)
 _RUNNING_CONCLUSIONS = (None, "pending")
 
 
@@ -49,9 +49,9 @@ class CiResults:
 
 async def fetch_ci_results(commit: str, remote: RemoteRepository) -> CiResults:
     """Fetch the workflow runs, check runs and statuses of ``commit``. Raises Outage."""
-    runs = await remote.fetch_list(ci.runs_of(commit))
-    checks = await remote.fetch_list(ci.checks_of(commit))
-    statuses = await remote.fetch_list(ci.statuses_of(commit))
+    runs = await remote.fetch_list(ci.build_commit_workflow_runs_endpoint(commit))
+    checks = await remote.fetch_list(ci.build_check_runs_endpoint(commit))
+    statuses = await remote.fetch_list(ci.build_statuses_endpoint(commit))
     results = list(_list_newest_workflow_results(runs or []))
     for check in checks or ():
         is_job_of_run = bool(runs and check.app and check.app.is_actions)
@@ -60,7 +60,7 @@ async def fetch_ci_results(commit: str, remote: RemoteRepository) -> CiResults:
                 CiResult(check.name, check.conclusion, _to_instant_or_zero(check.started_at))
             )
     results += (
-        CiResult(status.context, status.state, instant(status.updated_at))
+        CiResult(status.context, status.state, to_instant(status.updated_at))
         for status in statuses or ()
     )
     results = [result for result in results if result.end != _SKIPPED_CONCLUSION]
@@ -77,7 +77,7 @@ def _counts_as_check(result: CiResult) -> bool:
     ecos's own checks test no code, and dependencies are judged afresh. But a check that refused a
     configuration counts.
     """
-    if not ci.is_gate(result.name):
+    if not ci.is_own_check(result.name):
         return True
     return not result.has_passed and result.name not in _DEPENDENCY_GATES
 
@@ -106,4 +106,4 @@ def _list_newest_workflow_results(runs: list[ci.WorkflowRun]) -> Iterator[CiResu
 
 
 def _to_instant_or_zero(time: datetime | None) -> Instant:
-    return instant(time) if time else Instant(0)
+    return to_instant(time) if time else Instant(0)

@@ -17,7 +17,7 @@ from bot.features.merging.reading import (
 )
 from bot.features.merging.results import CiResults, do_recent_pulls_have_checks, fetch_ci_results
 from bot.frozen import dataclass
-from bot.github.objects import instant
+from bot.github.objects import to_instant
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import collect_dependency_findings
@@ -153,7 +153,7 @@ def _depends_on_any(candidate: MergeCandidate, pulls: list[IssueId]) -> bool:
 def _has_unread_description(candidate: MergeCandidate, remote_pull: MergeablePull) -> bool:
     """Tell whether the description may state a dependency that ecos has yet to read."""
     snapshot = candidate.audience.state.items[candidate.pinned.pull]
-    if instant(remote_pull.updated_at) < snapshot.updated_at:
+    if to_instant(remote_pull.updated_at) < snapshot.updated_at:
         return False
     description = candidate.audience.words(snapshot.body) if snapshot.body else ""
     return description is not None and description.split() != (remote_pull.body or "").split()
@@ -195,7 +195,7 @@ async def _judge_checks(
         return MergeStep.WAIT
     if results.checks or request.despite_checks:
         return None
-    may_be_too_early = candidate.now < instant(remote_pull.updated_at) + CHECKS_GRACE_PERIOD
+    may_be_too_early = candidate.now < to_instant(remote_pull.updated_at) + CHECKS_GRACE_PERIOD
     return (
         MergeStep.WAIT
         if may_be_too_early or await do_recent_pulls_have_checks(pull.number, remote)

@@ -13,19 +13,19 @@ from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.merging.reading import RemoteRepository
 from bot.features.merging.verdict import MergeCandidate, MergeStep, judge_candidate
 from bot.frozen import replace
-from bot.github.port import GRAPHQL, Answer, Call, Outcome
-from bot.github.reader import repository_path
+from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
+from bot.github.reader import build_repository_path
 from bot.github.writes.classify import (
-    SHORTEST_PAUSE,
+    MIN_RETRY_DELAY,
     Denied,
-    Later,
+    RetryLater,
     Success,
-    ask,
-    backoff,
-    classify,
-    failure,
+    classify_outcome,
+    compute_backoff,
+    postpone_or_give_up,
+    send_and_classify,
 )
-from bot.github.writes.task import Performed, Result, Task
+from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
@@ -92,7 +92,7 @@ def _attach_candidate(task: Task, action: MergePull, audience: Audience) -> Task
     )
 
 
-async def _perform_merge_step(task: Task) -> Result:
+async def _perform_merge_step(task: Task) -> WriteResult:
     """Judge the pull request again, and if the step is still right, merge it or mark it as ready."""
     action = task.action
     candidate = task.plan
@@ -112,8 +112,12 @@ async def _perform_merge_step(task: Task) -> Result:
         )
         verdict = await judge_candidate(candidate, send_and_record_time)
     except Outage as outage:
-        retry_at = Instant(response_times[-1] + backoff(SHORTEST_PAUSE, task.tries.failures))
-        return failure(task, Later(str(outage), response_times[-1], retry_at, uncertain=False))
+        retry_at = Instant(
+            response_times[-1] + compute_backoff(MIN_RETRY_DELAY, task.tries.failure_count)
+        )
+        return postpone_or_give_up(
+            task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False)
+        )
     if isinstance(verdict, MergeStage):
         return _finish_with_stage(verdict)
     if call is None or verdict is not (
@@ -139,12 +143,12 @@ async def _build_call(
         return None
     if action.is_draft:
         mutation = {"query": _MARK_READY_MUTATION, "variables": {"id": remote_pull.node_id}}
-        return Call(remote.installation, "POST", GRAPHQL, body=mutation)
+        return Call(remote.installation, "POST", GRAPHQL_PATH, body=mutation)
     body = {"sha": pinned.head, "merge_method": await remote.choose_merge_method(pinned.base)}
     if body["merge_method"] == "squash":  # By default, GitHub takes the messages of the commits.
         body["commit_title"] = f"{remote_pull.title} (#{number})"
         body["commit_message"] = _build_squash_message(action.item, candidate.audience)
-    path = f"{repository_path(remote.name)}/pulls/{number}/merge"
+    path = f"{build_repository_path(remote.name)}/pulls/{number}/merge"
     return Call(remote.installation, "PUT", path, body=body)
 
 
@@ -162,36 +166,36 @@ def _build_squash_message(pull: IssueId, audience: Audience) -> str:
     return "\n".join(f"Closes #{issue.number}" for issue in issues if issue.repo == pull.repo)
 
 
-async def _send_mark_ready(task: Task, call: Call) -> Result:
-    response = await ask(task, call)
-    if isinstance(response, Later):
-        return failure(task, response)
+async def _send_mark_ready(task: Task, call: Call) -> WriteResult:
+    response = await send_and_classify(task, call)
+    if isinstance(response, RetryLater):
+        return postpone_or_give_up(task, response)
     if isinstance(response, Denied) or (response.body or {}).get("errors"):
         return _finish_with_stage(MergeStage.FORBIDDEN, response.status)
     return Performed(response.status, request_id=response.request_id)
 
 
-async def _send_merge(task: Task, call: Call) -> Result:
+async def _send_merge(task: Task, call: Call) -> WriteResult:
     """Send the call that merges a pull request, and turn GitHub's answer into a final stage or a retry."""
     raw_response = await task.send(call)
-    if isinstance(raw_response.outcome, Answer) and raw_response.outcome.status == 409:
+    if isinstance(raw_response.outcome, GitHubAnswer) and raw_response.outcome.status == 409:
         return _finish_with_stage(MergeStage.NEW_COMMIT, 409)
-    response = classify(call, raw_response, task.tries.failures)
+    response = classify_outcome(call, raw_response, task.tries.failure_count)
     if isinstance(response, Success):
         details = Details(MergeOutcome(MergeStage.MERGED))
         return Performed(response.status, request_id=response.request_id, details=details)
-    if isinstance(response, Later):
+    if isinstance(response, RetryLater):
         # A merge without an answer may still take effect, so the next look waits for that.
-        settled_at = response.at + (task.timeouts.quiet if response.uncertain else 0)
+        settled_at = response.at + (task.timeouts.quiet_period if response.uncertain else 0)
         retry_at = Instant(max(response.retry_at, settled_at))
-        return failure(task, dataclasses.replace(response, retry_at=retry_at))
+        return postpone_or_give_up(task, dataclasses.replace(response, retry_at=retry_at))
     if response.status in (403, 404):
         return _finish_with_stage(MergeStage.FORBIDDEN, response.status)
     if "base branch was modified" in response.reason.lower():
         return Performed(response.status, already=True)  # It is judged anew, and sent again.
-    merge_status = await ask(task, Call(task.installation, "GET", call.path))
-    if isinstance(merge_status, Later):
-        return failure(task, merge_status)
+    merge_status = await send_and_classify(task, Call(task.installation, "GET", call.path))
+    if isinstance(merge_status, RetryLater):
+        return postpone_or_give_up(task, merge_status)
     if isinstance(merge_status, Success):
         return _finish_with_stage(MergeStage.MERGED)
     has_conflict = "conflict" in response.reason.lower()

@@ -6,10 +6,10 @@ https://docs.github.com/rest/issues/issue-dependencies
 from typing import Any
 
 from bot.features.native.relation import RelationStatus, build_target_path, fetch_issue
-from bot.github.objects import Named, parse
+from bot.github.objects import ObjectWithId, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success, ask_all
-from bot.github.writes.own_comments import thread_path
+from bot.github.writes.classify import Denied, RetryLater, Success, fetch_pages_and_classify
+from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import Task
 from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
@@ -17,13 +17,13 @@ from bot.vocabulary import Relation
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 
 
-async def fetch_dependency_state(task: Task) -> RelationStatus | Denied | Later:
+async def fetch_dependency_state(task: Task) -> RelationStatus | Denied | RetryLater:
     """Ask GitHub whether the link's source is blocked by its target, and return that with the calls that change it."""
     blocker = await fetch_issue(task, build_target_path(task))
     if not isinstance(blocker, Success):
         return blocker
-    path = f"{thread_path(task)}/dependencies/blocked_by"
-    blocker_ids = await ask_all(
+    path = f"{build_thread_path(task)}/dependencies/blocked_by"
+    blocker_ids = await fetch_pages_and_classify(
         task, Call(task.installation, "GET", path, _PAGE_SIZE_QUERY), _parse_issue_ids
     )
     if not isinstance(blocker_ids, Success):
@@ -41,4 +41,4 @@ async def fetch_dependency_state(task: Task) -> RelationStatus | Denied | Later:
 
 
 def _parse_issue_ids(body: Any) -> frozenset[int]:
-    return frozenset(issue.id for issue in parse(body, list[Named], "issues"))
+    return frozenset(issue.id for issue in parse_shape(body, list[ObjectWithId], "issues"))

@@ -8,9 +8,15 @@ older GitHub Enterprise Server answers 404; then only the mirroring is given up.
 from bot.features.native import dependency, sub_issue, wanted
 from bot.features.native.facts import Mirror, MirrorEnded
 from bot.features.native.relation import RelationStatus, get_mirrored_link
-from bot.github.writes.classify import Denied, Later, Success, ask, failure
-from bot.github.writes.repetition import slow_retry, too_soon
-from bot.github.writes.task import Performed, Postponed, Result, Task
+from bot.github.writes.classify import (
+    Denied,
+    RetryLater,
+    Success,
+    postpone_or_give_up,
+    send_and_classify,
+)
+from bot.github.writes.repetition import classify_failure_with_quiet_period, postpone_if_too_soon
+from bot.github.writes.task import Performed, Postponed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.record.detail import Details
 from bot.record.link import MirrorEnd
@@ -23,20 +29,22 @@ _RELATION_FETCHERS = {
 """For each kind of relation, the function that reads its current status from GitHub."""
 
 
-async def write_native_relation(task: Task) -> Result:
+async def write_native_relation(task: Task) -> WriteResult:
     """Create or remove the task's relation on GitHub, and report the result, including whether ecos made the
     relation.
     """
     status = await _fetch_relation_status(task)
     if not isinstance(status, RelationStatus):
-        return failure(task, status)
-    postponement = too_soon(task, status.at) or _postpone_if_list_may_be_stale(task, status)
+        return postpone_or_give_up(task, status)
+    postponement = postpone_if_too_soon(task, status.at) or _postpone_if_list_may_be_stale(
+        task, status
+    )
     if postponement is not None:
         return postponement
     result = _find_result_without_write(task, status)
     if result is not None:
         return Performed(200, as_of=task.as_of, already=True, details=Details(MirrorEnded(result)))
-    response = await ask(task, status.add if task.present else status.remove)
+    response = await send_and_classify(task, status.add if task.present else status.remove)
     match response:
         case Success():
             result = MirrorEnd.MADE if task.present else MirrorEnd.GONE
@@ -47,7 +55,7 @@ async def write_native_relation(task: Task) -> Result:
             result = MirrorEnd.GONE
             already = True
         case _:
-            return slow_retry(task, response)
+            return classify_failure_with_quiet_period(task, response)
     return Performed(
         response.status,
         as_of=task.as_of,
@@ -57,7 +65,7 @@ async def write_native_relation(task: Task) -> Result:
     )
 
 
-async def _fetch_relation_status(task: Task) -> RelationStatus | Denied | Later:
+async def _fetch_relation_status(task: Task) -> RelationStatus | Denied | RetryLater:
     """Read from GitHub whether the relation for the task's link exists."""
     return await _RELATION_FETCHERS[get_mirrored_link(task).relation](task)
 
@@ -89,7 +97,7 @@ def _find_result_without_write(task: Task, status: RelationStatus) -> MirrorEnd 
     return MirrorEnd.FULL if status.full else None
 
 
-async def _handle_refused_creation(task: Task, denied: Denied) -> Result:
+async def _handle_refused_creation(task: Task, denied: Denied) -> WriteResult:
     """Read the relation again to find out why GitHub refused to create it, and return the task's result.
 
     GitHub refuses both a relation that exists already and one that it does not allow. Only the latter is a
@@ -97,7 +105,7 @@ async def _handle_refused_creation(task: Task, denied: Denied) -> Result:
     """
     status = await _fetch_relation_status(task)
     if not isinstance(status, RelationStatus):
-        return failure(task, status)
+        return postpone_or_give_up(task, status)
     result = _find_result_without_write(task, status) or MirrorEnd.REFUSED
     refusal = denied.reason if result is MirrorEnd.REFUSED else None
     return Performed(

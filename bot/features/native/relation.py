@@ -9,10 +9,10 @@ from typing import Any
 from bot.errors import BrokenInvariant
 from bot.features.native.facts import Mirror
 from bot.frozen import dataclass
-from bot.github.objects import Named, parse
+from bot.github.objects import ObjectWithId, parse_shape
 from bot.github.port import Call
-from bot.github.reader import Summary, repository_path
-from bot.github.writes.classify import Denied, Later, Success, ask
+from bot.github.reader import RelationCounts, build_repository_path
+from bot.github.writes.classify import Denied, RetryLater, Success, send_and_classify
 from bot.github.writes.task import Task
 from bot.record.link import Link
 from bot.vocabulary import Instant
@@ -36,20 +36,20 @@ class RelationStatus:
     """Whether ``stands`` comes from a list, which may be stale."""
 
 
-class Issue(Named):
+class Issue(ObjectWithId):
     """An issue's database id and GitHub's counts of its relations. The counts are 0 on an older GitHub without them."""
 
-    sub_issues_summary: Summary | None = None
-    issue_dependencies_summary: Summary | None = None
+    sub_issues_summary: RelationCounts | None = None
+    issue_dependencies_summary: RelationCounts | None = None
 
     @property
     def sub_issue_count(self) -> int:
-        return (self.sub_issues_summary or Summary()).total or 0
+        return (self.sub_issues_summary or RelationCounts()).total or 0
 
     @property
     def blocked_issue_count(self) -> int:
         """The number of issues that this issue blocks."""
-        return (self.issue_dependencies_summary or Summary()).total_blocking or 0
+        return (self.issue_dependencies_summary or RelationCounts()).total_blocking or 0
 
 
 def get_mirrored_link(task: Task) -> Link:
@@ -63,14 +63,14 @@ def build_target_path(task: Task) -> str:
     """Return the API path of the issue that is the target of the task's link."""
     if task.other is None:
         raise BrokenInvariant(f"{task.id} does not know where its target is")
-    return f"{repository_path(task.other)}/issues/{get_mirrored_link(task).target.number}"
+    return f"{build_repository_path(task.other)}/issues/{get_mirrored_link(task).target.number}"
 
 
-async def fetch_issue(task: Task, path: str) -> Success | Denied | Later:
+async def fetch_issue(task: Task, path: str) -> Success | Denied | RetryLater:
     """Request the issue at the API path ``path``, to learn its database id and its counts of relations."""
-    return await ask(task, Call(task.installation, "GET", path), parse_issue)
+    return await send_and_classify(task, Call(task.installation, "GET", path), parse_issue)
 
 
 def parse_issue(body: Any) -> Issue:
     """Parse the body of a response as an issue. Raises Outage if it is not one."""
-    return parse(body, Issue, "an issue")
+    return parse_shape(body, Issue, "an issue")

@@ -7,8 +7,8 @@ https://docs.github.com/rest/issues/sub-issues
 
 from bot.features.native.relation import RelationStatus, build_target_path, fetch_issue
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success
-from bot.github.writes.own_comments import thread_path
+from bot.github.writes.classify import Denied, RetryLater, Success
+from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import Task
 from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
@@ -16,16 +16,16 @@ from bot.vocabulary import Relation
 _NO_PARENT_STATUSES = (404, 410)
 
 
-async def fetch_sub_issue_status(task: Task) -> RelationStatus | Denied | Later:
+async def fetch_sub_issue_status(task: Task) -> RelationStatus | Denied | RetryLater:
     """Ask GitHub whether the link's source is a sub-issue of its target, or of another issue."""
-    child = await fetch_issue(task, thread_path(task))
+    child = await fetch_issue(task, build_thread_path(task))
     if not isinstance(child, Success):
         return child
     wanted_parent = await fetch_issue(task, build_target_path(task))
     if not isinstance(wanted_parent, Success):
         return wanted_parent
-    parent = await fetch_issue(task, f"{thread_path(task)}/parent")
-    if isinstance(parent, Later) or (
+    parent = await fetch_issue(task, f"{build_thread_path(task)}/parent")
+    if isinstance(parent, RetryLater) or (
         isinstance(parent, Denied) and parent.status not in _NO_PARENT_STATUSES
     ):
         return parent

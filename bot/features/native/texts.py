@@ -4,7 +4,7 @@
 
 from bot.features.native.facts import MirrorDeclined, MirrorEnded, NativeObserved, NativeRemoved
 from bot.features.native.wanted import would_mirror_if_adopted
-from bot.github.writes.classify import REASON_LENGTH
+from bot.github.writes.classify import MAX_REASON_LENGTH
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.orchestrator.say.proposal import AdoptionScope
@@ -59,7 +59,7 @@ def _render_mirror_removed(message: MirrorRemoved, audience: Audience) -> str:
 
 
 def _describe_mirror_result(ended: MirrorEnded, log: LogFormatter) -> str:
-    quote = f": {quote_as_code(ended.refusal, REASON_LENGTH)}" if ended.refusal else ""
+    quote = f": {quote_as_code(ended.refusal, MAX_REASON_LENGTH)}" if ended.refusal else ""
     return f"{_RESULT_DESCRIPTIONS[ended.end]}{quote}"
 
 

@@ -4,7 +4,7 @@ import json
 from dataclasses import replace
 
 from bot.features.plan_finder.facts import FILE_LISTS, FileList, ListGapReason, PlanFilesListed
-from bot.github.files.tree import read_tree, tree_call
+from bot.github.files.tree import build_tree_call, read_tree
 from bot.github.reader import NotOffered
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.survey import Send
@@ -54,7 +54,7 @@ async def _fetch_plan_paths(
     """Fetch the paths of a repository's plan files. Return them with the reason why some may be missing, if any."""
     assert repository.installation is not None, "only served repositories are asked"
     # With an empty ETag the client does not keep the answer, which is large and differs next time.
-    call = replace(tree_call(repository.installation, repository.snapshot.name), etag="")
+    call = replace(build_tree_call(repository.installation, repository.snapshot.name), etag="")
     try:
         tree = read_tree(await send(call))
     except NotOffered:

@@ -4,7 +4,7 @@ from bot.errors import Outage
 from bot.features.plan_finder.listing import is_file_list_current, update_file_list
 from bot.github import changes, listing, reader
 from bot.github.changes import PushedRepository
-from bot.github.objects import instant
+from bot.github.objects import to_instant
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
@@ -123,16 +123,16 @@ class PlanFinder(FeatureWorker):
         for installation in sorted(
             {repository.installation for repository in served if repository.installation}
         ):
-            call = reader.installation_repositories_call(installation)
+            call = reader.build_installation_repositories_call(installation)
             try:
-                repositories = await listing.whole(
+                repositories = await listing.fetch_all_pages(
                     self._send_in_background, call, _parse_repository_page
                 )
             except reader.NotOffered:  # the survey reports that
                 continue
             for repository in repositories:
                 pushes[RepoId(repository.id)] = (
-                    instant(repository.pushed_at) if repository.pushed_at else FOREVER
+                    to_instant(repository.pushed_at) if repository.pushed_at else FOREVER
                 )
         return pushes
 
@@ -141,5 +141,5 @@ class PlanFinder(FeatureWorker):
 
 
 def _parse_repository_page(page: Outcome) -> list[PushedRepository]:
-    listed = changes.entries(page, PushedRepository, "repositories", "repositories")
+    listed = changes.parse_entries(page, PushedRepository, "repositories", "repositories")
     return [repository.read for repository in listed]

@@ -10,8 +10,8 @@ from functools import partial
 
 from bot.features.polling.lists import NOT_MODIFIED
 from bot.github import changes, listing, reader
-from bot.github.objects import ItemRead
-from bot.github.port import Answer, Call, Outcome
+from bot.github.objects import FetchedItem
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.orchestrator.sync.import_differences import (
     confirm_deleted_comments,
     fetch_item_or_log_removal,
@@ -40,18 +40,18 @@ async def compare_relations(repo_import: RepositoryImport, pages: PageCache) -> 
 
     Only those pages of issues are compared that have changed since they were put into ``pages``.
     """
-    first_call = listing.items_call(
+    first_call = listing.build_items_call(
         repo_import.installation, repo_import.repository.snapshot.name, "open"
     )
     call: Call | None = first_call
     while call is not None:
         etag, next_call = pages.get(call, ("", None))
         outcome = await repo_import.send_request(replace(call, etag=etag))
-        if not isinstance(outcome, Answer) or outcome.status != NOT_MODIFIED:
+        if not isinstance(outcome, GitHubAnswer) or outcome.status != NOT_MODIFIED:
             items = listing.read_items(outcome)
             await RelationImporter(repo_import, _is_made_by_bot).sync_changed_issues(items, FOREVER)
-            assert isinstance(outcome, Answer), "it was read"
-            next_call = reader.next_page(first_call, outcome)
+            assert isinstance(outcome, GitHubAnswer), "it was read"
+            next_call = reader.build_next_page_call(first_call, outcome)
             may_grow = (
                 next_call is None and len(items) == PAGE_SIZE
             )  # an ETag does not cover `Link`
@@ -62,8 +62,8 @@ async def compare_relations(repo_import: RepositoryImport, pages: PageCache) -> 
 async def detect_deletions(repo_import: RepositoryImport) -> None:
     """Compare all items, their relations, and the comments with a stored text with GitHub, and log what is gone."""
     call_args = repo_import.installation, repo_import.repository.snapshot.name
-    items = await listing.whole(
-        repo_import.send_request, listing.items_call(*call_args), listing.read_items
+    items = await listing.fetch_all_pages(
+        repo_import.send_request, listing.build_items_call(*call_args), listing.read_items
     )
     await log_removed_items_and_comments(
         repo_import, FOREVER, {item.number: item for item in items}
@@ -82,15 +82,17 @@ async def detect_deletions(repo_import: RepositoryImport) -> None:
     if CommentKind.COMMENT in kinds:
         parse_ids = partial(_parse_comment_ids, listing.read_comments)
         existing_ids.update(
-            await listing.whole(
-                repo_import.send_request, listing.comments_call(*call_args), parse_ids
+            await listing.fetch_all_pages(
+                repo_import.send_request,
+                listing.build_repository_comments_call(*call_args),
+                parse_ids,
             )
         )
     if CommentKind.REVIEW_COMMENT in kinds:
         parse_ids = partial(_parse_comment_ids, listing.read_review_comments)
         existing_ids.update(
-            await listing.whole(
-                repo_import.send_request, listing.review_comments_call(*call_args), parse_ids
+            await listing.fetch_all_pages(
+                repo_import.send_request, listing.build_review_comments_call(*call_args), parse_ids
             )
         )
     for number, comments in stored_comments.items():
@@ -105,7 +107,7 @@ async def check_missing_item(repo_import: RepositoryImport, number: int) -> None
         await fetch_item_or_log_removal(repo_import, item)
 
 
-async def detect_transfer(repo_import: RepositoryImport, arrived: ItemRead) -> bool:
+async def detect_transfer(repo_import: RepositoryImport, arrived: FetchedItem) -> bool:
     """Return whether the issue ``arrived`` was transferred here from another served repository.
 
     GitHub does not say where it came from, but a transfer keeps the author and the time of creation. So the
@@ -136,15 +138,15 @@ async def _is_made_by_bot(repo_import: RepositoryImport, link: Link, other: Issu
     """
     is_inward = other == link.source
     field = _OTHER_END_FIELDS[link.relation, is_inward]
-    call = changes.events_call(
+    call = changes.build_issue_events_call(
         repo_import.installation,
         repo_import.build_issue_ref((link.target if is_inward else link.source).number),
     )
-    parse_events = partial(changes.entries, shape=changes.IssueEvent, what="issue events")
+    parse_events = partial(changes.parse_entries, shape=changes.IssueEvent, subject="issue events")
     try:
         events = [
             event.read
-            for event in await listing.whole(repo_import.send_request, call, parse_events)
+            for event in await listing.fetch_all_pages(repo_import.send_request, call, parse_events)
         ]
     except reader.NotOffered:
         return False
@@ -158,6 +160,6 @@ async def _is_made_by_bot(repo_import: RepositoryImport, link: Link, other: Issu
 
 
 def _parse_comment_ids(
-    parse_comments: Callable[[Outcome], Iterable[listing.CommentRead]], page: Outcome
+    parse_comments: Callable[[Outcome], Iterable[listing.FetchedComment]], page: Outcome
 ) -> list[CommentId]:
     return [comment.id for comment in parse_comments(page)]

@@ -7,8 +7,8 @@ from typing import Generic, TypeVar
 
 from bot.frozen import dataclass, field
 from bot.github import reader
-from bot.github.changes import ChangeList, Listed
-from bot.github.port import Answer, Call, Outcome
+from bot.github.changes import ListEndpoint, ListEntry
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.vocabulary import FOREVER, Instant
 
@@ -26,9 +26,9 @@ GitHub lists no more workflow runs than this.
 class ListChanges(Generic[T]):
     """What one read of a list found."""
 
-    new: list[Listed[T]] = field(default_factory=list)
+    new: list[ListEntry[T]] = field(default_factory=list)
     """The entries that were not seen in this form before, oldest first."""
-    first: list[Listed[T]] | None = None
+    first: list[ListEntry[T]] | None = None
     """The whole first page, or ``None`` if the list was unchanged or was not read."""
     whole: bool = False
     """Whether the first page is the whole list."""
@@ -40,7 +40,7 @@ class ListReader(Generic[T]):
     """Reads one list of a repository again and again, and returns the entries that changed in between."""
 
     def __init__(
-        self, kind: ChangeList[T], get_entry_time: Callable[[T], Instant], since: Instant
+        self, kind: ListEndpoint[T], get_entry_time: Callable[[T], Instant], since: Instant
     ) -> None:
         """Create a reader. ``get_entry_time`` returns the time by which an entry is sorted."""
         self.kind = kind
@@ -68,17 +68,17 @@ class ListReader(Generic[T]):
         Beside webhooks, very recent entries are left for a later read, since their webhooks may still come.
         """
         outcome = await send(replace(call, etag=self._etag))
-        if isinstance(outcome, Answer) and outcome.status == NOT_MODIFIED:
+        if isinstance(outcome, GitHubAnswer) and outcome.status == NOT_MODIFIED:
             return ListChanges(keep=lambda: self.mark_up_to_date(pace, now))
-        entries = first_page = page = self.kind.page(outcome)
-        etag = outcome.headers.get("etag", "") if isinstance(outcome, Answer) else ""
-        next_call = reader.next_page(call, outcome)
+        entries = first_page = page = self.kind.parse_page(outcome)
+        etag = outcome.headers.get("etag", "") if isinstance(outcome, GitHubAnswer) else ""
+        next_call = reader.build_next_page_call(call, outcome)
         is_single_page = next_call is None
         count = _parse_total_count(outcome)
         while next_call is not None and page and self._needs_next_page(entries, count):
             outcome = await send(next_call)
-            page = self.kind.page(outcome)
-            next_call = reader.next_page(call, outcome)
+            page = self.kind.parse_page(outcome)
+            next_call = reader.build_next_page_call(call, outcome)
             entries = entries + page
         until = now - pace.wait if pace.is_beside_webhooks else FOREVER
         recent = [
@@ -103,7 +103,7 @@ class ListReader(Generic[T]):
         ]
         return ListChanges(new_entries, first_page, is_single_page, save_progress)
 
-    def _needs_next_page(self, entries: list[Listed[T]], count: int | None) -> bool:
+    def _needs_next_page(self, entries: list[ListEntry[T]], count: int | None) -> bool:
         """Return whether the next page may have changes: the last entry is recent, or the list grew by more
         than was found.
         """
@@ -125,12 +125,12 @@ class ListReader(Generic[T]):
 
 def _parse_total_count(outcome: Outcome) -> int | None:
     match outcome:
-        case Answer(body={"total_count": int(count)}):
+        case GitHubAnswer(body={"total_count": int(count)}):
             return count
         case _:
             return None
 
 
-def _hash_entry(entry: Listed[T]) -> bytes:
+def _hash_entry(entry: ListEntry[T]) -> bytes:
     """Return a hash of the parsed entry, which tells one version of it from another."""
     return sha256(repr(entry.read).encode()).digest()

@@ -16,7 +16,7 @@ from bot.features.polling.webhooks import PolledWebhook, PollWindow
 from bot.frozen import dataclass, replace
 from bot.github import changes, ci
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent
-from bot.github.objects import instant
+from bot.github.objects import to_instant
 from bot.github.reader import NotOffered
 from bot.orchestrator.inputs.admission import is_admitted
 from bot.orchestrator.runtime.limits import PollingSettings
@@ -54,7 +54,7 @@ class _ItemSummary:
     @classmethod
     def from_item(cls, item: ChangedItem) -> "_ItemSummary":
         relations = item.parent_issue_url, item.sub_issues_summary, item.issue_dependencies_summary
-        marks = item.state, item.closed_at, item.marks(), relations
+        marks = item.state, item.closed_at, item.extract_marks(), relations
         return cls(_get_update_time(item), item.comments, repr(marks))
 
 
@@ -92,7 +92,7 @@ class RepositoryPoll:
         self._comment_list = ListReader(changes.COMMENTS, _get_update_time, since)
         self._line_comment_list = ListReader(changes.LINE_COMMENTS, _get_update_time, since)
         self._event_list = ListReader(changes.EVENTS, _get_creation_time, since)
-        self._workflow_run_list = ListReader(ci.ENDED_RUNS, _get_update_time, since)
+        self._workflow_run_list = ListReader(ci.COMPLETED_WORKFLOW_RUNS, _get_update_time, since)
         self._other_lists: tuple[ListReader[Any], ...] = (
             *(self._comment_list, self._line_comment_list, self._event_list),
             *(() if pace.is_beside_webhooks else (self._workflow_run_list,)),
@@ -193,7 +193,9 @@ class RepositoryPoll:
     async def _read_list(
         self, repo_import: RepositoryImport, list_reader: ListReader[T]
     ) -> ListChanges[T]:
-        call = list_reader.kind.call(repo_import.installation, repo_import.repository.snapshot.name)
+        call = list_reader.kind.build_call(
+            repo_import.installation, repo_import.repository.snapshot.name
+        )
         return await list_reader.read_changes(
             repo_import.send_request, call, self._pace, repo_import.context.now
         )
@@ -214,7 +216,7 @@ class RepositoryPoll:
         except NotOffered as refusal:
             list_reader.refused_until = Instant(repo_import.context.now + DAY)
             activity = f"polling of {list_reader.kind.name} for {repo_import.repository.snapshot.name.owner}"
-            repo_import.context.notices.note(activity, str(refusal))
+            repo_import.context.notices.record_availability(activity, str(refusal))
             return ListChanges()
 
     def _follow_affected_lists(self, items: ListChanges[ChangedItem], now: Instant) -> None:
@@ -338,14 +340,14 @@ class RepositoryPoll:
 
 
 def _get_update_time(entry: ChangedItem | ChangedComment | ci.WorkflowRun) -> Instant:
-    return instant(entry.updated_at)
+    return to_instant(entry.updated_at)
 
 
 def _get_creation_time(entry: IssueEvent | ChangedItem) -> Instant:
-    return instant(entry.created_at)
+    return to_instant(entry.created_at)
 
 
-def _get_item_kind(item: changes.Listed[ChangedItem]) -> ItemKind:
+def _get_item_kind(item: changes.ListEntry[ChangedItem]) -> ItemKind:
     return ItemKind.PULL_REQUEST if item.read.pull_request else ItemKind.ISSUE
 
 

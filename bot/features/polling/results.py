@@ -14,9 +14,9 @@ from bot.features.polling.repository import RepositoryPoll
 from bot.features.polling.webhooks import PolledWebhook
 from bot.frozen import dataclass, field
 from bot.github import ci, reader
-from bot.github.changes import ChangeList, Listed
-from bot.github.objects import instant
-from bot.github.port import Answer, Call
+from bot.github.changes import ListEndpoint, ListEntry
+from bot.github.objects import to_instant
+from bot.github.port import Call, GitHubAnswer
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.sync.import_piece import RepositoryImport
@@ -62,7 +62,7 @@ class _CommitPollState:
         if checks and jobs != self.jobs:
             self.jobs = jobs
             self.runs_on = checks[0].head_sha
-            self.etags.pop(ci.ENDED_RUNS.name, None)
+            self.etags.pop(ci.COMPLETED_WORKFLOW_RUNS.name, None)
 
 
 class CiResultPoll:
@@ -110,20 +110,28 @@ class CiResultPoll:
         """
         watch = self._commit_states[target]
         now = repo_import.context.now
-        ref = target.commit or reader.segment(poll.default_branch)
+        ref = target.commit or reader.quote_path_segment(poll.default_branch)
         watch.asked = now
-        await self._poll_list_unless_refused(repo_import, poll, target, ci.statuses_of(ref))
-        checks = await self._poll_list_unless_refused(repo_import, poll, target, ci.checks_of(ref))
+        await self._poll_list_unless_refused(
+            repo_import, poll, target, ci.build_statuses_endpoint(ref)
+        )
+        checks = await self._poll_list_unless_refused(
+            repo_import, poll, target, ci.build_check_runs_endpoint(ref)
+        )
         watch.record_actions_jobs(
             [check for check in checks or () if check.app and check.app.is_actions]
         )
-        if now < self._refused_until.get((target.repo, ci.checks_of(ref).name), 0):
+        if now < self._refused_until.get((target.repo, ci.build_check_runs_endpoint(ref).name), 0):
             # A fine-grained token may read no check runs. The workflow runs are asked for in their place.
-            listing = ci.runs_of(ref) if target.commit else ci.runs_on_branch(poll.default_branch)
+            listing = (
+                ci.build_commit_workflow_runs_endpoint(ref)
+                if target.commit
+                else ci.build_branch_workflow_runs_endpoint(poll.default_branch)
+            )
             await self._poll_list_unless_refused(repo_import, poll, target, listing)
         elif watch.runs_on:
             runs = await self._poll_list_unless_refused(
-                repo_import, poll, target, ci.runs_of(watch.runs_on)
+                repo_import, poll, target, ci.build_commit_workflow_runs_endpoint(watch.runs_on)
             )
             if runs is not None and all(run.conclusion for run in runs):
                 watch.runs_on = ""
@@ -133,7 +141,7 @@ class CiResultPoll:
         repo_import: RepositoryImport,
         poll: RepositoryPoll,
         target: PolledCommit,
-        kind: ChangeList[T],
+        kind: ListEndpoint[T],
     ) -> list[T] | None:
         """Read one list of CI results, log them, and return its entries.
 
@@ -147,7 +155,7 @@ class CiResultPoll:
         except reader.NotOffered as refusal:
             self._refused_until[target.repo, kind.name] = Instant(repo_import.context.now + DAY)
             activity = f"polling of {kind.name} for {repo_import.repository.snapshot.name.owner}"
-            repo_import.context.notices.note(activity, str(refusal))
+            repo_import.context.notices.record_availability(activity, str(refusal))
             return None
 
     async def _read_and_log_pages(
@@ -155,7 +163,7 @@ class CiResultPoll:
         repo_import: RepositoryImport,
         poll: RepositoryPoll,
         target: PolledCommit,
-        kind: ChangeList[Any],
+        kind: ListEndpoint[Any],
     ) -> list[Any] | None:
         """Fetch the pages of a list of CI results, log them, and return the entries, or ``None`` if there is
         nothing new.
@@ -166,24 +174,24 @@ class CiResultPoll:
         watch = self._commit_states[target]
         branch = "" if target.commit else poll.default_branch
         known_etag = watch.etags.get(kind.name, "")
-        first_call = kind.call(repo_import.installation, repo_import.repository.snapshot.name)
+        first_call = kind.build_call(repo_import.installation, repo_import.repository.snapshot.name)
         is_endless = "branch" in dict(kind.query)
         call: Call | None = replace(first_call, etag=known_etag)
-        entries = list[Listed[Any]]()
+        entries = list[ListEntry[Any]]()
         hooks = list[PolledWebhook]()
         etags = []
         while call is not None:
-            answer = reader.spoken(await repo_import.send_request(call), kind.name)
+            answer = reader.require_answer(await repo_import.send_request(call), kind.name)
             if answer.status in (304, 404, 409, 422):  # unchanged, or there is no such commit
                 return None
-            page = kind.page(answer)
+            page = kind.parse_page(answer)
             entries += page
             hooks += (
                 _build_result_webhook(entry, answer, branch)
                 for entry in _select_finished_results(page)
             )
             etags.append(answer.headers.get("etag", ""))
-            call = None if is_endless else reader.next_page(first_call, answer)
+            call = None if is_endless else reader.build_next_page_call(first_call, answer)
         await poll.log_webhooks(repo_import, hooks)
         watch.etags[kind.name] = etags[0] if len(etags) == 1 else ""
         if known_etag:
@@ -214,29 +222,31 @@ def _list_commits_to_poll(
             yield PolledCommit(repo, ""), polls[repo].changed_at, False
 
 
-def _select_finished_results(page: list[Listed[CiResult]]) -> Iterator[Listed[CiResult]]:
+def _select_finished_results(page: list[ListEntry[CiResult]]) -> Iterator[ListEntry[CiResult]]:
     """Yield the entries that have ended, without workflow runs that a newer one on the page overrides."""
     decided_workflows = set[tuple[int, str]]()
     for entry in page:
         result = entry.read
         conclusion = result.state if isinstance(result, ci.Status) else result.conclusion
         if not isinstance(result, ci.WorkflowRun):
-            if conclusion in ci.FAILED:
+            if conclusion in ci.IS_FAILURE_BY_CONCLUSION:
                 yield entry
         elif conclusion is not None and (result.workflow_id, result.event) not in decided_workflows:
             yield entry
-            if conclusion in ci.FAILED:
+            if conclusion in ci.IS_FAILURE_BY_CONCLUSION:
                 decided_workflows.add((result.workflow_id, result.event))
 
 
-def _build_result_webhook(entry: Listed[CiResult], page: Answer, branch: str) -> PolledWebhook:
+def _build_result_webhook(
+    entry: ListEntry[CiResult], page: GitHubAnswer, branch: str
+) -> PolledWebhook:
     """Build the webhook that GitHub would have sent for a commit status, a check run or a workflow run.
 
     ``branch`` is the name of the default branch if the result is of its newest commit, and otherwise empty.
     """
     result = entry.read
     if isinstance(result, ci.WorkflowRun):
-        return webhooks.build_workflow_run_webhook(Listed(result, entry.json))
+        return webhooks.build_workflow_run_webhook(ListEntry(result, entry.json))
     # A result of a pull request's commit is news again when that commit becomes the default branch.
     name_suffix = "/default" if branch else ""
     if isinstance(result, ci.Status):
@@ -244,9 +254,9 @@ def _build_result_webhook(entry: Listed[CiResult], page: Answer, branch: str) ->
         branches = [{"name": branch, "commit": commit}] if branch else []
         payload = entry.json | commit | {"branches": branches, "sender": None}
         return PolledWebhook(
-            f"status/{result.id}{name_suffix}", instant(result.updated_at), "status", payload
+            f"status/{result.id}{name_suffix}", to_instant(result.updated_at), "status", payload
         )
-    completed_at = instant(result.completed_at) if result.completed_at else Instant(0)
+    completed_at = to_instant(result.completed_at) if result.completed_at else Instant(0)
     check = entry.json | {"check_suite": {"head_branch": branch or None}}
     name = f"check/{result.id}@{completed_at}/{result.conclusion}{name_suffix}"
     return PolledWebhook(

@@ -13,8 +13,8 @@ from bot.features.polling.webhooks import (
     PolledWebhook,
 )
 from bot.github import changes, listing, reader
-from bot.github.changes import ChangedComment, ChangedItem, Edit, IssueEvent, Json, Listed
-from bot.github.objects import Pull, instant, parse
+from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json, LastEdit, ListEntry
+from bot.github.objects import Pull, parse_shape, to_instant
 from bot.github.reader import NotOffered
 from bot.orchestrator.sync.import_differences import is_item_at_ref
 from bot.orchestrator.sync.import_piece import RepositoryImport
@@ -30,36 +30,40 @@ from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState, Repo
 class ChangedThreads:
     """The items that one poll found changed, each with its new comments and events."""
 
-    def __init__(self, repo_import: RepositoryImport, items: list[Listed[ChangedItem]]) -> None:
+    def __init__(self, repo_import: RepositoryImport, items: list[ListEntry[ChangedItem]]) -> None:
         self._import = repo_import
         self.by_number = {item.read.number: _create_thread(item) for item in items}
 
-    async def add_comments(self, kind: CommentKind, comments: list[Listed[ChangedComment]]) -> None:
+    async def add_comments(
+        self, kind: CommentKind, comments: list[ListEntry[ChangedComment]]
+    ) -> None:
         for comment in comments:
-            number = reader.number_at(comment.read.issue_url or comment.read.pull_request_url)
+            number = reader.parse_item_number(
+                comment.read.issue_url or comment.read.pull_request_url
+            )
             if thread := await self._get_or_fetch_thread(number):
                 thread.comments.append(PolledComment.from_comment(kind, comment))
 
-    async def add_events(self, events: list[Listed[IssueEvent]]) -> None:
+    async def add_events(self, events: list[ListEntry[IssueEvent]]) -> None:
         for event in events:
             if event.read.issue and (
                 thread := await self._get_or_fetch_thread(event.read.issue.number)
             ):
                 thread.events.append(event)
 
-    async def fetch_last_edits(self) -> dict[str, Edit | None]:
+    async def fetch_last_edits(self) -> dict[str, LastEdit | None]:
         """Ask GitHub who last edited each text that may have been edited, and return the edits by node id."""
         repo_import = self._import
-        edits = dict[str, Edit | None]()
+        edits = dict[str, LastEdit | None]()
         nodes = [
             node
             for thread in self.by_number.values()
             for node in thread.list_possibly_edited_nodes()
             if node
         ]
-        for start in range(0, len(nodes), changes.MOST_NODES):
-            call = changes.editors_call(
-                repo_import.installation, nodes[start : start + changes.MOST_NODES]
+        for start in range(0, len(nodes), changes.MAX_NODES_PER_QUERY):
+            call = changes.build_editors_call(
+                repo_import.installation, nodes[start : start + changes.MAX_NODES_PER_QUERY]
             )
             edits |= changes.read_editors(await repo_import.send_request(call))
         return edits
@@ -88,16 +92,16 @@ async def complete_thread(
     item = IssueId(repo_import.repo, thread.read.number)
     if parsed_item.kind is ItemKind.PULL_REQUEST:
         outcome = await repo_import.send_request(
-            changes.pull_call(
+            changes.build_pull_call(
                 repo_import.installation, repo_import.build_issue_ref(parsed_item.number)
             )
         )
-        thread.pull = reader.if_present(outcome, Json, "a pull request")
+        thread.pull = reader.parse_if_present(outcome, Json, "a pull request")
         thread.comments += (
             await _fetch_changed_reviews(repo_import, thread, since) if thread.pull else ()
         )
     transfer_times = [
-        instant(event.read.created_at)
+        to_instant(event.read.created_at)
         for event in thread.events
         if event.read.event == "transferred"
     ]
@@ -172,21 +176,23 @@ async def build_relation_webhooks(
     return hooks
 
 
-def _create_thread(item: Listed[ChangedItem]) -> ChangedThread:
-    return ChangedThread(item, reader.item_from(item.read))
+def _create_thread(item: ListEntry[ChangedItem]) -> ChangedThread:
+    return ChangedThread(item, reader.convert_issue(item.read))
 
 
-async def _fetch_item(repo_import: RepositoryImport, ref: IssueRef) -> Listed[ChangedItem] | None:
+async def _fetch_item(
+    repo_import: RepositoryImport, ref: IssueRef
+) -> ListEntry[ChangedItem] | None:
     """Fetch the item at ``ref``. Return ``None`` if it is gone or has moved elsewhere."""
-    item_json = reader.if_present(
-        await repo_import.send_request(reader.item_call(repo_import.installation, ref)),
+    item_json = reader.parse_if_present(
+        await repo_import.send_request(reader.build_item_call(repo_import.installation, ref)),
         Json,
         "an item",
     )
     if item_json is None:
         return None
-    item = Listed(parse(item_json, ChangedItem, "an item"), item_json)
-    return item if is_item_at_ref(reader.item_from(item.read), ref) else None
+    item = ListEntry(parse_shape(item_json, ChangedItem, "an item"), item_json)
+    return item if is_item_at_ref(reader.convert_issue(item.read), ref) else None
 
 
 async def _fetch_changed_reviews(
@@ -197,10 +203,12 @@ async def _fetch_changed_reviews(
     Dismissed requests for changes are added to ``thread.dismissed``.
     """
     pull = IssueId(repo_import.repo, thread.read.number)
-    call = changes.reviews_call(repo_import.installation, repo_import.build_issue_ref(pull.number))
-    parse_reviews = partial(changes.entries, shape=changes.Review, what="reviews")
+    call = changes.build_reviews_call(
+        repo_import.installation, repo_import.build_issue_ref(pull.number)
+    )
+    parse_reviews = partial(changes.parse_entries, shape=changes.Review, subject="reviews")
     try:
-        reviews = await listing.whole(repo_import.send_request, call, parse_reviews)
+        reviews = await listing.fetch_all_pages(repo_import.send_request, call, parse_reviews)
     except NotOffered:
         return []
     changed_reviews = []
@@ -208,7 +216,7 @@ async def _fetch_changed_reviews(
     for listed in reviews:
         if listed.read.submitted_at is None or not (listed.read.body or listed.read.verdict):
             continue
-        review = PolledComment.from_review(listed, instant(listed.read.submitted_at))
+        review = PolledComment.from_review(listed, to_instant(listed.read.submitted_at))
         statement = repo_import.state.statements.get(Origin(pull, review.id))
         stored_text = (
             repo_import.context.words(statement.text) if statement and statement.text else None
@@ -251,8 +259,8 @@ def _compare_item_with_state(
             and parsed_item.marks != get_stored_marks(item, state).marks
         )
     else:
-        pull = parse(thread.pull, Pull, "a pull request")
-        fetched = pull.head.sha if pull.head else None, pull.branches()
+        pull = parse_shape(thread.pull, Pull, "a pull request")
+        fetched = pull.head.sha if pull.head else None, pull.extract_branches()
         stored = state.heads.get(item), BRANCHES.of(state).get(item)
         marks_differ = parsed_item.state is ItemState.OPEN and fetched != stored
     return ItemDifferences(

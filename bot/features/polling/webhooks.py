@@ -9,14 +9,14 @@ from bot.frozen import dataclass, field, replace
 from bot.github.changes import (
     ChangedComment,
     ChangedItem,
-    Edit,
     IssueEvent,
     Json,
-    Listed,
+    LastEdit,
+    ListEntry,
     Review,
 )
 from bot.github.ci import WorkflowRun
-from bot.github.objects import ItemRead, instant
+from bot.github.objects import FetchedItem, to_instant
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.snapshots import RepositorySnapshot
 from bot.vocabulary import FOREVER, CommentId, Instant, ItemState, UserId, Visibility
@@ -71,13 +71,13 @@ class PolledComment:
     """When the comment was last changed. It is ``None`` for a review, since GitHub does not say when one was edited."""
 
     @classmethod
-    def from_comment(cls, kind: CommentKind, comment: Listed[ChangedComment]) -> "PolledComment":
+    def from_comment(cls, kind: CommentKind, comment: ListEntry[ChangedComment]) -> "PolledComment":
         parsed = comment.read
-        times = instant(parsed.created_at), instant(parsed.updated_at)
+        times = to_instant(parsed.created_at), to_instant(parsed.updated_at)
         return cls(kind, comment.json, parsed.id, parsed.node_id, *times)
 
     @classmethod
-    def from_review(cls, review: Listed[Review], submitted_at: Instant) -> "PolledComment":
+    def from_review(cls, review: ListEntry[Review], submitted_at: Instant) -> "PolledComment":
         return cls(
             CommentKind.REVIEW, review.json, review.read.id, review.read.node_id, submitted_at, None
         )
@@ -108,13 +108,13 @@ class ItemDifferences:
 class ChangedThread:
     """An item that a poll found changed, with its new comments and events."""
 
-    item: Listed[ChangedItem]
-    read: ItemRead
+    item: ListEntry[ChangedItem]
+    read: FetchedItem
     """The item, parsed into ecos's own type."""
     pull: Json | None = None
     """The item as the API of pull requests shows it, if it is a pull request."""
     comments: list[PolledComment] = field(default_factory=list)
-    events: list[Listed[IssueEvent]] = field(default_factory=list)
+    events: list[ListEntry[IssueEvent]] = field(default_factory=list)
     differs: ItemDifferences = ItemDifferences()
     new: bool = False
     """Whether the item was opened since the last poll."""
@@ -136,7 +136,7 @@ class ChangedThread:
     def last_activity_at(self) -> Instant:
         """When the item was opened, or got the newest of the collected comments and events."""
         comments = (comment.updated_at or comment.created_at for comment in self.comments)
-        events = (instant(event.read.created_at) for event in self.events)
+        events = (to_instant(event.read.created_at) for event in self.events)
         return max((self.read.created_at, *comments, *events))
 
     def list_possibly_edited_nodes(self) -> Iterator[str]:
@@ -156,7 +156,7 @@ class PollWindow:
     """The time from which on changes count as new."""
     commands: Instant
     """Commands get an answer only if they were written at this time or later."""
-    edits: Mapping[str, Edit | None]
+    edits: Mapping[str, LastEdit | None]
     """The last edit of each text by node id, as ``read_editors`` returns them."""
     me: UserId | None
     """The id of ecos's own account."""
@@ -209,7 +209,7 @@ def build_catch_up_webhook(
 
 
 def build_relation_webhook(
-    event: Listed[IssueEvent], other_end_field: str, this_item: Json, other_item: Json
+    event: ListEntry[IssueEvent], other_end_field: str, this_item: Json, other_item: Json
 ) -> PolledWebhook:
     """Build the webhook for an issue event that added or removed a sub-issue or a dependency.
 
@@ -225,17 +225,17 @@ def build_relation_webhook(
         other_key: other_item | event_time,
         f"{other_key}_repo": event.json[other_end_field]["repository"],
     }
-    return PolledWebhook(f"event/{event.read.id}", instant(event.read.created_at), name, payload)
+    return PolledWebhook(f"event/{event.read.id}", to_instant(event.read.created_at), name, payload)
 
 
-def build_workflow_run_webhook(finished_run: Listed[WorkflowRun]) -> PolledWebhook:
+def build_workflow_run_webhook(finished_run: ListEntry[WorkflowRun]) -> PolledWebhook:
     payload = {
         "action": "completed",
         "workflow_run": finished_run.json,
         "sender": finished_run.json.get("actor"),
     }
     name = f"run/{finished_run.read.id}/{finished_run.read.run_attempt}"
-    return PolledWebhook(name, instant(finished_run.read.updated_at), "workflow_run", payload)
+    return PolledWebhook(name, to_instant(finished_run.read.updated_at), "workflow_run", payload)
 
 
 def build_push_webhook(default_branch: str, now: Instant) -> PolledWebhook:
@@ -317,7 +317,7 @@ def _build_rename_webhooks(thread: ChangedThread) -> Iterator[PolledWebhook]:
                 "sender": thread.item.json.get("user") if is_ambiguous else actor or None,
             }
             yield _build_item_webhook(
-                thread, f"event/{event.read.id}", instant(event.read.created_at), payload
+                thread, f"event/{event.read.id}", to_instant(event.read.created_at), payload
             )
 
 
@@ -343,7 +343,7 @@ def _build_issue_event_webhooks(thread: ChangedThread) -> Iterator[PolledWebhook
 
     Only the last event about each label and each assignee counts, since the item shows no earlier state.
     """
-    last_events: dict[tuple[str, str], Listed[IssueEvent]] = {}
+    last_events: dict[tuple[str, str], ListEntry[IssueEvent]] = {}
     for event in thread.events:
         parsed_event = event.read
         if parsed_event.event in LABEL_AND_ASSIGNEE_EVENTS:
@@ -357,7 +357,7 @@ def _build_issue_event_webhooks(thread: ChangedThread) -> Iterator[PolledWebhook
         subjects = {name: event.json.get(name) for name in ("label", "assignee")}
         payload = {"action": event.read.event, "sender": sender, **subjects}
         yield _build_item_webhook(
-            thread, f"event/{event.read.id}", instant(event.read.created_at), payload
+            thread, f"event/{event.read.id}", to_instant(event.read.created_at), payload
         )
 
 

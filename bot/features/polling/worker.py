@@ -21,8 +21,8 @@ from bot.features.polling.webhooks import build_push_webhook
 from bot.frozen import dataclass, field
 from bot.github import changes, listing, reader
 from bot.github.changes import PushedRepository
-from bot.github.objects import instant
-from bot.github.port import Answer, Call, Outcome
+from bot.github.objects import to_instant
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.admission import (
@@ -182,17 +182,17 @@ class Poller(FeatureWorker):
         """Fetch the list of repositories, have the survey log what changed in it, and schedule the polls."""
         context = self._context
         listed = dict[RepoId, PushedRepository]()
-        call = reader.installations_call()
+        call = reader.build_installations_call()
         parse_installations = reader.read_installations
         installations = filter_ecosystem_installations(
-            await listing.whole(self.send, call, parse_installations), context.state
+            await listing.fetch_all_pages(self.send, call, parse_installations), context.state
         )
         is_first = self._last_listing is None
         missing = self._list_served_repositories()
         for installation in installations:
-            call = reader.installation_repositories_call(installation.id)
+            call = reader.build_installation_repositories_call(installation.id)
             try:
-                reachable = await listing.whole(self.send, call, _parse_repository_page)
+                reachable = await listing.fetch_all_pages(self.send, call, _parse_repository_page)
             except NotOffered:  # the survey reports that
                 missing = {
                     repo: installation_id
@@ -204,11 +204,11 @@ class Poller(FeatureWorker):
             listed |= {
                 repository.id: repository
                 for repository in reachable
-                if is_selected(selection, repository.candidate())
+                if is_selected(selection, repository.to_candidate())
             }
         summary = (
             installations,
-            {repo: repository.snapshot() for repo, repository in listed.items()},
+            {repo: repository.to_snapshot() for repo, repository in listed.items()},
         )
         differs = missing.keys() - listed.keys() or not all(
             map(self._matches_state, listed.values())
@@ -247,7 +247,7 @@ class Poller(FeatureWorker):
         repository = self._context.state.repositories.get(RepoId(listed.id))
         if repository is None or repository.installation is None or repository.is_out_of_reach:
             return False
-        return has_same_listed_fields(repository.snapshot, listed.snapshot())
+        return has_same_listed_fields(repository.snapshot, listed.to_snapshot())
 
     def _record_outage(self, outage: Outage) -> None:
         """Record that GitHub cannot be reached, which pauses all polls until the repositories are listed again."""
@@ -311,7 +311,7 @@ class Poller(FeatureWorker):
                 context.contact.poll_failures.pop(repo, None)
             if listed_repository.pushed_at is not None:
                 served.poll.changed_at = max(
-                    served.poll.changed_at, instant(listed_repository.pushed_at)
+                    served.poll.changed_at, to_instant(listed_repository.pushed_at)
                 )
             was_pushed = (
                 not is_first if before is None else before.pushed_at != listed_repository.pushed_at
@@ -574,7 +574,11 @@ class Poller(FeatureWorker):
     async def send(self, call: Call) -> Outcome:
         """Send ``call`` in the background, and record it if it counts against the rate limit."""
         outcome = await self._context.send(call, background=True)
-        if isinstance(outcome, Answer) and outcome.counts and call.installation is not None:
+        if (
+            isinstance(outcome, GitHubAnswer)
+            and outcome.is_counted_by_rate_limit
+            and call.installation is not None
+        ):
             self._counted_request_times.append(self._context.now)
         return outcome
 
@@ -596,5 +600,5 @@ class Poller(FeatureWorker):
 
 
 def _parse_repository_page(page: Outcome) -> list[PushedRepository]:
-    listed = changes.entries(page, PushedRepository, "repositories", "repositories")
+    listed = changes.parse_entries(page, PushedRepository, "repositories", "repositories")
     return [repository.read for repository in listed]

@@ -5,7 +5,7 @@ from dataclasses import replace
 from bot.errors import Outage
 from bot.github import reader
 from bot.github.objects import NOBODY
-from bot.github.port import Answer, Call, NoToken
+from bot.github.port import Call, GitHubAnswer, NoToken
 from bot.orchestrator.decide.repository_recheck import may_be_out_of_reach
 from bot.orchestrator.sync.import_piece import build_import_source
 from bot.orchestrator.sync.survey import Send
@@ -42,15 +42,17 @@ async def _fetch_collaborators(repository: Repository, send: Send) -> set[UserId
     """Fetch all pages of the repository's collaborators. The client makes each request conditional."""
     assert repository.installation is not None, "only served repositories are asked"
     collaborators: set[UserId] = set()
-    call: Call | None = reader.collaborators_call(repository.installation, repository.snapshot.name)
+    call: Call | None = reader.build_collaborators_call(
+        repository.installation, repository.snapshot.name
+    )
     while call is not None:
         outcome = await send(call)
-        is_cached = isinstance(outcome, Answer) and not outcome.counts
+        is_cached = isinstance(outcome, GitHubAnswer) and not outcome.is_counted_by_rate_limit
         if is_cached and len(reader.read_collaborators(outcome)) >= PAGE_SIZE:
             # An ETag does not cover the link to a next page, which may be new.
             outcome = await send(replace(call, etag=""))
         if isinstance(outcome, NoToken):
             raise Outage(outcome.reason)
         collaborators.update(reader.read_collaborators(outcome))
-        call = reader.next_page(call, outcome)
+        call = reader.build_next_page_call(call, outcome)
     return collaborators

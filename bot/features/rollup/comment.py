@@ -3,23 +3,23 @@
 from dataclasses import replace
 
 from bot.features.rollup.pin import PinEnded, PinOutcome, pin_comment_if_needed
-from bot.github.writes.classify import Later
-from bot.github.writes.kept_comment import keep_comment
+from bot.github.writes.classify import RetryLater
+from bot.github.writes.kept_comment import update_maintained_comment
 from bot.github.writes.own_comments import Found
-from bot.github.writes.repetition import slow_retry
-from bot.github.writes.task import Performed, Result, Task
+from bot.github.writes.repetition import classify_failure_with_quiet_period
+from bot.github.writes.task import Performed, Task, WriteResult
 from bot.record.action import Aspect
 from bot.record.detail import Details
 
 ROLL_UP_ASPECT = Aspect("links")
 
 
-async def write_roll_up(task: Task) -> Result:
+async def write_roll_up(task: Task) -> WriteResult:
     """Bring the roll-up comment on GitHub up to date, and then pin it if that is wanted."""
-    return await keep_comment(task, _pin_after_write)
+    return await update_maintained_comment(task, _pin_after_write)
 
 
-async def _pin_after_write(task: Task, result: Result, own_comments: Found) -> Result:
+async def _pin_after_write(task: Task, result: WriteResult, own_comments: Found) -> WriteResult:
     """Pin the comment that was just written, and add the outcome of that to ``result``.
 
     If pinning must wait, the retry finds the comment before it writes.
@@ -28,9 +28,9 @@ async def _pin_after_write(task: Task, result: Result, own_comments: Found) -> R
         return result
     pinning = await pin_comment_if_needed(task, result.comment, own_comments)
     match pinning:
-        case Later(uncertain=uncertain):
+        case RetryLater(uncertain=uncertain):
             postponement = replace(pinning, uncertain=uncertain or not result.already)
-            return slow_retry(task, postponement)
+            return classify_failure_with_quiet_period(task, postponement)
         case PinOutcome(end, refusal):
             details = Details() if end is None else Details(PinEnded(end))
             return replace(result, details=details, refusal=refusal)

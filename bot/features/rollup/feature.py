@@ -12,7 +12,7 @@ from bot.features.rollup.wanted import (
     prepare_roll_up_task,
     render_roll_up_preview,
 )
-from bot.github.writes.kept_comment import settle_comment
+from bot.github.writes.kept_comment import settle_maintained_comment
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
@@ -28,7 +28,7 @@ ROLLUP = Feature(
             urgency=Urgency.KEPT,
             late_duplicate=LateWriteHarm.TWIN,
             perform=write_roll_up,
-            settle=settle_comment,
+            settle=settle_maintained_comment,
             describe=lambda action, log: f"update the roll-up of {log.format_item(action.item)}",
             worded=prepare_roll_up_task,
             shown=lambda action, audience: (

@@ -12,10 +12,15 @@ from enum import StrEnum
 from typing import Any
 
 from bot.frozen import dataclass
-from bot.github.objects import Named, Shape, parse
+from bot.github.objects import ObjectWithId, Shape, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success, ask
-from bot.github.writes.own_comments import Found, SeenComment, comment_path, thread_path
+from bot.github.writes.classify import Denied, RetryLater, Success, send_and_classify
+from bot.github.writes.own_comments import (
+    FetchedComment,
+    Found,
+    build_comment_path,
+    build_thread_path,
+)
 from bot.github.writes.task import Task
 from bot.record.detail import WriteDetail
 from bot.record.kind import kind
@@ -63,7 +68,7 @@ _PIN_UNCHANGED = PinOutcome()
 
 async def pin_comment_if_needed(
     task: Task, comment: CommentId, own_comments: Found
-) -> PinOutcome | Later:
+) -> PinOutcome | RetryLater:
     """Pin the up-to-date ``comment``, if the task asks for that and no earlier result stands against it.
 
     ``own_comments`` holds ecos's comments as they were before this one was written.
@@ -86,7 +91,7 @@ def _replaces_pinned_comment(plan: PinPlan, task: Task, comment: CommentId) -> b
     return plan.known is PinEnd.PINNED and comment != task.comment
 
 
-def _was_unpinned(task: Task, comments_before: Mapping[CommentId, SeenComment]) -> bool:
+def _was_unpinned(task: Task, comments_before: Mapping[CommentId, FetchedComment]) -> bool:
     """Return whether somebody unpinned the previous roll-up comment before it was deleted."""
     return (
         task.comment is not None
@@ -95,33 +100,33 @@ def _was_unpinned(task: Task, comments_before: Mapping[CommentId, SeenComment]) 
     )
 
 
-async def _pin_unless_another_is_pinned(task: Task, comment: CommentId) -> PinOutcome | Later:
+async def _pin_unless_another_is_pinned(task: Task, comment: CommentId) -> PinOutcome | RetryLater:
     """Pin ``comment`` on GitHub, after checking that no other comment is pinned.
 
     GitHub pins only one comment of an issue, and ecos must not replace a person's pin.
     """
-    response = await ask(
-        task, Call(task.installation, "GET", thread_path(task)), _parse_pinned_comment_id
+    response = await send_and_classify(
+        task, Call(task.installation, "GET", build_thread_path(task)), _parse_pinned_comment_id
     )
     if isinstance(response, Success) and response.body is not None and response.body != comment:
         return PinOutcome(PinEnd.LEFT)
     if isinstance(response, Success):
-        path = f"{comment_path(task, comment)}/pin"
-        response = await ask(task, Call(task.installation, "PUT", path))
+        path = f"{build_comment_path(task, comment)}/pin"
+        response = await send_and_classify(task, Call(task.installation, "PUT", path))
     match response:
         case Success():
             return PinOutcome(PinEnd.PINNED)
         case Denied(reason=reason):
             return PinOutcome(PinEnd.REFUSED, f"the comment is not pinned: {reason}")
-        case Later():
+        case RetryLater():
             return response
 
 
 class _IssueWithPin(Shape):
-    pinned_comment: Named | None = None
+    pinned_comment: ObjectWithId | None = None
 
 
 def _parse_pinned_comment_id(body: Any) -> int | None:
     """Return the id of the comment that is pinned on the issue in ``body``, if any. Raises Outage if it is no issue."""
-    pinned = parse(body, _IssueWithPin, "an issue").pinned_comment
+    pinned = parse_shape(body, _IssueWithPin, "an issue").pinned_comment
     return pinned.id if pinned else None

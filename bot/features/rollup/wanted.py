@@ -8,7 +8,7 @@ from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.features.rollup.layout import render_roll_up
 from bot.features.rollup.pin import PinEnded, PinPlan
 from bot.features.rollup.texts import TEXTS
-from bot.github.writes.marker import digest
+from bot.github.writes.marker import hash_text
 from bot.github.writes.task import Task
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.runtime.context import Context
@@ -180,7 +180,7 @@ def _render_if_unchanged(item: IssueId, state: State, render: RollUpRenderer) ->
     text = render(own_comment.at) if own_comment is not None else None
     return (
         text
-        if own_comment is not None and text is not None and digest(text) == own_comment.text
+        if own_comment is not None and text is not None and hash_text(text) == own_comment.text
         else None
     )
 

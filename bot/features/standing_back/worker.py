@@ -5,7 +5,7 @@ wrote it.
 from bot.errors import Outage
 from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverFound, TookOver
 from bot.github import changes
-from bot.github.own.lookout import Identity, Sighting
+from bot.github.own.lookout import MarkSighting, WriterIdentity
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import list_sweeps
@@ -41,7 +41,7 @@ class RivalWatcher(FeatureWorker):
         if is_standing_back(context.state):
             context.warn(STANDING_BACK_MESSAGE)
         sighted = Signal(context.scheduler)
-        lookout.begin(self._make_identity(), sighted.set)
+        lookout.start(self._make_identity(), sighted.set)
         failures = 0
         while True:
             while not lookout.unchecked:
@@ -54,7 +54,7 @@ class RivalWatcher(FeatureWorker):
                 await context.wait_for_retry(context.postpone_work(activity, str(outage), failures))
                 failures += 1
             else:
-                lookout.finish(sighting)
+                lookout.mark_checked(sighting)
                 failures = 0
 
     def on_decision(self, decided: Decided) -> None:
@@ -66,11 +66,11 @@ class RivalWatcher(FeatureWorker):
             for cause, sweep in list_sweeps(context.state):
                 context.scheduler.start(context.propose(Received(sweep), cause))
 
-    def _make_identity(self) -> Identity:
+    def _make_identity(self) -> WriterIdentity:
         """Return this installation's identity, which the lookout compares with the marks in comments."""
         context = self._context
         first_entry = context.history.entry(Index(1))
-        return Identity(
+        return WriterIdentity(
             took_over=lambda: find_take_over(context.state).at,
             displaced=lambda: find_take_over(context.state).displaced,
             has_started=lambda lot: self._compute_lot(Index(lot // LOTS_PER_ENTRY)) == lot,
@@ -90,7 +90,7 @@ class RivalWatcher(FeatureWorker):
             return None
         return index * LOTS_PER_ENTRY + committed.entry.recorded_at % LOTS_PER_ENTRY
 
-    async def _check_sighting(self, sighting: Sighting) -> None:
+    async def _check_sighting(self, sighting: MarkSighting) -> None:
         """Log the rival or the forgotten take-over that a comment shows, if this account wrote it last.
         Raises Outage.
         """
@@ -119,13 +119,13 @@ class RivalWatcher(FeatureWorker):
         return rival is None or rival.took_over < took_over
 
     async def _find_last_writer(
-        self, sighting: Sighting, installation: InstallationId
+        self, sighting: MarkSighting, installation: InstallationId
     ) -> UserId | None:
         """Ask GitHub who last wrote the comment's text as it was seen, and return ``None`` if that cannot be told.
 
         The author is not enough, since collaborators can edit anybody's comments. Raises Outage.
         """
-        answer = await self._context.send(changes.editors_call(installation, [sighting.node]))
+        answer = await self._context.send(changes.build_editors_call(installation, [sighting.node]))
         edits = changes.read_editors(answer)
         if sighting.node not in edits:
             return sighting.author if sighting.updated == sighting.created else None

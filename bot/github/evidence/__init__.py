@@ -1,1 +1,3 @@
-"""Why CI failed: the checks and jobs of a commit, their annotations, and the telling lines of their logs."""
+"""Collects the evidence of why CI failed: the checks and jobs of a commit, their annotations, and the most
+relevant lines of their logs.
+"""

@@ -7,20 +7,20 @@ from datetime import UTC, datetime
 from bot.text.hidden import strip_invisible_characters, strip_terminal_escapes
 from bot.text.secrets import SecretScanner
 
-ERROR = "##[error]"
-GAP = "[…]"
-"""Stands for lines that are left out."""
-LAST_LINES = 10
-FIRST_ERRORS = 20
-LONGEST_LINE = 500
+ERROR_PREFIX = "##[error]"
+GAP_MARKER = "[…]"
+"""The text that stands for lines that are left out of a log."""
+TAIL_LINE_COUNT = 10
+MAX_RANKED_ERRORS = 20
+MAX_LINE_LENGTH = 500
 
 _TIMESTAMP = re.compile(r"\ufeff?(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?Z ?")
-_STEP_BEGINS = ("##[group]Run ", "Post job cleanup.", "Cleaning up orphan processes")
-_STEP_FAILS = f"{ERROR}Process completed with exit code"
-_SUSPICIOUS = re.compile(
+_STEP_START_PREFIXES = ("##[group]Run ", "Post job cleanup.", "Cleaning up orphan processes")
+_STEP_FAILURE_PREFIX = f"{ERROR_PREFIX}Process completed with exit code"
+_FAILURE_HINT = re.compile(
     r"\b(?:FAIL|ERR|Traceback|panic|fatal|not ok)|(?:Error|Exception)\b|\berror\b|^E  |[✕✗✘●]"
 )
-"""How compilers and test runners mark a failure."""
+"""Matches the words and signs with which compilers and test runners mark a failure."""
 
 
 def clean_output(output: str) -> str:
@@ -28,10 +28,12 @@ def clean_output(output: str) -> str:
     return SecretScanner().mask(strip_invisible_characters(strip_terminal_escapes(output)))
 
 
-def find_failed_step(log: str, started_at: datetime | None = None) -> list[str]:
-    """Return the clean lines of the step that failed, up to its last error; all lines if there is no error.
+def extract_failed_step_lines(log: str, started_at: datetime | None = None) -> list[str]:
+    """Return the cleaned log lines of the step that failed, up to its last error. Return all lines if there
+    is no error.
 
-    ``started_at``: when that step began. An error before it is of a step that was allowed to fail.
+    ``started_at`` is when that step began. An error before that time belongs to a step that was allowed to
+    fail.
     """
     start_time = f"{started_at.astimezone(UTC):%Y-%m-%dT%H:%M:%S}" if started_at else ""
     lines = list[str]()
@@ -41,12 +43,12 @@ def find_failed_step(log: str, started_at: datetime | None = None) -> list[str]:
         stamp = _TIMESTAMP.match(line)
         text = line[stamp.end() :] if stamp else line
         lines.append(text.rstrip("\r").rpartition("\r")[2])  # a progress bar overwrites itself
-        if text.startswith(ERROR):
+        if text.startswith(ERROR_PREFIX):
             errors.append(number)
             if stamp and stamp[1] >= start_time:
                 own_errors.append(number)
     if errors:
-        lines = _cut_step(lines, (own_errors or errors)[0])
+        lines = _slice_step_lines(lines, (own_errors or errors)[0])
     cleaned = clean_output("\n".join(lines)).split("\n")
     return [
         line.removeprefix("##[group]").rstrip()
@@ -55,59 +57,69 @@ def find_failed_step(log: str, started_at: datetime | None = None) -> list[str]:
     ]
 
 
-def _cut_step(lines: list[str], error: int) -> list[str]:
-    """Return the lines of the step that has this error, up to its last error."""
-    start = error
-    while start > 0 and not lines[start].startswith(_STEP_BEGINS):
+def _slice_step_lines(lines: list[str], error_index: int) -> list[str]:
+    """Return the lines of the step that has the error at ``error_index``, up to the step's last error."""
+    start = error_index
+    while start > 0 and not lines[start].startswith(_STEP_START_PREFIXES):
         start -= 1
-    last_error = error
-    for number in range(error, len(lines)):
-        if lines[number].startswith(ERROR):
+    last_error = error_index
+    for number in range(error_index, len(lines)):
+        if lines[number].startswith(ERROR_PREFIX):
             last_error = number
-        if lines[number].startswith((*_STEP_BEGINS, _STEP_FAILS)):
+        if lines[number].startswith((*_STEP_START_PREFIXES, _STEP_FAILURE_PREFIX)):
             break
     end = last_error + 1
     # Only the first line of an error's message is marked.
-    while end < min(len(lines), last_error + LAST_LINES // 2):
-        if lines[last_error].startswith(_STEP_FAILS) or lines[end].startswith(_STEP_BEGINS):
+    while end < min(len(lines), last_error + TAIL_LINE_COUNT // 2):
+        if lines[last_error].startswith(_STEP_FAILURE_PREFIX) or lines[end].startswith(
+            _STEP_START_PREFIXES
+        ):
             break
         end += 1
     return lines[start:end]
 
 
 def shorten_log(lines: Sequence[str], size: int) -> str:
-    """Return the most telling ``lines`` in their order, in at most ``size`` characters."""
-    longest = min(LONGEST_LINE, size // 3)
-    kept: dict[int, str] = {}
-    room = size - len(GAP) - 1
+    """Return the most relevant ``lines`` in their order, in at most ``size`` characters."""
+    max_line_length = min(MAX_LINE_LENGTH, size // 3)
+    selected_lines: dict[int, str] = {}
+    room = size - len(GAP_MARKER) - 1
     for number in _rank_lines(lines):
-        if number in kept or not 0 <= number < len(lines):
+        if number in selected_lines or not 0 <= number < len(lines):
             continue
-        line = lines[number] if len(lines[number]) <= longest else lines[number][:longest] + "…"
-        neighbours = (number - 1 in kept) + (number + 1 in kept)
+        line = (
+            lines[number]
+            if len(lines[number]) <= max_line_length
+            else lines[number][:max_line_length] + "…"
+        )
+        neighbours = (number - 1 in selected_lines) + (number + 1 in selected_lines)
         new_gaps = 1 - neighbours
-        room -= len(line) + 1 + new_gaps * (len(GAP) + 1)
+        room -= len(line) + 1 + new_gaps * (len(GAP_MARKER) + 1)
         if room < 0:
             break
-        kept[number] = line
-    shown = []
-    for number in sorted(kept):
-        if number > 0 and number - 1 not in kept and kept[number] != GAP:
-            shown.append(GAP)
-        shown.append(kept[number])
-    return "\n".join(shown)
+        selected_lines[number] = line
+    output_lines = []
+    for number in sorted(selected_lines):
+        if number > 0 and number - 1 not in selected_lines and selected_lines[number] != GAP_MARKER:
+            output_lines.append(GAP_MARKER)
+        output_lines.append(selected_lines[number])
+    return "\n".join(output_lines)
 
 
 def _rank_lines(lines: Sequence[str]) -> Iterator[int]:
-    """Yield the numbers of the lines, the most telling first. Some come twice, and some do not exist."""
+    """Yield the indexes of ``lines``, the most relevant first. Some indexes come twice, and some are out of range."""
     backwards = range(len(lines) - 1, -1, -1)
-    errors = [number for number, line in enumerate(lines) if line.startswith(ERROR)]
-    suspicious = [number for number, line in enumerate(lines) if _SUSPICIOUS.search(line)]
+    errors = [number for number, line in enumerate(lines) if line.startswith(ERROR_PREFIX)]
+    suspicious = [number for number, line in enumerate(lines) if _FAILURE_HINT.search(line)]
     # The first failure is often the cause of the others, and the last lines often sum them up.
-    suspects = [*errors[:FIRST_ERRORS], *suspicious[:FIRST_ERRORS], *suspicious[-FIRST_ERRORS:]]
+    suspects = [
+        *errors[:MAX_RANKED_ERRORS],
+        *suspicious[:MAX_RANKED_ERRORS],
+        *suspicious[-MAX_RANKED_ERRORS:],
+    ]
     yield from backwards[:2]
     yield from (*errors[:1], *suspicious[:1])
-    yield from backwards[:LAST_LINES]
+    yield from backwards[:TAIL_LINE_COUNT]
     yield 0  # the step's command
     yield from suspects
     for distance in (1, -1, 2, -2, 3, 4, 5):

@@ -5,18 +5,18 @@ https://docs.github.com/rest/commits/commits#compare-two-commits
 
 from bot.github.objects import Shape
 from bot.github.port import Call, Outcome
-from bot.github.reader import parsed, repository_path, segment
+from bot.github.reader import build_repository_path, parse_answer, quote_path_segment
 from bot.vocabulary import InstallationId, RepoName
 
-MOST_FILES = 300
-"""GitHub lists no more files of a comparison, and does not say that there are more."""
+MAX_COMPARISON_FILES = 300
+"""The greatest number of files that GitHub lists for a comparison. It does not say that there are more."""
 
 
 class CommitId(Shape):
     sha: str
 
 
-class PullEnds(Shape):
+class PullCommitRange(Shape):
     """The two commits between which a pull request has its changes."""
 
     base: CommitId
@@ -39,40 +39,49 @@ class Commit(Shape):
 
 
 class ChangedFile(Shape):
-    """``patch``: its hunks. GitHub leaves them out for binary files and large changes."""
+    """A file that differs between two commits."""
 
     filename: str
     status: str
     additions: int
     deletions: int
     patch: str | None = None
+    """The hunks of the file's diff. GitHub leaves them out for binary files and large changes."""
     previous_filename: str | None = None
 
 
 class Comparison(Shape):
-    """``commits``: at most 250, the oldest first."""
+    """The commits and the changed files between two commits."""
 
     total_commits: int
     commits: tuple[Commit, ...]
+    """At most 250 commits, the oldest first."""
     files: tuple[ChangedFile, ...] = ()
 
 
-def pull_ends_call(installation: InstallationId, repo: RepoName, number: int) -> Call:
-    """https://docs.github.com/rest/pulls/pulls#get-a-pull-request."""
-    return Call(installation, "GET", f"{repository_path(repo)}/pulls/{number}")
+def build_pull_commit_range_call(installation: InstallationId, repo: RepoName, number: int) -> Call:
+    """Build the request for a pull request, in order to learn its base and head commits.
+
+    https://docs.github.com/rest/pulls/pulls#get-a-pull-request
+    """
+    return Call(installation, "GET", f"{build_repository_path(repo)}/pulls/{number}")
 
 
-def read_pull_ends(outcome: Outcome) -> PullEnds:
-    """Raises Outage."""
-    return parsed(outcome, PullEnds, "a pull request")
+def read_pull_commit_range(outcome: Outcome) -> PullCommitRange:
+    """Return the base and head commits of the pull request. Raises Outage."""
+    return parse_answer(outcome, PullCommitRange, "a pull request")
 
 
-def comparison_call(installation: InstallationId, repo: RepoName, base: str, head: str) -> Call:
-    """Ask what ``head`` has changed since it parted from ``base``. The client does not keep the large answer."""
-    path = f"{repository_path(repo)}/compare/{segment(base)}...{segment(head)}"
+def build_comparison_call(
+    installation: InstallationId, repo: RepoName, base: str, head: str
+) -> Call:
+    """Build the request for what ``head`` has changed since it diverged from ``base``. The client does not
+    cache the large answer.
+    """
+    path = f"{build_repository_path(repo)}/compare/{quote_path_segment(base)}...{quote_path_segment(head)}"
     return Call(installation, "GET", path, etag="")
 
 
 def read_comparison(outcome: Outcome) -> Comparison:
-    """Raises Outage."""
-    return parsed(outcome, Comparison, "a diff")
+    """Return the commits and changed files of a comparison. Raises Outage."""
+    return parse_answer(outcome, Comparison, "a diff")

@@ -6,14 +6,22 @@ https://docs.github.com/rest/repos/contents#get-repository-content
 from base64 import b64decode
 from typing import Any
 
-from bot.github.objects import Shape, parse, unexpected
+from bot.github.objects import Shape, build_unexpected_answer_error, parse_shape
 from bot.github.port import Call, Outcome
-from bot.github.reader import good, repository_path, segment, spoken
+from bot.github.reader import (
+    build_repository_path,
+    quote_path_segment,
+    require_answer,
+    require_success,
+)
 from bot.vocabulary import InstallationId, RepoName
 
-MOST_SENT = 1_000_000
-_NO_FILE = (404, 410, 451)
-"""Not 403, which means that the App lacks the permission."""
+MAX_CONTENT_BYTES = 1_000_000
+"""The size of the largest file whose contents GitHub sends."""
+_NO_FILE_STATUSES = (404, 410, 451)
+"""The statuses that mean that there is no such file. 403 is not among them, since it means that the App lacks
+the permission.
+"""
 
 
 class _File(Shape):
@@ -22,34 +30,45 @@ class _File(Shape):
     content: str | None = None
 
 
-def contents_call(
+def build_contents_call(
     installation: InstallationId, repo: RepoName, path: str, ref: str | None = None
 ) -> Call:
-    """``ref``: a branch or a commit; without it, the default branch."""
+    """Build the request for the file at ``path``. ``ref`` is a branch or a commit; without it, the default
+    branch is read.
+    """
     query = () if ref is None else (("ref", ref),)
-    quoted = "/".join(map(segment, path.split("/")))
-    return Call(installation, "GET", f"{repository_path(repo)}/contents/{quoted}", query)
+    quoted = "/".join(map(quote_path_segment, path.split("/")))
+    return Call(installation, "GET", f"{build_repository_path(repo)}/contents/{quoted}", query)
 
 
 def read_contents(outcome: Outcome) -> bytes | None:
-    """The contents; ``None`` if there is no such file. Raises Outage.
+    """Return the contents of the file, or None if there is no such file. Raises Outage.
 
-    GitHub sends nothing of files above 1 MB; then these are as many zeros as it would send at most.
+    GitHub sends nothing of a file above 1 MB. For such a file the result is ``MAX_CONTENT_BYTES`` zero bytes.
     """
-    answer = spoken(outcome, "a file")
-    return None if answer.status in _NO_FILE else read_body(good(answer, "a file").body)
+    answer = require_answer(outcome, "a file")
+    return (
+        None
+        if answer.status in _NO_FILE_STATUSES
+        else decode_file_contents(require_success(answer, "a file").body)
+    )
 
 
-def read_body(body: Any) -> bytes | None:
-    """The same for the body of a successful answer."""
+def decode_file_contents(body: Any) -> bytes | None:
+    """Return the contents of the file in the body of a successful answer, or None if it is not a file. Raises Outage.
+
+    A file above 1 MB is treated as in ``read_contents``.
+    """
     if isinstance(body, list):
         return None  # a folder has this name
-    file = parse(body, _File, "a file")
+    file = parse_shape(body, _File, "a file")
     if file.type != "file":
         return None
     if file.encoding is None or (file.encoding == "base64" and file.content is None):
-        raise unexpected("a file", "it has no content")
+        raise build_unexpected_answer_error("a file", "it has no content")
     try:
-        return b64decode(file.content or "") if file.encoding == "base64" else bytes(MOST_SENT)
+        return (
+            b64decode(file.content or "") if file.encoding == "base64" else bytes(MAX_CONTENT_BYTES)
+        )
     except ValueError:
-        raise unexpected("a file", "its content is not in base64") from None
+        raise build_unexpected_answer_error("a file", "its content is not in base64") from None

@@ -6,33 +6,41 @@ https://docs.github.com/rest/git/trees#get-a-tree. ``contents.py`` reads a singl
 from collections.abc import Mapping, Sequence
 
 from bot.frozen import dataclass
-from bot.github.objects import Shape, parse, unexpected
-from bot.github.port import GRAPHQL, Call, Outcome
-from bot.github.reader import good, parsed, repository_path, segment, spoken
+from bot.github.objects import Shape, build_unexpected_answer_error, parse_shape
+from bot.github.port import GRAPHQL_PATH, Call, Outcome
+from bot.github.reader import (
+    build_repository_path,
+    parse_answer,
+    quote_path_segment,
+    require_answer,
+    require_success,
+)
 from bot.vocabulary import InstallationId, RepoName
 
 DEFAULT_BRANCH = "HEAD"
-_NO_COMMIT = (404, 409, 410, 451)
-"""409 is for an empty repository. Not 403, which means that the token lacks the permission."""
-_LINK_MODE = "120000"
+_NO_COMMIT_STATUSES = (404, 409, 410, 451)
+"""The statuses that mean that there is no such commit. 409 is for an empty repository.
+
+403 is not among them, since it means that the token lacks the permission.
+"""
+_SYMLINK_MODE = "120000"
 
 
 @dataclass(frozen=True, slots=True)
-class Tree:
-    """``sizes``: the bytes of each file, by its path. It has no folders, submodules or symbolic links.
-
-    ``is_complete`` is false if GitHub cut the list, which it does at 100,000 entries.
-    """
+class FileTree:
+    """The files of a repository at one commit, without folders, submodules and symbolic links."""
 
     sizes: Mapping[str, int]
+    """The size of each file in bytes, by its path."""
     is_complete: bool = True
+    """False if GitHub truncated the list, which it does at 100,000 entries."""
 
 
 class _Commit(Shape):
     sha: str
 
 
-class _Entry(Shape):
+class _TreeEntry(Shape):
     path: str
     mode: str
     type: str
@@ -40,7 +48,7 @@ class _Entry(Shape):
 
 
 class _Tree(Shape):
-    tree: list[_Entry]
+    tree: list[_TreeEntry]
     truncated: bool = False
 
 
@@ -49,42 +57,44 @@ class _Blob(Shape, rename="camel"):
     is_truncated: bool = False
 
 
-def newest_commit_call(
+def build_newest_commit_call(
     installation: InstallationId, repo: RepoName, ref: str | None = None
 ) -> Call:
-    """Ask for the newest commit of the default branch, or of the branch, tag or commit ``ref``."""
+    """Build the request for the newest commit of the default branch, or of the branch, tag or commit ``ref``."""
     query = (("per_page", "1"), *([("sha", ref)] if ref else []))
-    return Call(installation, "GET", f"{repository_path(repo)}/commits", query)
+    return Call(installation, "GET", f"{build_repository_path(repo)}/commits", query)
 
 
 def read_newest_commit(outcome: Outcome) -> str | None:
     """Return the commit's id; ``None`` if the repository is empty or gone. Raises Outage."""
-    if spoken(outcome, "a commit").status in _NO_COMMIT:
+    if require_answer(outcome, "a commit").status in _NO_COMMIT_STATUSES:
         return None
-    commits = parsed(outcome, list[_Commit], "a commit")
+    commits = parse_answer(outcome, list[_Commit], "a commit")
     return commits[0].sha if commits else None
 
 
-def tree_call(installation: InstallationId, repo: RepoName, commit: str = DEFAULT_BRANCH) -> Call:
-    """Ask for all files at ``commit``."""
-    path = f"{repository_path(repo)}/git/trees/{segment(commit)}"
+def build_tree_call(
+    installation: InstallationId, repo: RepoName, commit: str = DEFAULT_BRANCH
+) -> Call:
+    """Build the request for the list of all files at ``commit``."""
+    path = f"{build_repository_path(repo)}/git/trees/{quote_path_segment(commit)}"
     return Call(installation, "GET", path, (("recursive", "1"),))
 
 
-def read_tree(outcome: Outcome) -> Tree:
-    """Return the files; none if the repository is empty or gone. Raises Outage."""
-    if spoken(outcome, "a list of files").status in _NO_COMMIT:
-        return Tree({})
-    tree = parsed(outcome, _Tree, "a list of files")
-    files = (entry for entry in tree.tree if entry.type == "blob" and entry.mode != _LINK_MODE)
-    return Tree({file.path: file.size for file in files}, is_complete=not tree.truncated)
+def read_tree(outcome: Outcome) -> FileTree:
+    """Return the listed files, or no files if the repository is empty or gone. Raises Outage."""
+    if require_answer(outcome, "a list of files").status in _NO_COMMIT_STATUSES:
+        return FileTree({})
+    tree = parse_answer(outcome, _Tree, "a list of files")
+    files = (entry for entry in tree.tree if entry.type == "blob" and entry.mode != _SYMLINK_MODE)
+    return FileTree({file.path: file.size for file in files}, is_complete=not tree.truncated)
 
 
-def texts_call(
+def build_file_texts_call(
     installation: InstallationId, repo: RepoName, commit: str, paths: Sequence[str]
 ) -> Call:
-    """Ask for the texts of the files at ``paths``."""
-    files = {f"f{place}": f"{commit}:{path}" for place, path in enumerate(paths)}
+    """Build the GraphQL request for the texts of the files at ``paths``."""
+    files = {f"f{index}": f"{commit}:{path}" for index, path in enumerate(paths)}
     declared = "".join(f", ${name}: String!" for name in files)
     fields = " ".join(
         f"{name}: object(expression: ${name}) {{ ... on Blob {{ text isTruncated }} }}"
@@ -95,18 +105,20 @@ def texts_call(
         f"{{ repository(owner: $owner, name: $name) {{ {fields} }} }}"
     )
     variables = {"owner": repo.owner, "name": repo.name, **files}
-    return Call(installation, "POST", GRAPHQL, body={"query": query, "variables": variables})
+    return Call(installation, "POST", GRAPHQL_PATH, body={"query": query, "variables": variables})
 
 
-def read_texts(outcome: Outcome, paths: Sequence[str]) -> dict[str, str | None]:
-    """Return the text of each path; ``None`` if it is missing, no text, or too large for GitHub. Raises Outage."""
-    match good(spoken(outcome, "files"), "files").body:
+def read_file_texts(outcome: Outcome, paths: Sequence[str]) -> dict[str, str | None]:
+    """Return the text of each path, with None for a file that is missing, is not text, or is too large for
+    GitHub. Raises Outage.
+    """
+    match require_success(require_answer(outcome, "files"), "files").body:
         case {"data": {"repository": dict(fields)}}:
-            blobs = parse(fields, dict[str, _Blob | None], "files")
+            blobs = parse_shape(fields, dict[str, _Blob | None], "files")
         case _:
-            raise unexpected("files", "it has no repository")
+            raise build_unexpected_answer_error("files", "it has no repository")
     texts = {}
-    for place, path in enumerate(paths):
-        blob = blobs.get(f"f{place}")
+    for index, path in enumerate(paths):
+        blob = blobs.get(f"f{index}")
         texts[path] = blob.text if blob and not blob.is_truncated else None
     return texts

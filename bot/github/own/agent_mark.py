@@ -1,6 +1,6 @@
-"""The hidden line that gives the origin ``agent`` to a text which the runner posts with a person's account.
+"""Writes and detects the hidden line that marks a text as an agent's when the runner posts it with a person's account.
 
-It needs no key, since it can only lower the trust in a text.
+Such a text gets the origin ``agent``. The mark needs no key, since it can only lower the trust in a text.
 """
 
 import re
@@ -8,8 +8,10 @@ import re
 _MARK = re.compile(r"^<!-- ecos-run:agent [0-9a-f]+ -->", re.MULTILINE)
 
 
-def write_agent_mark(digest: str) -> str:
-    """Return the line. With ``digest``, the runner recognises what it has posted."""
+def render_agent_mark(digest: str) -> str:
+    """Return the hidden line that marks a text as an agent's. By its ``digest`` the runner recognises what it
+    has posted.
+    """
     return f"<!-- ecos-run:agent {digest} -->"
 
 

@@ -1,6 +1,7 @@
 """Puts a bot's account in place of the user's wherever GitHub's JSON shows something that ecos did.
 
-What is passed in is never changed. An object of an unexpected shape is left as it is, for its reader to refuse.
+The JSON that is passed in is never changed. An object of an unexpected shape is left as it is, so that the
+code that parses it can refuse it.
 """
 
 import json
@@ -9,34 +10,35 @@ from typing import Any, TypeVar
 
 from bot.errors import Outage
 from bot.github.changes import IssueEvent, Json
-from bot.github.objects import Account, Id, Shape, instant, parse
-from bot.github.own.authorship import Authorship, Deed, Text, Writer
-from bot.github.own.deeds import Deeds, edited, split
-from bot.github.own.lookout import Lookout, Sighting
-from bot.github.own.seal import SIGN, seal_in
-from bot.github.own.writer_mark import WRITER_SIGN, read_writer_mark, remove_writer_mark
+from bot.github.objects import Account, Id, Shape, parse_shape, to_instant
+from bot.github.own.authorship import Authorship, ObservedChange, ObservedText, TrueAuthor
+from bot.github.own.deeds import WriteKeyBuilder, build_edit_key, split_issues_path
+from bot.github.own.lookout import MarkSighting, RivalDetector
+from bot.github.own.seal import SEAL_PREFIX, find_seal
+from bot.github.own.writer_mark import WRITER_MARK_PREFIX, read_writer_mark, remove_writer_mark
 from bot.github.thumbs import Reaction
-from bot.github.writes.marker import remove_counted
+from bot.github.writes.marker import blank_counted_commands_mark
 from bot.record.observed import OTHER_STAND_IN_USER_ID, STAND_IN_USER_ID
 from bot.text.section import strip_sections
 from bot.vocabulary import Instant, IssueRef, UserId
 
 T = TypeVar("T")
-SLUG = "ecos"
-ACCOUNT = {"id": STAND_IN_USER_ID, "login": f"{SLUG}[bot]", "type": "Bot"}
-ANOTHER = ACCOUNT | {"id": OTHER_STAND_IN_USER_ID}
+STAND_IN_SLUG = "ecos"
+STAND_IN_ACCOUNT = {"id": STAND_IN_USER_ID, "login": f"{STAND_IN_SLUG}[bot]", "type": "Bot"}
+"""The made-up bot account of this ecos when it writes with a user's token."""
+OTHER_ECOS_ACCOUNT = STAND_IN_ACCOUNT | {"id": OTHER_STAND_IN_USER_ID}
 """The made-up account of every other ecos that writes with a user's token."""
-WITH_CREATION = 2_000
-"""Milliseconds by which GitHub may date the labels of a new issue after the issue."""
-_ENDS = ("parent_issue", "sub_issue", "blocked_issue", "blocking_issue")
-_HOLDERS = frozenset(
-    ("data", "nodes", "source", "issue", "comment", "changes", "new_issue", *_ENDS)
+INITIAL_LABEL_DELAY_MS = 2_000
+"""The milliseconds by which GitHub may date the labels of a new issue after the issue itself."""
+_RELATED_ISSUE_FIELDS = ("parent_issue", "sub_issue", "blocked_issue", "blocking_issue")
+_NESTED_FIELDS = frozenset(
+    ("data", "nodes", "source", "issue", "comment", "changes", "new_issue", *_RELATED_ISSUE_FIELDS)
 )
-"""The fields of answers and webhooks in which there may be more to attribute."""
+"""The fields of answers and webhooks that may contain further objects to attribute."""
 
 
-class _Text(Shape):
-    """Only a comment has ``issue_url``."""
+class _IssueOrComment(Shape):
+    """The fields that an issue and a comment have in common. Only a comment has ``issue_url``."""
 
     id: Id
     created_at: datetime
@@ -46,7 +48,7 @@ class _Text(Shape):
     closed_at: datetime | None = None
 
 
-class _Marked(_Text, kw_only=True):
+class _MarkedComment(_IssueOrComment, kw_only=True):
     node_id: str
     updated_at: datetime
 
@@ -62,201 +64,278 @@ class _Edit(Shape, rename="camel"):
 
 
 class Attribution:
-    """Its methods raise Outage if the journal fails. ``user``: whose token is in use now, once that is known.
+    """Rewrites GitHub's answers and webhooks so that a bot's account is the author of what ecos did with a
+    user's token.
 
-    ``inherited``: the comments that an App has seen of those written with a token: the end of the path → their time.
+    Its methods raise Outage if the journal fails.
     """
 
     def __init__(self, authorship: Authorship | None = None) -> None:
         self.authorship = authorship or Authorship()
-        self.deeds = Deeds(self.authorship.repository)
-        self.lookout = Lookout()
+        self.write_keys = WriteKeyBuilder(self.authorship.get_repository_key)
+        self.rival_detector = RivalDetector()
         self.user: UserId | None = None
-        self.inherited: dict[str, Instant] = {}
+        """The user whose token is in use now, once that is known."""
+        self.inherited_comments: dict[str, Instant] = {}
+        """The comments that were written with a token and that an App has seen since: their creation time, by
+        the end of their path.
+        """
 
-    def answer(self, path: str, body: Any) -> Any:
-        """The body of an answer to ``path``; the same object if ecos did nothing in it."""
+    def attribute_body(self, path: str, body: Any) -> Any:
+        """Return the body of an answer to ``path`` with ecos's writes attributed to its bot account.
+
+        If the body shows nothing that ecos did, the same object is returned.
+        """
         if isinstance(body, list):
-            oldest_first = sorted(range(len(body)), key=lambda place: _id(body[place]))
-            entries = {place: self.answer(path, body[place]) for place in oldest_first}
-            same = all(entry is body[place] for place, entry in entries.items())
-            return body if same else [entries[place] for place in range(len(body))]
+            oldest_first = sorted(range(len(body)), key=lambda index: _get_id_or_zero(body[index]))
+            entries = {index: self.attribute_body(path, body[index]) for index in oldest_first}
+            is_unchanged = all(entry is body[index] for index, entry in entries.items())
+            return body if is_unchanged else [entries[index] for index in range(len(body))]
         if not isinstance(body, dict):
             return body
-        changes = self._changes(path, body)
-        for field in sorted(_HOLDERS.intersection(body)):
-            if (inner := self.answer(path, body[field])) is not body[field]:
+        changes = self._compute_field_changes(path, body)
+        for field in sorted(_NESTED_FIELDS.intersection(body)):
+            if (inner := self.attribute_body(path, body[field])) is not body[field]:
                 changes[field] = inner
         return body | changes if changes else body
 
-    def webhook(self, payload: bytes) -> bytes:
-        """An App gets the texts that were written with a token, too."""
+    def attribute_webhook(self, payload: bytes) -> bytes:
+        """Return the payload of a webhook with ecos's writes attributed to its bot account.
+
+        This is needed because an App also gets the texts that were written with a token.
+        """
         journal = self.authorship.journal
-        is_marked = SIGN.encode() in payload or WRITER_SIGN.encode() in payload
+        is_marked = SEAL_PREFIX.encode() in payload or WRITER_MARK_PREFIX.encode() in payload
         if not (journal and journal.users) and not is_marked:
             return payload
         try:
             event = json.loads(payload)
-            attributed = self.answer("", event)
+            attributed = self.attribute_body("", event)
         except (ValueError, RecursionError):
             return payload
         return payload if attributed is event else json.dumps(attributed).encode()
 
-    def _changes(self, path: str, shown: Json) -> Json:
-        if "editor" in shown:
-            return self._edit(shown)
-        if "event" in shown:
-            return self._event(shown)
+    def _compute_field_changes(self, path: str, json_object: Json) -> Json:
+        """Return the fields to replace in one JSON object, which may be an edit, an event, a reaction, an
+        issue or a comment.
+        """
+        if "editor" in json_object:
+            return self._attribute_edit(json_object)
+        if "event" in json_object:
+            return self._attribute_event(json_object)
         if path.endswith("/reactions"):
-            return self._reaction(path, shown)
-        changes = self._text(shown) | self._closing(shown)
-        return changes | self._take_writer_mark(shown, changes.get("body", shown.get("body")))
+            return self._attribute_reaction(path, json_object)
+        changes = self._attribute_text(json_object) | self._attribute_closing(json_object)
+        return changes | self._strip_writer_mark(
+            json_object, changes.get("body", json_object.get("body"))
+        )
 
-    def _take_writer_mark(self, shown: Json, body: object) -> Json:
-        """Remove the mark from a comment of ecos's account, and show it to the lookout. No other code sees it."""
-        if not isinstance(body, str) or WRITER_SIGN not in body:
+    def _strip_writer_mark(self, json_object: Json, body: object) -> Json:
+        """Return the change that removes the writer mark from a comment of ecos's account, and report the
+        mark to the rival detector.
+
+        No other code sees the mark.
+        """
+        if not isinstance(body, str) or WRITER_MARK_PREFIX not in body:
             return {}
-        comment = _read(shown, _Marked)
-        item = item_of(shown)
+        comment = _try_parse(json_object, _MarkedComment)
+        item = find_item_ref(json_object)
         app = self.authorship.state().app
         account = self.user or (app.user if app else None)
         if comment is None or not comment.issue_url or item is None or account is None:
             return {}
         author = UserId(comment.user.id)
-        if author != account and not self.authorship.writes_as(author):
+        if author != account and not self.authorship.has_used_token_of(author):
             return {}
-        seal = seal_in(comment.body or "")
-        mark = read_writer_mark(seal.removed() if seal else body, item.repo)
+        seal = find_seal(comment.body or "")
+        mark = read_writer_mark(seal.strip_seal() if seal else body, item.repo)
         if mark is not None:
-            times = instant(comment.created_at), instant(comment.updated_at)
-            self.lookout.see(Sighting(item, comment.node_id, author, account, *times, mark))
+            times = to_instant(comment.created_at), to_instant(comment.updated_at)
+            self.rival_detector.report_sighting(
+                MarkSighting(item, comment.node_id, author, account, *times, mark)
+            )
         return {"body": remove_writer_mark(body)}
 
-    def _text(self, shown: Json) -> Json:
-        """A comment loses its seal, so it reads as an App's. An issue keeps it: ecos writes its body back."""
-        match shown:
+    def _attribute_text(self, json_object: Json) -> Json:
+        """Return the fields to replace in a comment or an issue if this or another ecos wrote it.
+
+        A comment of this ecos loses its seal, so that it reads like an App's. An issue keeps its seal, since
+        ecos writes its body back.
+        """
+        match json_object:
             case {"body": str(body), "user": {"type": "User"}}:
-                marked = "<!-- ecos:" in body
+                has_marker = "<!-- ecos:" in body
             case _:
-                marked = False
-        if not (marked or self._is_user(shown.get("user"))) or (text := text_in(shown)) is None:
+                has_marker = False
+        if (
+            not (has_marker or self._is_token_account(json_object.get("user")))
+            or (text := parse_observed_text(json_object)) is None
+        ):
             return {}
-        match self.authorship.writer(text):
-            case Writer.PERSON:
+        match self.authorship.identify_author(text):
+            case TrueAuthor.PERSON:
                 return {}
-            case Writer.ANOTHER:
-                if self.authorship.writes_as(text.by):
-                    return {"user": ANOTHER}
+            case TrueAuthor.ANOTHER:
+                if self.authorship.has_used_token_of(text.by):
+                    return {"user": OTHER_ECOS_ACCOUNT}
                 # Anybody can make such a seal, and only this account says which commands count.
-                return {"user": ANOTHER, "body": remove_counted(shown["body"])}
-            case Writer.ECOS:
+                return {
+                    "user": OTHER_ECOS_ACCOUNT,
+                    "body": blank_counted_commands_mark(json_object["body"]),
+                }
+            case TrueAuthor.ECOS:
                 if self.user is None and text.comment:
-                    self.inherited[text.places[-1]] = text.created
-                unsealed = {"body": text.seal.removed()} if text.seal and text.comment else {}
-                return {"user": self._account(), **unsealed}
+                    self.inherited_comments[text.write_paths[-1]] = text.created
+                unsealed = {"body": text.seal.strip_seal()} if text.seal and text.comment else {}
+                return {"user": self._get_bot_account(), **unsealed}
 
-    def _closing(self, issue: Json) -> Json:
-        read = _read(issue, _Text) if self._is_user(issue.get("closed_by")) else None
-        if read is None or read.closed_at is None or (item := item_of(issue)) is None:
+    def _attribute_closing(self, issue: Json) -> Json:
+        """Return the change of ``closed_by`` if ecos closed ``issue``."""
+        parsed_issue = (
+            _try_parse(issue, _IssueOrComment)
+            if self._is_token_account(issue.get("closed_by"))
+            else None
+        )
+        if (
+            parsed_issue is None
+            or parsed_issue.closed_at is None
+            or (item := find_item_ref(issue)) is None
+        ):
             return {}
-        at = instant(read.closed_at)
-        deed = Deed(issue["closed_by"]["id"], self.deeds.at(item, "closed"), at, at)
-        return {"closed_by": self._account()} if self._did(deed) else {}
+        closed_at = to_instant(parsed_issue.closed_at)
+        change = ObservedChange(
+            issue["closed_by"]["id"],
+            self.write_keys.build_change_key(item, "closed"),
+            closed_at,
+            closed_at,
+        )
+        return {"closed_by": self._get_bot_account()} if self._was_done_by_ecos(change) else {}
 
-    def _event(self, shown: Json) -> Json:
-        """For an assignment, GitHub may name the assignee as the actor. A closing is known by its time."""
-        field = "assigner" if shown.get("assigner") else "actor"
-        event = _read(shown, IssueEvent) if self._is_user(shown.get(field)) else None
-        if event is None or (item := item_of(shown.get("issue"))) is None:
+    def _attribute_event(self, json_object: Json) -> Json:
+        """Return the change of an issue event's actor if ecos caused the event.
+
+        For an assignment, GitHub may name the assignee as the actor. A closing is identified by its time, not
+        by the event's id.
+        """
+        field = "assigner" if json_object.get("assigner") else "actor"
+        event = (
+            _try_parse(json_object, IssueEvent)
+            if self._is_token_account(json_object.get(field))
+            else None
+        )
+        if event is None or (item := find_item_ref(json_object.get("issue"))) is None:
             return {}
-        at = instant(event.created_at)
-        what = self.deeds.of_event(item, event)
-        deed = Deed(shown[field]["id"], what, at, at if event.event == "closed" else event.id)
-        is_own = self._did(deed) or self._came_with_own_issue(event, shown["issue"])
-        return dict.fromkeys(("actor", field), self._account()) if is_own else {}
+        created_at = to_instant(event.created_at)
+        write_key = self.write_keys.build_key_for_event(item, event)
+        change = ObservedChange(
+            json_object[field]["id"],
+            write_key,
+            created_at,
+            created_at if event.event == "closed" else event.id,
+        )
+        is_own = self._was_done_by_ecos(change) or self._is_initial_label_of_own_issue(
+            event, json_object["issue"]
+        )
+        return dict.fromkeys(("actor", field), self._get_bot_account()) if is_own else {}
 
-    def _came_with_own_issue(self, event: IssueEvent, issue: Json) -> bool:
-        """Whether ecos set this label as it filed the issue. As the user's label, it would approve the text."""
-        text = text_in(issue) if event.event == "labeled" else None
-        if text is None or instant(event.created_at) > text.created + WITH_CREATION:
+    def _is_initial_label_of_own_issue(self, event: IssueEvent, issue: Json) -> bool:
+        """Return whether ``event`` is a label that ecos set as it filed the issue.
+
+        If that label were taken for the user's, it would approve the issue's text.
+        """
+        text = parse_observed_text(issue) if event.event == "labeled" else None
+        if text is None or to_instant(event.created_at) > text.created + INITIAL_LABEL_DELAY_MS:
             return False
-        return self.authorship.writer(text) is Writer.ECOS
+        return self.authorship.identify_author(text) is TrueAuthor.ECOS
 
-    def _reaction(self, path: str, shown: Json) -> Json:
-        """Only those of the account in use: nobody can take back another's."""
-        reaction = _read(shown, Reaction)
-        where = split(path)
-        if not (reaction and where and reaction.user and reaction.user.id == self.user):
+    def _attribute_reaction(self, path: str, json_object: Json) -> Json:
+        """Return the change of a reaction's user if ecos added the reaction.
+
+        Only reactions of the account in use are attributed, since nobody can take back the reaction of
+        another account.
+        """
+        reaction = _try_parse(json_object, Reaction)
+        location = split_issues_path(path)
+        if not (reaction and location and reaction.user and reaction.user.id == self.user):
             return {}
-        what = self.deeds.reacted(*where, reaction.content)
-        deed = Deed(reaction.user.id, what, instant(reaction.created_at), reaction.id)
-        return {"user": self._account()} if self._did(deed) else {}
+        write_key = self.write_keys.build_reaction_key(*location, reaction.content)
+        change = ObservedChange(
+            reaction.user.id, write_key, to_instant(reaction.created_at), reaction.id
+        )
+        return {"user": self._get_bot_account()} if self._was_done_by_ecos(change) else {}
 
-    def _edit(self, node: Json) -> Json:
-        edit = _read(node, _Edit)
+    def _attribute_edit(self, node: Json) -> Json:
+        """Return the change of a GraphQL node's editor if ecos made the last edit."""
+        edit = _try_parse(node, _Edit)
         if edit is None:
             return {}
-        at = instant(edit.last_edited_at)
-        me = self._account()
-        if not self._did(Deed(edit.editor.database_id, edited(edit.body), at, at)):
+        edited_at = to_instant(edit.last_edited_at)
+        bot_account = self._get_bot_account()
+        if not self._was_done_by_ecos(
+            ObservedChange(edit.editor.database_id, build_edit_key(edit.body), edited_at, edited_at)
+        ):
             return {}
-        login = me["login"].removesuffix("[bot]")
-        return {"editor": {"__typename": "Bot", "login": login, "databaseId": me["id"]}}
+        login = bot_account["login"].removesuffix("[bot]")
+        return {"editor": {"__typename": "Bot", "login": login, "databaseId": bot_account["id"]}}
 
-    def _did(self, deed: Deed) -> bool:
-        return self.authorship.writer(deed) is Writer.ECOS
+    def _was_done_by_ecos(self, change: ObservedChange) -> bool:
+        return self.authorship.identify_author(change) is TrueAuthor.ECOS
 
-    def _is_user(self, account: object) -> bool:
-        return self.authorship.writes_as(_id(account))
+    def _is_token_account(self, account: object) -> bool:
+        """Return whether ecos writes, or once wrote, with the token of ``account``."""
+        return self.authorship.has_used_token_of(_get_id_or_zero(account))
 
-    def _account(self) -> Json:
-        """The App's, once it has taken over."""
+    def _get_bot_account(self) -> Json:
+        """Return the account to show for ecos: the App's once an App has taken over, and otherwise the made-up one."""
         app = self.authorship.state().app
         if self.user is not None or app is None or app.is_scanning:
-            return ACCOUNT
-        return ACCOUNT | {"id": app.user, "login": f"{app.slug}[bot]"}
+            return STAND_IN_ACCOUNT
+        return STAND_IN_ACCOUNT | {"id": app.user, "login": f"{app.slug}[bot]"}
 
 
-def text_in(shown: object) -> Text | None:
-    """A comment of a thread, or an issue. ecos writes no pull requests and no reviews."""
-    read = _read(shown, _Text)
-    item = item_of(shown)
-    if read is None or item is None or not isinstance(shown, dict):
+def parse_observed_text(json_object: object) -> ObservedText | None:
+    """Parse ``json_object`` as an issue or a comment of a thread, or return None.
+
+    Pull requests and reviews give None, since ecos writes neither.
+    """
+    fields = _try_parse(json_object, _IssueOrComment)
+    item = find_item_ref(json_object)
+    if fields is None or item is None or not isinstance(json_object, dict):
         return None
-    if shown.get("pull_request") or "head" in shown:
+    if json_object.get("pull_request") or "head" in json_object:
         return None
-    comment = bool(read.issue_url)
-    seal = seal_in((read.body if comment else strip_sections(read.body)) or "")
-    return Text(
-        by=read.user.id,
+    is_comment = bool(fields.issue_url)
+    seal = find_seal((fields.body if is_comment else strip_sections(fields.body)) or "")
+    return ObservedText(
+        by=fields.user.id,
         item=item,
-        id=read.id,
-        comment=comment,
-        created=instant(read.created_at),
+        id=fields.id,
+        comment=is_comment,
+        created=to_instant(fields.created_at),
         seal=seal,
     )
 
 
-def item_of(shown: object) -> IssueRef | None:
-    """Where a comment or an issue is."""
-    match shown:
+def find_item_ref(json_object: object) -> IssueRef | None:
+    """Return the item that the JSON of an issue or a comment belongs to, or None."""
+    match json_object:
         case {"issue_url": str(address)}:
-            where = split(address)
+            location = split_issues_path(address)
         case {"repository_url": str(address), "number": int(number)}:
-            where = split(f"{address}/issues/{number}")
+            location = split_issues_path(f"{address}/issues/{number}")
         case _:
             return None
-    digits = where[1].removeprefix("issues/") if where else ""
-    return IssueRef(where[0], int(digits)) if where and digits.isdecimal() else None
+    digits = location[1].removeprefix("issues/") if location else ""
+    return IssueRef(location[0], int(digits)) if location and digits.isdecimal() else None
 
 
-def _read(shown: object, shape: type[T]) -> T | None:
+def _try_parse(json_object: object, shape: type[T]) -> T | None:
     try:
-        return parse(shown, shape, "an author")
+        return parse_shape(json_object, shape, "an author")
     except Outage:
         return None
 
 
-def _id(shown: object) -> int:
-    id_ = shown.get("id") if isinstance(shown, dict) else None
+def _get_id_or_zero(json_object: object) -> int:
+    id_ = json_object.get("id") if isinstance(json_object, dict) else None
     return id_ if isinstance(id_, int) else 0

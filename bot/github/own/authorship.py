@@ -1,126 +1,155 @@
-"""Decides who wrote what GitHub shows under a person's name: that person, this ecos, or another one."""
+"""Decides who really wrote what GitHub shows under a person's name: that person, this ecos, or another ecos."""
 
 from collections.abc import Callable
 from enum import Enum, auto
 
 from bot.frozen import dataclass
-from bot.github.own.journal import Journal, Posted
+from bot.github.own.journal import Journal, PostedText
 from bot.github.own.seal import Seal
 from bot.state.kept import find_maintained_comment
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, UserId
 
-ARRIVES = Duration(60_000)
-"""A write is on GitHub within this time, unless its sender falls asleep."""
+MAX_WRITE_DELAY = Duration(60_000)
+"""The time within which a write reaches GitHub, unless the sending machine goes to sleep."""
 
 
-class Writer(Enum):
-    """``ANOTHER``: an ecos with another data folder. Its texts are nobody's words, and this one leaves them alone."""
+class TrueAuthor(Enum):
+    """Who really wrote something that GitHub shows under a person's name."""
 
     PERSON = auto()
     ECOS = auto()
     ANOTHER = auto()
+    """An ecos with another data folder. Its texts count as no person's words, and this ecos leaves them alone."""
 
 
 @dataclass(frozen=True, slots=True)
-class Text:
-    """The body of ``item``, or a ``comment`` on it. ``id``: GitHub's, of either."""
+class ObservedText:
+    """The body of ``item`` or a comment on it, as GitHub shows it."""
 
     by: UserId
     item: IssueRef
     id: int
+    """GitHub's id of the issue or of the comment."""
     comment: bool
+    """Whether the text is a comment and not the item's body."""
     created: Instant
     seal: Seal | None
 
     @property
-    def posted(self) -> Posted:
+    def journal_entry(self) -> PostedText:
+        """The record that stands for this text in the journal."""
         name = f"{'comment' if self.comment else 'issue'} {self.id}"
-        return Posted(name, self.created, str(self.item.repo.casefold()))
+        return PostedText(name, self.created, str(self.item.repo.casefold()))
 
     @property
-    def places(self) -> tuple[str, ...]:
-        """Where ecos would have sent it, as the end of a path."""
+    def write_paths(self) -> tuple[str, ...]:
+        """The ends of the API paths to which ecos would have sent this text."""
         thread = f"issues/{self.item.number}/comments"
         return (thread, f"issues/comments/{self.id}") if self.comment else ("issues",)
 
 
 @dataclass(frozen=True, slots=True)
-class Deed:
-    """A label, an assignment, a closing, a relation, a reaction or an edit. ``what``: see ``deeds.py``."""
+class ObservedChange:
+    """A change that GitHub shows: a label, an assignment, a closing, a relation, a reaction or an edit."""
 
     by: UserId
     what: str
+    """The key that describes the change: see ``write_keys.py``."""
     at: Instant
     id: int
 
 
 class Authorship:
-    """Without a ``journal``, nothing was written with a token from this data folder."""
+    """Decides with the help of the journal and of seals who really wrote a text or made a change.
+
+    Having no ``journal`` means that nothing was written with a token from this data folder.
+    """
 
     def __init__(self, journal: Journal | None = None, state: Callable[[], State] = State) -> None:
         self.journal = journal
         self.state = state
 
-    def writer(self, shown: Text | Deed) -> Writer:
-        """Pass older things first: of two that one write explains, the first counts. Raises Outage."""
-        journal = self.journal
-        if isinstance(shown, Deed):
-            done = (
-                self.writes_as(shown.by)
-                and journal
-                and journal.claim(shown.what, shown.at, shown.id)
-            )
-            return Writer.ECOS if done else Writer.PERSON
-        seal = shown.seal
-        holder = journal.holder(seal.mac) if journal and seal else None
-        if self._has_its_id(shown) or self._proves(shown, holder):
-            self.note(shown)
-            return Writer.ECOS
-        # Its age does not matter: a laptop can fall asleep between sealing a text and sending it.
-        foreign = seal and not holder and seal.intact
-        return Writer.ANOTHER if foreign else Writer.PERSON
+    def identify_author(self, observed: ObservedText | ObservedChange) -> TrueAuthor:
+        """Return who really wrote a text or made a change, and record it in the journal if ecos did. Raises Outage.
 
-    def writes_as(self, user: object) -> bool:
-        """Whether ecos writes, or once wrote, with the token of ``user``."""
+        Pass older things first: if one write of ecos could explain two of them, the first counts as that
+        write.
+        """
+        journal = self.journal
+        if isinstance(observed, ObservedChange):
+            is_own = (
+                self.has_used_token_of(observed.by)
+                and journal
+                and journal.match_write(observed.what, observed.at, observed.id)
+            )
+            return TrueAuthor.ECOS if is_own else TrueAuthor.PERSON
+        seal = observed.seal
+        first_with_seal = journal.find_first_text_with_seal(seal.mac) if journal and seal else None
+        if self._is_known_own_text(observed) or self._is_proven_own_by_seal(
+            observed, first_with_seal
+        ):
+            self.record_own_text(observed)
+            return TrueAuthor.ECOS
+        # Its age does not matter: a laptop can fall asleep between sealing a text and sending it.
+        is_foreign = seal and not first_with_seal and seal.is_intact
+        return TrueAuthor.ANOTHER if is_foreign else TrueAuthor.PERSON
+
+    def has_used_token_of(self, user: object) -> bool:
+        """Return whether ecos writes, or once wrote, with the token of ``user``."""
         return self.journal is not None and user in self.journal.users
 
-    def note(self, own: Text) -> None:
-        """From now on it is known by its id, and another text with its seal is a copy. Raises Outage."""
-        if self.journal is not None:
-            self.journal.add_text(own.posted, own.seal.mac if own.seal else "")
+    def record_own_text(self, text: ObservedText) -> None:
+        """Record in the journal that ecos wrote ``text``. Raises Outage.
 
-    def repository(self, name: RepoName) -> str:
-        """What stands for a repository in the journal: if possible its id, which outlasts its name and its leaving."""
+        From now on the text is known by its id, and another text with its seal is a copy.
+        """
+        if self.journal is not None:
+            self.journal.add_text(text.journal_entry, text.seal.mac if text.seal else "")
+
+    def get_repository_key(self, name: RepoName) -> str:
+        """Return the key that stands for a repository in the journal.
+
+        If possible this is its id, which stays the same when the repository is renamed or no longer served.
+        """
         state = self.state()
         folded = name.casefold()
         return str(state.names.get(folded) or state.former.get(folded) or folded)
 
-    def _has_its_id(self, text: Text) -> bool:
-        """The ledger has the ids of roll-ups, also if the journal is lost."""
-        if self.journal is not None and self.journal.has_text(text.posted.name):
+    def _is_known_own_text(self, text: ObservedText) -> bool:
+        """Return whether the id of ``text`` is on record as that of a text by ecos.
+
+        The ledger has the ids of roll-ups, even if the journal is lost.
+        """
+        if self.journal is not None and self.journal.has_text(text.journal_entry.name):
             return True
         state = self.state()
-        home = state.resolve_repository_name(text.item.repo) if text.comment else None
-        if home is None:
+        repository = state.resolve_repository_name(text.item.repo) if text.comment else None
+        if repository is None:
             return False
         return (
-            find_maintained_comment(IssueId(home.snapshot.id, text.item.number), state) == text.id
+            find_maintained_comment(IssueId(repository.snapshot.id, text.item.number), state)
+            == text.id
         )
 
-    def _proves(self, text: Text, holder: Posted | None) -> bool:
-        """Whether the seal shows that a text with an unknown id is ecos's."""
+    def _is_proven_own_by_seal(
+        self, text: ObservedText, first_with_seal: PostedText | None
+    ) -> bool:
+        """Return whether its seal shows that a text with an unknown id is ecos's."""
         journal = self.journal
         seal = text.seal
         if journal is None or seal is None or text.by not in journal.users:
             return False
-        if holder is not None:  # A copy is younger, but a transferred text keeps its time.
-            return holder.created == text.created and holder.repo != text.posted.repo
-        is_in_time = text.created <= seal.at + ARRIVES
-        if any(seal.is_made_with(journal.key, place) for place in text.places):
+        if first_with_seal is not None:  # A copy is younger, but a transferred text keeps its time.
+            return (
+                first_with_seal.created == text.created
+                and first_with_seal.repo != text.journal_entry.repo
+            )
+        is_in_time = text.created <= seal.at + MAX_WRITE_DELAY
+        if any(seal.is_made_with(journal.key, path) for path in text.write_paths):
             # Its answer never came, or the journal is from a backup. A request can arrive after a night's sleep.
-            return is_in_time or seal.intact
-        if not text.comment and seal.intact:
+            return is_in_time or seal.is_intact
+        if not text.comment and seal.is_intact:
             return True  # Another installation of this account filed it, and it must not be filed again.
-        of_a_lost_key = is_in_time and seal.at <= journal.users[text.by]
-        return of_a_lost_key and (seal.intact or text.created >= seal.at - ARRIVES)
+        predates_journal = is_in_time and seal.at <= journal.users[text.by]
+        return predates_journal and (seal.is_intact or text.created >= seal.at - MAX_WRITE_DELAY)

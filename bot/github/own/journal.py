@@ -1,7 +1,7 @@
-"""What ecos wrote with a user's token, and the key of its seals. It has no text and no token.
+"""Stores a record of what ecos wrote with a user's token, and the key of its seals. It stores no text and no token.
 
-It is a file beside the ledger, not a part of the log: the key must stay secret, and a restored ledger must not take
-back what is on GitHub.
+The journal is a file beside the ledger, not a part of the log: the key must stay secret, and restoring a
+ledger must not undo the record of what is on GitHub.
 """
 
 from collections.abc import Callable
@@ -23,66 +23,79 @@ CREATE TABLE IF NOT EXISTS deeds (
 );
 CREATE INDEX IF NOT EXISTS kinds ON deeds (what, earliest);
 """
-ADVICE = "delete it; ecos then knows its earlier comments by their markers"
+RECOVERY_ADVICE = "delete it; ecos then knows its earlier comments by their markers"
 
 
 @dataclass(frozen=True, slots=True)
-class Posted:
-    """A comment or an issue. ``name``: its kind and id, which a transfer may change."""
+class PostedText:
+    """The journal's record of a comment or an issue that ecos posted."""
 
     name: str
+    """The kind and id of the text, which a transfer may change."""
     created: Instant
     repo: str
 
 
 class Journal:
-    """``run`` executes SQL with values. ``fresh_key`` is kept if there is no key yet. All methods raise Outage.
+    """The database of the texts and changes that ecos wrote with a user's token. All methods raise Outage.
 
-    ``users``: the accounts that ecos has written as, and since when this journal knows all of that.
+    ``run`` executes an SQL statement with values. ``fresh_key`` is stored as the key of the seals if there is
+    no key yet.
     """
 
     def __init__(self, run: Callable[..., list[Any]], fresh_key: bytes) -> None:
-        self._run = run
+        self._execute_sql = run
         if not run("SELECT 1 FROM secret"):
             run("INSERT INTO secret VALUES (?)", fresh_key)
         self.key: bytes = run("SELECT key FROM secret")[0][0]
         self.users: dict[UserId, Instant] = dict(run("SELECT id, since FROM users"))
+        """The accounts that ecos has written as, each with the time since which this journal knows all of
+        those writes.
+        """
 
     def add_user(self, user: UserId, now: Instant) -> None:
         if user not in self.users:
-            self._run("INSERT INTO users VALUES (?, ?)", user, now)
+            self._execute_sql("INSERT INTO users VALUES (?, ?)", user, now)
             self.users[user] = now
 
     def has_text(self, name: str) -> bool:
-        return bool(self._run("SELECT 1 FROM texts WHERE name = ? LIMIT 1", name))
+        return bool(self._execute_sql("SELECT 1 FROM texts WHERE name = ? LIMIT 1", name))
 
-    def holder(self, seal: str) -> Posted | None:
-        """The first text that had this seal."""
+    def find_first_text_with_seal(self, seal: str) -> PostedText | None:
+        """Return the first text that had this seal, or None."""
         query = "SELECT name, created, repo FROM texts WHERE seal = ? ORDER BY rowid LIMIT 1"
-        return next((Posted(*row) for row in self._run(query, seal)), None)
+        return next((PostedText(*row) for row in self._execute_sql(query, seal)), None)
 
-    def add_text(self, text: Posted, seal: str) -> None:
+    def add_text(self, text: PostedText, seal: str) -> None:
         values = text.name, seal, text.created, text.repo
-        self._run("INSERT OR IGNORE INTO texts VALUES (?, ?, ?, ?)", *values)
+        self._execute_sql("INSERT OR IGNORE INTO texts VALUES (?, ?, ?, ?)", *values)
 
-    def begin(self, what: str, earliest: Instant, latest: Instant) -> int:
-        """Note a write before it is sent, with the times at which GitHub may show it. Returns its number."""
+    def begin_write(self, write_key: str, earliest: Instant, latest: Instant) -> int:
+        """Record a write before it is sent, with the earliest and latest time that GitHub may show for it.
+        Return the record's id.
+        """
         query = "INSERT INTO deeds (what, earliest, latest) VALUES (?, ?, ?) RETURNING id"
-        return int(self._run(query, what, earliest, latest)[0][0])
+        return int(self._execute_sql(query, write_key, earliest, latest)[0][0])
 
-    def end(self, deed: int, latest: Instant) -> None:
-        self._run("UPDATE deeds SET latest = ? WHERE id = ?", latest, deed)
+    def confirm_write(self, write_id: int, latest: Instant) -> None:
+        """Set the latest time that GitHub may show for a write that has succeeded."""
+        self._execute_sql("UPDATE deeds SET latest = ? WHERE id = ?", latest, write_id)
 
-    def cancel(self, deed: int) -> None:
-        self._run("DELETE FROM deeds WHERE id = ?", deed)
+    def cancel_write(self, write_id: int) -> None:
+        """Delete the record of a write that had no effect."""
+        self._execute_sql("DELETE FROM deeds WHERE id = ?", write_id)
 
-    def claim(self, what: str, at: Instant, shown: int) -> bool:
-        """Whether a write explains what GitHub shows with the id ``shown``. Each write explains only one thing."""
-        rows = self._run(
+    def match_write(self, write_key: str, changed_at: Instant, change_id: int) -> bool:
+        """Return whether a recorded write explains the change that GitHub shows with ``change_id``, and tie
+        the two together.
+
+        Each write explains only one change.
+        """
+        rows = self._execute_sql(
             "SELECT id, shown FROM deeds WHERE what = ?1 AND earliest <= ?2 AND ?2 <= latest"
             " AND coalesce(shown, ?3) = ?3 ORDER BY shown IS NULL, id LIMIT 1",
-            *(what, at, shown),
+            *(write_key, changed_at, change_id),
         )
         if rows and rows[0][1] is None:
-            self._run("UPDATE deeds SET shown = ? WHERE id = ?", shown, rows[0][0])
+            self._execute_sql("UPDATE deeds SET shown = ? WHERE id = ?", change_id, rows[0][0])
         return bool(rows)

@@ -1,4 +1,6 @@
-"""Marks the comments of this installation, and collects those whose mark may change which installation goes on."""
+"""Makes the writer marks for this installation's comments, and collects the comments whose mark may change
+which installation of ecos keeps writing.
+"""
 
 from collections.abc import Callable
 
@@ -8,110 +10,125 @@ from bot.vocabulary import Instant, IssueRef, UserId
 
 
 @dataclass(frozen=True, slots=True)
-class Sighting:
-    """A comment as GitHub showed it. Somebody else than its ``author`` may have edited the ``mark`` into it.
+class MarkSighting:
+    """A comment with a writer mark, as GitHub showed it.
 
-    ``account``: the one that this installation writes as.
+    Somebody other than its ``author`` may have edited the ``mark`` into it.
     """
 
     item: IssueRef
     node: str
     author: UserId
     account: UserId
+    """The account that this installation writes as."""
     created: Instant
     updated: Instant
     mark: WriterMark
 
 
 @dataclass(frozen=True, slots=True)
-class Identity:
-    """The parts of this installation's mark that do not come from GitHub. The functions return present values.
-
-    ``has_started``: whether this ledger has the start with a given lot.
+class WriterIdentity:
+    """The parts of this installation's writer mark that do not come from GitHub. The functions return the
+    present values.
     """
 
     took_over: Callable[[], Instant]
     displaced: Callable[[], int]
     has_started: Callable[[int], bool]
+    """A function that returns whether this ledger has recorded the start with a given ``lot``."""
     lot: int
     founded: Instant
 
 
-class Lookout:
-    """It does nothing before :meth:`begin`. ``unchecked``: by node, the sightings for which all writes wait."""
+class RivalDetector:
+    """Watches the writer marks in comments for another installation of ecos to which this one must give way.
+
+    It does nothing before :meth:`start`.
+    """
 
     def __init__(self) -> None:
-        self.unchecked: dict[str, Sighting] = {}
-        self._checked: dict[str, Sighting] = {}
-        self._identity: Identity | None = None
-        self._started = Instant(0)
-        self._date = Instant(0)
+        self.unchecked: dict[str, MarkSighting] = {}
+        """The sightings that are not checked yet, by the comment's node id. All writes wait for them."""
+        self._checked: dict[str, MarkSighting] = {}
+        self._identity: WriterIdentity | None = None
+        self._started_at = Instant(0)
+        self._latest_github_time = Instant(0)
         self._notify: Callable[[], None] = lambda: None
 
-    def begin(self, identity: Identity, notify: Callable[[], None]) -> None:
-        """Start with GitHub's next answer, and call ``notify`` after each new sighting."""
+    def start(self, identity: WriterIdentity, notify: Callable[[], None]) -> None:
+        """Start watching from GitHub's next answer on, and call ``notify`` after each new sighting."""
         self._identity = identity
         self._notify = notify
-        self._started = Instant(0)
+        self._started_at = Instant(0)
         self.unchecked.clear()
 
-    def note_date(self, date: Instant | None) -> None:
-        """Note the time of an answer: the clocks of two machines cannot be compared."""
+    def record_github_time(self, date: Instant | None) -> None:
+        """Record the time of an answer from GitHub. Marks use that time, since the clocks of two machines
+        cannot be compared.
+        """
         if date is not None:
-            self._date = date
-            self._started = self._started or date
+            self._latest_github_time = date
+            self._started_at = self._started_at or date
 
     def make_mark(self) -> WriterMark | None:
-        """Make the mark for a comment that is sent now."""
-        own = self._identity
-        if own is None or not self._started:
+        """Make the writer mark for a comment that is sent now. Return None if watching has not started yet."""
+        identity = self._identity
+        if identity is None or not self._started_at:
             return None
         return WriterMark(
-            took_over=own.took_over(),
-            started=self._started,
-            lot=own.lot,
-            founded=own.founded,
-            sent=self._date,
-            displaced=own.displaced(),
+            took_over=identity.took_over(),
+            started=self._started_at,
+            lot=identity.lot,
+            founded=identity.founded,
+            sent=self._latest_github_time,
+            displaced=identity.displaced(),
         )
 
     def must_give_way(self, other: WriterMark) -> bool:
-        """A comment from before this start may be this ledger's own, or that of one which has ended.
+        """Return whether this installation must stop writing in favour of the one that wrote the mark ``other``.
 
-        It counts only if another ledger took over from this one meanwhile.
+        A comment from before this start may be this ledger's own, or that of a ledger which has ended. It
+        counts only if another ledger took over from this one meanwhile.
         """
-        own = self.make_mark()
-        if own is None or other.rank <= own.rank:
+        own_mark = self.make_mark()
+        if own_mark is None or other.rank <= own_mark.rank:
             return False
-        if other.sent > own.started:
+        if other.sent > own_mark.started:
             return True
-        if other.founded != own.founded:
-            return other.took_over > own.founded
-        return other.took_over > own.took_over and self._was_displaced(other)
+        if other.founded != own_mark.founded:
+            return other.took_over > own_mark.founded
+        return other.took_over > own_mark.took_over and self._was_displaced_by(other)
 
     def is_forgotten_take_over(self, other: WriterMark) -> bool:
         """Tell whether this installation wrote ``other`` after a take-over that its restored ledger lacks."""
-        own = self.make_mark()
-        if own is None or other.founded != own.founded:
+        own_mark = self.make_mark()
+        if own_mark is None or other.founded != own_mark.founded:
             return False
-        return other.took_over > own.took_over and not self.must_give_way(other)
+        return other.took_over > own_mark.took_over and not self.must_give_way(other)
 
-    def _was_displaced(self, other: WriterMark) -> bool:
-        """A copied ledger has the starts from before the copy too, so the later one of those that it has counts."""
-        own = self._identity
+    def _was_displaced_by(self, other: WriterMark) -> bool:
+        """Return whether the writer of ``other`` took over from a start of this ledger.
+
+        A copied ledger also has the starts from before the copy, so of the mark's two starts the later one
+        that this ledger has counts.
+        """
+        identity = self._identity
         lots = (other.lot, other.displaced)
-        known = [lot for lot in lots if own is not None and own.has_started(lot)]
-        return max(known, default=None) == other.displaced
+        own_lots = [lot for lot in lots if identity is not None and identity.has_started(lot)]
+        return max(own_lots, default=None) == other.displaced
 
-    def see(self, sighting: Sighting) -> None:
+    def report_sighting(self, sighting: MarkSighting) -> None:
+        """Queue a new ``sighting`` for checking and notify, if its mark shows a rival that wins or a
+        forgotten take-over.
+        """
         is_new = self._checked.get(sighting.node) != sighting
         mark = sighting.mark
         if is_new and (self.must_give_way(mark) or self.is_forgotten_take_over(mark)):
             self.unchecked[sighting.node] = sighting
             self._notify()
 
-    def finish(self, sighting: Sighting) -> None:
-        """Note that ``sighting`` was checked. A newer version of its comment still waits."""
+    def mark_checked(self, sighting: MarkSighting) -> None:
+        """Record that ``sighting`` was checked. A newer version of its comment still waits for its own check."""
         self._checked[sighting.node] = sighting
         if self.unchecked.get(sighting.node) == sighting:
             del self.unchecked[sighting.node]

@@ -1,37 +1,41 @@
-"""Two wrappers of GitHub: one notes and seals what ecos writes with a user's token, the other attributes it."""
+"""Two wrappers of ``GitHub``: one records and seals what ecos writes with a user's token, and the other
+attributes those writes to a bot's account.
+"""
 
 from collections.abc import Callable
 from dataclasses import replace
 
 from bot.errors import Outage
-from bot.github.own.attribution import Attribution, item_of, text_in
+from bot.github.own.attribution import Attribution, find_item_ref, parse_observed_text
 from bot.github.own.authorship import Authorship
-from bot.github.own.deeds import split
+from bot.github.own.deeds import split_issues_path
 from bot.github.own.journal import Journal
-from bot.github.own.seal import sealed
+from bot.github.own.seal import append_seal
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
-from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
-from bot.github.reconcile import date_of
-from bot.github.writes.marker import marker_of, marks_kept
+from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
+from bot.github.reconcile import read_date_header
+from bot.github.writes.marker import find_marker, is_kept_comment_marker
 from bot.state.repo_settings import resolve_settings
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Duration, Instant, RepoName, UserId
 
 TEXTS = MessageTemplates(__file__)
-RESOLUTION = Duration(1_000)
-"""GitHub's times are whole seconds."""
-UNANSWERED = Duration(30_000)
-"""For so long after a write without an answer, what GitHub shows may be its effect."""
-ANSWERED = Duration(10_000)
-"""GitHub may date an event a little after its answer."""
-_USER = Call(None, "GET", "/user")
+GITHUB_TIME_RESOLUTION = Duration(1_000)
+"""The precision of GitHub's times, which are whole seconds."""
+UNANSWERED_WRITE_WINDOW = Duration(30_000)
+"""For this long after a write without an answer, a change that GitHub shows may be the effect of that write."""
+ANSWERED_WRITE_WINDOW = Duration(10_000)
+"""For this long after the answer to a write, a change may be its effect, since GitHub may date an event a
+little after its answer.
+"""
+_CURRENT_USER_CALL = Call(None, "GET", "/user")
 
 
-class Attributed:
-    """Implements ``GitHub``: its answers show a bot as the author of what ecos wrote with a token.
+class AttributingGitHub:
+    """Implements ``GitHub`` with answers that show a bot as the author of what ecos wrote with a token.
 
-    Such a comment keeps the user's name when an App edits it, so it gets a seal again. Each comment that is sent
-    gets the mark of this installation.
+    Such a comment keeps the user's name when an App edits it, so it gets a seal again. Each comment that is
+    sent gets the writer mark of this installation.
     """
 
     def __init__(self, github: GitHub, attribution: Attribution) -> None:
@@ -40,31 +44,36 @@ class Attributed:
 
     async def send(self, call: Call) -> Outcome:
         attribution = self._attribution
-        where = _text_place(call)
-        if where and where[1] != "issues" and (mark := attribution.lookout.make_mark()):
-            call = _add_mark(call, mark, where[0])
-        if where and (created := attribution.inherited.get(where[1])) is not None:
-            call = _sealed(call, attribution.authorship, created)
+        location = _find_text_destination(call)
+        if (
+            location
+            and location[1] != "issues"
+            and (mark := attribution.rival_detector.make_mark())
+        ):
+            call = _add_writer_mark_to_call(call, mark, location[0])
+        if location and (created := attribution.inherited_comments.get(location[1])) is not None:
+            call = _seal_call(call, attribution.authorship, created)
         outcome = await self._github.send(call)
-        attribution.lookout.note_date(date_of(outcome))
+        attribution.rival_detector.record_github_time(read_date_header(outcome))
         try:
-            return attributed(call, outcome, self._attribution)
+            return attribute_outcome(call, outcome, self._attribution)
         except Outage as outage:
             return NoAnswer(str(outage), sent=True)
 
 
-def attributed(call: Call, outcome: Outcome, attribution: Attribution) -> Outcome:
-    """Raises Outage if there is a journal, and it fails."""
-    if not isinstance(outcome, Answer):
+def attribute_outcome(call: Call, outcome: Outcome, attribution: Attribution) -> Outcome:
+    """Return ``outcome`` with ecos's writes in its body attributed to a bot's account. Raises Outage if there
+    is a journal and it fails.
+    """
+    if not isinstance(outcome, GitHubAnswer):
         return outcome
-    body = attribution.answer(call.path, outcome.body)
+    body = attribution.attribute_body(call.path, outcome.body)
     return outcome if body is outcome.body else replace(outcome, body=body)
 
 
-class Sealing:
-    """Implements ``GitHub`` for a user's token. Each write is in the journal before it is sent.
-
-    ``_heard``: an answer with GitHub's time, and when it came. Writes are matched by GitHub's clock, not by ours.
+class SealingGitHub:
+    """Implements ``GitHub`` for a user's token: it seals each text, and records each write in the journal
+    before it is sent.
     """
 
     def __init__(
@@ -74,100 +83,145 @@ class Sealing:
         self._attribution = attribution
         self._journal = journal
         self._now = now
-        self._heard: tuple[Answer, Instant] | None = None
+        self._last_dated_answer: tuple[GitHubAnswer, Instant] | None = None
+        """The last answer that had GitHub's time, and when it came. Writes are matched by GitHub's clock, not
+        by ours.
+        """
 
     async def send(self, call: Call) -> Outcome:
-        """Nothing is asked before it is known whose token it is, since no answer could be attributed."""
-        if self._attribution.user is None and call.path != _USER.path:
-            outcome = await self.send(_USER)
+        """Send ``call``, after sealing its text and recording it in the journal if it is a write.
+
+        No other call is sent before it is known whose token is in use, since no answer could be attributed.
+        """
+        if self._attribution.user is None and call.path != _CURRENT_USER_CALL.path:
+            outcome = await self.send(_CURRENT_USER_CALL)
             if self._attribution.user is None:
-                why = f"status {outcome.status}" if isinstance(outcome, Answer) else outcome.reason
-                return NoAnswer(f"GitHub does not say whose token it is: {why}", sent=False)
+                problem = (
+                    f"status {outcome.status}"
+                    if isinstance(outcome, GitHubAnswer)
+                    else outcome.reason
+                )
+                return NoAnswer(f"GitHub does not say whose token it is: {problem}", sent=False)
         sent = False
         try:
-            deeds = []
-            if call.writes:
-                call = _sealed(call, self._attribution.authorship, self._githubs_time())
-                deeds = self._begin(call)
+            write_ids = []
+            if call.is_write:
+                call = _seal_call(call, self._attribution.authorship, self._estimate_github_time())
+                write_ids = self._record_pending_writes(call)
             outcome = await self._github.send(call)
             sent = True
-            self._hear(call, outcome)
-            self._end(call, outcome, deeds)
+            self._learn_from_outcome(call, outcome)
+            self._finish_pending_writes(call, outcome, write_ids)
         except Outage as outage:
             return NoAnswer(str(outage), sent)
         return outcome
 
-    def _begin(self, call: Call) -> list[int]:
-        now = self._githubs_time()
-        times = Instant(now - RESOLUTION), Instant(now + UNANSWERED)
-        return [self._journal.begin(what, *times) for what in self._attribution.deeds.of_call(call)]
+    def _record_pending_writes(self, call: Call) -> list[int]:
+        """Record in the journal the changes that ``call`` is about to make, and return the ids of the records."""
+        now = self._estimate_github_time()
+        times = Instant(now - GITHUB_TIME_RESOLUTION), Instant(now + UNANSWERED_WRITE_WINDOW)
+        return [
+            self._journal.begin_write(write_key, *times)
+            for write_key in self._attribution.write_keys.build_keys_for_call(call)
+        ]
 
-    def _hear(self, call: Call, outcome: Outcome) -> None:
-        if not isinstance(outcome, Answer):
+    def _learn_from_outcome(self, call: Call, outcome: Outcome) -> None:
+        """Learn from an answer GitHub's time, whose token is in use, the id of a text that ecos posted, or
+        the id of an issue.
+        """
+        if not isinstance(outcome, GitHubAnswer):
             return
         if "date" in outcome.headers:
-            self._heard = Answer(outcome.status, outcome.headers), self._now()
+            self._last_dated_answer = GitHubAnswer(outcome.status, outcome.headers), self._now()
         match outcome:
-            case Answer(status=200, body={"id": int(user)}) if call.path == _USER.path:
-                self._write_as(UserId(user))
-            case Answer(status=200 | 201) if _text_place(call) and (text := text_in(outcome.body)):
+            case GitHubAnswer(status=200, body={"id": int(user)}) if (
+                call.path == _CURRENT_USER_CALL.path
+            ):
+                self._set_token_user(UserId(user))
+            case GitHubAnswer(status=200 | 201) if _find_text_destination(call) and (
+                text := parse_observed_text(outcome.body)
+            ):
                 if call.method == "POST":  # `gh` may have switched to another account
-                    self._write_as(text.by)
-                self._attribution.authorship.note(text)
-            case Answer(status=200, body={"id": int(id_), "number": _}):
-                if (item := item_of(outcome.body)) is not None:
-                    self._attribution.deeds.issues[id_] = item
+                    self._set_token_user(text.by)
+                self._attribution.authorship.record_own_text(text)
+            case GitHubAnswer(status=200, body={"id": int(id_), "number": _}):
+                if (item := find_item_ref(outcome.body)) is not None:
+                    self._attribution.write_keys.issues_by_id[id_] = item
             case _:
                 pass
 
-    def _end(self, call: Call, outcome: Outcome, deeds: list[int]) -> None:
-        """A reaction that is there already gets the status 200, and stays whose it was."""
+    def _finish_pending_writes(self, call: Call, outcome: Outcome, write_ids: list[int]) -> None:
+        """Confirm or cancel the journal's records of ``call`` according to its outcome. They stay as they are
+        if the effect is uncertain.
+
+        Adding a reaction that is there already gets the status 200, and that reaction keeps its author.
+        """
         match outcome:
-            case Answer(status) if status >= 500 or status == 408:
+            case GitHubAnswer(status) if status >= 500 or status == 408:
                 return
             case NoAnswer(sent=True):
                 return
-            case Answer(status):
-                done = status == 201 if call.path.endswith("/reactions") else status < 300
+            case GitHubAnswer(status):
+                took_effect = status == 201 if call.path.endswith("/reactions") else status < 300
             case _:
-                done = False
-        for deed in deeds:
-            if done:
-                self._journal.end(deed, Instant(self._githubs_time() + ANSWERED))
+                took_effect = False
+        for write_id in write_ids:
+            if took_effect:
+                self._journal.confirm_write(
+                    write_id, Instant(self._estimate_github_time() + ANSWERED_WRITE_WINDOW)
+                )
             else:
-                self._journal.cancel(deed)
+                self._journal.cancel_write(write_id)
 
-    def _write_as(self, user: UserId) -> None:
-        self._journal.add_user(user, Instant(self._githubs_time() + RESOLUTION))
+    def _set_token_user(self, user: UserId) -> None:
+        self._journal.add_user(user, Instant(self._estimate_github_time() + GITHUB_TIME_RESOLUTION))
         self._attribution.user = user
 
-    def _githubs_time(self) -> Instant:
-        """A little behind, never ahead."""
+    def _estimate_github_time(self) -> Instant:
+        """Estimate GitHub's present time from its last answer. The estimate may be a little behind, but is never ahead.
+
+        Before the first answer with a date, our own time is returned.
+        """
         now = self._now()
-        if self._heard is None or (date := date_of(self._heard[0])) is None:
+        if (
+            self._last_dated_answer is None
+            or (date := read_date_header(self._last_dated_answer[0])) is None
+        ):
             return now
-        return Instant(date + max(0, now - self._heard[1]))
+        return Instant(date + max(0, now - self._last_dated_answer[1]))
 
 
-def _add_mark(call: Call, mark: WriterMark, repo: RepoName) -> Call:
+def _add_writer_mark_to_call(call: Call, mark: WriterMark, repo: RepoName) -> Call:
     body = call.body or {}
     return replace(call, body={**body, "body": add_writer_mark(body["body"], mark, repo)})
 
 
-def _sealed(call: Call, authorship: Authorship, at: Instant) -> Call:
-    """A comment that ecos keeps up to date gets no note: it says so by itself."""
-    if (where := _text_place(call)) is None or call.body is None:
+def _seal_call(call: Call, authorship: Authorship, sent_at: Instant) -> Call:
+    """Return ``call`` with a seal, and a note for readers, below the text that it writes. Other calls are
+    returned unchanged.
+
+    A comment that ecos keeps up to date gets no note, since it says by itself that ecos wrote it.
+    """
+    if (location := _find_text_destination(call)) is None or call.body is None:
         return call
     state = authorship.state()
     text = call.body["body"]
-    home = state.resolve_repository_name(where[0])
-    language = resolve_settings(state, home.snapshot if home else None).language
-    note = "" if marks_kept(marker_of(text)) else str(TEXTS[language].note())
+    repository = state.resolve_repository_name(location[0])
+    language = resolve_settings(state, repository.snapshot if repository else None).language
+    note = "" if is_kept_comment_marker(find_marker(text)) else str(TEXTS[language].note())
     key = authorship.journal.key if authorship.journal else b""
-    return replace(call, body={**call.body, "body": sealed(text, note, key, at, where[1])})
+    return replace(
+        call, body={**call.body, "body": append_seal(text, note, key, sent_at, location[1])}
+    )
 
 
-def _text_place(call: Call) -> tuple[RepoName, str] | None:
-    """Where ``call`` writes a whole text: a comment, or a new issue."""
-    where = split(call.path) if call.writes and "body" in (call.body or ()) else None
-    return where if where and (where[1] == "issues" or "/comments" in where[1]) else None
+def _find_text_destination(call: Call) -> tuple[RepoName, str] | None:
+    """Return the repository and the rest of the path if ``call`` writes a whole text, that is a comment or a
+    new issue, and otherwise None.
+    """
+    location = (
+        split_issues_path(call.path) if call.is_write and "body" in (call.body or ()) else None
+    )
+    return (
+        location if location and (location[1] == "issues" or "/comments" in location[1]) else None
+    )

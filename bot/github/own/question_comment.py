@@ -1,6 +1,7 @@
-"""Reads the comments in which ecos posts an agent's question, or an answer from the dashboard. Pure.
+"""Parses the comments in which ecos posts an agent's question, or an answer from the dashboard. All functions are pure.
 
-They are known by their wording, which every release has used. Call these functions only for ecos's own comments.
+These comments are recognised by their wording, which every release has used. Call these functions only for
+ecos's own comments.
 """
 
 import re
@@ -8,29 +9,29 @@ import re
 from bot.frozen import dataclass
 from bot.text.escape import unescape_github_text
 
-_QUOTED = r"\A(?P<head>[^\n]+)\n\n(?P<quote>(?:>[^\n]*\n)+)\n"
+_HEAD_AND_QUOTE = r"\A(?P<head>[^\n]+)\n\n(?P<quote>(?:>[^\n]*\n)+)\n"
 _MARKER = r"<!-- ecos:reply [0-9a-f]+ -->"
-_ENDED = " <!-- ecos:ended -->"
-_LAST_LINE = rf"(?:(?P<open>[^\n]*`/ecos release`[^\n]*)|(?P<ended>[^\n]*){_ENDED})"
-_QUESTION = re.compile(rf"{_QUOTED}{_LAST_LINE}\n+{_MARKER}")
-_ANSWER = re.compile(rf"{_QUOTED}{_MARKER}")
-_NAME = re.compile(r"`([^`]+)`")
-_PROPOSES_TO_CLOSE = ("proposes to close", "propose de fermer")
-_ANSWERED = ("answered on the dashboard", "a répondu sur le tableau de bord")
+_ENDED_MARKER = " <!-- ecos:ended -->"
+_LAST_LINE = rf"(?:(?P<open>[^\n]*`/ecos release`[^\n]*)|(?P<ended>[^\n]*){_ENDED_MARKER})"
+_QUESTION = re.compile(rf"{_HEAD_AND_QUOTE}{_LAST_LINE}\n+{_MARKER}")
+_ANSWER = re.compile(rf"{_HEAD_AND_QUOTE}{_MARKER}")
+_NAME_IN_BACKTICKS = re.compile(r"`([^`]+)`")
+_PROPOSES_TO_CLOSE_PHRASES = ("proposes to close", "propose de fermer")
+_ANSWERED_PHRASES = ("answered on the dashboard", "a répondu sur le tableau de bord")
 
 
 @dataclass(frozen=True, slots=True)
 class PostedQuestion:
-    """``agent`` is empty for the terminal. ``login``: the account for which the agent works, if any.
-
-    ``ended_by``: who ended the hold; empty if nobody is named, ``None`` if the comment does not say that it ended.
-    """
+    """An agent's question, as parsed from the comment in which ecos posted it."""
 
     agent: str
+    """The name of the agent. It is empty for a question from the terminal."""
     login: str
+    """The account for which the agent works, if any."""
     words: str
     not_planned: bool
     ended_by: str | None
+    """Who ended the hold. It is empty if nobody is named, and None if the comment does not say that the hold ended."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,26 +44,30 @@ def read_question(body: str) -> PostedQuestion | None:
     match = _QUESTION.match(body.replace("\r\n", "\n"))
     if match is None:
         return None
-    agent, login, *_ = (*_NAME.findall(match["head"]), "", "")
-    not_planned = any(phrase in match["head"] for phrase in _PROPOSES_TO_CLOSE)
-    ended_by = None if match["ended"] is None else "".join(_NAME.findall(match["ended"])[:1])
+    agent, login, *_ = (*_NAME_IN_BACKTICKS.findall(match["head"]), "", "")
+    not_planned = any(phrase in match["head"] for phrase in _PROPOSES_TO_CLOSE_PHRASES)
+    ended_by = (
+        None if match["ended"] is None else "".join(_NAME_IN_BACKTICKS.findall(match["ended"])[:1])
+    )
     return PostedQuestion(agent, login, _unquote(match["quote"]), not_planned, ended_by)
 
 
-def end_question(body: str, line: str) -> str | None:
-    """Put ``line`` in place of the one that says how to answer. ``None`` if the comment has no such line."""
+def mark_question_ended(body: str, line: str) -> str | None:
+    """Return ``body`` with ``line`` in place of the line that says how to answer, or None if the comment has
+    no such line.
+    """
     text = body.replace("\r\n", "\n")
     match = _QUESTION.match(text)
     if match is None or match["open"] is None:
         return None
-    return f"{text[: match.start('open')]}{line}{_ENDED}{text[match.end('open') :]}"
+    return f"{text[: match.start('open')]}{line}{_ENDED_MARKER}{text[match.end('open') :]}"
 
 
 def read_answer(body: str) -> PostedAnswer | None:
     match = _ANSWER.match(body.replace("\r\n", "\n"))
-    if match is None or not any(phrase in match["head"] for phrase in _ANSWERED):
+    if match is None or not any(phrase in match["head"] for phrase in _ANSWERED_PHRASES):
         return None
-    name = _NAME.match(match["head"])
+    name = _NAME_IN_BACKTICKS.match(match["head"])
     return PostedAnswer(name[1], _unquote(match["quote"])) if name else None
 
 

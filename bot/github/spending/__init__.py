@@ -1,1 +1,3 @@
-"""What was spent of GitHub's allowances lately. The pacer and the scan decide by it when a call may go."""
+"""Tracks how much of GitHub's rate limits was spent recently. The pacer and the scan use it to decide when a
+call may be sent.
+"""

@@ -1,70 +1,82 @@
-"""Sums up how long GitHub took to answer within the last minute, which is how to estimate the CPU time that it limits.
+"""Sums up how long GitHub took to answer within the last minute. That sum estimates the CPU time that GitHub limits.
 
-Sans-IO: time is passed in.
+The module is sans-IO: time is passed in.
 """
 
 from collections import deque
 
 from bot.github.port import Call, NoAnswer, Outcome
-from bot.github.spending.window import Window
+from bot.github.spending.window import SlidingWindow
 from bot.vocabulary import Duration, Instant
 
-LONGEST_RESPONSE = Duration(10_000)
-"""GitHub ends a request that takes longer."""
-REMEMBERED = 100
+MAX_RESPONSE_TIME = Duration(10_000)
+"""The longest time that a request can take, since GitHub ends one that takes longer."""
+RECENT_SAMPLE_COUNT = 100
 """How many of the latest response times are used to predict the next."""
-LOOKS_PER_MINUTE = 600
-"""How often a call asks again while it waits only for the answers to others."""
+RECHECKS_PER_MINUTE = 600
+"""How often a call asks again whether it may be sent, while it waits only for the answers to other calls."""
 
 
 class ResponseTimes:
-    """Counts a call for a ``minute`` from its answer. Until then, it counts as the slowest of the latest calls."""
+    """Tracks the sum of GitHub's response times within a sliding minute.
+
+    A call counts for a ``minute`` from its answer. Until it is answered, it counts as much as the slowest of
+    the latest calls.
+    """
 
     def __init__(self, minute: Duration) -> None:
         self._minute = minute
-        self._answered = Window(minute)
-        self._under_way: list[tuple[Instant, Call]] = []
-        self._latest: deque[int] = deque(maxlen=REMEMBERED)
+        self._answered = SlidingWindow(minute)
+        self._in_flight: list[tuple[Instant, Call]] = []
+        self._recent_times_ms: deque[int] = deque(maxlen=RECENT_SAMPLE_COUNT)
 
     @property
-    def mean(self) -> float:
+    def mean_ms(self) -> float:
         """The mean of the latest response times in ms; 0 before the first answer."""
-        return sum(self._latest) / len(self._latest) if self._latest else 0
+        return (
+            sum(self._recent_times_ms) / len(self._recent_times_ms) if self._recent_times_ms else 0
+        )
 
-    def find_room(self, most: int, now: Instant) -> Instant:
-        """Return ``now`` if the sum stays within ``most`` ms with one more call; else when to ask again."""
+    def find_send_time(self, limit_ms: int, now: Instant) -> Instant:
+        """Return ``now`` if the sum stays within ``limit_ms`` with one more call, and otherwise the time to
+        ask again.
+        """
         self._forget_unanswered(now)
-        expected = min(max(self._latest, default=LONGEST_RESPONSE), most)
-        alone_at = self._answered.free_at(expected, most, now)
-        if alone_at > now:
-            return alone_at
-        with_others = expected * (len(self._under_way) + 1)
-        if with_others <= self._answered.left(most, now):
+        expected = min(max(self._recent_times_ms, default=MAX_RESPONSE_TIME), limit_ms)
+        send_time_if_alone = self._answered.find_spend_time(expected, limit_ms, now)
+        if send_time_if_alone > now:
+            return send_time_if_alone
+        expected_total = expected * (len(self._in_flight) + 1)
+        if expected_total <= self._answered.count_remaining(limit_ms, now):
             return now
-        return Instant(now + max(1, self._minute // LOOKS_PER_MINUTE))
+        return Instant(now + max(1, self._minute // RECHECKS_PER_MINUTE))
 
-    def begin(self, call: Call, now: Instant) -> None:
-        """Note that ``call`` is sent."""
-        self._under_way.append((now, call))
+    def record_send(self, call: Call, now: Instant) -> None:
+        """Record that ``call`` is sent at ``now``."""
+        self._in_flight.append((now, call))
 
-    def end(self, call: Call, outcome: Outcome, now: Instant) -> None:
+    def record_outcome(self, call: Call, outcome: Outcome, now: Instant) -> None:
         """Count the time that ``call`` took, if it reached GitHub."""
         self._forget_unanswered(now)
-        began = max((at for at, sent in self._under_way if sent == call), default=None)
+        began = max(
+            (sent_at for sent_at, sent_call in self._in_flight if sent_call == call), default=None
+        )
         if began is None:
             return
-        self._under_way.remove((began, call))
+        self._in_flight.remove((began, call))
         if isinstance(outcome, NoAnswer) and not outcome.sent:
             return
-        took = min(max(0, now - began), LONGEST_RESPONSE)
-        self._latest.append(took)
-        self._answered.spend(took, now)
+        elapsed_ms = min(max(0, now - began), MAX_RESPONSE_TIME)
+        self._recent_times_ms.append(elapsed_ms)
+        self._answered.spend(elapsed_ms, now)
 
-    def set_back(self, by: Duration) -> None:
-        """Adjust to a clock that was set back by so much."""
-        self._answered.set_back(by)
-        self._under_way = [(Instant(at - by), call) for at, call in self._under_way]
+    def set_clock_back(self, by: Duration) -> None:
+        """Adjust the recorded times to a clock that was set back by ``by``."""
+        self._answered.set_clock_back(by)
+        self._in_flight = [(Instant(sent_at - by), call) for sent_at, call in self._in_flight]
 
     def _forget_unanswered(self, now: Instant) -> None:
         """Drop the calls that began over a minute ago: they were cancelled, or the machine slept."""
-        self._under_way = [(at, call) for at, call in self._under_way if at + self._minute > now]
+        self._in_flight = [
+            (sent_at, call) for sent_at, call in self._in_flight if sent_at + self._minute > now
+        ]

@@ -1,1 +1,1 @@
-"""The writes on GitHub, a file for each kind. All are idempotent."""
+"""Performs ecos's writes on GitHub, with one file for each kind of write. All writes are idempotent."""

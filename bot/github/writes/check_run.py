@@ -1,7 +1,8 @@
-"""Writes check runs. A run on the same commit is edited, so that none of its former texts stays readable.
+"""Writes check runs. An existing check run on the same commit is edited, so that none of its former texts
+stays readable.
 
-GitHub can only add annotations to a run. When they change, a new run is made, and GitHub shows the newest of a name.
-With a user's token, a commit status is written in its place.
+GitHub can only add annotations to a run. When the annotations change, a new run is created, and GitHub shows
+the newest run of each name. With a user's token, a commit status is written in place of the check run.
 
 https://docs.github.com/rest/checks/runs
 """
@@ -14,26 +15,36 @@ from hashlib import sha256
 from typing import Any
 
 from bot.errors import BrokenInvariant
-from bot.github.objects import Named, Shape, parse
+from bot.github.objects import ObjectWithId, Shape, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success, ask, failure
-from bot.github.writes.commit_status import CommitStatus, shown_status, write_status
-from bot.github.writes.own_comments import repository_path
-from bot.github.writes.repetition import settle_at
-from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import (
+    Denied,
+    RetryLater,
+    Success,
+    postpone_or_give_up,
+    send_and_classify,
+)
+from bot.github.writes.commit_status import (
+    CommitStatus,
+    find_up_to_date_status,
+    write_commit_status,
+)
+from bot.github.writes.own_comments import build_repository_path
+from bot.github.writes.repetition import compute_settle_time
+from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.detail import CheckKept, Details
 from bot.vocabulary import RepoId
 
-DEPENDENCIES = "ecos / dependencies"
+DEPENDENCIES_CHECK_NAME = "ecos / dependencies"
 """The name of the check that a pull request may have to pass before it merges."""
-MOST_ANNOTATIONS = 50
-"""GitHub's limit for one request."""
-MOST_TEXT = 65_535
-MOST_TITLE = 255
-MOST_MESSAGE = 16_000
-"""Characters of an annotation: GitHub takes 64 KB."""
-MOST_OLDER = 50
-"""Former runs that are remembered."""
+MAX_ANNOTATIONS_PER_REQUEST = 50
+"""The greatest number of annotations that GitHub accepts in one request."""
+MAX_SUMMARY_LENGTH = 65_535
+MAX_TITLE_LENGTH = 255
+MAX_ANNOTATION_MESSAGE_LENGTH = 16_000
+"""The greatest number of characters in an annotation's message. GitHub accepts 64 KB."""
+MAX_REMEMBERED_CHECK_RUNS = 50
+"""The greatest number of former check runs whose ids are remembered."""
 
 
 class Conclusion(StrEnum):
@@ -44,7 +55,7 @@ class Conclusion(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Annotation:
-    """A remark on a line of ``path``, which need not exist."""
+    """A remark of a check run on a line of the file ``path``, which need not exist."""
 
     path: str
     line: int
@@ -55,7 +66,7 @@ class Annotation:
 
 @dataclass(frozen=True, slots=True)
 class Button:
-    """GitHub takes three for each run, with texts of 20, 20 and 40 characters."""
+    """A button on a check run. GitHub accepts three for each run, with texts of up to 20, 20 and 40 characters."""
 
     identifier: str
     label: str
@@ -64,12 +75,7 @@ class Button:
 
 @dataclass(frozen=True, slots=True)
 class CheckRun:
-    """What a check says about ``commit``.
-
-    ``known``: the last run that ecos made for it, maybe on another commit. ``cleared``: the text that replaces that of
-    its former runs if they name something now hidden; else empty. ``hidden`` as in ``CheckKept``. ``details``: further
-    details for the receipt. ``status``: what is written in place of the run.
-    """
+    """The check run that ecos wants to show on ``commit``, with what is needed to write it."""
 
     name: str
     commit: str
@@ -79,185 +85,226 @@ class CheckRun:
     annotations: tuple[Annotation, ...] = ()
     buttons: tuple[Button, ...] = ()
     known: CheckKept | None = None
+    """The last run that ecos made for this check, which may be on another commit."""
     cleared: str = ""
+    """The text that replaces the summary of the former runs if they name something that is now hidden.
+    Otherwise it is empty.
+    """
     hidden: tuple[RepoId, ...] = ()
+    """The repositories that are hidden from the readers, as in ``CheckKept``."""
     details: Details = field(default_factory=Details)
+    """Further details for the receipt."""
     status: CommitStatus | None = None
+    """The commit status that is written in place of the check run, if any."""
 
-    def as_status(self, description: str, address: str) -> "CheckRun":
+    def convert_to_commit_status(self, description: str, address: str) -> "CheckRun":
+        """Return a copy that is written as a commit status, with ``description`` and a link to ``address``."""
         fails = self.conclusion is Conclusion.FAILURE
-        return replace(self, status=CommitStatus.of(self.name, description, address, fails=fails))
+        return replace(
+            self, status=CommitStatus.build(self.name, description, address, fails=fails)
+        )
 
-    def digest(self) -> str:
-        """A digest of the check's whole content."""
-        plain = (self.name, self.commit, self.conclusion, self.title, self.summary)
-        more = (*map(astuple, self.annotations), *map(astuple, self.buttons))
-        return _digest((*plain, *more, *(astuple(self.status) if self.status else ())))
+    def compute_digest(self) -> str:
+        """Return a digest of the check's whole content."""
+        scalar_fields = (self.name, self.commit, self.conclusion, self.title, self.summary)
+        annotations_and_buttons = (*map(astuple, self.annotations), *map(astuple, self.buttons))
+        return _compute_json_digest(
+            (
+                *scalar_fields,
+                *annotations_and_buttons,
+                *(astuple(self.status) if self.status else ()),
+            )
+        )
 
-    def edited(self) -> int | None:
-        """The run to edit; ``None`` if a new one is needed. Of a status: the one that says the same."""
-        known = self.known
-        if known is None or (known.commit, known.notes) != (self.commit, self._notes()):
+    def find_editable_run_id(self) -> int | None:
+        """Return the id of the existing check run to edit, or None if a new run is needed.
+
+        For a commit status, return the id of the existing status that says the same.
+        """
+        last_run = self.known
+        if last_run is None or (last_run.commit, last_run.notes) != (
+            self.commit,
+            self._digest_uneditable_parts(),
+        ):
             return None
-        return known.run
+        return last_run.run
 
-    def replaced(self) -> tuple[int, ...]:
-        """The former runs, which stay as they are."""
+    def list_superseded_run_ids(self) -> tuple[int, ...]:
+        """Return the ids of the former check runs, which are not edited to show the new result."""
         if self.known is None or self.status is not None:
             return ()
-        return self.known.older if self.edited() else (*self.known.older, self.known.run)
+        return (
+            self.known.older if self.find_editable_run_id() else (*self.known.older, self.known.run)
+        )
 
-    def kept(self, run: int) -> CheckKept:
-        """The receipt's detail once the check is written as ``run``."""
-        older = () if self.cleared else self.replaced()[-MOST_OLDER:]
-        return CheckKept(run, self.commit, self._notes(), older, self.hidden)
+    def build_receipt_detail(self, run_id: int) -> CheckKept:
+        """Return the detail for the receipt once the check is written as the run ``run_id``."""
+        older = () if self.cleared else self.list_superseded_run_ids()[-MAX_REMEMBERED_CHECK_RUNS:]
+        return CheckKept(run_id, self.commit, self._digest_uneditable_parts(), older, self.hidden)
 
-    def _notes(self) -> str:
-        """A digest of what cannot be edited."""
+    def _digest_uneditable_parts(self) -> str:
+        """Return a digest of what cannot be edited on GitHub: the annotations, or a whole commit status."""
         if self.status is not None:
-            return _digest(astuple(self.status))
-        return _digest([*map(astuple, self.annotations)]) if self.annotations else ""
+            return _compute_json_digest(astuple(self.status))
+        return _compute_json_digest([*map(astuple, self.annotations)]) if self.annotations else ""
 
 
-async def check_run(task: Task) -> Result:
-    """Write the check, unless an earlier attempt did."""
-    run = _run(task)
-    run_ids_to_clear = run.replaced() if run.cleared else ()
+async def write_check_run(task: Task) -> WriteResult:
+    """Write the task's check run, unless an earlier attempt already did."""
+    run = _get_planned_check_run(task)
+    run_ids_to_clear = run.list_superseded_run_ids() if run.cleared else ()
     for older in run_ids_to_clear:
         output = {"title": run.title, "summary": run.cleared, "text": ""}
-        cleared = await ask(task, _edit(task, older, {"output": output}))
-        if isinstance(cleared, Later):
-            return failure(task, cleared)
+        cleared = await send_and_classify(task, _build_edit_call(task, older, {"output": output}))
+        if isinstance(cleared, RetryLater):
+            return postpone_or_give_up(task, cleared)
     if task.tries.uncertain:
-        seen = await _newest(task)
-        if not isinstance(seen, Success):
-            return failure(task, seen)
-        if seen.body is not None:
-            return _done(task, seen.body, seen, already=True)
-    elif run.status is not None and (same := run.edited()) is not None:
-        details = run.details | Details(run.kept(same))
-        return Performed(0, text=run.digest(), as_of=task.as_of, already=True, details=details)
-    written = await _write(task)
+        lookup = await _find_up_to_date_run(task)
+        if not isinstance(lookup, Success):
+            return postpone_or_give_up(task, lookup)
+        if lookup.body is not None:
+            return _build_performed_result(task, lookup.body, lookup, already=True)
+    elif run.status is not None and (same_status_id := run.find_editable_run_id()) is not None:
+        details = run.details | Details(run.build_receipt_detail(same_status_id))
+        return Performed(
+            0, text=run.compute_digest(), as_of=task.as_of, already=True, details=details
+        )
+    written = await _edit_or_create_run(task)
     if not isinstance(written, Success):
-        return failure(task, written)
-    return _done(task, written.body, written, already=False)
+        return postpone_or_give_up(task, written)
+    return _build_performed_result(task, written.body, written, already=False)
 
 
-async def settle_check_run(task: Task) -> Settlement:
-    """Write the check again if an older write took effect after it."""
-    seen = await _newest(task)
-    if not isinstance(seen, Success):
-        return failure(task, seen)
-    if seen.body is not None:
+async def settle_check_run(task: Task) -> SettleResult:
+    """Write the check run again if an older write took effect after it."""
+    lookup = await _find_up_to_date_run(task)
+    if not isinstance(lookup, Success):
+        return postpone_or_give_up(task, lookup)
+    if lookup.body is not None:
         return Settled()
-    written = await _write(task)
+    written = await _edit_or_create_run(task)
     if not isinstance(written, Success):
-        return failure(task, written)
-    return Settled(rewritten=True, text=_run(task).digest(), as_of=task.as_of)
-
-
-class _Run(Named):
-    external_id: object = None
-
-
-class _Runs(Shape):
-    check_runs: list[_Run]
-
-
-async def _newest(task: Task) -> Success | Denied | Later:
-    """The id of the newest run of this name, if it has the wanted content."""
-    run = _run(task)
-    if run.status is not None:
-        return await shown_status(task, run.commit, run.status)
-
-    def read(body: Any) -> int | None:
-        listed = parse(body, _Runs, "check runs").check_runs
-        ids = [other.id for other in listed if other.external_id == run.digest()]
-        return max(ids, default=None)
-
-    path = f"{repository_path(task)}/commits/{run.commit}/check-runs"
-    query = (("check_name", run.name), ("filter", "latest"))
-    seen = await ask(task, Call(task.installation, "GET", path, query), read)
-    if isinstance(seen, Denied) and seen.status == 422:
-        # A list that lags behind does not know a new commit yet. If the commit is gone, the write is refused.
-        return Success(seen.status, None, seen.at, seen.request_id)
-    return seen
-
-
-async def _write(task: Task) -> Success | Denied | Later:
-    """Edit the run or make a new one, with all annotations. Returns its id."""
-    run = _run(task)
-    if run.status is not None:
-        return await write_status(task, run.commit, run.status)
-    known = run.edited()
-    output = {"title": run.title[:MOST_TITLE], "summary": run.summary[:MOST_TEXT]}
-    body: dict[str, Any] = {
-        "name": run.name,
-        "external_id": run.digest(),
-        "conclusion": run.conclusion.value,
-        "output": output,
-        "actions": [asdict(one) for one in run.buttons],
-    }
-    if known is not None:
-        edited = await ask(task, _edit(task, known, body), _read)
-        if not (isinstance(edited, Denied) and edited.status == 404):
-            return edited
-    notes = [_annotation(one) for one in run.annotations]
-    first = notes[:MOST_ANNOTATIONS]
-    rest = notes[MOST_ANNOTATIONS:]
-    # The external id says that the run is complete, so it is sent with the last annotations.
-    body |= {"head_sha": run.commit, "output": output | {"annotations": first}}
-    body["external_id"] = "" if rest else run.digest()
-    path = f"{repository_path(task)}/check-runs"
-    made = await ask(task, Call(task.installation, "POST", path, body=body), _read)
-    while rest and isinstance(made, Success):
-        first = rest[:MOST_ANNOTATIONS]
-        rest = rest[MOST_ANNOTATIONS:]
-        more = {
-            "output": output | {"annotations": first},
-            "external_id": "" if rest else run.digest(),
-        }
-        made = await ask(task, _edit(task, made.body, more), _read)
-    return made
-
-
-def _edit(task: Task, run: int, body: Mapping[str, Any]) -> Call:
-    path = f"{repository_path(task)}/check-runs/{run}"
-    return Call(task.installation, "PATCH", path, body=body)
-
-
-def _annotation(note: Annotation) -> dict[str, Any]:
-    return {
-        "path": note.path,
-        "start_line": note.line,
-        "end_line": note.line,
-        "annotation_level": note.level,
-        "title": note.title[:MOST_TITLE],
-        "message": note.message[:MOST_MESSAGE],
-    }
-
-
-def _read(body: Any) -> int:
-    return parse(body, Named, "a check run").id
-
-
-def _done(task: Task, run: int, heard: Success, *, already: bool) -> Performed:
-    return Performed(
-        heard.status,
-        text=_run(task).digest(),
-        as_of=task.as_of,
-        already=already,
-        request_id=heard.request_id,
-        settle_at=settle_at(task, heard.at),
-        details=_run(task).details | Details(_run(task).kept(run)),
+        return postpone_or_give_up(task, written)
+    return Settled(
+        rewritten=True, text=_get_planned_check_run(task).compute_digest(), as_of=task.as_of
     )
 
 
-def _run(task: Task) -> CheckRun:
+class _ListedCheckRun(ObjectWithId):
+    external_id: object = None
+
+
+class _CheckRunPage(Shape):
+    check_runs: list[_ListedCheckRun]
+
+
+async def _find_up_to_date_run(task: Task) -> Success | Denied | RetryLater:
+    """Ask GitHub whether the newest check run of this name has the wanted content. The ``body`` of a success
+    is its id if so, else None.
+    """
+    run = _get_planned_check_run(task)
+    if run.status is not None:
+        return await find_up_to_date_status(task, run.commit, run.status)
+
+    def find_matching_id(body: Any) -> int | None:
+        check_runs = parse_shape(body, _CheckRunPage, "check runs").check_runs
+        ids = [other.id for other in check_runs if other.external_id == run.compute_digest()]
+        return max(ids, default=None)
+
+    path = f"{build_repository_path(task)}/commits/{run.commit}/check-runs"
+    query = (("check_name", run.name), ("filter", "latest"))
+    lookup = await send_and_classify(
+        task, Call(task.installation, "GET", path, query), find_matching_id
+    )
+    if isinstance(lookup, Denied) and lookup.status == 422:
+        # A list that lags behind does not know a new commit yet. If the commit is gone, the write is refused.
+        return Success(lookup.status, None, lookup.at, lookup.request_id)
+    return lookup
+
+
+async def _edit_or_create_run(task: Task) -> Success | Denied | RetryLater:
+    """Edit the check run or create a new one, with all annotations. The ``body`` of a success is the run's id."""
+    run = _get_planned_check_run(task)
+    if run.status is not None:
+        return await write_commit_status(task, run.commit, run.status)
+    editable_id = run.find_editable_run_id()
+    output = {"title": run.title[:MAX_TITLE_LENGTH], "summary": run.summary[:MAX_SUMMARY_LENGTH]}
+    body: dict[str, Any] = {
+        "name": run.name,
+        "external_id": run.compute_digest(),
+        "conclusion": run.conclusion.value,
+        "output": output,
+        "actions": [asdict(button) for button in run.buttons],
+    }
+    if editable_id is not None:
+        edited = await send_and_classify(
+            task, _build_edit_call(task, editable_id, body), _parse_run_id
+        )
+        if not (isinstance(edited, Denied) and edited.status == 404):
+            return edited
+    annotations = [_serialize_annotation(annotation) for annotation in run.annotations]
+    batch = annotations[:MAX_ANNOTATIONS_PER_REQUEST]
+    rest = annotations[MAX_ANNOTATIONS_PER_REQUEST:]
+    # The external id says that the run is complete, so it is sent with the last annotations.
+    body |= {"head_sha": run.commit, "output": output | {"annotations": batch}}
+    body["external_id"] = "" if rest else run.compute_digest()
+    path = f"{build_repository_path(task)}/check-runs"
+    result = await send_and_classify(
+        task, Call(task.installation, "POST", path, body=body), _parse_run_id
+    )
+    while rest and isinstance(result, Success):
+        batch = rest[:MAX_ANNOTATIONS_PER_REQUEST]
+        rest = rest[MAX_ANNOTATIONS_PER_REQUEST:]
+        next_body = {
+            "output": output | {"annotations": batch},
+            "external_id": "" if rest else run.compute_digest(),
+        }
+        result = await send_and_classify(
+            task, _build_edit_call(task, result.body, next_body), _parse_run_id
+        )
+    return result
+
+
+def _build_edit_call(task: Task, run_id: int, body: Mapping[str, Any]) -> Call:
+    path = f"{build_repository_path(task)}/check-runs/{run_id}"
+    return Call(task.installation, "PATCH", path, body=body)
+
+
+def _serialize_annotation(annotation: Annotation) -> dict[str, Any]:
+    return {
+        "path": annotation.path,
+        "start_line": annotation.line,
+        "end_line": annotation.line,
+        "annotation_level": annotation.level,
+        "title": annotation.title[:MAX_TITLE_LENGTH],
+        "message": annotation.message[:MAX_ANNOTATION_MESSAGE_LENGTH],
+    }
+
+
+def _parse_run_id(body: Any) -> int:
+    return parse_shape(body, ObjectWithId, "a check run").id
+
+
+def _build_performed_result(
+    task: Task, run_id: int, success: Success, *, already: bool
+) -> Performed:
+    return Performed(
+        success.status,
+        text=_get_planned_check_run(task).compute_digest(),
+        as_of=task.as_of,
+        already=already,
+        request_id=success.request_id,
+        settle_at=compute_settle_time(task, success.at),
+        details=_get_planned_check_run(task).details
+        | Details(_get_planned_check_run(task).build_receipt_detail(run_id)),
+    )
+
+
+def _get_planned_check_run(task: Task) -> CheckRun:
     if not isinstance(task.plan, CheckRun):
         raise BrokenInvariant(f"{task.id} is no check")
     return task.plan
 
 
-def _digest(value: object) -> str:
+def _compute_json_digest(value: object) -> str:
     return sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:20]

@@ -9,39 +9,40 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from bot.errors import Outage
-from bot.github.limits import is_limit, named_wait
-from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
-from bot.github.reader import next_page
-from bot.github.sunset import ENDED, ended
+from bot.github.limits import is_rate_limited, read_retry_time
+from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
+from bot.github.reader import build_next_page_call
+from bot.github.sunset import API_VERSION_ENDED_MESSAGE, is_api_version_ended
 from bot.github.writes.task import GivenUp, Postponed, Task, TimedOutcome
 from bot.vocabulary import Duration, Instant
 
-SHORTEST_PAUSE = Duration(1_000)
-LONGEST_PAUSE = Duration(15 * 60_000)
-LIMIT_PAUSE = Duration(60_000)
-"""GitHub's advice for a rate limit without a reset time: wait at least a minute, with backoff."""
-LONGEST_OUTAGE = Duration(24 * 3_600_000)
+MIN_RETRY_DELAY = Duration(1_000)
+MAX_RETRY_DELAY = Duration(15 * 60_000)
+RATE_LIMIT_RETRY_DELAY = Duration(60_000)
+"""The first delay after a rate limit without a reset time. GitHub advises to wait at least a minute, with backoff."""
+MAX_OUTAGE_DURATION = Duration(24 * 3_600_000)
 """An action that keeps failing for this long is given up."""
-REASON_LENGTH = 240
-TOO_QUICK = "submitted too quickly"
-"""In a 422: a limit on new content."""
-COLLISION = "priority has already been taken"
-"""In a 422: somebody added another sub-issue to that parent at the same time."""
+MAX_REASON_LENGTH = 240
+TOO_QUICK_MESSAGE = "submitted too quickly"
+"""The words by which a 422 reports a rate limit on new content."""
+SUB_ISSUE_COLLISION_MESSAGE = "priority has already been taken"
+"""The words by which a 422 reports that somebody added another sub-issue to the same parent at the same time."""
 
 
 @dataclass(frozen=True, slots=True)
 class Success:
-    """``body``: what the caller's reader returned."""
+    """The result of a call that succeeded."""
 
     status: int
     body: Any
+    """What the caller's parsing function returned, or the decoded JSON if there is no such function."""
     at: Instant
     request_id: str | None
 
 
 @dataclass(frozen=True, slots=True)
 class Denied:
-    """A refusal that GitHub would repeat. Nothing was done."""
+    """The result of a call that GitHub refused and would refuse again. Nothing was done."""
 
     status: int
     reason: str
@@ -50,138 +51,196 @@ class Denied:
 
 
 @dataclass(frozen=True, slots=True)
-class Later:
-    """``uncertain``: the call was a write, and it may have taken effect or may still do so."""
+class RetryLater:
+    """The result of a call that failed for now, and may be retried at ``retry_at``."""
 
     reason: str
     at: Instant
     retry_at: Instant
     uncertain: bool
+    """Whether the call was a write that may have taken effect, or may still do so."""
 
 
-Meaning = Success | Denied | Later
+CallResult = Success | Denied | RetryLater
 
 
-async def ask(task: Task, call: Call, read: Callable[[Any], Any] | None = None) -> Meaning:
-    """Make one call and say what its outcome means; an answer that ``read`` cannot read is an outage."""
-    return _understood(task, call, await task.send(call), read)
+async def send_and_classify(
+    task: Task, call: Call, read: Callable[[Any], Any] | None = None
+) -> CallResult:
+    """Send one call and classify its outcome. An answer that ``read`` cannot parse counts as an outage."""
+    return _classify_and_parse(task, call, await task.send(call), read)
 
 
-async def ask_all(task: Task, first: Call, read: Callable[[Any], Iterable[Any]]) -> Meaning:
-    """Ask for a whole list, page by page; ``body`` is a tuple of what ``read`` returned for all of them."""
-    found: list[Any] = []
+async def fetch_pages_and_classify(
+    task: Task, first: Call, read: Callable[[Any], Iterable[Any]]
+) -> CallResult:
+    """Fetch a whole list, page by page, and stop at the first failure.
+
+    The ``body`` of a success is a tuple of the entries that ``read`` returned for all pages.
+    """
+    entries: list[Any] = []
     call = first
     while True:
-        heard = await task.send(call)
-        meaning = _understood(task, call, heard, read)
-        if not isinstance(meaning, Success):
-            return meaning
-        found += meaning.body
-        onward = next_page(call, heard.outcome)
-        if onward is None:
-            return replace(meaning, body=tuple(found))
-        call = onward
+        timed_outcome = await task.send(call)
+        result = _classify_and_parse(task, call, timed_outcome, read)
+        if not isinstance(result, Success):
+            return result
+        entries += result.body
+        next_call = build_next_page_call(call, timed_outcome.outcome)
+        if next_call is None:
+            return replace(result, body=tuple(entries))
+        call = next_call
 
 
-def _understood(
-    task: Task, call: Call, heard: TimedOutcome, read: Callable[[Any], Any] | None
-) -> Meaning:
-    meaning = classify(call, heard, task.tries.failures)
-    if read is None or not isinstance(meaning, Success):
-        return meaning
+def _classify_and_parse(
+    task: Task, call: Call, timed_outcome: TimedOutcome, read: Callable[[Any], Any] | None
+) -> CallResult:
+    """Classify an outcome, and parse the body of a success with ``read``. A body that cannot be parsed leads
+    to a retry.
+    """
+    result = classify_outcome(call, timed_outcome, task.tries.failure_count)
+    if read is None or not isinstance(result, Success):
+        return result
     try:
-        return replace(meaning, body=read(meaning.body))
+        return replace(result, body=read(result.body))
     except Outage as unreadable:
-        retry_at = Instant(heard.at + backoff(SHORTEST_PAUSE, task.tries.failures))
-        return Later(str(unreadable), heard.at, retry_at, uncertain=call.writes)
+        retry_at = Instant(
+            timed_outcome.at + compute_backoff(MIN_RETRY_DELAY, task.tries.failure_count)
+        )
+        return RetryLater(str(unreadable), timed_outcome.at, retry_at, uncertain=call.is_write)
 
 
-def classify(call: Call, heard: TimedOutcome, tries: int) -> Meaning:
-    """``tries``: the number of earlier failures, with which the pause grows."""
-    at = heard.at
-    soon = Instant(at + backoff(SHORTEST_PAUSE, tries))
-    match heard.outcome:
+def classify_outcome(call: Call, timed_outcome: TimedOutcome, tries: int) -> CallResult:
+    """Classify the outcome of ``call`` as a success, a final refusal, or a reason to retry later.
+
+    ``tries`` is the number of earlier failures, with which the delay grows.
+    """
+    answered_at = timed_outcome.at
+    retry_at = Instant(answered_at + compute_backoff(MIN_RETRY_DELAY, tries))
+    match timed_outcome.outcome:
         case NoAnswer(reason, sent):
-            return Later(reason, at, soon, uncertain=sent and call.writes)
+            return RetryLater(reason, answered_at, retry_at, uncertain=sent and call.is_write)
         case NoToken(reason=reason):
-            return Later(reason, at, soon, uncertain=False)
-        case Answer() as answer if is_limit(answer) or _says(answer, TOO_QUICK):
-            unnamed = Instant(at + backoff(LIMIT_PAUSE, tries))
-            return Later(_reason(answer), at, named_wait(answer, at) or unnamed, uncertain=False)
-        case Answer() as answer if ended(answer):
-            return Later(ENDED, at, Instant(at + LONGEST_PAUSE), uncertain=False)
-        case Answer(status, headers, body) if 200 <= status < 300:
-            return Success(status, body, at, headers.get("x-github-request-id"))
-        case Answer(status) as answer if status >= 500 or status == 408:
-            return Later(_reason(answer), at, soon, uncertain=call.writes)
-        # 401: the next attempt gets a new token; 409: somebody else wrote; 3xx: moved, and a webhook will say where to
-        case Answer(status) as answer if (
-            status < 400 or status in (401, 409) or _says(answer, COLLISION)
+            return RetryLater(reason, answered_at, retry_at, uncertain=False)
+        case GitHubAnswer() as answer if is_rate_limited(answer) or _is_422_with_message(
+            answer, TOO_QUICK_MESSAGE
         ):
-            return Later(_reason(answer), at, soon, uncertain=False)
-        case Answer(status, headers) as answer:
-            return Denied(status, _reason(answer), at, headers.get("x-github-request-id"))
+            default_retry_at = Instant(answered_at + compute_backoff(RATE_LIMIT_RETRY_DELAY, tries))
+            return RetryLater(
+                _describe_failed_answer(answer),
+                answered_at,
+                read_retry_time(answer, answered_at) or default_retry_at,
+                uncertain=False,
+            )
+        case GitHubAnswer() as answer if is_api_version_ended(answer):
+            return RetryLater(
+                API_VERSION_ENDED_MESSAGE,
+                answered_at,
+                Instant(answered_at + MAX_RETRY_DELAY),
+                uncertain=False,
+            )
+        case GitHubAnswer(status, headers, body) if 200 <= status < 300:
+            return Success(status, body, answered_at, headers.get("x-github-request-id"))
+        case GitHubAnswer(status) as answer if status >= 500 or status == 408:
+            return RetryLater(
+                _describe_failed_answer(answer), answered_at, retry_at, uncertain=call.is_write
+            )
+        # 401: the next attempt gets a new token; 409: somebody else wrote; 3xx: moved, and a webhook will say where to
+        case GitHubAnswer(status) as answer if (
+            status < 400
+            or status in (401, 409)
+            or _is_422_with_message(answer, SUB_ISSUE_COLLISION_MESSAGE)
+        ):
+            return RetryLater(
+                _describe_failed_answer(answer), answered_at, retry_at, uncertain=False
+            )
+        case GitHubAnswer(status, headers) as answer:
+            return Denied(
+                status,
+                _describe_failed_answer(answer),
+                answered_at,
+                headers.get("x-github-request-id"),
+            )
 
 
-REASONS = {401: "unauthorized", 403: "forbidden", 404: "not-found", 410: "gone", 422: "invalid"}
+FAILURE_LABELS_BY_STATUS = {
+    401: "unauthorized",
+    403: "forbidden",
+    404: "not-found",
+    410: "gone",
+    422: "invalid",
+}
 
 
-def refusal(outcome: Outcome) -> str | None:
-    """A short label for why a call failed; ``None`` if it succeeded."""
+def label_failure(outcome: Outcome) -> str | None:
+    """Return a short label for why a call failed, or None if it succeeded."""
     match outcome:
         case NoAnswer():
             return "no-answer"
         case NoToken():
             return "no-token"
-        case Answer() if is_limit(outcome) or _says(outcome, TOO_QUICK):
+        case GitHubAnswer() if is_rate_limited(outcome) or _is_422_with_message(
+            outcome, TOO_QUICK_MESSAGE
+        ):
             return "rate-limit"
-        case Answer(status) if status < 400:
+        case GitHubAnswer(status) if status < 400:
             return None
-        case Answer(status):
-            return "server-error" if status >= 500 else REASONS.get(status, "other")
+        case GitHubAnswer(status):
+            return (
+                "server-error" if status >= 500 else FAILURE_LABELS_BY_STATUS.get(status, "other")
+            )
 
 
-def backoff(shortest: Duration, tries: int) -> Duration:
-    """``shortest``, doubled for each earlier try, up to a quarter of an hour."""
-    return Duration(min(shortest << min(tries, 20), LONGEST_PAUSE))
+def compute_backoff(shortest: Duration, tries: int) -> Duration:
+    """Return the delay ``shortest``, doubled for each earlier try, up to a quarter of an hour."""
+    return Duration(min(shortest << min(tries, 20), MAX_RETRY_DELAY))
 
 
-def failure(task: Task, meaning: Denied | Later) -> Postponed | GivenUp:
-    """End the attempt. What earlier attempts may have left on GitHub stays uncertain."""
-    match meaning:
+def postpone_or_give_up(task: Task, result: Denied | RetryLater) -> Postponed | GivenUp:
+    """End a failed attempt: give the action up after a refusal or a long outage, and otherwise postpone it.
+
+    What earlier attempts may have left on GitHub stays uncertain.
+    """
+    match result:
         case Denied(status, reason):
             return GivenUp(reason, task.tries.uncertain, status)
-        case Later(reason, at, retry_at, uncertain):
-            unsure = uncertain or task.tries.uncertain
-            begun = task.tries.begun
-            if begun is not None and at - begun >= LONGEST_OUTAGE:
-                return GivenUp(f"outage: {reason}", unsure)
-            return Postponed(reason, retry_at, unsure)
+        case RetryLater(reason, failed_at, retry_at, uncertain):
+            is_uncertain = uncertain or task.tries.uncertain
+            begun = task.tries.failing_since
+            if begun is not None and failed_at - begun >= MAX_OUTAGE_DURATION:
+                return GivenUp(f"outage: {reason}", is_uncertain)
+            return Postponed(reason, retry_at, is_uncertain)
 
 
-def _reason(answer: Answer) -> str:
-    """Status, GitHub's own message, and the permission that it requires: what an operator needs to fix it."""
-    words = f"{answer.status} {_message(answer)}".strip()[:REASON_LENGTH]
+def _describe_failed_answer(answer: GitHubAnswer) -> str:
+    """Return what an operator needs to fix a failure: the status, GitHub's own message, and the permission
+    that GitHub requires.
+    """
+    description = f"{answer.status} {_extract_error_message(answer)}".strip()[:MAX_REASON_LENGTH]
     needed = answer.headers.get("x-accepted-github-permissions")
-    return f"{words} (needs {needed})" if needed and answer.status in (403, 404) else words
+    return (
+        f"{description} (needs {needed})" if needed and answer.status in (403, 404) else description
+    )
 
 
-def _says(answer: Answer, words: str) -> bool:
-    return answer.status == 422 and words in _message(answer).lower()
+def _is_422_with_message(answer: GitHubAnswer, words: str) -> bool:
+    return answer.status == 422 and words in _extract_error_message(answer).lower()
 
 
-def _message(answer: Answer) -> str:
-    """GitHub's message and the details in ``errors``, as one line that is safe to print."""
+def _extract_error_message(answer: GitHubAnswer) -> str:
+    """Return GitHub's message and the details in ``errors``, as one line that is safe to print."""
     body = answer.body if isinstance(answer.body, dict) else {}
     message = str(body.get("message") or "")
     errors = body.get("errors")
-    details = map(_detail, errors if isinstance(errors, list) else ())
-    more = "; ".join(one for one in details if one not in message)
-    joined = ": ".join(filter(None, (message, more)))
-    return " ".join("".join(one if one.isprintable() else " " for one in joined).split())
+    details = map(_format_error_detail, errors if isinstance(errors, list) else ())
+    extra_details = "; ".join(detail for detail in details if detail not in message)
+    joined = ": ".join(filter(None, (message, extra_details)))
+    return " ".join(
+        "".join(character if character.isprintable() else " " for character in joined).split()
+    )
 
 
-def _detail(error: object) -> str:
+def _format_error_detail(error: object) -> str:
     match error:
         case str(words) | {"message": str(words)}:
             return words

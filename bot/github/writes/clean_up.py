@@ -1,59 +1,75 @@
-"""Cleans up a transferred issue: its new readers may not see what ecos had written on it before.
+"""Cleans up a transferred issue, since its new readers may not be allowed to see what ecos had written on it before.
 
-GitHub moves the comments shortly after the issue, so the thread is checked twice. A section in the body is removed only
-if nobody has edited it: an edited one belongs to that person.
+GitHub moves the comments shortly after the issue, so the thread is checked twice. A section in the body is
+removed only if nobody has edited it, since an edited section belongs to the person who edited it.
 """
 
 from bot.errors import BrokenInvariant
-from bot.github.writes.classify import Denied, Later, Success, failure
-from bot.github.writes.issue_body import read_body, write_body
-from bot.github.writes.marker import marks_kept
-from bot.github.writes.own_comments import Found, Removed, find, remove
-from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import Denied, RetryLater, Success, postpone_or_give_up
+from bot.github.writes.issue_body import fetch_issue_body, write_issue_body
+from bot.github.writes.marker import is_kept_comment_marker
+from bot.github.writes.own_comments import (
+    DeletedComments,
+    Found,
+    delete_comments,
+    find_own_comments,
+)
+from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.action import CleanUp
 from bot.text.section import find_section, list_section_names, set_section
 from bot.vocabulary import Instant
 
 
-async def clean_up(task: Task) -> Result:
-    removed = await _remove(task)
-    if not isinstance(removed, Removed):
-        return failure(task, removed)
-    seen = await read_body(task)
-    if not isinstance(seen, Success):
-        return failure(task, seen)
-    rest = _without_ours(seen.body)
-    written = seen if rest == seen.body else await write_body(task, rest)
+async def clean_up_transferred_issue(task: Task) -> WriteResult:
+    """Delete ecos's old comments from a transferred issue, and remove ecos's unedited sections from its body."""
+    removed = await _delete_transferred_comments(task)
+    if not isinstance(removed, DeletedComments):
+        return postpone_or_give_up(task, removed)
+    current = await fetch_issue_body(task)
+    if not isinstance(current, Success):
+        return postpone_or_give_up(task, current)
+    cleaned_body = _remove_unedited_sections(current.body)
+    written = (
+        current if cleaned_body == current.body else await write_issue_body(task, cleaned_body)
+    )
     if not isinstance(written, Success):
-        return failure(task, written)
+        return postpone_or_give_up(task, written)
     return Performed(
         written.status,
-        already=not removed.count and written is seen,
-        settle_at=Instant(written.at + 2 * task.timeouts.quiet),
+        already=not removed.count and written is current,
+        settle_at=Instant(written.at + 2 * task.timeouts.quiet_period),
     )
 
 
-async def settle_clean_up(task: Task) -> Settlement:
-    """Delete the comments that arrived late."""
-    removed = await _remove(task)
-    return Settled() if isinstance(removed, Removed) else failure(task, removed)
+async def settle_clean_up(task: Task) -> SettleResult:
+    """Delete ecos's old comments that GitHub moved to the transferred issue only after the first clean-up."""
+    removed = await _delete_transferred_comments(task)
+    return Settled() if isinstance(removed, DeletedComments) else postpone_or_give_up(task, removed)
 
 
-async def _remove(task: Task) -> Removed | Denied | Later:
-    """Delete the comments that came with the issue; ``task.comment`` was written here meanwhile."""
+async def _delete_transferred_comments(task: Task) -> DeletedComments | Denied | RetryLater:
+    """Delete ecos's comments that came with the issue. ``task.comment`` stays, since it was written at the
+    new place meanwhile.
+    """
     action = task.action
     if not isinstance(action, CleanUp):
         raise BrokenInvariant(f"{task.id} cleans nothing up")
-    found = await find(task, lambda mark: action.replies or marks_kept(mark), None)
-    if not isinstance(found, Found):
-        return found
-    came = [one for one in found.comments if one.at <= action.until and one.id != task.comment]
-    return await remove(task, came)
+    search_result = await find_own_comments(
+        task, lambda mark: action.replies or is_kept_comment_marker(mark), None
+    )
+    if not isinstance(search_result, Found):
+        return search_result
+    transferred = [
+        comment
+        for comment in search_result.comments
+        if comment.at <= action.until and comment.id != task.comment
+    ]
+    return await delete_comments(task, transferred)
 
 
-def _without_ours(body: str) -> str:
+def _remove_unedited_sections(body: str) -> str:
     for name in list_section_names(body):
-        stands = find_section(body, name)
-        if stands is not None and stands.intact:
+        section = find_section(body, name)
+        if section is not None and section.intact:
             body = set_section(body, name, None)
     return body

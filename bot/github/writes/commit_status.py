@@ -1,6 +1,8 @@
-"""Commit statuses, which stand in for check runs with a user's token: only an App may write those.
+"""Writes commit statuses, which replace check runs when ecos uses a user's token, since only an App may write
+check runs.
 
-A status cannot be edited. GitHub shows the newest of each context, and takes 1,000 of them for a commit.
+A status cannot be edited. GitHub shows the newest status of each context, and accepts 1,000 of them for a
+commit.
 
 https://docs.github.com/rest/commits/statuses
 """
@@ -8,21 +10,27 @@ https://docs.github.com/rest/commits/statuses
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from bot.github.objects import Named, Shape, parse
+from bot.github.objects import ObjectWithId, Shape, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success, ask, ask_all
-from bot.github.writes.own_comments import repository_path
+from bot.github.writes.classify import (
+    Denied,
+    RetryLater,
+    Success,
+    fetch_pages_and_classify,
+    send_and_classify,
+)
+from bot.github.writes.own_comments import build_repository_path
 from bot.github.writes.task import Task
 from bot.text.plain import truncate_line
 
-MOST_DESCRIPTION = 140
-_WIDEST = "\uffff"
-"""GitHub refuses a description with characters beyond this one, such as most emoji."""
+MAX_DESCRIPTION_LENGTH = 140
+_HIGHEST_ALLOWED_CHARACTER = "\uffff"
+"""The highest character that GitHub accepts in a description. It refuses those beyond, such as most emoji."""
 
 
 @dataclass(frozen=True, slots=True)
 class CommitStatus:
-    """The body of the request."""
+    """A commit status to write. Its fields are the body of the request."""
 
     context: str
     state: str
@@ -30,44 +38,64 @@ class CommitStatus:
     target_url: str
 
     @classmethod
-    def of(cls, context: str, words: str, address: str, *, fails: bool) -> "CommitStatus":
-        """There is no neutral state, and a pending one would hold a pull request that requires it."""
-        line = "".join(sign if sign <= _WIDEST else "?" for sign in " ".join(words.split()))
+    def build(cls, context: str, description: str, address: str, *, fails: bool) -> "CommitStatus":
+        """Build a status that fails or succeeds, with ``description`` reduced to what GitHub accepts.
+
+        Statuses have no neutral state, and a pending one would block a pull request that requires it.
+        """
+        line = "".join(
+            character if character <= _HIGHEST_ALLOWED_CHARACTER else "?"
+            for character in " ".join(description.split())
+        )
         state = "failure" if fails else "success"
-        return cls(context, state, truncate_line(line, MOST_DESCRIPTION), address)
+        return cls(context, state, truncate_line(line, MAX_DESCRIPTION_LENGTH), address)
 
 
-class _Status(Named):
+class _Status(ObjectWithId):
     context: str
     state: str
     description: str | None = None
     target_url: str | None = None
 
 
-class _Combined(Shape):
+class _CombinedStatus(Shape):
     statuses: list[_Status]
 
 
-async def shown_status(task: Task, commit: str, wanted: CommitStatus) -> Success | Denied | Later:
-    """The id of the newest status of this context if it is the ``wanted`` one, else ``None``."""
+async def find_up_to_date_status(
+    task: Task, commit: str, wanted: CommitStatus
+) -> Success | Denied | RetryLater:
+    """Ask GitHub whether the newest status of this context is the ``wanted`` one. The ``body`` of a success
+    is its id if so, else None.
+    """
 
-    def read(body: Any) -> list[int]:
+    def list_matching_ids(body: Any) -> list[int]:
         return [
             status.id
-            for status in parse(body, _Combined, "commit statuses").statuses
+            for status in parse_shape(body, _CombinedStatus, "commit statuses").statuses
             if all(getattr(status, name) == value for name, value in asdict(wanted).items())
         ]
 
-    path = f"{repository_path(task)}/commits/{commit}/status"
-    seen = await ask_all(task, Call(task.installation, "GET", path, (("per_page", "100"),)), read)
-    if isinstance(seen, Denied) and seen.status in (404, 422):
+    path = f"{build_repository_path(task)}/commits/{commit}/status"
+    lookup = await fetch_pages_and_classify(
+        task, Call(task.installation, "GET", path, (("per_page", "100"),)), list_matching_ids
+    )
+    if isinstance(lookup, Denied) and lookup.status in (404, 422):
         # A list that lags behind does not know a new commit yet. If the commit is gone, the write is refused.
-        return Success(seen.status, None, seen.at, seen.request_id)
-    return replace(seen, body=max(seen.body, default=None)) if isinstance(seen, Success) else seen
+        return Success(lookup.status, None, lookup.at, lookup.request_id)
+    return (
+        replace(lookup, body=max(lookup.body, default=None))
+        if isinstance(lookup, Success)
+        else lookup
+    )
 
 
-async def write_status(task: Task, commit: str, status: CommitStatus) -> Success | Denied | Later:
-    """Returns its id."""
-    path = f"{repository_path(task)}/statuses/{commit}"
+async def write_commit_status(
+    task: Task, commit: str, status: CommitStatus
+) -> Success | Denied | RetryLater:
+    """Create ``status`` on ``commit``. The ``body`` of a success is the id of the new status."""
+    path = f"{build_repository_path(task)}/statuses/{commit}"
     call = Call(task.installation, "POST", path, body=asdict(status))
-    return await ask(task, call, lambda body: parse(body, Named, "a commit status").id)
+    return await send_and_classify(
+        task, call, lambda body: parse_shape(body, ObjectWithId, "a commit status").id
+    )

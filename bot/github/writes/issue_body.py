@@ -1,6 +1,7 @@
-"""Reads and writes the body of an issue. GitHub has no conditional write.
+"""Reads and writes the body of an issue.
 
-The webhook of a write contains what it replaced (``changes.body.from``); the decision about it restores lost edits.
+GitHub has no conditional write, so a write may overwrite somebody's edit. The webhook of a write contains
+what it replaced (``changes.body.from``), and the decision about that webhook restores lost edits.
 
 https://docs.github.com/rest/issues/issues#update-an-issue
 """
@@ -9,32 +10,37 @@ from functools import partial
 from typing import Any
 
 from bot.errors import Outage
-from bot.github.objects import parse
+from bot.github.objects import parse_shape
 from bot.github.port import Call
 from bot.github.reader import Issue
-from bot.github.writes.classify import Denied, Later, Success, ask
-from bot.github.writes.own_comments import thread_path
+from bot.github.writes.classify import Denied, RetryLater, Success, send_and_classify
+from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import Task
 
-BODY_LIMIT = 65_536
-"""Code points of one body; GitHub refuses more."""
+MAX_BODY_CODE_POINTS = 65_536
+"""The greatest number of code points that GitHub accepts in one body."""
 
 
-async def read_body(task: Task) -> Success | Denied | Later:
-    """The body of the action's item; ``""`` for an empty one."""
-    call = Call(task.installation, "GET", thread_path(task))
-    return await ask(task, call, partial(_body_of, task))
+async def fetch_issue_body(task: Task) -> Success | Denied | RetryLater:
+    """Fetch the body of the action's item. An empty body is returned as ``""``."""
+    call = Call(task.installation, "GET", build_thread_path(task))
+    return await send_and_classify(task, call, partial(_parse_issue_body, task))
 
 
-async def write_body(task: Task, body: str) -> Success | Denied | Later:
-    return await ask(task, Call(task.installation, "PATCH", thread_path(task), body={"body": body}))
+async def write_issue_body(task: Task, body: str) -> Success | Denied | RetryLater:
+    return await send_and_classify(
+        task, Call(task.installation, "PATCH", build_thread_path(task), body={"body": body})
+    )
 
 
-def _body_of(task: Task, answer: Any) -> str:
-    """Raises Outage for another issue: GitHub redirects reads of a transferred issue, but not writes."""
-    issue = parse(answer, Issue, "an issue")
-    home = issue.repository_url.casefold()
-    there = home.endswith(f"/{task.repo.owner}/{task.repo.name}".casefold())
-    if not there or issue.number != task.action.item.number:
+def _parse_issue_body(task: Task, answer: Any) -> str:
+    """Return the body of the issue in ``answer``. Raises Outage if that is another issue than the task's.
+
+    GitHub redirects reads of a transferred issue, but not writes.
+    """
+    issue = parse_shape(answer, Issue, "an issue")
+    repository_url = issue.repository_url.casefold()
+    is_same_repository = repository_url.endswith(f"/{task.repo.owner}/{task.repo.name}".casefold())
+    if not is_same_repository or issue.number != task.action.item.number:
         raise Outage("the issue is elsewhere now")
     return issue.body or ""

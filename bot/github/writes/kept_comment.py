@@ -1,7 +1,9 @@
-"""Keeps one comment of an item up to date, such as its roll-up: finds or creates it, edits it, and deletes it if empty.
+"""Keeps one comment of an item up to date, such as its roll-up: finds or creates it, edits it, and deletes it
+if it has no text.
 
-It is read before anything is written; changes that a person made in it are overwritten. If it named something that is
-hidden today, it is deleted and written again, since readers can see the text before an edit.
+The comment is read before anything is written, and changes that a person made in it are overwritten. If it
+named something that is hidden today, it is deleted and written again, since readers can see the text from
+before an edit.
 
 https://docs.github.com/rest/issues/comments#update-an-issue-comment
 """
@@ -9,149 +11,187 @@ https://docs.github.com/rest/issues/comments#update-an-issue-comment
 from collections.abc import Awaitable, Callable
 
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success, ask, failure
-from bot.github.writes.marker import digest, kept_marker, marks_kept, same_body, signed
-from bot.github.writes.own_comments import (
-    Found,
-    Removed,
-    SeenComment,
-    comment_path,
-    find,
-    kept_first,
-    read_comment,
-    remove,
-    thread_path,
+from bot.github.writes.classify import (
+    Denied,
+    RetryLater,
+    Success,
+    postpone_or_give_up,
+    send_and_classify,
 )
-from bot.github.writes.repetition import settle_at, slow_retry, too_soon
-from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.marker import (
+    append_marker,
+    build_kept_comment_marker,
+    hash_text,
+    is_kept_comment_marker,
+    is_same_body,
+)
+from bot.github.writes.own_comments import (
+    DeletedComments,
+    FetchedComment,
+    Found,
+    build_comment_path,
+    build_thread_path,
+    delete_comments,
+    find_own_comments,
+    parse_comment,
+    sort_comment_to_keep_first,
+)
+from bot.github.writes.repetition import (
+    classify_failure_with_quiet_period,
+    compute_settle_time,
+    postpone_if_too_soon,
+)
+from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.action import Aspect, Refresh
 
-Then = Callable[[Task, Result, Found], Awaitable[Result]]
-"""A further step after the write. It gets the comments as they were before."""
+FollowUpStep = Callable[[Task, WriteResult, Found], Awaitable[WriteResult]]
+"""A further step after the write. It gets the task, the result, and the comments as they were before the write."""
 
 
-async def keep_comment(task: Task, then: Then | None = None) -> Result:
-    """Write ``task.text`` into the comment, or delete it."""
-    found = await _find(task)
-    if not isinstance(found, Found):
-        return failure(task, found)
-    kept, others = _sorted(task, found)
-    removed = await remove(task, others)
-    if not isinstance(removed, Removed):
-        return failure(task, removed)
-    twins = 0 if task.anew else removed.count
-    if _says_so(task, kept):
-        done: Result = Performed(
+async def update_maintained_comment(
+    task: Task, follow_up: FollowUpStep | None = None
+) -> WriteResult:
+    """Write ``task.text`` into the comment that ecos maintains, or delete that comment if the text is None."""
+    existing = await _fetch_existing_comments(task)
+    if not isinstance(existing, Found):
+        return postpone_or_give_up(task, existing)
+    comment, others = _choose_comment_to_keep(task, existing)
+    removed = await delete_comments(task, others)
+    if not isinstance(removed, DeletedComments):
+        return postpone_or_give_up(task, removed)
+    duplicates_removed = 0 if task.anew else removed.count
+    if _is_up_to_date(task, comment):
+        result: WriteResult = Performed(
             200,
-            comment=kept.id if kept else None,
-            text=_digest(task),
+            comment=comment.id if comment else None,
+            text=_compute_text_digest(task),
             as_of=task.as_of,
             already=not task.anew,
-            twins_removed=twins,
-            settle_at=settle_at(task, found.at),
+            twins_removed=duplicates_removed,
+            settle_at=compute_settle_time(task, existing.at),
         )
-    elif (wait := too_soon(task, found.at)) is not None:
-        return wait
+    elif (postponement := postpone_if_too_soon(task, existing.at)) is not None:
+        return postponement
     else:
-        done = await _write(task, kept, twins)
-    return await then(task, done, found) if then else done
+        result = await _write_or_delete_comment(task, comment, duplicates_removed)
+    return await follow_up(task, result, existing) if follow_up else result
 
 
-async def settle_comment(task: Task) -> Settlement:
-    """Check once more: remove duplicates, and repair what a late write has undone. Creates nothing."""
-    found = await _marked(task)
-    if not isinstance(found, Found):
-        return failure(task, found)
-    kept, *twins = kept_first(task, found) or (None,)
-    removed = await remove(task, twins)
-    if not isinstance(removed, Removed):
-        return failure(task, removed)
-    if kept is None or task.anew or _says_so(task, kept):
+async def settle_maintained_comment(task: Task) -> SettleResult:
+    """Check the comment once more after a write: delete duplicates, and repair what a late write has undone.
+
+    No comment is created here.
+    """
+    existing = await _find_comments_with_marker(task)
+    if not isinstance(existing, Found):
+        return postpone_or_give_up(task, existing)
+    comment, *duplicates = sort_comment_to_keep_first(task, existing) or (None,)
+    removed = await delete_comments(task, duplicates)
+    if not isinstance(removed, DeletedComments):
+        return postpone_or_give_up(task, removed)
+    if comment is None or task.anew or _is_up_to_date(task, comment):
         # A comment that must be replaced is not edited here. A separate refresh replaces it.
         return Settled(removed.count)
-    written = await _write(task, kept, removed.count)
+    written = await _write_or_delete_comment(task, comment, removed.count)
     if not isinstance(written, Performed):
         return written
     return Settled(removed.count, rewritten=True, text=written.text, as_of=written.as_of)
 
 
-def _sorted(task: Task, found: Found) -> tuple[SeenComment | None, list[SeenComment]]:
-    """The comment to keep, and those to delete. With ``task.anew`` only one that an earlier try has written is kept."""
-    first, *others = kept_first(task, found) or (None,)
+def _choose_comment_to_keep(
+    task: Task, existing: Found
+) -> tuple[FetchedComment | None, list[FetchedComment]]:
+    """Return the comment to keep, if any, and the comments to delete.
+
+    With ``task.anew``, only a comment that an earlier try has written is kept.
+    """
+    first, *others = sort_comment_to_keep_first(task, existing) or (None,)
     if not task.anew:
         return first, others
-    fresh = (one for one in found.comments if one.id != task.comment and _says_so(task, one))
-    kept = next(fresh, None)
-    return kept, [one for one in found.comments if one is not kept]
+    fresh = (
+        comment
+        for comment in existing.comments
+        if comment.id != task.comment and _is_up_to_date(task, comment)
+    )
+    comment_to_keep = next(fresh, None)
+    return comment_to_keep, [
+        comment for comment in existing.comments if comment is not comment_to_keep
+    ]
 
 
-async def _find(task: Task) -> Found | Denied | Later:
-    """The last known comment; if it is gone or not by ecos, all that contain the marker."""
+async def _fetch_existing_comments(task: Task) -> Found | Denied | RetryLater:
+    """Fetch the last known comment. If that is gone or not by ecos, fetch all comments that contain the marker."""
     if task.comment is not None:
-        call = Call(task.installation, "GET", comment_path(task, task.comment))
-        meaning = await ask(task, call, read_comment)
-        match meaning:
-            case Success(body=SeenComment(author=author)) if author == task.me:
-                return Found((meaning.body,), meaning.at)
+        call = Call(task.installation, "GET", build_comment_path(task, task.comment))
+        result = await send_and_classify(task, call, parse_comment)
+        match result:
+            case Success(body=FetchedComment(author=author)) if author == task.me:
+                return Found((result.body,), result.at)
             case Success() | Denied(status=404 | 410):
                 pass
             case _:
-                return meaning
-    return await _marked(task)
+                return result
+    return await _find_comments_with_marker(task)
 
 
-async def _write(task: Task, kept: SeenComment | None, twins_removed: int) -> Result:
-    call = _call(task, kept)
-    meaning = await ask(task, call, None if task.text is None else read_comment)
-    match meaning:
+async def _write_or_delete_comment(
+    task: Task, comment: FetchedComment | None, duplicates_removed: int
+) -> WriteResult:
+    call = _build_write_call(task, comment)
+    result = await send_and_classify(task, call, None if task.text is None else parse_comment)
+    match result:
         case Success():
-            made = None if task.text is None else meaning.body.id
+            written_id = None if task.text is None else result.body.id
         case Denied(status=404 | 410) if task.text is None:
-            made = None
-        case Denied(status=404 | 410) if kept is not None:
-            gone = Later("the comment went before it was written", meaning.at, meaning.at, False)
-            return failure(task, gone)
+            written_id = None
+        case Denied(status=404 | 410) if comment is not None:
+            gone = RetryLater("the comment went before it was written", result.at, result.at, False)
+            return postpone_or_give_up(task, gone)
         case _:
-            return slow_retry(task, meaning)
+            return classify_failure_with_quiet_period(task, result)
     return Performed(
-        meaning.status,
-        comment=made,
-        text=_digest(task),
+        result.status,
+        comment=written_id,
+        text=_compute_text_digest(task),
         as_of=task.as_of,
-        twins_removed=twins_removed,
-        request_id=meaning.request_id,
-        settle_at=settle_at(task, meaning.at),
+        twins_removed=duplicates_removed,
+        request_id=result.request_id,
+        settle_at=compute_settle_time(task, result.at),
     )
 
 
-def _call(task: Task, kept: SeenComment | None) -> Call:
+def _build_write_call(task: Task, comment: FetchedComment | None) -> Call:
+    """Build the request that deletes, creates or edits the comment, as the task's text requires."""
     if task.text is None:
-        assert kept is not None, "no comment says nothing already"
-        return Call(task.installation, "DELETE", comment_path(task, kept.id))
-    body = {"body": _signed(task, task.text)}
-    if kept is None:
-        return Call(task.installation, "POST", f"{thread_path(task)}/comments", body=body)
-    return Call(task.installation, "PATCH", comment_path(task, kept.id), body=body)
+        assert comment is not None, "no comment says nothing already"
+        return Call(task.installation, "DELETE", build_comment_path(task, comment.id))
+    body = {"body": _append_marker(task, task.text)}
+    if comment is None:
+        return Call(task.installation, "POST", f"{build_thread_path(task)}/comments", body=body)
+    return Call(task.installation, "PATCH", build_comment_path(task, comment.id), body=body)
 
 
-def _says_so(task: Task, kept: SeenComment | None) -> bool:
-    if task.text is None or kept is None:
-        return task.text is None and kept is None
-    return same_body(kept.body, _signed(task, task.text))
+def _is_up_to_date(task: Task, comment: FetchedComment | None) -> bool:
+    """Return whether ``comment`` already has the task's text, or is absent while the task has no text."""
+    if task.text is None or comment is None:
+        return task.text is None and comment is None
+    return is_same_body(comment.body, _append_marker(task, task.text))
 
 
-def _digest(task: Task) -> str | None:
-    return None if task.text is None else digest(task.text)
+def _compute_text_digest(task: Task) -> str | None:
+    return None if task.text is None else hash_text(task.text)
 
 
-async def _marked(task: Task) -> Found | Denied | Later:
-    return await find(task, lambda marker: marks_kept(marker, _aspect(task)), None)
+async def _find_comments_with_marker(task: Task) -> Found | Denied | RetryLater:
+    return await find_own_comments(
+        task, lambda marker: is_kept_comment_marker(marker, _get_aspect(task)), None
+    )
 
 
-def _signed(task: Task, text: str) -> str:
-    return signed(text, kept_marker(_aspect(task), text))
+def _append_marker(task: Task, text: str) -> str:
+    return append_marker(text, build_kept_comment_marker(_get_aspect(task), text))
 
 
-def _aspect(task: Task) -> Aspect:
+def _get_aspect(task: Task) -> Aspect:
     assert isinstance(task.action, Refresh), "no other action is written here"
     return task.action.aspect

@@ -7,134 +7,153 @@ from typing import Any
 from urllib.parse import quote
 
 from bot.frozen import dataclass
-from bot.github.objects import Shape, label_names, parse
+from bot.github.objects import Shape, extract_label_names, parse_shape
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success, ask, failure
-from bot.github.writes.own_comments import thread_path
-from bot.github.writes.repetition import settle_at
-from bot.github.writes.task import GivenUp, Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import (
+    Denied,
+    RetryLater,
+    Success,
+    postpone_or_give_up,
+    send_and_classify,
+)
+from bot.github.writes.own_comments import build_thread_path
+from bot.github.writes.repetition import compute_settle_time
+from bot.github.writes.task import GivenUp, Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.payload import Done
 
-_GONE = (404, 410)
+_GONE_STATUSES = (404, 410)
 
 
 @dataclass(frozen=True, slots=True)
 class Label:
-    """The label that is wanted, and a former one that ecos added and must remove."""
+    """The label that an action adds or removes, and a former label that ecos added and must now remove."""
 
     name: str | None
     former: str | None = None
 
 
-def stands(done: Done) -> bool | None:
-    """Whether ecos's label is there after a receipt; ``None`` (as before) if a person had added it."""
-    if done.text is not None:
-        return True
-    return None if done.already else False
-
-
-async def write_label(task: Task) -> Result:
-    """Add the label, or remove it; the former one is removed first.
-
-    The receipt's ``text`` is the label if ecos added it, absent if it was removed. ``already`` without text: a person
-    had added it, so ecos does not remove it later.
+def is_own_label_present(receipt: Done) -> bool | None:
+    """Return whether ecos's label is on the item after ``receipt``. Return None, meaning "as before", if a
+    person had added it.
     """
-    label = _label(task)
+    if receipt.text is not None:
+        return True
+    return None if receipt.already else False
+
+
+async def write_label(task: Task) -> WriteResult:
+    """Add or remove the task's label. The former label is removed first.
+
+    The receipt's ``text`` is the label if ecos added it, and is absent if the label was removed. ``already``
+    without a text means that a person had added the label, so ecos does not remove it later.
+    """
+    label = _get_label_plan(task)
     if label.former is not None:
-        gone = await _take_off(task, label.former)
-        if isinstance(gone, Later) or (isinstance(gone, Denied) and gone.status not in _GONE):
-            return failure(task, gone)
+        removal = await _remove_label(task, label.former)
+        if isinstance(removal, RetryLater) or (
+            isinstance(removal, Denied) and removal.status not in _GONE_STATUSES
+        ):
+            return postpone_or_give_up(task, removal)
         if label.name is None:
-            return Performed(200, as_of=task.as_of, request_id=gone.request_id)
+            return Performed(200, as_of=task.as_of, request_id=removal.request_id)
     if label.name is None:
-        return _nameless(task)
+        return _give_up_without_label(task)
     if task.present:
-        seen = await _look(task)
-        if isinstance(seen, Denied | Later):
-            return failure(task, seen)
-        if _carries(label.name, seen):
+        current_labels = await _fetch_labels(task)
+        if isinstance(current_labels, Denied | RetryLater):
+            return postpone_or_give_up(task, current_labels)
+        if _has_label(label.name, current_labels):
             return Performed(
                 200,
                 text=label.name if task.tries.uncertain else None,
                 as_of=task.as_of,
                 already=True,
-                settle_at=settle_at(task, seen.at),
+                settle_at=compute_settle_time(task, current_labels.at),
             )
-    meaning = await _write(task, label.name)
-    if isinstance(meaning, Later) or (isinstance(meaning, Denied) and not _is_off(task, meaning)):
-        return failure(task, meaning)
+    result = await _add_or_remove_label(task, label.name)
+    if isinstance(result, RetryLater) or (
+        isinstance(result, Denied) and not _is_already_removed(task, result)
+    ):
+        return postpone_or_give_up(task, result)
     return Performed(
-        meaning.status,
+        result.status,
         text=label.name if task.present else None,
         as_of=task.as_of,
-        request_id=meaning.request_id,
-        settle_at=settle_at(task, meaning.at),
+        request_id=result.request_id,
+        settle_at=compute_settle_time(task, result.at),
     )
 
 
-async def settle_label(task: Task) -> Settlement:
-    """Repair what a late write has undone."""
-    label = _label(task).name
+async def settle_label(task: Task) -> SettleResult:
+    """Check the label once more after a write, and add or remove it again if a late write has undone the change."""
+    label = _get_label_plan(task).name
     if label is None:
-        return _nameless(task)
+        return _give_up_without_label(task)
     if task.present:
-        seen = await _look(task)
-        if isinstance(seen, Denied | Later):
-            return failure(task, seen)
-        if _carries(label, seen):
+        current_labels = await _fetch_labels(task)
+        if isinstance(current_labels, Denied | RetryLater):
+            return postpone_or_give_up(task, current_labels)
+        if _has_label(label, current_labels):
             return Settled()
-    meaning = await _write(task, label)
-    match meaning:
+    result = await _add_or_remove_label(task, label)
+    match result:
         case Success():
             text = label if task.present else None
             return Settled(rewritten=True, text=text, as_of=task.as_of)
-        case Denied() if _is_off(task, meaning):
+        case Denied() if _is_already_removed(task, result):
             return Settled()
         case _:
-            return failure(task, meaning)
+            return postpone_or_give_up(task, result)
 
 
-async def _look(task: Task) -> Success | Denied | Later:
+async def _fetch_labels(task: Task) -> Success | Denied | RetryLater:
     # Read the item itself and not the list of its labels, since lists lag behind.
-    call = Call(task.installation, "GET", thread_path(task))
-    return await ask(task, call, _read_labels)
+    call = Call(task.installation, "GET", build_thread_path(task))
+    return await send_and_classify(task, call, _parse_label_names)
 
 
 class _Issue(Shape):
     labels: list[object]
 
 
-def _read_labels(body: Any) -> frozenset[str]:
-    """Names without case, as GitHub compares them. Raises Outage if ``body`` is no issue."""
-    labels = parse(body, _Issue, "an issue").labels
-    return frozenset(name.casefold() for name in label_names(labels))
+def _parse_label_names(body: Any) -> frozenset[str]:
+    """Return the issue's label names without case, as GitHub compares them. Raises Outage if ``body`` is not
+    an issue.
+    """
+    labels = parse_shape(body, _Issue, "an issue").labels
+    return frozenset(name.casefold() for name in extract_label_names(labels))
 
 
-def _carries(label: str, seen: Success) -> bool:
-    return label.casefold() in seen.body
+def _has_label(label: str, current_labels: Success) -> bool:
+    return label.casefold() in current_labels.body
 
 
-async def _write(task: Task, label: str) -> Success | Denied | Later:
+async def _add_or_remove_label(task: Task, label: str) -> Success | Denied | RetryLater:
     if not task.present:
-        return await _take_off(task, label)
-    labels = f"{thread_path(task)}/labels"
-    return await ask(task, Call(task.installation, "POST", labels, body={"labels": [label]}))
+        return await _remove_label(task, label)
+    labels = f"{build_thread_path(task)}/labels"
+    return await send_and_classify(
+        task, Call(task.installation, "POST", labels, body={"labels": [label]})
+    )
 
 
-async def _take_off(task: Task, label: str) -> Success | Denied | Later:
-    path = f"{thread_path(task)}/labels/{quote(label, safe='')}"
-    return await ask(task, Call(task.installation, "DELETE", path))
+async def _remove_label(task: Task, label: str) -> Success | Denied | RetryLater:
+    path = f"{build_thread_path(task)}/labels/{quote(label, safe='')}"
+    return await send_and_classify(task, Call(task.installation, "DELETE", path))
 
 
-def _is_off(task: Task, denied: Denied) -> bool:
-    return not task.present and denied.status in _GONE
+def _is_already_removed(task: Task, denied: Denied) -> bool:
+    """Return whether the task removes a label and the refusal means that the label is gone already."""
+    return not task.present and denied.status in _GONE_STATUSES
 
 
-def _label(task: Task) -> Label:
+def _get_label_plan(task: Task) -> Label:
     assert isinstance(task.plan, Label), "no other aspect is written here"
     return task.plan
 
 
-def _nameless(task: Task) -> GivenUp:
-    """The policy may have dropped its label since the action was decided."""
+def _give_up_without_label(task: Task) -> GivenUp:
+    """Give the action up because it has no label. The policy may have dropped its label since the action was
+    decided.
+    """
     return GivenUp("the policy names no label", task.tries.uncertain)

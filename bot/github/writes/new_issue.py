@@ -1,4 +1,4 @@
-"""Opens an issue exactly once. It is found again by the marker in its body.
+"""Opens an issue on GitHub exactly once. A retry finds the issue again by the marker in its body.
 
 https://docs.github.com/rest/issues/issues#create-an-issue
 """
@@ -8,23 +8,35 @@ from typing import Any
 
 from bot.frozen import dataclass
 from bot.github import listing
-from bot.github.objects import Item, actor, parse
+from bot.github.objects import Item, parse_shape, to_actor
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success, ask, ask_all, failure
-from bot.github.writes.marker import marker_of, reply_marker, signed
-from bot.github.writes.own_comments import CLOCKS_DIFFER, repository_path
-from bot.github.writes.repetition import settle_at, slow_retry, too_soon
-from bot.github.writes.task import GivenUp, Performed, Result, Settled, Settlement, Task
+from bot.github.writes.classify import (
+    Denied,
+    RetryLater,
+    Success,
+    fetch_pages_and_classify,
+    postpone_or_give_up,
+    send_and_classify,
+)
+from bot.github.writes.marker import append_marker, build_reply_marker, find_marker
+from bot.github.writes.own_comments import MAX_CLOCK_SKEW_MS, build_repository_path
+from bot.github.writes.repetition import (
+    classify_failure_with_quiet_period,
+    compute_settle_time,
+    postpone_if_too_soon,
+)
+from bot.github.writes.task import GivenUp, Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.detail import Details, WriteDetail
 from bot.record.kind import kind
 from bot.vocabulary import Instant
 
-NOT_PLANNED = {"state": "closed", "state_reason": "not_planned"}
+CLOSE_AS_NOT_PLANNED = {"state": "closed", "state_reason": "not_planned"}
+"""The body of the request that closes an issue as not planned."""
 
 
 @dataclass(frozen=True, slots=True)
 class NewIssue:
-    """The plan of the task; its text is the body."""
+    """The title and labels of an issue to open, passed as ``Task.plan``. The issue's body is ``Task.text``."""
 
     title: str
     labels: tuple[str, ...] = ()
@@ -32,10 +44,13 @@ class NewIssue:
 
 @kind("issue-filed")
 class IssueFiled(WriteDetail):
+    """The detail of a receipt that records the number of the issue that was opened."""
+
     number: int
 
 
-async def file_issue(task: Task) -> Result:
+async def file_issue(task: Task) -> WriteResult:
+    """Open the issue of ``task``, unless an earlier attempt turns out to have opened it already."""
     if task.text is None:
         return GivenUp(
             "it is not wanted any more, or its repository is gone or has other readers now",
@@ -44,50 +59,69 @@ async def file_issue(task: Task) -> Result:
     if not isinstance(task.plan, NewIssue):
         return GivenUp("its title was erased", task.tries.uncertain)
     if task.tries.uncertain or task.tries.unlogged is not None:
-        found = await _find(task)
-        if not isinstance(found, Success):
-            return failure(task, found)
-        if found.body:
-            return replace(_filed(task, found, min(found.body)), already=True)
-        if (wait := too_soon(task, found.at)) is not None:
-            return wait
+        search = await _find_filed_issues(task)
+        if not isinstance(search, Success):
+            return postpone_or_give_up(task, search)
+        if search.body:
+            return replace(_build_filed_result(task, search, min(search.body)), already=True)
+        if (postponement := postpone_if_too_soon(task, search.at)) is not None:
+            return postponement
     labels = {"labels": [*task.plan.labels]} if task.plan.labels else {}
-    body = {"title": task.plan.title, "body": signed(task.text, reply_marker(task.id)), **labels}
-    call = Call(task.installation, "POST", f"{repository_path(task)}/issues", body=body)
-    made = await ask(task, call, lambda body: parse(body, Item, "an issue").number)
-    return _filed(task, made, made.body) if isinstance(made, Success) else slow_retry(task, made)
+    body = {
+        "title": task.plan.title,
+        "body": append_marker(task.text, build_reply_marker(task.id)),
+        **labels,
+    }
+    call = Call(task.installation, "POST", f"{build_repository_path(task)}/issues", body=body)
+    response = await send_and_classify(
+        task, call, lambda body: parse_shape(body, Item, "an issue").number
+    )
+    return (
+        _build_filed_result(task, response, response.body)
+        if isinstance(response, Success)
+        else classify_failure_with_quiet_period(task, response)
+    )
 
 
-async def close_twins(task: Task) -> Settlement:
-    """Close the duplicates of a filed issue. An App cannot delete issues."""
+async def close_duplicate_issues(task: Task) -> SettleResult:
+    """Close all but the first of the issues that repeated attempts of ``task`` have opened.
+
+    They are closed because an App cannot delete issues.
+    """
     if task.text is None:
         return Settled()
-    found = await _find(task)
-    if not isinstance(found, Success):
-        return failure(task, found)
-    twins = sorted(found.body)[1:]
-    for number in twins:
-        path = f"{repository_path(task)}/issues/{number}"
-        closed = await ask(task, Call(task.installation, "PATCH", path, body=NOT_PLANNED))
-        if not isinstance(closed, Success):
-            return failure(task, closed)
-    return Settled(len(twins))
+    search = await _find_filed_issues(task)
+    if not isinstance(search, Success):
+        return postpone_or_give_up(task, search)
+    duplicates = sorted(search.body)[1:]
+    for number in duplicates:
+        path = f"{build_repository_path(task)}/issues/{number}"
+        response = await send_and_classify(
+            task, Call(task.installation, "PATCH", path, body=CLOSE_AS_NOT_PLANNED)
+        )
+        if not isinstance(response, Success):
+            return postpone_or_give_up(task, response)
+    return Settled(len(duplicates))
 
 
-async def _find(task: Task) -> Success | Denied | Later:
-    def numbers(body: Any) -> list[int]:
-        issues = parse(body, list[Item], "issues")
-        own = (issue for issue in issues if actor(issue.user).id == task.me)
-        marker = reply_marker(task.id)
-        return [issue.number for issue in own if marker_of(issue.body or "") == marker]
+async def _find_filed_issues(task: Task) -> Success | Denied | RetryLater:
+    """Ask GitHub for the numbers of the issues that ecos opened with the marker of ``task``."""
 
-    call = listing.items_call(task.installation, task.repo)
+    def parse_issue_numbers(body: Any) -> list[int]:
+        issues = parse_shape(body, list[Item], "issues")
+        own_issues = (issue for issue in issues if to_actor(issue.user).id == task.me)
+        marker = build_reply_marker(task.id)
+        return [issue.number for issue in own_issues if find_marker(issue.body or "") == marker]
+
+    call = listing.build_items_call(task.installation, task.repo)
     if (since := task.tries.unlogged or task.tries.first) is not None:
-        call = listing.changed_since(call, Instant(since - CLOCKS_DIFFER))
-    return await ask_all(task, call, numbers)
+        call = listing.add_since_filter(call, Instant(since - MAX_CLOCK_SKEW_MS))
+    return await fetch_pages_and_classify(task, call, parse_issue_numbers)
 
 
-def _filed(task: Task, heard: Success, number: int) -> Performed:
-    again = settle_at(task, heard.at)
+def _build_filed_result(task: Task, response: Success, number: int) -> Performed:
+    recheck_at = compute_settle_time(task, response.at)
     details = Details(IssueFiled(number))
-    return Performed(heard.status, request_id=heard.request_id, settle_at=again, details=details)
+    return Performed(
+        response.status, request_id=response.request_id, settle_at=recheck_at, details=details
+    )

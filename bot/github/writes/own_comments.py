@@ -1,4 +1,4 @@
-"""The App's own comments in one thread: found by marker and author; duplicates are deleted.
+"""Finds the App's own comments in one thread by their marker and author, and deletes duplicates.
 
 https://docs.github.com/rest/issues/comments
 """
@@ -9,21 +9,29 @@ from datetime import datetime
 from typing import Any
 from urllib.parse import quote
 
-from bot.github.comment import comment_path as path_of
-from bot.github.listing import changed_since
-from bot.github.objects import Comment, instant, parse
+from bot.github.comment import build_comment_path as path_of
+from bot.github.listing import add_since_filter
+from bot.github.objects import Comment, parse_shape, to_instant
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success, ask, ask_all
-from bot.github.writes.marker import marker_of
+from bot.github.writes.classify import (
+    Denied,
+    RetryLater,
+    Success,
+    fetch_pages_and_classify,
+    send_and_classify,
+)
+from bot.github.writes.marker import find_marker
 from bot.github.writes.task import Task
 from bot.record.link import Origin
 from bot.vocabulary import CommentId, Instant, UserId
 
-CLOCKS_DIFFER = 10 * 60_000
-"""Milliseconds that GitHub's clock may be behind ours."""
+MAX_CLOCK_SKEW_MS = 10 * 60_000
+"""How many milliseconds GitHub's clock may be behind ours."""
 
 
 class ThreadComment(Comment):
+    """A comment as GitHub's REST API returns it for the thread of an issue or pull request."""
+
     updated_at: datetime | None = None  # type: ignore[assignment]  # only `edited` needs it here
     node_id: str | None = None
     pin: object = None
@@ -31,93 +39,123 @@ class ThreadComment(Comment):
 
 
 @dataclass(frozen=True, slots=True)
-class SeenComment:
-    """``at``: when it was written; ``author`` is ``None`` if the account was deleted. ``pinned``: it is shown first."""
+class FetchedComment:
+    """A comment that was read from GitHub, in ecos's own types."""
 
     id: CommentId
     at: Instant
+    """The time at which the comment was written."""
     author: UserId | None
+    """The comment's author, or None if the account was deleted."""
     body: str
     pinned: bool = False
+    """Whether the comment is pinned, so that GitHub shows it first."""
     edited: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    comments: tuple[SeenComment, ...]
+    """The comments by ecos that a search of a thread found, and the time of GitHub's answer."""
+
+    comments: tuple[FetchedComment, ...]
     at: Instant
 
 
 @dataclass(frozen=True, slots=True)
-class Removed:
+class DeletedComments:
+    """The result of deleting comments: how many were deleted."""
+
     count: int
 
 
-def repository_path(task: Task) -> str:
+def build_repository_path(task: Task) -> str:
+    """Return the REST path of the task's repository."""
     return f"/repos/{quote(task.repo.owner, safe='')}/{quote(task.repo.name, safe='')}"
 
 
-def thread_path(task: Task) -> str:
-    return f"{repository_path(task)}/issues/{task.action.item.number}"
+def build_thread_path(task: Task) -> str:
+    """Return the REST path of the issue or pull request that the task's action is about."""
+    return f"{build_repository_path(task)}/issues/{task.action.item.number}"
 
 
-def comment_path(task: Task, comment: CommentId) -> str:
+def build_comment_path(task: Task, comment: CommentId) -> str:
+    """Return the REST path of ``comment``, which is in the thread of the task's item."""
     return path_of(task.repo, Origin(task.action.item, comment))
 
 
-async def find(
-    task: Task, wanted: Callable[[str | None], bool], since: Instant | None
-) -> Found | Denied | Later:
-    """The App's comments in the thread that changed at ``since`` or later; ``wanted`` checks the marker."""
-    call = Call(task.installation, "GET", f"{thread_path(task)}/comments", (("per_page", "100"),))
+async def find_own_comments(
+    task: Task, accepts_marker: Callable[[str | None], bool], since: Instant | None
+) -> Found | Denied | RetryLater:
+    """Fetch the App's comments in the task's thread whose marker passes ``accepts_marker``.
+
+    If ``since`` is given, GitHub is asked only for comments that changed at that time or later, with an
+    allowance for clock skew.
+    """
+    call = Call(
+        task.installation, "GET", f"{build_thread_path(task)}/comments", (("per_page", "100"),)
+    )
     if since is not None:
-        call = changed_since(call, Instant(since - CLOCKS_DIFFER))
+        call = add_since_filter(call, Instant(since - MAX_CLOCK_SKEW_MS))
 
-    def read(body: Any) -> list[SeenComment]:
-        listed = map(_seen, parse(body, list[ThreadComment], "comments"))
-        return [one for one in listed if one.author == task.me and wanted(marker_of(one.body))]
+    def parse_own_comments(body: Any) -> list[FetchedComment]:
+        comments = map(_convert_comment, parse_shape(body, list[ThreadComment], "comments"))
+        return [
+            comment
+            for comment in comments
+            if comment.author == task.me and accepts_marker(find_marker(comment.body))
+        ]
 
-    meaning = await ask_all(task, call, read)
-    return Found(meaning.body, meaning.at) if isinstance(meaning, Success) else meaning
+    response = await fetch_pages_and_classify(task, call, parse_own_comments)
+    return Found(response.body, response.at) if isinstance(response, Success) else response
 
 
-def kept_first(task: Task, found: Found) -> tuple[SeenComment, ...]:
-    """The comment to keep, then its duplicates. It is the receipt's, else the oldest, so that all replicas agree."""
-    return tuple(sorted(found.comments, key=lambda each: (each.id != task.comment, each.id)))
+def sort_comment_to_keep_first(task: Task, search: Found) -> tuple[FetchedComment, ...]:
+    """Return the comments that were found, with the one to keep first and its duplicates after it.
+
+    The one to keep is the comment that the receipt names, or else the oldest, so that all replicas agree.
+    """
+    return tuple(
+        sorted(search.comments, key=lambda comment: (comment.id != task.comment, comment.id))
+    )
 
 
-async def remove(task: Task, comments: Sequence[SeenComment]) -> Removed | Denied | Later:
-    """Delete and count ``comments``. One that is already gone counts only if our earlier call may have deleted it."""
-    removed = 0
+async def delete_comments(
+    task: Task, comments: Sequence[FetchedComment]
+) -> DeletedComments | Denied | RetryLater:
+    """Delete ``comments`` on GitHub, and return how many were deleted.
+
+    A comment that is already gone counts only if our earlier call may have deleted it.
+    """
+    deleted_count = 0
     for comment in comments:
-        call = Call(task.installation, "DELETE", comment_path(task, comment.id))
-        meaning = await ask(task, call)
-        unseen = isinstance(meaning, Later) and meaning.uncertain
-        if unseen:
-            meaning = await ask(task, call)
-        match meaning:
+        call = Call(task.installation, "DELETE", build_comment_path(task, comment.id))
+        response = await send_and_classify(task, call)
+        was_uncertain = isinstance(response, RetryLater) and response.uncertain
+        if was_uncertain:
+            response = await send_and_classify(task, call)
+        match response:
             case Success():
-                removed += 1
+                deleted_count += 1
             case Denied(status=404 | 410):
-                removed += unseen
+                deleted_count += was_uncertain
             case _:
-                return meaning
-    return Removed(removed)
+                return response
+    return DeletedComments(deleted_count)
 
 
-def read_comment(body: Any) -> SeenComment:
-    """Raises Outage if ``body`` is no comment."""
-    return _seen(parse(body, ThreadComment, "a comment"))
+def parse_comment(body: Any) -> FetchedComment:
+    """Parse the body of GitHub's response as one comment. Raises Outage if it is not a comment."""
+    return _convert_comment(parse_shape(body, ThreadComment, "a comment"))
 
 
-def _seen(comment: ThreadComment) -> SeenComment:
+def _convert_comment(comment: ThreadComment) -> FetchedComment:
     author = comment.user.id if comment.user else None
-    at = instant(comment.created_at)
+    created_at = to_instant(comment.created_at)
     pinned = comment.pin is not None
     edited = comment.updated_at not in (None, comment.created_at)
-    return SeenComment(
+    return FetchedComment(
         id=CommentId(comment.id),
-        at=at,
+        at=created_at,
         author=author,
         body=comment.body or "",
         pinned=pinned,

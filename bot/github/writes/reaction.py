@@ -8,55 +8,69 @@ https://docs.github.com/rest/reactions/reactions
 from typing import Any
 
 from bot.errors import BrokenInvariant
-from bot.github.objects import parse
+from bot.github.objects import parse_shape
 from bot.github.port import Call
 from bot.github.thumbs import Reaction
-from bot.github.writes.classify import Denied, Success, ask, failure
-from bot.github.writes.own_comments import comment_path, thread_path
-from bot.github.writes.task import Performed, Result, Task
+from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.own_comments import build_comment_path, build_thread_path
+from bot.github.writes.task import Performed, Task, WriteResult
 from bot.record.action import React, Unreact
 from bot.vocabulary import CommentId
 
 
-async def reaction(task: Task) -> Result:
+async def add_reaction(task: Task) -> WriteResult:
+    """Add the reaction of the task's ``React`` action to an item or a comment."""
     action = task.action
     if not isinstance(action, React):
         raise BrokenInvariant(f"{task.id} is no reaction")
     body = {"content": action.reaction.value}
-    call = Call(task.installation, "POST", _path(task, action.comment), body=body)
-    meaning = await ask(task, call)
-    if not isinstance(meaning, Success):
-        return failure(task, meaning)
-    return Performed(meaning.status, already=meaning.status == 200, request_id=meaning.request_id)
+    call = Call(task.installation, "POST", _build_reactions_path(task, action.comment), body=body)
+    response = await send_and_classify(task, call)
+    if not isinstance(response, Success):
+        return postpone_or_give_up(task, response)
+    return Performed(
+        response.status, already=response.status == 200, request_id=response.request_id
+    )
 
 
-async def unreaction(task: Task) -> Result:
-    """Take back a reaction. GitHub deletes one by its id, so it is looked up first."""
+async def remove_reaction(task: Task) -> WriteResult:
+    """Remove the reaction by ecos that the task's ``Unreact`` action names.
+
+    GitHub deletes a reaction by its id, so the id is looked up first.
+    """
     action = task.action
     if not isinstance(action, Unreact):
         raise BrokenInvariant(f"{task.id} takes back no reaction")
 
-    def ours(body: Any) -> list[int]:
-        reactions = parse(body, list[Reaction], "reactions")
-        return [given.id for given in reactions if given.user and given.user.id == task.me]
+    def parse_own_reaction_ids(body: Any) -> list[int]:
+        reactions = parse_shape(body, list[Reaction], "reactions")
+        return [
+            listed_reaction.id
+            for listed_reaction in reactions
+            if listed_reaction.user and listed_reaction.user.id == task.me
+        ]
 
-    path = _path(task, action.comment)
+    path = _build_reactions_path(task, action.comment)
     query = (("content", action.reaction.value), ("per_page", "100"))
-    seen = await ask(task, Call(task.installation, "GET", path, query), ours)
-    if not isinstance(seen, Success):
-        return failure(task, seen)
-    if not seen.body:
-        return Performed(seen.status, already=True)
-    gone = await ask(task, Call(task.installation, "DELETE", f"{path}/{seen.body[0]}"))
-    match gone:
+    lookup = await send_and_classify(
+        task, Call(task.installation, "GET", path, query), parse_own_reaction_ids
+    )
+    if not isinstance(lookup, Success):
+        return postpone_or_give_up(task, lookup)
+    if not lookup.body:
+        return Performed(lookup.status, already=True)
+    deletion = await send_and_classify(
+        task, Call(task.installation, "DELETE", f"{path}/{lookup.body[0]}")
+    )
+    match deletion:
         case Success():
-            return Performed(gone.status, request_id=gone.request_id)
+            return Performed(deletion.status, request_id=deletion.request_id)
         case Denied(status=404):
-            return Performed(gone.status, already=True)
+            return Performed(deletion.status, already=True)
         case _:
-            return failure(task, gone)
+            return postpone_or_give_up(task, deletion)
 
 
-def _path(task: Task, comment: CommentId | None) -> str:
-    place = thread_path(task) if comment is None else comment_path(task, comment)
-    return f"{place}/reactions"
+def _build_reactions_path(task: Task, comment: CommentId | None) -> str:
+    parent_path = build_thread_path(task) if comment is None else build_comment_path(task, comment)
+    return f"{parent_path}/reactions"

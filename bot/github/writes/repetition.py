@@ -1,43 +1,49 @@
-"""When a write may be repeated, and when its result must be checked again.
+"""Computes when a write may be retried, and when its result must be checked again.
 
-A write of unknown result may appear on GitHub until ``WriteTimeouts.quiet`` has passed.
-Before that nothing is repeated.
-After a repetition both may appear, so the result is checked again when the older one cannot appear any more.
+A write of unknown result may still appear on GitHub until ``WriteTimeouts.quiet_period`` has passed. Nothing
+is retried before that. After a retry both writes may appear, so the result is checked again once the older
+one cannot appear any more.
 """
 
-from bot.github.writes.classify import Denied, Later, failure
+from bot.github.writes.classify import Denied, RetryLater, postpone_or_give_up
 from bot.github.writes.task import GivenUp, Postponed, Task
 from bot.vocabulary import Instant
 
 
-def repeatable_at(task: Task) -> Instant:
-    """When an earlier write that is not visible counts as failed; 0 if there is none to wait for."""
-    last = task.tries.last
-    if not task.tries.uncertain or last is None:
+def compute_earliest_retry_time(task: Task) -> Instant:
+    """Return the time at which an earlier write that is not visible counts as failed, or 0 if none is awaited."""
+    last_write_at = task.tries.last
+    if not task.tries.uncertain or last_write_at is None:
         return Instant(0)
-    return Instant(last + task.timeouts.quiet)
+    return Instant(last_write_at + task.timeouts.quiet_period)
 
 
-def too_soon(task: Task, at: Instant) -> Postponed | None:
-    """The reason why nothing may be written at ``at``, if there is one."""
-    believed = repeatable_at(task)
-    if at >= believed:
+def postpone_if_too_soon(task: Task, now: Instant) -> Postponed | None:
+    """Return a postponement if an earlier attempt may still appear on GitHub after ``now``, and None otherwise."""
+    earliest_retry_at = compute_earliest_retry_time(task)
+    if now >= earliest_retry_at:
         return None
-    return Postponed("an earlier attempt may still show", believed, uncertain=True)
+    return Postponed("an earlier attempt may still show", earliest_retry_at, uncertain=True)
 
 
-def settle_at(task: Task, at: Instant) -> Instant | None:
-    """When to check again after success at ``at``; ``None`` if no earlier write can appear late.
+def compute_settle_time(task: Task, succeeded_at: Instant) -> Instant | None:
+    """Return when to check a successful write again, or None if no earlier write can appear late.
 
-    Twice the quiet time: the first check may turn out to have been too early, this one must not.
+    The wait is twice the quiet period: the first check may turn out to have been too early, and this one must
+    not.
     """
-    return Instant(at + 2 * task.timeouts.quiet) if task.tries.uncertain else None
+    return Instant(succeeded_at + 2 * task.timeouts.quiet_period) if task.tries.uncertain else None
 
 
-def slow_retry(task: Task, meaning: Denied | Later) -> Postponed | GivenUp:
-    """Like ``failure``, but a write of unknown result is not retried before it would be visible."""
-    result = failure(task, meaning)
-    if isinstance(result, Postponed) and isinstance(meaning, Later) and meaning.uncertain:
-        seen = Instant(meaning.at + task.timeouts.quiet)
-        return Postponed(result.reason, max(result.retry_at, seen), uncertain=True)
+def classify_failure_with_quiet_period(
+    task: Task, response: Denied | RetryLater
+) -> Postponed | GivenUp:
+    """Turn a failed write into a postponement or a final failure, with a longer wait if its result is unknown.
+
+    A write of unknown result is not retried before it would be visible on GitHub.
+    """
+    result = postpone_or_give_up(task, response)
+    if isinstance(result, Postponed) and isinstance(response, RetryLater) and response.uncertain:
+        visible_at = Instant(response.at + task.timeouts.quiet_period)
+        return Postponed(result.reason, max(result.retry_at, visible_at), uncertain=True)
     return result

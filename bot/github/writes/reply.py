@@ -5,116 +5,145 @@ https://docs.github.com/rest/issues/comments
 
 from bot.errors import BrokenInvariant
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Later, Success, ask, failure
+from bot.github.writes.classify import (
+    Denied,
+    RetryLater,
+    Success,
+    postpone_or_give_up,
+    send_and_classify,
+)
 from bot.github.writes.marker import (
     FAILURE_MARK,
-    digest,
-    marks_kept,
-    reply_marker,
-    signed,
-    text_of,
-    write_counted,
+    append_marker,
+    build_counted_commands_mark,
+    build_reply_marker,
+    hash_text,
+    is_kept_comment_marker,
+    strip_marker,
 )
 from bot.github.writes.own_comments import (
+    DeletedComments,
     Found,
-    Removed,
-    comment_path,
-    find,
-    kept_first,
-    read_comment,
-    remove,
-    thread_path,
+    build_comment_path,
+    build_thread_path,
+    delete_comments,
+    find_own_comments,
+    parse_comment,
+    sort_comment_to_keep_first,
 )
-from bot.github.writes.repetition import settle_at, slow_retry, too_soon
-from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.repetition import (
+    classify_failure_with_quiet_period,
+    compute_settle_time,
+    postpone_if_too_soon,
+)
+from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.action import Reply, Withdraw
 from bot.vocabulary import Instant
 
 
-async def reply(task: Task) -> Result:
-    """Raises BrokenInvariant if the task has no text."""
+async def post_reply(task: Task) -> WriteResult:
+    """Post the task's text as a comment, unless an earlier attempt turns out to have posted it already.
+
+    Raises BrokenInvariant if the task has no text.
+    """
     if task.text is None:
         raise BrokenInvariant(f"reply {task.id} has no text")
     if task.tries.uncertain or task.tries.unlogged is not None:
-        looked = await look(task)
-        if not isinstance(looked, Found):
-            return failure(task, looked)
-        if looked.comments:
-            return await _keep_one(task, looked)
-        if (wait := too_soon(task, looked.at)) is not None:
-            return wait
+        search = await find_posted_replies(task)
+        if not isinstance(search, Found):
+            return postpone_or_give_up(task, search)
+        if search.comments:
+            return await _keep_reply_and_delete_duplicates(task, search)
+        if (postponement := postpone_if_too_soon(task, search.at)) is not None:
+            return postponement
     if isinstance(task.action, Reply) and task.action.was_posted:
         return Performed(status=0, as_of=task.as_of, already=True)
-    marker = reply_marker(task.id)
+    marker = build_reply_marker(task.id)
     if isinstance(task.action, Reply) and task.action.reports_failure:
-        marker += FAILURE_MARK + write_counted(task.action.counted)
-    body = {"body": signed(task.text, marker)}
-    call = Call(task.installation, "POST", f"{thread_path(task)}/comments", body=body)
-    meaning = await ask(task, call, read_comment)
-    if not isinstance(meaning, Success):
-        return slow_retry(task, meaning)
+        marker += FAILURE_MARK + build_counted_commands_mark(task.action.counted)
+    body = {"body": append_marker(task.text, marker)}
+    call = Call(task.installation, "POST", f"{build_thread_path(task)}/comments", body=body)
+    response = await send_and_classify(task, call, parse_comment)
+    if not isinstance(response, Success):
+        return classify_failure_with_quiet_period(task, response)
     return Performed(
-        meaning.status,
-        comment=meaning.body.id,
-        text=digest(task.text),
+        response.status,
+        comment=response.body.id,
+        text=hash_text(task.text),
         as_of=task.as_of,
-        request_id=meaning.request_id,
-        settle_at=settle_at(task, meaning.at),
+        request_id=response.request_id,
+        settle_at=compute_settle_time(task, response.at),
     )
 
 
-async def settle_reply(task: Task) -> Settlement:
-    """Check again and delete our own duplicates. A reply that a person deleted stays deleted."""
-    looked = await look(task)
-    if not isinstance(looked, Found):
-        return failure(task, looked)
-    removed = await remove(task, kept_first(task, looked)[1:])
-    return Settled(removed.count) if isinstance(removed, Removed) else failure(task, removed)
+async def settle_reply(task: Task) -> SettleResult:
+    """Look for a posted reply again, and delete the duplicates that ecos has posted.
+
+    A reply that a person deleted stays deleted.
+    """
+    search = await find_posted_replies(task)
+    if not isinstance(search, Found):
+        return postpone_or_give_up(task, search)
+    deletion = await delete_comments(task, sort_comment_to_keep_first(task, search)[1:])
+    return (
+        Settled(deletion.count)
+        if isinstance(deletion, DeletedComments)
+        else postpone_or_give_up(task, deletion)
+    )
 
 
-async def look(task: Task) -> Found | Denied | Later:
-    marker = reply_marker(task.id)
-    return await find(task, lambda seen: seen == marker, task.tries.unlogged or task.tries.first)
+async def find_posted_replies(task: Task) -> Found | Denied | RetryLater:
+    """Fetch the comments that earlier attempts of this task have posted."""
+    marker = build_reply_marker(task.id)
+    return await find_own_comments(
+        task,
+        lambda comment_marker: comment_marker == marker,
+        task.tries.unlogged or task.tries.first,
+    )
 
 
-async def _keep_one(task: Task, looked: Found) -> Result:
-    kept, *twins = kept_first(task, looked)
-    removed = await remove(task, twins)
-    if not isinstance(removed, Removed):
-        return failure(task, removed)
-    several_writes = task.tries.count > 1
+async def _keep_reply_and_delete_duplicates(task: Task, search: Found) -> WriteResult:
+    kept_comment, *duplicates = sort_comment_to_keep_first(task, search)
+    deletion = await delete_comments(task, duplicates)
+    if not isinstance(deletion, DeletedComments):
+        return postpone_or_give_up(task, deletion)
+    has_several_writes = task.tries.count > 1
     return Performed(
         200,
-        comment=kept.id,
-        text=digest(text_of(kept.body)),
+        comment=kept_comment.id,
+        text=hash_text(strip_marker(kept_comment.body)),
         already=True,
-        twins_removed=removed.count,
-        settle_at=settle_at(task, looked.at) if several_writes else None,
+        twins_removed=deletion.count,
+        settle_at=compute_settle_time(task, search.at) if has_several_writes else None,
     )
 
 
-async def withdrawal(task: Task) -> Result:
+async def withdraw_reply(task: Task) -> WriteResult:
+    """Delete the comment that the task's ``Withdraw`` action names, or all replies up to the action's time."""
     action = task.action
     if not isinstance(action, Withdraw):
         raise BrokenInvariant(f"{task.id} is no withdrawal")
     if action.until is not None:
-        return await _withdraw_until(task, action.until)
-    call = Call(task.installation, "DELETE", comment_path(task, action.comment))
-    meaning = await ask(task, call)
-    match meaning:
+        return await _withdraw_replies_until(task, action.until)
+    call = Call(task.installation, "DELETE", build_comment_path(task, action.comment))
+    response = await send_and_classify(task, call)
+    match response:
         case Success():
-            return Performed(meaning.status, request_id=meaning.request_id)
+            return Performed(response.status, request_id=response.request_id)
         case Denied(status=404 | 410):
-            return Performed(meaning.status, already=True)
+            return Performed(response.status, already=True)
         case _:
-            return failure(task, meaning)
+            return postpone_or_give_up(task, response)
 
 
-async def _withdraw_until(task: Task, until: Instant) -> Result:
-    found = await find(task, lambda mark: not marks_kept(mark), None)
-    if not isinstance(found, Found):
-        return failure(task, found)
-    removed = await remove(task, [one for one in found.comments if one.at <= until])
-    if not isinstance(removed, Removed):
-        return failure(task, removed)
-    return Performed(204, already=not removed.count)
+async def _withdraw_replies_until(task: Task, until: Instant) -> WriteResult:
+    """Delete the comments that ecos wrote in the thread up to ``until``, except those that it keeps up to date."""
+    search = await find_own_comments(task, lambda marker: not is_kept_comment_marker(marker), None)
+    if not isinstance(search, Found):
+        return postpone_or_give_up(task, search)
+    deletion = await delete_comments(
+        task, [comment for comment in search.comments if comment.at <= until]
+    )
+    if not isinstance(deletion, DeletedComments):
+        return postpone_or_give_up(task, deletion)
+    return Performed(204, already=not deletion.count)

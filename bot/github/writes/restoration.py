@@ -1,72 +1,79 @@
 """Restores a person's edit of a body that a concurrent write by ecos overwrote.
 
-Only if GitHub still shows what that write left. If somebody wrote since, both texts are by people: the last one stays,
-and a notice in the thread reports the conflict. The same happens if it is in doubt which text is the last.
+The edit is restored only if GitHub still shows what that write left. If somebody has written since, both
+texts are by people: the last one stays, and a notice in the thread reports the conflict. The same happens if
+it is in doubt which text is the last.
 """
 
 from bot.errors import BrokenInvariant
-from bot.github.writes.classify import Success, failure
-from bot.github.writes.issue_body import BODY_LIMIT, read_body, write_body
-from bot.github.writes.repetition import slow_retry, too_soon
-from bot.github.writes.reply import reply, settle_reply
-from bot.github.writes.task import GivenUp, Performed, Postponed, Result, Settlement, Task
+from bot.github.writes.classify import Success, postpone_or_give_up
+from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
+from bot.github.writes.repetition import classify_failure_with_quiet_period, postpone_if_too_soon
+from bot.github.writes.reply import post_reply, settle_reply
+from bot.github.writes.task import GivenUp, Performed, Postponed, SettleResult, Task, WriteResult
 from bot.record.action import Restore
 from bot.text.markdown.blocks import normalize_newlines
 from bot.text.section import copy_sections, strip_sections
 from bot.vocabulary import Duration, Instant
 
-DOUBT = Duration(15 * 60_000)
-"""How long to wait for a webhook that tells whether an edit is lost. Ecos fetches a missing one within minutes."""
+WEBHOOK_WAIT = Duration(15 * 60_000)
+"""How long to wait for a webhook that tells whether an edit is lost. Ecos fetches a missing webhook within minutes."""
 
 
-async def restoration(task: Task) -> Result:
-    """Replace ``task.over`` with ``task.restored``; ``task.text`` is the notice for the thread if that fails."""
+async def restore_overwritten_edit(task: Task) -> WriteResult:
+    """Replace ``task.over`` with ``task.restored`` in the body of an item.
+
+    If the edit cannot be restored, ``task.text`` is posted in the thread as a notice.
+    """
     if task.restored is None or task.over is None:
         return GivenUp("what people had written there is erased", task.tries.uncertain)
-    seen = await read_body(task)
-    if not isinstance(seen, Success):
-        return failure(task, seen)
-    action = _action(task)
-    people = normalize_newlines(strip_sections(seen.body))
-    is_back = people == normalize_newlines(task.restored)
+    current = await fetch_issue_body(task)
+    if not isinstance(current, Success):
+        return postpone_or_give_up(task, current)
+    action = _get_restore_action(task)
+    people_text = normalize_newlines(strip_sections(current.body))
+    is_restored = people_text == normalize_newlines(task.restored)
     if action.doubted:
-        since = seen.at if task.tries.since is None else task.tries.since
-        if seen.at < since + DOUBT:
-            why = "a person's edit may be lost; a webhook that tells may still come"
-            return Postponed(why, Instant(since + DOUBT), uncertain=False)
-        return _already(task) if is_back else await _notify(task)
-    if is_back:
-        return await _notify(task) if action.crossed else _already(task)
-    if people != normalize_newlines(task.over):
-        return await _notify(task)
-    if (wait := too_soon(task, seen.at)) is not None:
-        return wait
-    whole = copy_sections(seen.body, task.restored)
+        since = current.at if task.tries.since is None else task.tries.since
+        if current.at < since + WEBHOOK_WAIT:
+            reason = "a person's edit may be lost; a webhook that tells may still come"
+            return Postponed(reason, Instant(since + WEBHOOK_WAIT), uncertain=False)
+        return _build_already_done_result(task) if is_restored else await _post_notice(task)
+    if is_restored:
+        return await _post_notice(task) if action.crossed else _build_already_done_result(task)
+    if people_text != normalize_newlines(task.over):
+        return await _post_notice(task)
+    if (postponement := postpone_if_too_soon(task, current.at)) is not None:
+        return postponement
+    body_with_sections = copy_sections(current.body, task.restored)
     # If both do not fit, keep the person's words: ecos can write its section again.
-    body = whole if len(whole) <= BODY_LIMIT else task.restored
-    written = await write_body(task, body)
-    if not isinstance(written, Success):
-        return slow_retry(task, written)
+    body = body_with_sections if len(body_with_sections) <= MAX_BODY_CODE_POINTS else task.restored
+    response = await write_issue_body(task, body)
+    if not isinstance(response, Success):
+        return classify_failure_with_quiet_period(task, response)
     if action.crossed:
-        return await _notify(task)
-    return Performed(written.status, as_of=task.as_of, request_id=written.request_id)
+        return await _post_notice(task)
+    return Performed(response.status, as_of=task.as_of, request_id=response.request_id)
 
 
-async def settle_restoration(task: Task) -> Settlement:
-    """Only the notice can have a duplicate. If a late write undid the body, the webhook of that write says so."""
+async def settle_restoration(task: Task) -> SettleResult:
+    """Check a restoration again, and delete duplicates of its notice.
+
+    Only the notice can have a duplicate. If a late write undid the body, the webhook of that write says so.
+    """
     return await settle_reply(task)
 
 
-async def _notify(task: Task) -> Result:
-    """Post the notice, if there is one."""
-    return _already(task) if task.text is None else await reply(task)
+async def _post_notice(task: Task) -> WriteResult:
+    """Post the notice about the lost edit, if the task has one."""
+    return _build_already_done_result(task) if task.text is None else await post_reply(task)
 
 
-def _already(task: Task) -> Performed:
+def _build_already_done_result(task: Task) -> Performed:
     return Performed(200, as_of=task.as_of, already=True)
 
 
-def _action(task: Task) -> Restore:
+def _get_restore_action(task: Task) -> Restore:
     if not isinstance(task.action, Restore):
         raise BrokenInvariant(f"{task.id} puts nothing back")
     return task.action

@@ -1,6 +1,6 @@
-"""The input and the results of performing an action.
+"""Defines the input (``Task``) and the possible results of performing an action on GitHub.
 
-Times are values here: nothing in this file, or in the code that performs actions, reads a clock.
+Times are passed as values: nothing in this file, or in the code that performs actions, reads a clock.
 """
 
 from collections.abc import Awaitable, Callable
@@ -25,108 +25,112 @@ from bot.vocabulary import (
 
 @dataclass(frozen=True, slots=True)
 class WriteTimeouts:
-    """``client_timeout``: the longest wait for one answer; ``settle``: how much longer a write may take to appear."""
+    """The timeouts that say how long a write may take to appear on GitHub."""
 
     client_timeout: Duration = Duration(10_000)
+    """The longest wait for one answer from GitHub."""
     settle: Duration = Duration(10_000)
+    """How much longer than ``client_timeout`` a write may take to appear."""
 
     @property
-    def quiet(self) -> Duration:
-        """The time from a write of unknown result to the first check that is reliable."""
+    def quiet_period(self) -> Duration:
+        """The time from a write of unknown result until a check can reliably tell whether it took effect."""
         return Duration(self.client_timeout + self.settle)
 
 
 @dataclass(frozen=True, slots=True)
-class Tries:
-    """Earlier attempts at the same action, without the current one.
+class EarlierAttempts:
+    """A summary of the earlier attempts at the same action, without the current one.
 
-    ``count`` writes may have been sent, the first not before ``first``, the last not after ``last``. ``uncertain``: at
-    least one of them may be on GitHub, or may still appear. A ``Refresh`` that replaces an uncertain one inherits its
-    tries. ``postponed``: how often it was put off, first at ``since``, since an attempt that only reads may fail
-    without ever writing. ``unlogged``: since when a text may have been written without an entry in this log, which may
-    have been restored from a backup.
+    A ``Refresh`` that replaces an uncertain one inherits its attempts.
     """
 
     count: int = 0
+    """The number of writes that may have been sent."""
     first: Instant | None = None
+    """The first write was not sent before this time."""
     last: Instant | None = None
+    """The last write was not sent after this time."""
     uncertain: bool = False
+    """Whether at least one of the writes may be on GitHub, or may still appear there."""
     postponed: int = 0
+    """How often the action was postponed. This is counted since an attempt that only reads may fail without writing."""
     since: Instant | None = None
+    """The time at which the action was first postponed."""
     unlogged: Instant | None = None
+    """The time since which a text may have been written without an entry in this log.
+
+    That can happen because the log may have been restored from a backup.
+    """
 
     @property
-    def failures(self) -> int:
-        """How often it has failed so far."""
+    def failure_count(self) -> int:
+        """How often the action has failed so far."""
         return max(self.count, self.postponed)
 
     @property
-    def begun(self) -> Instant | None:
-        """Since when the action has been failing."""
+    def failing_since(self) -> Instant | None:
+        """The time since which the action has been failing, or None if it has not failed."""
         return self.first if self.since is None else self.since
 
 
 @dataclass(frozen=True, slots=True)
 class TimedOutcome:
-    """The outcome of a call, and when it arrived."""
+    """The outcome of a call to GitHub, together with the time at which it arrived."""
 
     outcome: Outcome
     at: Instant
 
 
-Send = Callable[[Call], Awaitable[TimedOutcome]]
+SendCall = Callable[[Call], Awaitable[TimedOutcome]]
 
 
-async def _nowhere(call: Call) -> TimedOutcome:
+async def _refuse_to_send(call: Call) -> TimedOutcome:
+    """Raise BrokenInvariant. This is the default of ``Task.send``, for a task that was given no sender."""
     raise BrokenInvariant(f"nobody sends {call.method} {call.path}")
 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """One action with everything that is needed to do it.
-
-    - ``me``: the App's own user
-    - ``as_of``: the index of the log from which ``text``, or ``present``, was made
-    - ``text``: without its marker; ``None`` if what is kept up to date must be removed
-    - ``comment``: the comment by ecos as last known, or the one in a reply's receipt when it is settled
-    - ``plan``: what else the feature of this write needs, in a class of its own
-    - ``present``: whether what is desired must be there
-    - ``names``: the repositories that ``text`` names besides its own
-    - ``titles``: the items whose titles a reply contains
-    - ``anew``: write a new comment and delete the old one, since readers can look at what an edited one said before
-    - ``restored``: what must be in a body in place of ``over``; ``None`` if it was erased
-    - ``other``: the repository of a link's target
-    - ``send``: sends a call, once; before the first write, the log says that the action begins
-    """
+    """One action to perform on GitHub, with everything that is needed to perform it."""
 
     id: ActionId
     action: Action
     repo: RepoName
     installation: InstallationId
     me: UserId
+    """The App's own user."""
     as_of: Index
+    """The index of the log from which ``text``, or ``present``, was computed."""
     text: str | None = None
+    """The text to write, without its marker. It is None if a text that ecos keeps up to date must be removed."""
     comment: CommentId | None = None
+    """The comment by ecos as last known. When a reply is settled, it is the comment in the reply's receipt."""
     plan: object = None
+    """Whatever else the feature of this write needs, in a class of its own."""
     present: bool = False
+    """Whether the thing that the action is about must exist on GitHub afterwards."""
     names: tuple[RepoId, ...] = ()
+    """The repositories that ``text`` names besides its own."""
     titles: tuple[IssueId, ...] = ()
+    """The items whose titles a reply contains."""
     anew: bool = False
+    """Whether to write a new comment and delete the old one, since readers can look at the history of an edited one."""
     restored: str | None = None
+    """The text that must be in a body in place of ``over``, or None if it was erased."""
     over: str | None = None
+    """The text in a body that ``restored`` replaces."""
     other: RepoName | None = None
-    tries: Tries = Tries()
+    """The repository of a link's target."""
+    tries: EarlierAttempts = EarlierAttempts()
     timeouts: WriteTimeouts = WriteTimeouts()
-    send: Send = field(default=_nowhere, compare=False)
+    send: SendCall = field(default=_refuse_to_send, compare=False)
+    """Sends one call, without retries. Before the first write, it records in the log that the action begins."""
 
 
 @dataclass(frozen=True, slots=True)
 class Performed:
-    """The action is done; fields as in ``Done``. ``settle_at``: an earlier write may appear late, so check again then.
-
-    ``refusal``: GitHub's message for a secondary step that it refused. ``refused``: it refused everything; the receipt
-    then says when to try again.
-    """
+    """The result of an action that is done. Its fields correspond to those of the receipt ``Done``."""
 
     status: int
     comment: CommentId | None = None
@@ -136,42 +140,47 @@ class Performed:
     twins_removed: int = 0
     request_id: str | None = None
     settle_at: Instant | None = None
+    """The time at which to check again, because an earlier write may appear late."""
     refusal: str | None = None
+    """GitHub's message for a secondary step that it refused."""
     refused: bool = False
+    """Whether GitHub refused the whole action. The receipt then says when to try again."""
     details: Details = field(default_factory=Details)
 
 
 @dataclass(frozen=True, slots=True)
 class Postponed:
-    """To be tried again, not before ``retry_at``. ``uncertain``: this or an earlier attempt may be on GitHub.
-
-    ``usual``: nothing went wrong, so it needs no warning.
-    """
+    """The result of an action that has to be tried again, but not before ``retry_at``."""
 
     reason: str
     retry_at: Instant
     uncertain: bool
+    """Whether this attempt or an earlier one may be on GitHub."""
     usual: bool = False
+    """Whether nothing went wrong, so that the postponement needs no warning."""
 
 
 @dataclass(frozen=True, slots=True)
 class GivenUp:
-    """A retry would not help, or the retries have timed out. ``status``: that of GitHub's refusal, if any."""
+    """The result of an action that is abandoned, since a retry would not help or the retries have timed out."""
 
     reason: str
     uncertain: bool
     status: int | None = None
+    """The HTTP status with which GitHub refused the action, if it did."""
 
 
 @dataclass(frozen=True, slots=True)
 class Settled:
-    """No earlier write can appear any more. ``rewritten``: a late one had, so ``text`` (from ``as_of``) replaced it."""
+    """The result of the final check of a retried write: no earlier write can appear any more."""
 
     twins_removed: int = 0
+    """The number of duplicates that were removed."""
     rewritten: bool = False
+    """Whether a late write had appeared, so that ``text``, computed at ``as_of``, was written to replace it."""
     text: str | None = None
     as_of: Index | None = None
 
 
-Result = Performed | Postponed | GivenUp
-Settlement = Settled | Postponed | GivenUp
+WriteResult = Performed | Postponed | GivenUp
+SettleResult = Settled | Postponed | GivenUp

@@ -11,7 +11,7 @@ from functools import partial
 from operator import itemgetter
 
 from bot.app import Timeouts
-from bot.github.limits import Limits as GitHubLimits
+from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.crashable_bot import CrashKind
 from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates, within
@@ -37,7 +37,7 @@ TIMEOUTS = Timeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     jobs=JOBS,
-    github=GitHubLimits().faster(FASTER),
+    github=GitHubLimits().speed_up(FASTER),
     loop=LoopLimits(
         first_retry=Duration(50),
         longest_retry=Duration(500),

@@ -14,7 +14,7 @@ from bot.api.shared_socket import Shared
 from bot.app import Adapters, Timeouts
 from bot.config.settings import Settings
 from bot.errors import Outage
-from bot.github.port import Answer, Call, GitHub, Outcome
+from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.lab.demo.machine import Machine
 from bot.log.outcome import Stopped
@@ -183,5 +183,5 @@ class _CrashableCalls:
         """A poll that finds nothing is no moment to die: most kills would hit one of these."""
         self._life.cross(counts=not call.etag)
         outcome = await self._real.send(call)
-        self._life.cross(counts=not (isinstance(outcome, Answer) and outcome.status == 304))
+        self._life.cross(counts=not (isinstance(outcome, GitHubAnswer) and outcome.status == 304))
         return outcome

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from bot.config.folder import address_in
 from bot.config.pbft import EXECUTOR_NAME
-from bot.github.writes.check_run import DEPENDENCIES
+from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
@@ -90,7 +90,7 @@ def _turning_green(store: Store, url: str) -> str:
     """Which issue to close so that the check of a pull request passes; nothing if none waits for a single issue."""
     for pull in sorted(store.issues.values(), key=lambda one: one.id):
         for run in store.checks_of(pull.branch.head) if pull.open and pull.branch else ():
-            if run.name == DEPENDENCIES and run.conclusion == "failure":
+            if run.name == DEPENDENCIES_CHECK_NAME and run.conclusion == "failure":
                 awaited = _named_last(store, pull, run.output.title or "")
                 if awaited is not None and awaited.open and awaited.kind is ItemKind.ISSUE:
                     return (

@@ -6,7 +6,7 @@ from enum import StrEnum
 from bot.app import Bot
 from bot.config.settings import Settings
 from bot.features.polling.worker import Poller
-from bot.github.app_auth import UserAuth, given_token
+from bot.github.app_auth import UserAuth, parse_configured_token
 from bot.lab.sandbox.journal import Acted, Requested
 from bot.lab.sandbox.model.records import User
 from bot.lab.sandbox.model.rights import role_of
@@ -61,7 +61,7 @@ class Polled:
         settings, store = replace(settings, poll=True, webhook_secrets=()), self.world.store
         if self.user is None:
             return settings
-        token = given_token(f"ghp_demo{self.user.id}", "the demo's token")
+        token = parse_configured_token(f"ghp_demo{self.user.id}", "the demo's token")
         tokens = store.user_tokens.set(token.value, self.user.id)
         self.world.store = replace(store, user_tokens=tokens)
         user = UserAuth(token, "the demo", lambda: token, wall_clock)

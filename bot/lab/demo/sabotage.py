@@ -7,8 +7,8 @@ Production code does not know it.
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from bot.github.port import Answer, Call, GitHub, Outcome
-from bot.github.writes.marker import marker_of, reply_marker
+from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
+from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.lab.demo.machine import Machine
 from bot.log.port import Agreement, Receipt
@@ -92,7 +92,7 @@ class _DroppedComment:
             "created_at": "2000-01-01T00:00:00Z",
             **(call.body or {}),
         }
-        return Answer(201, {}, body)
+        return GitHubAnswer(201, {}, body)
 
 
 class _RememberedReplies:
@@ -126,11 +126,11 @@ class _Twin(_Sabotaged):
         return receipts
 
     async def _repeat(self, action: ActionId) -> None:
-        marker, way = reply_marker(action), self._sabotage.way
+        marker, way = build_reply_marker(action), self._sabotage.way
         call = self._sabotage.replies.get(marker)
         while way is not None and call is not None and self._sabotage.victim is None:
             outcome = await way.send(call)
-            if isinstance(outcome, Answer) and outcome.status == 201:
+            if isinstance(outcome, GitHubAnswer) and outcome.status == 201:
                 self._sabotage.victim = marker
 
 
@@ -172,7 +172,7 @@ class _WrongLink(_Sabotaged):
 
 def _reply_marker(call: Call) -> str | None:
     """The marker of the reply that ``call`` posts; None if it posts none."""
-    marker = marker_of(str((call.body or {}).get("body", "")))
+    marker = find_marker(str((call.body or {}).get("body", "")))
     return marker if call.method == "POST" and marker and "ecos:reply" in marker else None
 
 

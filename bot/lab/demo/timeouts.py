@@ -3,7 +3,7 @@
 from bot import app
 from bot.cluster.pbft.engine import Pace
 from bot.cluster.untrusted.times import Times
-from bot.github.limits import Limits as GitHubLimits
+from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS
 from bot.orchestrator.runtime.limits import Limits as LoopLimits
@@ -16,7 +16,7 @@ TIMEOUTS = app.Timeouts(
     hook=HOOK,
     jobs=JOBS,
     slow_polling=None,
-    github=GitHubLimits().faster(FASTER),
+    github=GitHubLimits().speed_up(FASTER),
     pbft=Times(
         listed=5,
         poll=0.01,

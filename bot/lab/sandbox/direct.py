@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from urllib.parse import parse_qsl, unquote, urlsplit
 
-from bot.github.port import NOT_MODIFIED, Answer, Call, NoAnswer, NoToken, Outcome
+from bot.github.port import NOT_MODIFIED_HEADER, Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.lab.sandbox.log_storage import serve_log
 from bot.lab.sandbox.model.records import Token
 from bot.lab.sandbox.shapes.json import decode, encode
@@ -31,18 +31,18 @@ class Port:
     world: World
     signed: Callable[[Instant], str]
     user: str | None = None
-    cache: dict[Call, Answer] | None = None
+    cache: dict[Call, GitHubAnswer] | None = None
 
     def send(self, call: Call, now: Instant) -> Outcome:
         outcome = self._send(call, now)
-        if isinstance(outcome, Answer) and outcome.status == 301 and not call.writes:
+        if isinstance(outcome, GitHubAnswer) and outcome.status == 301 and not call.is_write:
             path = urlsplit(outcome.headers["location"]).path
             return self._send(replace(call, path=path), now)
-        if isinstance(outcome, Answer) and outcome.status == 302 and call.reads_log:
+        if isinstance(outcome, GitHubAnswer) and outcome.status == 302 and call.is_job_log_request:
             link = urlsplit(outcome.headers["location"])
             request = Request("GET", link.path, dict(parse_qsl(link.query)))
             log = serve_log(self.world.store, request, now)
-            return Answer(log.status, body=log.body.decode())
+            return GitHubAnswer(log.status, body=log.body.decode())
         return outcome
 
     def _send(self, call: Call, now: Instant) -> Outcome:
@@ -61,8 +61,10 @@ class Port:
             return NoAnswer(answer.kind, sent=True)
         response = answer.response
         if known is not None and response.status == 304:
-            return replace(known, headers={**known.headers, **response.headers, NOT_MODIFIED: "1"})
-        outcome = Answer(response.status, response.headers, decode(response.body))
+            return replace(
+                known, headers={**known.headers, **response.headers, NOT_MODIFIED_HEADER: "1"}
+            )
+        outcome = GitHubAnswer(response.status, response.headers, decode(response.body))
         if cache is not None and response.status == 200:
             cache[call] = outcome
         return outcome

@@ -13,7 +13,7 @@ from typing import Any
 
 import structlog
 
-from bot.github.port import Answer, Call, GitHub, Outcome
+from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.messaging.bus.queue import Job
 from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.worker import Perform, Progress
@@ -55,7 +55,7 @@ class _Page:
         pass
 
     def take(self, output: Any) -> None:
-        self.outcome = output if isinstance(output, Outcome) else from_plain(Answer, output)
+        self.outcome = output if isinstance(output, Outcome) else from_plain(GitHubAnswer, output)
 
 
 class QueuedPages:
@@ -88,7 +88,7 @@ class QueuedPages:
         if isinstance(call, Call):
             return await self._github.send(call)
         outcome = await self._github.send(from_plain(Call, call))
-        return outcome if isinstance(outcome, Answer) and outcome.status == 200 else None
+        return outcome if isinstance(outcome, GitHubAnswer) and outcome.status == 200 else None
 
     async def token(self, installation: InstallationId | None, repository: RepoName) -> str | None:
         """The last one is used again: an installation imports one repository at a time."""
@@ -98,7 +98,7 @@ class QueuedPages:
         path = f"/app/installations/{installation}/access_tokens"
         scope = {"repositories": [repository.name], "permissions": _PERMISSIONS}
         match await self._github.send(Call(None, "POST", path, body=scope)):
-            case Answer(status=201, body={"token": str(token)}):
+            case GitHubAnswer(status=201, body={"token": str(token)}):
                 self._tokens[installation] = (repository, token, self._now())
                 return token
             case _:
@@ -108,13 +108,13 @@ class QueuedPages:
 def performer(connect: Callable[[str, str], AbstractAsyncContextManager[GitHub]]) -> Perform:
     """For a worker on another machine. ``connect`` takes the API's address and a token."""
 
-    async def perform(given: Any, progress: Progress) -> Answer | None:
+    async def perform(given: Any, progress: Progress) -> GitHubAnswer | None:
         order = from_plain(_Order, given)
         why = "GitHub gave no token"
         if order.token is not None:
             async with connect(order.api, order.token) as github:
                 outcome = await github.send(Call(None, "GET", order.path, order.query))
-            if not isinstance(outcome, Answer):
+            if not isinstance(outcome, GitHubAnswer):
                 why = f"no answer from {order.api}: {outcome.reason}"
             elif outcome.status != 200:
                 why = f"GitHub answered {outcome.status}"

@@ -8,9 +8,9 @@ from collections.abc import Callable
 
 from bot.frozen import dataclass
 from bot.github.pacer import creates_content
-from bot.github.port import Answer, Call
-from bot.github.writes.repetition import repeatable_at
-from bot.github.writes.task import Result, Settlement, Task, TimedOutcome
+from bot.github.port import Call, GitHubAnswer
+from bot.github.writes.repetition import compute_earliest_retry_time
+from bot.github.writes.task import SettleResult, Task, TimedOutcome, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.runtime.context import Context
@@ -53,12 +53,12 @@ class ActionRun:
 
     async def send(self, call: Call) -> TimedOutcome:
         """Send ``call`` once. Before the first one that writes, log that the action begins."""
-        if call.writes and not (self.began or self.settling):
+        if call.is_write and not (self.began or self.settling):
             await self._begin_attempt(call)
             outcome = await self.context.send_now(call)
         else:
             outcome = await self.context.send(call, background=self.background)
-        if isinstance(outcome, Answer) and outcome.status in REDIRECT_STATUSES:
+        if isinstance(outcome, GitHubAnswer) and outcome.status in REDIRECT_STATUSES:
             self.lost()
         self._raise_if_superseded()
         return TimedOutcome(outcome, self.context.now)
@@ -105,12 +105,12 @@ class ActionRun:
             raise Superseded
 
 
-async def perform_task(task: Task) -> Result:
+async def perform_task(task: Task) -> WriteResult:
     """Perform ``task`` idempotently: it has one effect, whatever earlier attempts left."""
     return await get_write_kind(task.action).perform(task)
 
 
-async def settle_task(task: Task) -> Settlement:
+async def settle_task(task: Task) -> SettleResult:
     """Make the final check of a write at ``Performed.settle_at``, and repair the effects of earlier writes
     that arrived late.
 
@@ -123,4 +123,4 @@ async def settle_task(task: Task) -> Settlement:
 def compute_earliest_repeat_time(task: Task) -> Instant:
     """Return the earliest time at which :func:`perform_task` may repeat its write; 0 if it may do so at once."""
     may_duplicate = get_write_kind(task.action).late_duplicate is LateWriteHarm.TWIN
-    return repeatable_at(task) if may_duplicate else Instant(0)
+    return compute_earliest_retry_time(task) if may_duplicate else Instant(0)

@@ -8,7 +8,7 @@ from dataclasses import replace
 from operator import is_
 
 from bot.github.limits import MINUTE
-from bot.github.writes.task import Task, Tries
+from bot.github.writes.task import EarlierAttempts, Task
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.runtime.context import Context
@@ -151,7 +151,9 @@ def _is_written_once(action: Action) -> bool:
     )
 
 
-def _summarize_attempts(pending: PendingAction, context: Context, unsuspended_at: Instant) -> Tries:
+def _summarize_attempts(
+    pending: PendingAction, context: Context, unsuspended_at: Instant
+) -> EarlierAttempts:
     """Return what is known about the earlier attempts of an action.
 
     An unfinished attempt is an earlier leader's, so its write was sent before this term began. So was an
@@ -170,7 +172,7 @@ def _summarize_attempts(pending: PendingAction, context: Context, unsuspended_at
     failing_since = pending.since or first_attempt
     if failing_since is not None and is_beyond_clock_skew(failing_since, context.now):
         failing_since = context.active_since
-    return Tries(
+    return EarlierAttempts(
         count=pending.attempts,
         first=None
         if first_attempt is None or is_beyond_clock_skew(first_attempt, context.now)

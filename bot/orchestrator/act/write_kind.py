@@ -5,7 +5,7 @@ from enum import IntEnum, StrEnum
 from typing import Any, Generic, TypeVar
 
 from bot.frozen import dataclass
-from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
+from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
@@ -57,7 +57,7 @@ def _render_nothing(task: Task, action: Action, audience: Audience) -> Task:
     return task
 
 
-async def _settle_without_check(task: Task) -> Settlement:
+async def _settle_without_check(task: Task) -> SettleResult:
     """Settle a write without any call. This is the default, for writes that do no harm if they take effect late."""
     return Settled()
 
@@ -92,11 +92,11 @@ class WriteKind(Generic[ActionT]):
     """
     urgency: Urgency
     late_duplicate: LateWriteHarm
-    perform: Callable[[Task], Awaitable[Result]]
+    perform: Callable[[Task], Awaitable[WriteResult]]
     """Performs the action idempotently, whatever earlier attempts left."""
     describe: Callable[[ActionT, LogFormatter], str]
     """Returns the description of the action for `ecos why`."""
-    settle: Callable[[Task], Awaitable[Settlement]] = _settle_without_check
+    settle: Callable[[Task], Awaitable[SettleResult]] = _settle_without_check
     """Makes the final check of a write, and repairs the effects of earlier writes that arrived late."""
     aspect: Aspect | None = None
     worded: Callable[[Task, ActionT, Audience], Task] = _render_nothing

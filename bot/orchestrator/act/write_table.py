@@ -6,10 +6,10 @@ A test fails if a class of action or an aspect has none.
 from dataclasses import replace
 from typing import Any
 
-from bot.github.writes.clean_up import clean_up, settle_clean_up
-from bot.github.writes.reaction import reaction, unreaction
-from bot.github.writes.reply import reply, settle_reply, withdrawal
-from bot.github.writes.restoration import restoration, settle_restoration
+from bot.github.writes.clean_up import clean_up_transferred_issue, settle_clean_up
+from bot.github.writes.reaction import add_reaction, remove_reaction
+from bot.github.writes.reply import post_reply, settle_reply, withdraw_reply
+from bot.github.writes.restoration import restore_overwritten_edit, settle_restoration
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs import correction, edit_conflict, reply_limit
@@ -81,7 +81,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
         target=make_item_target("replies"),
         urgency=Urgency.ANSWER,
         late_duplicate=LateWriteHarm.TWIN,
-        perform=reply,
+        perform=post_reply,
         settle=settle_reply,
         describe=lambda action, log: f"reply in {log.format_item(action.item)}",
         worded=lambda task, action, audience: replace(
@@ -98,7 +98,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
         target=make_item_target("reactions"),
         urgency=Urgency.MARK,
         late_duplicate=LateWriteHarm.NONE,
-        perform=reaction,
+        perform=add_reaction,
         describe=_describe_reaction,
     ),
     WriteKind(
@@ -106,7 +106,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
         target=make_item_target("reactions"),
         urgency=Urgency.MARK,
         late_duplicate=LateWriteHarm.NONE,
-        perform=unreaction,
+        perform=remove_reaction,
         describe=_describe_reaction,
     ),
     WriteKind(
@@ -114,7 +114,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
         target=make_item_target("withdrawals"),
         urgency=Urgency.ONCE,
         late_duplicate=LateWriteHarm.NONE,
-        perform=withdrawal,
+        perform=withdraw_reply,
         describe=_describe_withdrawal,
     ),
     WriteKind(
@@ -122,7 +122,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
         target=make_item_target("links"),  # the old roll-up is deleted before a new one is written
         urgency=Urgency.ONCE,
         late_duplicate=LateWriteHarm.NONE,
-        perform=clean_up,
+        perform=clean_up_transferred_issue,
         settle=settle_clean_up,
         describe=lambda action, log: (
             f"delete what we had written in {log.format_item(action.item)} before it was moved there"
@@ -136,7 +136,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
         target=_get_restore_target,
         urgency=Urgency.ONCE,
         late_duplicate=LateWriteHarm.TWIN,
-        perform=restoration,
+        perform=restore_overwritten_edit,
         settle=settle_restoration,
         describe=lambda action, log: (
             f"put back what a person wrote in the body of {log.format_item(action.item)} while we did"

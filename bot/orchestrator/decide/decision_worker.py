@@ -11,8 +11,8 @@ from typing import Protocol, TypeGuard
 
 from bot.errors import Outage
 from bot.frozen import dataclass, field
-from bot.github.limits import is_limit
-from bot.github.port import Answer, Call, Outcome
+from bot.github.limits import is_rate_limited
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.log.outcome import Disputed
 from bot.orchestrator.decide.cause_queue import CauseQueue
 from bot.orchestrator.decide.gather import GatherDependencies, Gathered, gather_inputs
@@ -54,14 +54,18 @@ class ResponseCache:
     Without it, a text that names a hundred items would never be read while one call in ten fails.
     """
 
-    _responses: dict[Call, tuple[Answer, Instant]] = field(default_factory=dict)
+    _responses: dict[Call, tuple[GitHubAnswer, Instant]] = field(default_factory=dict)
 
     def store(self, call: Call, outcome: Outcome, now: Instant) -> None:
         """Cache ``outcome``, unless the call got no response, a server error or a rate limit."""
-        if isinstance(outcome, Answer) and outcome.status < 500 and not is_limit(outcome):
+        if (
+            isinstance(outcome, GitHubAnswer)
+            and outcome.status < 500
+            and not is_rate_limited(outcome)
+        ):
             self._responses[call] = outcome, now
 
-    def get(self, call: Call, now: Instant) -> Answer | None:
+    def get(self, call: Call, now: Instant) -> GitHubAnswer | None:
         """Return the cached response to ``call``, or ``None`` if there is none or it has expired."""
         answer, cached_at = self._responses.get(call, (None, now))
         return answer if now - cached_at < RESPONSE_CACHE_TTL else None

@@ -10,9 +10,9 @@ from bot.commands.command import Doctor
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github import reader
-from bot.github.grant import grant_call, read_lacks
+from bot.github.grant import build_installation_grant_call, read_missing_grants
 from bot.github.port import Call, Outcome
-from bot.github.standing import stands
+from bot.github.standing import has_native_relation
 from bot.orchestrator.decide import late_lookups, relation_recheck, repository_recheck
 from bot.orchestrator.decide.github_lookups import MAX_TARGETS, GitHubLookups, LookupInputs
 from bot.orchestrator.decide.writer_rights import PermissionCache
@@ -199,13 +199,13 @@ async def _fetch_app_identity(
     asking: GatherSources, inbound: Inbound, dependencies: GatherDependencies
 ) -> AppSeen:
     """Fetch ecos's own account, once per process."""
-    (answer,) = await _ask(asking, (reader.app_call(),))
+    (answer,) = await _ask(asking, (reader.build_app_call(),))
     slug = reader.read_app(answer).slug
     state = dependencies.state()
     installation = _choose_installation(inbound, state)
     if installation is None:
         return state.app or AppSeen(slug, UserId(0), dependencies.host)
-    (answer,) = await _ask(asking, (reader.bot_user_call(installation, slug),))
+    (answer,) = await _ask(asking, (reader.build_bot_user_call(installation, slug),))
     user = reader.read_user(answer)
     if user is None:
         raise Outage(f"GitHub shows no account {slug}[bot]")
@@ -247,7 +247,7 @@ async def _fetch_relation(asking: GatherSources, call: Call, target: IssueRef) -
         (outcome,) = await _ask(asking, (page_call,))
         return outcome
 
-    return RelationSeen(await stands(send, call, target))
+    return RelationSeen(await has_native_relation(send, call, target))
 
 
 def _has_doctor_command(reading: ParsedText) -> bool:
@@ -265,9 +265,9 @@ async def _fetch_missing_grants(
         return None
     if is_token_installation(installation):  # GitHub does not say what a token may do
         return Lacks()
-    (outcome,) = await _ask(asking, (grant_call(installation),))
+    (outcome,) = await _ask(asking, (build_installation_grant_call(installation),))
     try:
-        return read_lacks(outcome)
+        return read_missing_grants(outcome)
     except reader.NotOffered:
         return None
 

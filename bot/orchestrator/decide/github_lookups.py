@@ -10,8 +10,8 @@ from bot.commands.command import Command, Mistake, list_command_mentions
 from bot.commands.parser import parse_terminal_command
 from bot.frozen import dataclass, replace
 from bot.github import reader
-from bot.github.comment import comment_call, read_comment
-from bot.github.objects import ItemRead
+from bot.github.comment import build_comment_call, read_comment_body
+from bot.github.objects import FetchedItem
 from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.inputs import name_lookup, upstream
@@ -203,7 +203,7 @@ class GitHubLookups:
             for place in self._actors_in_other_repositories
         )
         return {
-            place: reader.permission_call(
+            place: reader.build_permission_call(
                 repository.installation, repository.snapshot.name, place[0].login
             )
             for place, repository in repositories
@@ -232,7 +232,7 @@ class GitHubLookups:
                 del self._actors[actor]
                 self.permissions.append(PermissionSeen(self._event_repository.id, actor.id, right))
         return {
-            actor: reader.permission_call(
+            actor: reader.build_permission_call(
                 self._installation, self._event_repository.name, actor.login
             )
             for actor in self._actors
@@ -255,12 +255,12 @@ class GitHubLookups:
         if self._installation is None or self._event_repository is None or self._event_item is None:
             return ()
         origin = Origin(self._event_item.id, self._comment.id)
-        return (comment_call(self._installation, self._event_repository.name, origin),)
+        return (build_comment_call(self._installation, self._event_repository.name, origin),)
 
     def record_comment(self, outcome: Outcome) -> None:
         """Mark the event's comment as overtaken if GitHub still shows the text that the state already has."""
         statement = self._find_stored_comment()
-        current_text = read_comment(outcome)
+        current_text = read_comment_body(outcome)
         if (
             statement is not None
             and self._comment is not None
@@ -275,7 +275,7 @@ class GitHubLookups:
             installation = self._choose_installation(ref)
             is_unknown = self._state.resolve_repository_name(ref.repo) is None
             if installation is not None and (is_unknown or self._needs_decoy_calls(ref.repo)):
-                calls[ref.repo] = reader.repository_call(installation, ref.repo)
+                calls[ref.repo] = reader.build_repository_call(installation, ref.repo)
         return calls
 
     def record_repository(self, name: RepoName, outcome: Outcome) -> None:
@@ -312,7 +312,7 @@ class GitHubLookups:
             (ref.repo, self._choose_installation(ref)) for ref in sorted(self._unserved_refs)
         )
         return {
-            name: reader.repository_call(installation, name)
+            name: reader.build_repository_call(installation, name)
             for name, installation in candidates
             if installation is not None and name not in self._fetched_repositories
         }
@@ -368,7 +368,9 @@ class GitHubLookups:
             if installation is not None and (
                 ref in self._unserved_refs or self._must_fetch(item, named_at)
             ):
-                calls[ref] = reader.item_call(installation, IssueRef(repository.name, ref.number))
+                calls[ref] = reader.build_item_call(
+                    installation, IssueRef(repository.name, ref.number)
+                )
             elif ref.repo in self._fetched_repositories:  # known, but not by this name
                 self.items[ref] = ItemSeen(ref, None, repository)
         called_repositories = {ref.repo for ref in calls}
@@ -379,7 +381,7 @@ class GitHubLookups:
                 and ref.repo not in called_repositories
                 and self._needs_decoy_calls(ref.repo)
             ):
-                calls[ref] = reader.item_call(installation, ref)
+                calls[ref] = reader.build_item_call(installation, ref)
                 called_repositories.add(ref.repo)
                 self._decoy_refs.add(ref)
         return calls
@@ -590,7 +592,7 @@ class GitHubLookups:
             self._state, scans=self._is_scanning
         )
 
-    def _build_snapshot(self, item_id: IssueId, fetched: ItemRead) -> ItemSnapshot:
+    def _build_snapshot(self, item_id: IssueId, fetched: FetchedItem) -> ItemSnapshot:
         """Return the snapshot of a fetched item. Only the event's item gets a body, since other items'
         webhooks bring theirs.
         """
@@ -599,7 +601,7 @@ class GitHubLookups:
             if self._event_item and self._event_item.id == item_id
             else None
         )
-        return fetched.snapshot(item_id.repo, self._store_title(item_id, fetched.title), body)
+        return fetched.to_snapshot(item_id.repo, self._store_title(item_id, fetched.title), body)
 
     def _store_title(self, item: IssueId, content: str) -> TextId:
         """Return the id of a fetched title, and store it as a new text if needed.
@@ -615,7 +617,7 @@ class GitHubLookups:
         self.texts.append(title)
         return title.id
 
-    def _choose_current_body(self, fetched: ItemRead) -> TextId | None:
+    def _choose_current_body(self, fetched: FetchedItem) -> TextId | None:
         """Return the stored body of the event's item if GitHub still shows it, or else the webhook's body.
 
         A third version will arrive with its own webhook.

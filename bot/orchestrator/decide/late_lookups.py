@@ -12,12 +12,17 @@ from bot.commands.command import Command
 from bot.frozen import dataclass
 from bot.github import changes, listing, reader
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json
-from bot.github.comment import comment_call, read_comment
-from bot.github.objects import GHOST, Account, Pull, actor, instant, parse
+from bot.github.comment import build_comment_call, read_comment_body
+from bot.github.objects import GHOST, Account, Pull, parse_shape, to_actor, to_instant
 from bot.github.port import Call, Outcome
-from bot.github.reconcile import date_of
-from bot.github.thumbs import Reaction, reactions_call
-from bot.github.writes.marker import FAILURE_MARK, marker_of, read_counted, reply_marker
+from bot.github.reconcile import read_date_header
+from bot.github.thumbs import Reaction, build_reactions_call
+from bot.github.writes.marker import (
+    FAILURE_MARK,
+    build_reply_marker,
+    find_marker,
+    parse_counted_commands_mark,
+)
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import CommandSubject, predict_command_item
 from bot.orchestrator.inputs.incoming_text import get_repository_and_installation
@@ -104,9 +109,11 @@ async def _look_up_text(
         asked=request,
         asking=asking,
     )
-    call = reactions_call(installation, repository.name, incoming.origin)
+    call = build_reactions_call(installation, repository.name, incoming.origin)
     reactions = await thread.send(call) if call else None
-    github_time = date_of(reactions) if reactions else None  # The laptop's clock may be wrong.
+    github_time = (
+        read_date_header(reactions) if reactions else None
+    )  # The laptop's clock may be wrong.
     age = max(0, (github_time or request.now) - incoming.written_at)
     if age < LATE_COMMAND_AGE and not is_before_start:
         return None
@@ -119,7 +126,7 @@ async def _look_up_text(
         return None
     later_changes = await _find_changes(read_text, thread) if has_rights else ()
     replies = await thread.list_replies() if earlier is EarlierAnswer.FAILED else []
-    counted = tuple(digest for reply in replies for digest in read_counted(reply))
+    counted = tuple(digest for reply in replies for digest in parse_counted_commands_mark(reply))
     rounded_age = Duration(age - age % HOUR)
     return ReadLate(
         origin=incoming.origin,
@@ -150,15 +157,17 @@ async def look_up_earlier_answer(
         asking=asking,
     )
     if origin.comment:
-        comment_outcome = await thread.send(comment_call(installation, repository.name, origin))
-        if read_comment(comment_outcome) is None:
+        comment_outcome = await thread.send(
+            build_comment_call(installation, repository.name, origin)
+        )
+        if read_comment_body(comment_outcome) is None:
             return None
-    call = reactions_call(installation, repository.name, origin)
+    call = build_reactions_call(installation, repository.name, origin)
     earlier = await thread.read_earlier_answer(await thread.send(call) if call else None)
     if earlier is not EarlierAnswer.NONE:
         return ReadLate(origin, Duration(0), earlier)
-    markers = {marker_of(reply) for reply in await thread.list_replies()}
-    if markers.isdisjoint(map(reply_marker, kept_answer.replies)):
+    markers = {find_marker(reply) for reply in await thread.list_replies()}
+    if markers.isdisjoint(map(build_reply_marker, kept_answer.replies)):
         return ReadLate(origin, Duration(0))
     return ReadLate(origin, Duration(0), EarlierAnswer.RAN, lacks_reaction=True)
 
@@ -233,9 +242,9 @@ class _ItemHistoryReader:
         After a backup was restored, ecos's reactions may look like its user's. So those of anybody who may
         write count too.
         """
-        if outcome is None or reader.spoken(outcome, "reactions").status != 200:
+        if outcome is None or reader.require_answer(outcome, "reactions").status != 200:
             return EarlierAnswer.NONE
-        reactions = reader.parsed(outcome, list[Reaction], "reactions")
+        reactions = reader.parse_answer(outcome, list[Reaction], "reactions")
         for eyes in reactions:
             if eyes.content != action.Reaction.EYES.value or eyes.user is None:
                 continue
@@ -251,13 +260,13 @@ class _ItemHistoryReader:
 
     async def read_earlier_reply(self) -> EarlierAnswer:
         """Return how a command was answered before, judging by the reply that ecos itself has posted for this cause."""
-        marker = reply_marker(action.make_action_id(self.asked.cause, _REPLY_ORDINAL))
+        marker = build_reply_marker(action.make_action_id(self.asked.cause, _REPLY_ORDINAL))
         for comment in await self._list_later_comments():
             body = comment.body or ""
             if (
                 comment.user
                 and comment.user.id == self.asked.app.user
-                and marker_of(body) == marker
+                and find_marker(body) == marker
             ):
                 return EarlierAnswer.FAILED if marker + FAILURE_MARK in body else EarlierAnswer.RAN
         return EarlierAnswer.NONE
@@ -280,7 +289,7 @@ class _ItemHistoryReader:
             return False
         grammar = name_lookup.get_thread_grammar(self.asked.state, self.asked.app, self.home)
         for comment in await self._list_later_comments():
-            if (instant(comment.created_at), comment.id) <= (self.since, origin.comment):
+            if (to_instant(comment.created_at), comment.id) <= (self.since, origin.comment):
                 continue
             placed = parse_content(comment.body or "", grammar, plan=False).placed
             revokes = any(subject.revoked_by(line.command) for line in placed)
@@ -292,12 +301,12 @@ class _ItemHistoryReader:
         """Return those of the ``relevant`` changes that have happened to the item. What ecos did itself does
         not count.
         """
-        outcome = await self.send(reader.item_call(self.installation, self.ref))
-        item_json = reader.if_present(outcome, Json, "an item")
+        outcome = await self.send(reader.build_item_call(self.installation, self.ref))
+        item_json = reader.parse_if_present(outcome, Json, "an item")
         if item_json is None:
             return []
-        item = parse(item_json, ChangedItem, "an item")
-        parsed = reader.item_from(item)
+        item = parse_shape(item_json, ChangedItem, "an item")
+        parsed = reader.convert_issue(item)
         if parsed.updated_at <= self.since:
             return []
         happened = set[Hindrance]()
@@ -319,18 +328,20 @@ class _ItemHistoryReader:
         ]
 
     async def _list_later_comments(self) -> list[ChangedComment]:
-        call = listing.changed_since(changes.thread_call(self.installation, self.ref), self.since)
-        parse_page = partial(changes.entries, shape=ChangedComment, what="comments")
+        call = listing.add_since_filter(
+            changes.build_issue_comments_call(self.installation, self.ref), self.since
+        )
+        parse_page = partial(changes.parse_entries, shape=ChangedComment, subject="comments")
         return [listed.read for listed in await self._fetch_all_pages(call, parse_page)]
 
     async def _fetch_event_hindrances(self) -> set[Hindrance]:
         """Return whether the item was reopened or renamed after ``since``, as a set of hindrances."""
-        parse_page = partial(changes.entries, shape=IssueEvent, what="issue events")
+        parse_page = partial(changes.parse_entries, shape=IssueEvent, subject="issue events")
         events = await self._fetch_all_pages(
-            changes.events_call(self.installation, self.ref), parse_page
+            changes.build_issue_events_call(self.installation, self.ref), parse_page
         )
         later_events = (
-            event.read for event in events if instant(event.read.created_at) > self.since
+            event.read for event in events if to_instant(event.read.created_at) > self.since
         )
         return {
             _HINDRANCE_BY_EVENT[event.event]
@@ -340,7 +351,7 @@ class _ItemHistoryReader:
 
     async def _is_edited(self, node: str) -> bool:
         """Return whether somebody other than ecos last edited the item's body, and did so after ``since``."""
-        outcome = await self.send(changes.editors_call(self.installation, [node]))
+        outcome = await self.send(changes.build_editors_call(self.installation, [node]))
         edit = changes.read_editors(outcome).get(node)
         return edit is not None and edit.at > self.since and not self._is_ecos(edit.by)
 
@@ -349,8 +360,8 @@ class _ItemHistoryReader:
 
         GitHub does not say when a commit was pushed. So a head counts as new unless ecos saw it by that time.
         """
-        outcome = await self.send(changes.pull_call(self.installation, self.ref))
-        pull = reader.if_present(outcome, Pull, "a pull request")
+        outcome = await self.send(changes.build_pull_call(self.installation, self.ref))
+        pull = reader.parse_if_present(outcome, Pull, "a pull request")
         if pull is None or pull.head is None:
             return False
         state = self.asked.state
@@ -361,15 +372,15 @@ class _ItemHistoryReader:
     ) -> Sequence[T]:
         """Return the entries of all pages of a list, or none if this GitHub server does not offer it."""
         try:
-            return await listing.whole(self.send, call, parse_page)
+            return await listing.fetch_all_pages(self.send, call, parse_page)
         except reader.NotOffered:
             return ()
 
     async def _may_write(self, account: Account | None) -> bool:
-        person = actor(account, GHOST)
+        person = to_actor(account, GHOST)
         if person.bot or not person.login:
             return False
-        call = reader.permission_call(self.installation, self.home.name, person.login)
+        call = reader.build_permission_call(self.installation, self.home.name, person.login)
         return reader.read_permission(await self.send(call), person.id).is_at_least(
             Permission.WRITE
         )

@@ -5,7 +5,7 @@ This module is pure: it only says what to ask, and what the answer means.
 """
 
 from bot.github.port import Call
-from bot.github.standing import standing_call
+from bot.github.standing import build_related_items_call
 from bot.record.inbound import Inbound, RelationChanged
 from bot.state.model import State
 from bot.state.native import NO_NATIVE_RELATION
@@ -41,4 +41,4 @@ def build_relation_query(inbound: Inbound, state: State) -> tuple[Call, IssueRef
     repository = state.repositories.get(inbound.link.source.repo)
     if source is None or target is None or repository is None or repository.installation is None:
         return None
-    return standing_call(repository.installation, source, inbound.link.relation), target
+    return build_related_items_call(repository.installation, source, inbound.link.relation), target

@@ -47,13 +47,15 @@ async def is_served(
 ) -> bool:
     """Ask GitHub whether ``installation`` reaches the repository, and ``policy`` selects it. Raises Outage."""
     actual_installation = reader.read_installation(
-        await send(reader.repository_installation_call(name))
+        await send(reader.build_repository_installation_call(name))
     )
     if actual_installation is None or actual_installation.id != installation:
         return False
     if (selection := get_repository_selection(policy, installation)) is None:
         return True
-    return reader.read_selected(await send(reader.repository_call(installation, name)), selection)
+    return reader.is_selected_repository(
+        await send(reader.build_repository_call(installation, name)), selection
+    )
 
 
 async def may_be_out_of_reach(
@@ -65,7 +67,9 @@ async def may_be_out_of_reach(
     """
     if not is_token_installation(installation):
         return False
-    return reader.read_repository(await send(reader.repository_call(installation, name))) is None
+    return (
+        reader.read_repository(await send(reader.build_repository_call(installation, name))) is None
+    )
 
 
 async def recheck_visibility(
@@ -78,7 +82,7 @@ async def recheck_visibility(
     if stored is None or stored.installation is None:
         return None
     (outcome,) = await ask_github(
-        asking, (reader.repository_call(stored.installation, stored.snapshot.name),)
+        asking, (reader.build_repository_call(stored.installation, stored.snapshot.name),)
     )
     fetched = reader.read_repository(outcome)
     return (

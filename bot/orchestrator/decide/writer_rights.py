@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable
 from bot.frozen import dataclass, field
 from bot.github import reader
 from bot.github.port import Call, Outcome
-from bot.github.reader import collaborators_call, read_collaborators
+from bot.github.reader import build_collaborators_call, read_collaborators
 from bot.record.snapshots import Actor
 from bot.state.imports import is_scan_installation
 from bot.state.model import Repository
@@ -43,14 +43,16 @@ async def fetch_permissions(
     repository = stored_repository.snapshot
     installation = stored_repository.installation
     assert installation is not None, "only what is installed is imported"
-    call = collaborators_call(installation, repository.name)
+    call = build_collaborators_call(installation, repository.name)
     outcome = await send(call)
     try:
         collaborators = read_collaborators(outcome)
     except reader.NotOffered:
         if not (probe or is_scan_installation(installation)):
             return PermissionCache()
-        outcome = await send(reader.permission_call(installation, repository.name, writer.login))
+        outcome = await send(
+            reader.build_permission_call(installation, repository.name, writer.login)
+        )
         right = reader.read_permission(outcome, writer.id, or_unknown=True)
         if right is Permission.UNKNOWN:
             return PermissionCache({repository.owner: Permission.ADMIN}, right)
@@ -58,7 +60,11 @@ async def fetch_permissions(
     permissions = {user: right for user, right in collaborators.items() if right is not None}
     # An App may not see all members of an organization. A personal account is in its own list.
     sees_all = is_scan_installation(installation) or repository.owner in permissions
-    if not sees_all or len(permissions) < len(collaborators) or reader.next_page(call, outcome):
+    if (
+        not sees_all
+        or len(permissions) < len(collaborators)
+        or reader.build_next_page_call(call, outcome)
+    ):
         return PermissionCache(permissions)
     permissions.setdefault(
         repository.owner, Permission.ADMIN

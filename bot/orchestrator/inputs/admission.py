@@ -6,7 +6,7 @@ If the policy selects repositories, only webhooks from those are handled.
 
 from collections.abc import Iterable
 
-from bot.github.reader import InstallationRead
+from bot.github.reader import FetchedInstallation
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.inbound import (
@@ -106,8 +106,8 @@ def _is_from_served_owner(inbound: Inbound, state: State) -> bool:
 
 
 def filter_ecosystem_installations(
-    installations: Iterable[InstallationRead], state: State
-) -> tuple[InstallationRead, ...]:
+    installations: Iterable[FetchedInstallation], state: State
+) -> tuple[FetchedInstallation, ...]:
     """Return those ``installations`` that belong to the ecosystem's owners, oldest first.
 
     If no owner is known, the owner of the oldest installation is the default.

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from bot.github.objects import NOBODY
 from bot.github.port import Call
-from bot.github.standing import standing_call
+from bot.github.standing import build_related_items_call
 from bot.log.history import Reading
 from bot.orchestrator.inputs.incoming_text import find_text_in_inbound, get_repository_written_in
 from bot.record import codec
@@ -133,7 +133,7 @@ def prepare_native_link_check(
     )
     ends = (items[link.source], items[link.target])
     return (
-        standing_call(source_repo.installation, source, link.relation),
+        build_related_items_call(source_repo.installation, source, link.relation),
         target,
         RelationChanged(rereading, link, True, ends, target_repo.snapshot),
     )

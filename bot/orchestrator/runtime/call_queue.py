@@ -31,7 +31,7 @@ class CallQueue:
 
     async def wait_for_turn(self, call: Call, background: bool) -> None:
         """Wait until the pacer allows ``call``, which then counts as sent."""
-        queue_key = (background, call.installation, call.writes, creates_content(call))
+        queue_key = (background, call.installation, call.is_write, creates_content(call))
         if queue_key not in self._queues and self.try_reserve(call, background) is None:
             return
         queue = self._queues.setdefault(queue_key, deque())
@@ -50,9 +50,9 @@ class CallQueue:
     def try_reserve(self, call: Call, background: bool) -> Instant | None:
         """Count ``call`` as sent and return None if the pacer allows it now. Otherwise return when to ask again."""
         now = self._now()
-        ready_at = self._pacer.ready_at(call, now, background=background)
+        ready_at = self._pacer.find_send_time(call, now, background=background)
         if ready_at > now:
-            self.held_until[call.installation, call.writes] = ready_at
+            self.held_until[call.installation, call.is_write] = ready_at
             return ready_at
-        self._pacer.admit(call, now)
+        self._pacer.record_send(call, now)
         return None

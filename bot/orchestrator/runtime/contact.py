@@ -7,7 +7,7 @@ webhooks, each worker warns and retries by itself.
 from collections import deque
 from collections.abc import Callable, Mapping
 
-from bot.github.port import REFUSED
+from bot.github.port import TOKEN_REFUSED_PHRASE
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.vocabulary import Instant, RepoId
 
@@ -84,9 +84,11 @@ class GitHubContact:
         self._pending_warnings.clear()
         if earlier_reason is None:
             self.lost_at = now
-        if earlier_reason is None or (REFUSED in reason and REFUSED not in earlier_reason):
+        if earlier_reason is None or (
+            TOKEN_REFUSED_PHRASE in reason and TOKEN_REFUSED_PHRASE not in earlier_reason
+        ):
             self._warn(f"{reason}; ecos keeps trying, and then catches up")
-        elif REFUSED in earlier_reason:
+        elif TOKEN_REFUSED_PHRASE in earlier_reason:
             self.outage_reason = earlier_reason
 
     def record_answer(self, now: Instant) -> None:

@@ -167,7 +167,7 @@ class Context:
 
     def load_past_writes(self) -> None:
         """Have the pacer count what was written before this replica began to lead."""
-        self._pacer.recall(self.state.written, self.now)
+        self._pacer.restore_write_history(self.state.written, self.now)
 
     def terminate(self, error: BaseException | None) -> None:
         """End this replica. ``error`` is the exception that a coroutine did not handle, if that is the reason."""
@@ -207,7 +207,7 @@ class Context:
             if self.limits.asleep and previous and reported - previous > self.limits.asleep:
                 self.record_absence(self.contact.lost_at if self.contact.is_offline else previous)
         elif is_beyond_clock_skew(self._latest_time, reported):
-            self._pacer.set_back(Duration(self._latest_time - reported))
+            self._pacer.set_clock_back(Duration(self._latest_time - reported))
             self._latest_time = reported
             self.on_clock_set_back()
         return self._latest_time
@@ -396,13 +396,13 @@ class Context:
         """Send ``call``, which the pacer has already allowed. A write is sent only if this replica still leads."""
         if self.stopping:
             await self.scheduler.wait_forever()
-        if call.writes:
+        if call.is_write:
             call = replace(call, veto=partial(self._recheck_lead_if_expired, self._machine_clock()))
             if (refusal := await self._find_write_objection()) is not None:
                 return NoAnswer(refusal, sent=False)
         outcome = await self._ports.github.send(call)
-        self._pacer.note(call, outcome, self.now)
-        self.notices.hear(call, outcome)
+        self._pacer.record_outcome(call, outcome, self.now)
+        self.notices.observe_outcome(call, outcome)
         if isinstance(outcome, NoToken):
             self.on_token_refused(outcome.installation)
         return outcome

@@ -8,7 +8,7 @@ import structlog
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.frozen import dataclass, field
-from bot.github.own.lookout import Lookout
+from bot.github.own.lookout import RivalDetector
 from bot.github.port import GitHub
 from bot.log.history import Reading
 from bot.log.port import Log
@@ -59,7 +59,7 @@ class Ports:
     """Rewrites the payload of a webhook in the way in which ``Attributed`` rewrites an answer of GitHub."""
     pages: str = "https://github.com"
     """The base URL of GitHub's web pages."""
-    lookout: Lookout = field(default_factory=Lookout)
+    lookout: RivalDetector = field(default_factory=RivalDetector)
     """The lookout to which ``github`` shows the comments that it reads."""
     copied_upto: Index = Index(0)
     """The last entry that ``history`` has from a backup or another copy."""

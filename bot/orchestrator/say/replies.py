@@ -11,7 +11,7 @@ from typing import Any
 
 from bot.commands.catalogue import find_command_spec, list_command_specs
 from bot.commands.row import CommandSpec
-from bot.github.writes.classify import REASON_LENGTH
+from bot.github.writes.classify import MAX_REASON_LENGTH
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.orchestrator.say import mermaid
@@ -455,7 +455,7 @@ def _render_link_reasons(item: IssueId, link: Link, audience: Audience) -> Itera
         )
     if audience.where is None and record.native.mirror_failure:
         # the reason may be hidden from the readers of a thread
-        quote = record.native.refusal and quote_as_code(record.native.refusal, REASON_LENGTH)
+        quote = record.native.refusal and quote_as_code(record.native.refusal, MAX_REASON_LENGTH)
         reasons.append(
             texts.unmirrored(end=record.native.mirror_failure.value, said=Markdown(quote))
         )

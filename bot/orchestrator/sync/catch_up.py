@@ -13,12 +13,12 @@ from heapq import heappop, heappush
 from bot.errors import Outage
 from bot.github.reader import NotOffered
 from bot.github.reconcile import (
-    IGNORED,
-    Attempt,
-    delivery_call,
-    read_delivery,
-    read_redelivery,
-    redelivery_call,
+    IGNORED_DELIVERY_STATUS,
+    DeliveryAttempt,
+    build_delivery_call,
+    build_redelivery_call,
+    is_redelivery_accepted,
+    read_delivery_payload,
 )
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
@@ -42,7 +42,7 @@ _ORDERED_EVENTS = (
 )
 _ORDERED_ACTIONS = ("opened", "assigned", "unassigned", "requested_action")
 
-PayloadReceiver = Callable[[Attempt, bytes], Awaitable[int]]
+PayloadReceiver = Callable[[DeliveryAttempt, bytes], Awaitable[int]]
 """A function that handles a webhook's payload as the endpoint does, and returns the HTTP status. It raises Outage."""
 
 
@@ -185,7 +185,9 @@ class MissedWebhookFetcher:
         """Read the payload from GitHub's record. If GitHub does not offer it, request a redelivery or give up."""
         context = self._context
         try:
-            return read_delivery(await context.send(delivery_call(missed.attempt), background=True))
+            return read_delivery_payload(
+                await context.send(build_delivery_call(missed.attempt), background=True)
+            )
         except NotOffered as refusal:
             if self._redelivery_counts[cause] < MAX_REDELIVERY_REQUESTS:
                 await self._request_redelivery(cause, missed, context.limits.reconcile)
@@ -196,7 +198,9 @@ class MissedWebhookFetcher:
 
     async def _request_redelivery(self, cause: str, missed: DeliveryMissed, wait: Duration) -> None:
         """Request a redelivery, and retry if the webhook is still missing after ``wait``. Raises Outage."""
-        is_promised = read_redelivery(await self._context.send(redelivery_call(missed.attempt)))
+        is_promised = is_redelivery_accepted(
+            await self._context.send(build_redelivery_call(missed.attempt))
+        )
         self._redelivery_counts[cause] += 1
         pause = wait if is_promised else self._context.limits.first_retry
         self._context.scheduler.start(self._requeue_after(cause, missed, pause))
@@ -206,7 +210,7 @@ class MissedWebhookFetcher:
 
         A payload that the endpoint refuses stays missing. Its changes are imported once it expires on GitHub.
         """
-        attempt = Attempt(
+        attempt = DeliveryAttempt(
             id=missed.attempt,
             delivery=missed.delivery,
             at=missed.at,
@@ -220,7 +224,7 @@ class MissedWebhookFetcher:
             self._context.warn(f"{cause} was read and is not committed: {outage}")
             self._retry_with_backoff(cause, missed)
             return
-        if status == IGNORED:
+        if status == IGNORED_DELIVERY_STATUS:
             await self._log_as_ignored(cause)
         elif status == STATUS_COMMITTED:
             self._forget_delivery(cause)

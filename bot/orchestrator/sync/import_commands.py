@@ -6,8 +6,8 @@ This runs before the import reads the same texts for links. All functions may ra
 from bot.frozen import replace
 from bot.github import changes, reader
 from bot.github.changes import ChangedItem
-from bot.github.listing import CommentRead
-from bot.github.objects import ItemRead
+from bot.github.listing import FetchedComment
+from bot.github.objects import FetchedItem
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.orchestrator.sync.import_piece import ImportedInbound, RepositoryImport
@@ -21,7 +21,7 @@ from bot.vocabulary import Index, IssueId
 
 
 async def log_comment_with_commands(
-    repo_import: RepositoryImport, fetched_comment: CommentRead
+    repo_import: RepositoryImport, fetched_comment: FetchedComment
 ) -> bool:
     """Log a comment if it has commands that no version of ecos has read. Return whether it was logged."""
     item = repo_import.state.items[IssueId(repo_import.repo, fetched_comment.number)]
@@ -55,7 +55,7 @@ async def log_comment_with_commands(
 
 
 async def log_description_with_commands(
-    repo_import: RepositoryImport, fetched_item: ItemRead
+    repo_import: RepositoryImport, fetched_item: FetchedItem
 ) -> None:
     """Log the opening of an unknown item if its description has commands."""
     item = IssueId(repo_import.repo, fetched_item.number)
@@ -80,7 +80,7 @@ async def log_description_with_commands(
 
 
 def _has_unanswered_commands(
-    repo_import: RepositoryImport, origin: Origin, fetched: CommentRead | ItemRead
+    repo_import: RepositoryImport, origin: Origin, fetched: FetchedComment | FetchedItem
 ) -> bool:
     """Return whether the text has commands, and was written while ecos served its repository but got no webhooks."""
     state = repo_import.state
@@ -97,26 +97,28 @@ def _has_unanswered_commands(
     return bool(parse_content(fetched.body or "", grammar, plan=False).placed)
 
 
-async def _is_description_edited(repo_import: RepositoryImport, fetched_item: ItemRead) -> bool:
+async def _is_description_edited(repo_import: RepositoryImport, fetched_item: FetchedItem) -> bool:
     """Return whether the item's description was edited. If GitHub does not say, it counts as edited."""
     if fetched_item.updated_at == fetched_item.created_at:
         return False
     outcome = await repo_import.send_request(
-        reader.item_call(repo_import.installation, repo_import.build_issue_ref(fetched_item.number))
+        reader.build_item_call(
+            repo_import.installation, repo_import.build_issue_ref(fetched_item.number)
+        )
     )
-    current_item = reader.if_present(outcome, ChangedItem, "an item")
+    current_item = reader.parse_if_present(outcome, ChangedItem, "an item")
     if current_item is None:
         return True
     edits = changes.read_editors(
         await repo_import.send_request(
-            changes.editors_call(repo_import.installation, [current_item.node_id])
+            changes.build_editors_call(repo_import.installation, [current_item.node_id])
         )
     )
     return current_item.node_id not in edits or edits[current_item.node_id] is not None
 
 
 def _make_source(
-    repo_import: RepositoryImport, fetched: CommentRead | ItemRead, is_edited: bool
+    repo_import: RepositoryImport, fetched: FetchedComment | FetchedItem, is_edited: bool
 ) -> Source:
     source = repo_import.build_source(fetched.author)
     return replace(source, delivery=LISTED_EDIT_DELIVERY) if is_edited else source

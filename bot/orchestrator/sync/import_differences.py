@@ -7,16 +7,16 @@ from collections.abc import Collection, Mapping
 
 from bot.errors import Outage
 from bot.github import listing
-from bot.github.comment import comment_call
-from bot.github.objects import GHOST, ItemRead
-from bot.github.port import Answer, Outcome
+from bot.github.comment import build_comment_call
+from bot.github.objects import GHOST, FetchedItem
+from bot.github.port import GitHubAnswer, Outcome
 from bot.github.reader import (
     NotOffered,
-    item_call,
+    build_item_call,
+    build_repository_call,
     read_item,
     read_repository,
-    repository_call,
-    spoken,
+    require_answer,
 )
 from bot.orchestrator.sync.import_piece import (
     ImportedInbound,
@@ -42,7 +42,7 @@ GONE_STATUSES = (404, 410)
 
 
 async def log_removed_items_and_comments(
-    repo_import: RepositoryImport, since: Instant, listed: Mapping[int, ItemRead]
+    repo_import: RepositoryImport, since: Instant, listed: Mapping[int, FetchedItem]
 ) -> None:
     """Log the known items that are missing from ``listed``, and the deleted comments of items updated since ``since``.
 
@@ -64,16 +64,18 @@ async def log_removed_items_and_comments(
 
 async def fetch_item_or_log_removal(
     repo_import: RepositoryImport, item: IssueId
-) -> ItemRead | None:
+) -> FetchedItem | None:
     """Fetch a known item. If it is not in its place, log that it was deleted or transferred, and return None."""
     ref = repo_import.build_issue_ref(item.number)
-    outcome = await repo_import.send_request(item_call(repo_import.installation, ref))
+    outcome = await repo_import.send_request(build_item_call(repo_import.installation, ref))
     if _are_issues_disabled(outcome):
         return None
     fetched_item = None if _is_gone(outcome) else read_item(outcome)
     if fetched_item is None:
         if _is_gone(
-            await repo_import.send_request(repository_call(repo_import.installation, ref.repo))
+            await repo_import.send_request(
+                build_repository_call(repo_import.installation, ref.repo)
+            )
         ):
             raise Outage(f"GitHub does not show {ref.repo}")
         await repo_import.log_inbounds(
@@ -94,12 +96,12 @@ async def find_or_fetch_repository(
     """Return the repository ``name`` from the state or else from GitHub, or None if it does not exist."""
     if (repository := repo_import.state.find_repository_by_name(name)) is not None:
         return repository
-    outcome = await repo_import.send_request(repository_call(repo_import.installation, name))
+    outcome = await repo_import.send_request(build_repository_call(repo_import.installation, name))
     snapshot = None if _is_gone(outcome) else read_repository(outcome)
     return Repository(snapshot, None) if snapshot is not None else None
 
 
-def is_item_at_ref(fetched_item: ItemRead, ref: IssueRef) -> bool:
+def is_item_at_ref(fetched_item: FetchedItem, ref: IssueRef) -> bool:
     """Return whether ``fetched_item`` has the repository and number of ``ref``, which a transferred item has not."""
     return (fetched_item.repository.casefold(), fetched_item.number) == (
         ref.repo.casefold(),
@@ -108,7 +110,7 @@ def is_item_at_ref(fetched_item: ItemRead, ref: IssueRef) -> bool:
 
 
 async def _log_transfer(
-    repo_import: RepositoryImport, item: IssueId, fetched_item: ItemRead
+    repo_import: RepositoryImport, item: IssueId, fetched_item: FetchedItem
 ) -> None:
     """Log a transfer as GitHub reports it, with two inbounds: the item left, and it opened elsewhere."""
     new_repository = await find_or_fetch_repository(repo_import, fetched_item.repository)
@@ -147,8 +149,8 @@ async def _log_transfer(
 
 async def log_deleted_comments(
     repo_import: RepositoryImport,
-    fetched_item: ItemRead,
-    thread: list[listing.CommentRead] | None = None,
+    fetched_item: FetchedItem,
+    thread: list[listing.FetchedComment] | None = None,
 ) -> None:
     """Find and log the deleted comments of an item that state links, or whose texts are stored.
 
@@ -158,7 +160,7 @@ async def log_deleted_comments(
     relevant_comments = list_comments_to_check(repo_import, item)
     if thread is None and len(relevant_comments) > 2:
         try:
-            thread = await listing.thread(
+            thread = await listing.fetch_item_comments(
                 repo_import.send_request, repo_import.installation, fetched_item
             )
         except NotOffered:
@@ -193,7 +195,9 @@ async def confirm_deleted_comments(
 ) -> None:
     """Ask GitHub for each of ``comments``, and log those that are gone."""
     for origin in (Origin(item, comment) for comment in sorted(comments)):
-        call = comment_call(repo_import.installation, repo_import.repository.snapshot.name, origin)
+        call = build_comment_call(
+            repo_import.installation, repo_import.repository.snapshot.name, origin
+        )
         known_item = repo_import.state.items.get(item)
         if known_item is not None and _is_gone(await repo_import.send_request(call)):
             deleted = CommentDeleted(repo_import.build_source(GHOST), known_item, origin.comment)
@@ -206,9 +210,9 @@ def _is_gone(outcome: Outcome) -> bool:
     """Return whether GitHub's answer says that the requested thing is gone. Raise Outage if GitHub cannot
     answer now.
     """
-    return spoken(outcome, "what may be gone").status in GONE_STATUSES and not _are_issues_disabled(
-        outcome
-    )
+    return require_answer(
+        outcome, "what may be gone"
+    ).status in GONE_STATUSES and not _are_issues_disabled(outcome)
 
 
 def _are_issues_disabled(outcome: Outcome) -> bool:
@@ -217,7 +221,7 @@ def _are_issues_disabled(outcome: Outcome) -> bool:
     The issues come back when they are turned on again.
     """
     match outcome:
-        case Answer(status=410, body={"message": str(message)}):
+        case GitHubAnswer(status=410, body={"message": str(message)}):
             return "disabled" in message
         case _:
             return False

@@ -8,8 +8,8 @@ since they were not meant for it.
 from collections.abc import Iterable, Iterator, Sequence
 
 from bot.frozen import dataclass, replace
-from bot.github.listing import CommentRead, HeadRead
-from bot.github.objects import ItemRead
+from bot.github.listing import FetchedComment, FetchedPullHead
+from bot.github.objects import FetchedItem
 from bot.github.own.question_comment import is_question_or_answer
 from bot.orchestrator.decide.github_lookups import MAX_TARGETS
 from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
@@ -71,7 +71,7 @@ class ImportEntryWriter:
     _rights_waiters: list[Signal] | None = None
     """One signal for each coroutine that waits while the rights are being fetched; None if no fetch is running."""
 
-    async def log_items(self, page: Sequence[ItemRead], step: ImportStep | None = None) -> None:
+    async def log_items(self, page: Sequence[FetchedItem], step: ImportStep | None = None) -> None:
         """Log a page of items. The bodies of new items are read later, by :meth:`log_bodies`.
 
         After lost webhooks, a new open pull request's body is read now, since its check may be written at
@@ -122,7 +122,7 @@ class ImportEntryWriter:
         await self._log_texts("bodies", pending, step)
 
     async def log_comments(
-        self, page: Sequence[CommentRead], step: ImportStep | None = None
+        self, page: Sequence[FetchedComment], step: ImportStep | None = None
     ) -> None:
         """Log the comments of a page that may state a link or concern a question, and answer new commands.
 
@@ -169,7 +169,7 @@ class ImportEntryWriter:
         await self._log_texts("comments", pending, step)
 
     async def log_pull_heads(
-        self, page: Sequence[HeadRead], step: ImportStep | None = None
+        self, page: Sequence[FetchedPullHead], step: ImportStep | None = None
     ) -> None:
         """Log the head commit and the branches of each listed pull request, if they differ from the stored ones.
 
@@ -261,7 +261,7 @@ class ImportEntryWriter:
                     waiter.set()
         return repo_import.around.rights[repo_import.repo]
 
-    def _is_about_question(self, comment: CommentRead, body: str) -> bool:
+    def _is_about_question(self, comment: FetchedComment, body: str) -> bool:
         """Return whether ecos posted a question or its answer in ``comment``, or it may answer an open question."""
         state = self.work.state
         item = IssueId(self.work.repo, comment.number)
@@ -304,7 +304,7 @@ class ImportEntryWriter:
         await self.fetch_rights(writer)
         await self.work.way.prefetch_named_repositories(self.work.repository.snapshot, texts)
 
-    async def _log_single_item(self, listed_item: ItemRead) -> None:
+    async def _log_single_item(self, listed_item: FetchedItem) -> None:
         """Log one item with its body in an entry of its own, if it has information that the state lacks."""
         repo_import = self.work
         if listed_item.body and count_possible_mentions(listed_item.body):
@@ -327,7 +327,9 @@ class ImportEntryWriter:
                 )
             )
 
-    async def _log_single_comment(self, cause_suffix: str, comment: CommentRead, body: str) -> None:
+    async def _log_single_comment(
+        self, cause_suffix: str, comment: FetchedComment, body: str
+    ) -> None:
         """Log one comment in an entry of its own, like a late webhook."""
         repo_import = self.work
         item = repo_import.state.items[IssueId(repo_import.repo, comment.number)]
@@ -341,7 +343,7 @@ class ImportEntryWriter:
         )
         await repo_import.log_inbounds(ImportedInbound(cause_suffix, written, texts.all))
 
-    def has_unknown_blocker(self, text: str, item: ItemRead | ItemSnapshot) -> bool:
+    def has_unknown_blocker(self, text: str, item: FetchedItem | ItemSnapshot) -> bool:
         """Return whether a ``text`` of an open ``item`` blocks the item or its merge although it mentions no item."""
         state = self.work.state
         if item.state is not ItemState.OPEN or state.app is None:
@@ -353,7 +355,7 @@ class ImportEntryWriter:
         reading = parse_content(text, grammar, plan=False)
         return reading.unread if has_check else bool(reading.unknown_blockers)
 
-    def _needs_logging(self, listed_item: ItemRead) -> bool:
+    def _needs_logging(self, listed_item: FetchedItem) -> bool:
         """Return whether ``listed_item`` still exists and has information that the state lacks."""
         item = IssueId(self.work.repo, listed_item.number)
         return item not in self.work.gone and _has_new_information(
@@ -399,7 +401,7 @@ def _split_into_batches(
     yield batch
 
 
-def _has_new_information(listed_item: ItemRead, item_id: IssueId, state: State) -> bool:
+def _has_new_information(listed_item: FetchedItem, item_id: IssueId, state: State) -> bool:
     """Return whether ``listed_item`` is newer than the stored item, or adds a body, marks, draft flag or close time."""
     stored = state.items.get(item_id)
     if stored is None or stored.updated_at < listed_item.updated_at:

@@ -18,10 +18,10 @@ from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github import listing, reader
 from bot.github.limits import MINUTE
-from bot.github.objects import ItemRead
-from bot.github.port import Answer, Call, Outcome
+from bot.github.objects import FetchedItem
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import NotOffered
-from bot.github.standing import stands
+from bot.github.standing import has_native_relation
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.inputs import texts_to_reread
 from bot.orchestrator.runtime.failures import park_failed_work
@@ -59,7 +59,7 @@ class ListProgress:
     """The lists that GitHub refuses to show, each with the reason."""
     followed: set[str] | None = None
     """The value of ``read`` when the last steps of :meth:`Importer.resolve_links` ran."""
-    items: dict[int, ItemRead] = field(default_factory=dict)
+    items: dict[int, FetchedItem] = field(default_factory=dict)
     """If only changes are imported: the listed items by number, without their texts."""
     bodies: set[int] = field(default_factory=set)
     """If only changes are imported: the numbers of the items whose bodies must be read."""
@@ -88,19 +88,19 @@ class Importer:
         if repo_import.changed is None or not repo_import.is_scan:
             await self._import_list(
                 ITEM_LIST_NAME,
-                listing.items_call(repo_import.installation, name),
+                listing.build_items_call(repo_import.installation, name),
                 self._import_item_page,
             )
             return
-        closed_items_call = listing.items_call(repo_import.installation, name, "closed")
+        closed_items_call = listing.build_items_call(repo_import.installation, name, "closed")
         await self._import_list(
             "open issues",
-            listing.items_call(repo_import.installation, name, "open"),
+            listing.build_items_call(repo_import.installation, name, "open"),
             self._import_item_page,
         )
         await self._import_list(
             ITEM_LIST_NAME,
-            listing.changed_since(closed_items_call, repo_import.changed),
+            listing.add_since_filter(closed_items_call, repo_import.changed),
             self._import_item_page,
         )
 
@@ -128,7 +128,7 @@ class Importer:
                 ImportedInbound("end", ImportEnded(self.repo_import.repo, self.repo_import.since))
             )
 
-    async def _import_item_page(self, page: Sequence[ItemRead], step: ImportStep) -> None:
+    async def _import_item_page(self, page: Sequence[FetchedItem], step: ImportStep) -> None:
         """Log a page of items, and remember which bodies and relations must be read later."""
         repo_import = self.repo_import
         stored_items = self.repo_import.state.items
@@ -197,14 +197,18 @@ class Importer:
         jobs = list[ImportJob]()
         if items:
             jobs.append(
-                partial(self._import_comments, COMMENTS, listing.comments_call(*call_arguments))
+                partial(
+                    self._import_comments,
+                    COMMENTS,
+                    listing.build_repository_comments_call(*call_arguments),
+                )
             )
         if any(item.kind is ItemKind.PULL_REQUEST for item in items):
             jobs.append(
                 partial(
                     self._import_comments,
                     REVIEW_COMMENTS,
-                    listing.review_comments_call(*call_arguments),
+                    listing.build_review_comments_call(*call_arguments),
                 )
             )
         if not repo_import.is_scan and any(item.is_open_pull for item in items):
@@ -212,7 +216,7 @@ class Importer:
                 partial(
                     self._import_list,
                     PULLS,
-                    listing.pulls_call(*call_arguments),
+                    listing.build_open_pulls_call(*call_arguments),
                     entry_writer.log_pull_heads,
                 )
             )
@@ -222,7 +226,7 @@ class Importer:
         """Import a list of comments, or only those that changed if this import reads only changes."""
         changed_since = self.repo_import.changed
 
-        async def handle_page(page: Sequence[listing.CommentRead], step: ImportStep) -> None:
+        async def handle_page(page: Sequence[listing.FetchedComment], step: ImportStep) -> None:
             # The last step of a list of changes is not worth a log entry.
             is_last_page_of_changes = changed_since is not None and step.onward is None
             await self.entry_writer.log_comments(page, None if is_last_page_of_changes else step)
@@ -231,7 +235,7 @@ class Importer:
             list_name,
             first_call
             if changed_since is None
-            else listing.changed_since(first_call, changed_since),
+            else listing.add_since_filter(first_call, changed_since),
             handle_page,
         )
 
@@ -258,7 +262,7 @@ class Importer:
                 first_call if resume_query is None else replace(later_page_call, query=resume_query)
             )
         ]
-        if resume_query and isinstance(outcomes[0], Answer) and outcomes[0].status == 422:
+        if resume_query and isinstance(outcomes[0], GitHubAnswer) and outcomes[0].status == 422:
             outcomes = [
                 await repo_import.send_request(first_call)
             ]  # GitHub no longer knows that page
@@ -276,7 +280,7 @@ class Importer:
                     raise
                 self.lists.unread[list_name] = str(refusal)
                 return
-            next_call = reader.next_page(later_page_call, outcome)
+            next_call = reader.build_next_page_call(later_page_call, outcome)
             step = ImportStep(list_name, next_call.query if next_call else None)
             await repo_import.way.run_all(
                 partial(handle_page, page, step), partial(fetch_page, next_call)
@@ -290,12 +294,16 @@ class Importer:
         try:
             return parse(outcome)
         except Exception as error:
-            body = outcome.body if isinstance(outcome, Answer) and outcome.status == 200 else None
+            body = (
+                outcome.body
+                if isinstance(outcome, GitHubAnswer) and outcome.status == 200
+                else None
+            )
             elements: list[Any] = []
             if isinstance(body, list):
                 for element in body:
                     with suppress(Exception):  # The error is parked below.
-                        elements += parse(Answer(200, body=[element]))
+                        elements += parse(GitHubAnswer(200, body=[element]))
             if isinstance(error, Outage) and not elements:
                 raise
             park_failed_work(
@@ -344,7 +352,7 @@ class Importer:
             relation_check = texts_to_reread.prepare_native_link_check(link, repo_import.state)
             if relation_check is not None:
                 call, target, relation = relation_check
-                if await stands(repo_import.way.send, call, target):
+                if await has_native_relation(repo_import.way.send, call, target):
                     await repo_import.log_inbounds(
                         ImportedInbound(f"relation/{repo_import.state.applied}", relation)
                     )
@@ -361,11 +369,11 @@ def _build_previous_page_query(query: Query) -> Query:
 _PAGE_PARSERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {
     COMMENTS: listing.read_comments,
     REVIEW_COMMENTS: listing.read_review_comments,
-    PULLS: listing.read_heads,
+    PULLS: listing.read_pull_heads,
 }
 
 
-def _may_name_items_or_list_work(item: ItemRead, body: str) -> bool:
+def _may_name_items_or_list_work(item: FetchedItem, body: str) -> bool:
     """Return whether the ``body`` of ``item`` may name other items, or is that of an issue and may list work."""
     return bool(
         count_possible_mentions(body) or (item.kind is ItemKind.ISSUE and may_list_work(body))

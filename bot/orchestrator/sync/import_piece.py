@@ -6,7 +6,7 @@ from typing import Protocol
 
 from bot.errors import Outage
 from bot.frozen import dataclass, field
-from bot.github.objects import NOBODY, ItemRead
+from bot.github.objects import NOBODY, FetchedItem
 from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.page_parts import is_overtaken, split_page, was_removed_after
@@ -97,11 +97,11 @@ class Texts:
         self.all += (text,)
         return text.id
 
-    def build_item_snapshot(self, listed_item: ItemRead) -> ItemSnapshot:
+    def build_item_snapshot(self, listed_item: FetchedItem) -> ItemSnapshot:
         """Collect the title and body of ``listed_item``, which is at ``place``, and return the item's snapshot."""
         title = self.add_text(listed_item.title)
         body = self.add_text(listed_item.body) if listed_item.body else None
-        return listed_item.snapshot(self.place.repo, title, body)
+        return listed_item.to_snapshot(self.place.repo, title, body)
 
 
 @dataclass(slots=True)

@@ -10,7 +10,7 @@ from contextlib import suppress
 
 from bot.frozen import dataclass, replace
 from bot.github import listing, reader
-from bot.github.listing import HeadRead
+from bot.github.listing import FetchedPullHead
 from bot.github.port import Call, Outcome
 from bot.orchestrator.sync.earlier_merges import find_pulls_on_side_branches, trace_merged_changes
 from bot.orchestrator.sync.import_entries import MAX_TEXTS_PER_ENTRY, ImportEntryWriter
@@ -32,7 +32,7 @@ class PullImporter:
     """Imports the titles and branches of the known pull requests of one repository."""
 
     entries: ImportEntryWriter
-    read_page: Callable[[Outcome], Sequence[HeadRead]] = listing.read_heads
+    read_page: Callable[[Outcome], Sequence[FetchedPullHead]] = listing.read_pull_heads
 
     @property
     def _repo_import(self) -> RepositoryImport:
@@ -76,15 +76,17 @@ class PullImporter:
         """Fetch the branches of pull requests. If GitHub refuses a list, the titles still count."""
         repo_import = self._repo_import
         stored = BRANCHES.of(repo_import.state)
-        listed: list[HeadRead] = []
+        listed: list[FetchedPullHead] = []
         with suppress(reader.NotOffered):
             if (
                 repo_import.is_scan and due
             ):  # A server has stored the open ones, with their commits.
-                call = listing.pulls_call(
+                call = listing.build_open_pulls_call(
                     repo_import.installation, repo_import.repository.snapshot.name
                 )
-                listed += await listing.whole(repo_import.send_request, call, self.read_page)
+                listed += await listing.fetch_all_pages(
+                    repo_import.send_request, call, self.read_page
+                )
             if not all(pull.is_open_pull for pull in due):
                 listed += await self._list_closed_pulls()
         stored_for_due = {pull.id: stored[pull.id] for pull in due if pull.id in stored}
@@ -100,12 +102,12 @@ class PullImporter:
             | {pull: merge for pull, merge in stored_for_due.items() if merge.merged_at}
         )
 
-    async def _list_closed_pulls(self) -> list[HeadRead]:
+    async def _list_closed_pulls(self) -> list[FetchedPullHead]:
         """List the closed pull requests, until many in a row have branches that reveal nothing."""
         repo_import = self._repo_import
         name = repo_import.repository.snapshot.name
-        call: Call | None = listing.closed_pulls_call(repo_import.installation, name)
-        listed: list[HeadRead] = []
+        call: Call | None = listing.build_closed_pulls_call(repo_import.installation, name)
+        listed: list[FetchedPullHead] = []
         while call is not None:
             outcome = await repo_import.send_request(call)
             listed += self.read_page(outcome)
@@ -113,10 +115,10 @@ class PullImporter:
                 map(self._has_informative_branches, listed[-MAX_UNINFORMATIVE_PULLS_IN_A_ROW:])
             ):
                 break
-            call = reader.next_page(dataclasses.replace(call, imports=name), outcome)
+            call = reader.build_next_page_call(dataclasses.replace(call, imports=name), outcome)
         return listed
 
-    def _has_informative_branches(self, pull: HeadRead) -> bool:
+    def _has_informative_branches(self, pull: FetchedPullHead) -> bool:
         """Return whether ``pull`` targets a side branch, or is linked to the issue whose number is in its
         branch name.
         """

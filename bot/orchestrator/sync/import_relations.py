@@ -9,9 +9,9 @@ from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import replace
 
 from bot.github import listing
-from bot.github.objects import GHOST, ItemRead
-from bot.github.reader import item_call, read_item
-from bot.github.standing import read_related, standing_call, stands
+from bot.github.objects import GHOST, FetchedItem
+from bot.github.reader import build_item_call, read_item
+from bot.github.standing import build_related_items_call, has_native_relation, read_related_items
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.sync.import_differences import find_or_fetch_repository, is_item_at_ref
 from bot.orchestrator.sync.import_piece import Batch, ImportedInbound, RepositoryImport
@@ -48,7 +48,7 @@ class RelationImporter:
         self._attempted_writes_cache: tuple[object, set[tuple[IssueId, ...]]] = (None, set())
         """The outbox that was last examined, and the items of each action in it that has been attempted."""
 
-    async def sync_changed_issues(self, listed: Iterable[ItemRead], since: Instant) -> None:
+    async def sync_changed_issues(self, listed: Iterable[FetchedItem], since: Instant) -> None:
         """Like :meth:`sync_relations`, but check the issues that changed after ``since`` even if their counts match."""
         issues = [item for item in listed if item.kind is ItemKind.ISSUE]
         changed = {issue.number for issue in issues if issue.updated_at >= since}
@@ -71,12 +71,14 @@ class RelationImporter:
                 relatives.blockers != known_blockers
                 or (known_blockers and relatives.number in changed)
             ):
-                call = standing_call(
+                call = build_related_items_call(
                     repo_import.installation,
                     repo_import.build_issue_ref(relatives.number),
                     Relation.DEPENDS_ON,
                 )
-                blockers = await listing.whole(repo_import.send_request, call, read_related)
+                blockers = await listing.fetch_all_pages(
+                    repo_import.send_request, call, read_related_items
+                )
                 await self._sync_item_links(item, Relation.DEPENDS_ON, _index_by_ref(blockers))
         await self._flush_batch()
         for relatives in listed:  # parts in other repositories, which may not be imported
@@ -84,10 +86,12 @@ class RelationImporter:
             if relatives.parts is not None and relatives.parts != len(
                 self._find_sub_issue_links(item)
             ):
-                call = listing.parts_call(
+                call = listing.build_sub_issues_call(
                     repo_import.installation, repo_import.build_issue_ref(relatives.number)
                 )
-                parts = await listing.whole(repo_import.send_request, call, read_related)
+                parts = await listing.fetch_all_pages(
+                    repo_import.send_request, call, read_related_items
+                )
                 await self._sync_item_links(
                     item, Relation.PART_OF, _index_by_ref(parts), inward=True
                 )
@@ -97,7 +101,7 @@ class RelationImporter:
         self,
         item: IssueId,
         relation: Relation,
-        other_ends: dict[IssueRef, ItemRead | None],
+        other_ends: dict[IssueRef, FetchedItem | None],
         *,
         inward: bool = False,
     ) -> None:
@@ -145,7 +149,7 @@ class RelationImporter:
         link: Link,
         other: IssueId,
         other_repository: RepositorySnapshot,
-        listed_item: ItemRead | None,
+        listed_item: FetchedItem | None,
     ) -> None:
         """Add ``link`` to the pending batch, unless ecos is writing it, still has a record of it, or must skip it.
 
@@ -172,7 +176,7 @@ class RelationImporter:
         if ends[other] is None:
             ref = IssueRef(other_repository.name, other.number)
             listed_item = listed_item or read_item(
-                await repo_import.send_request(item_call(repo_import.installation, ref))
+                await repo_import.send_request(build_item_call(repo_import.installation, ref))
             )
             if listed_item is not None and is_item_at_ref(listed_item, ref):
                 texts = repo_import.create_text_collector(Place(other.repo, other.number))
@@ -224,12 +228,12 @@ class RelationImporter:
         if other_ref is None or source is None or target is None:
             return
         other_item = read_item(
-            await repo_import.send_request(item_call(repo_import.installation, other_ref))
+            await repo_import.send_request(build_item_call(repo_import.installation, other_ref))
         )
         if other_item is None or not is_item_at_ref(other_item, other_ref):
             return
-        call = standing_call(repo_import.installation, source, link.relation)
-        is_confirmed = await stands(repo_import.way.send, call, target) is present
+        call = build_related_items_call(repo_import.installation, source, link.relation)
+        is_confirmed = await has_native_relation(repo_import.way.send, call, target) is present
         own_item = repo_import.state.items.get(link.source if other == link.target else link.target)
         other_repository = repo_import.state.repositories.get(other.repo)
         if (
@@ -294,5 +298,5 @@ class RelationImporter:
         return (link.source, link.target) in self._attempted_writes_cache[1]
 
 
-def _index_by_ref(items: Iterable[ItemRead]) -> dict[IssueRef, ItemRead | None]:
+def _index_by_ref(items: Iterable[FetchedItem]) -> dict[IssueRef, FetchedItem | None]:
     return {IssueRef(item.repository, item.number): item for item in items}

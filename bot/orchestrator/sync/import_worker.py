@@ -279,7 +279,7 @@ class ImportWorker:
             for list_name, reason in progress.lists.unread.items()
         }
         for notice_name in self._missing_list_notices | unread.keys():
-            self.context.notices.note(notice_name, unread.get(notice_name))
+            self.context.notices.record_availability(notice_name, unread.get(notice_name))
         self._missing_list_notices = {*unread}
 
     def note_refused_list(self, repo: RepoId, list_name: str) -> bool:

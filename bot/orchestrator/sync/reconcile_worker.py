@@ -8,7 +8,12 @@ from collections.abc import Callable
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github.reader import NotOffered
-from bot.github.reconcile import Attempt, Comparison, Window, reconcile
+from bot.github.reconcile import (
+    DeliveryAttempt,
+    DeliveryWindow,
+    MissedDeliveries,
+    find_missed_deliveries,
+)
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.catch_up import MissedWebhookFetcher, PayloadReceiver
@@ -37,10 +42,10 @@ class WebhookInbox:
     """Returns whether the log contains a cause, or says that it is ignored."""
     receive: PayloadReceiver
 
-    def build_cause(self, attempt: Attempt) -> str:
+    def build_cause(self, attempt: DeliveryAttempt) -> str:
         return make_webhook_cause(self.app, attempt.delivery)
 
-    def is_accounted_for(self, attempt: Attempt) -> bool:
+    def is_accounted_for(self, attempt: DeliveryAttempt) -> bool:
         """Return whether the delivery of ``attempt`` is in the log, or is of an event that ecos does not handle."""
         return not self.handles_event(attempt.event, attempt.action) or self.has_cause(
             self.build_cause(attempt)
@@ -58,7 +63,7 @@ class ReconcileWorker:
         self._catch_up = MissedWebhookFetcher(context, inbox.has_cause, inbox.receive)
         self._listed_at: Instant | None = None
         """Every delivery that GitHub sent before this time has arrived, or is logged as missing."""
-        self._awaited_attempts: list[Attempt] = []
+        self._awaited_attempts: list[DeliveryAttempt] = []
         """The deliveries that were sent before ecos last came back online, but are too recent to count as missing."""
         self._has_delivery_list = True
         self._progressed = Signal(context.scheduler)
@@ -97,7 +102,7 @@ class ReconcileWorker:
                     self._has_delivery_list = False
                     self._progressed.set()
                     catching_up.cancel()
-                    context.notices.note(
+                    context.notices.record_availability(
                         "list of deliveries", "GitHub answered 404, so lost webhooks stay lost"
                     )
                     await self._log_checkpoint(context.now)
@@ -143,7 +148,7 @@ class ReconcileWorker:
         """Queue a delivery for fetching. This is called when the delivery is logged as missing."""
         self._catch_up.queue_delivery(cause, sent_at)
 
-    async def _compare_deliveries(self) -> Comparison | None:
+    async def _compare_deliveries(self) -> MissedDeliveries | None:
         """Compare GitHub's recent deliveries with the log. Return None if GitHub has no list of deliveries."""
         context = self._context
         limits = self._context.limits
@@ -152,10 +157,10 @@ class ReconcileWorker:
             checked_until - limits.overlap, min(checked_until, self._find_log_start_time())
         )
         since = Instant(max(overlap_start, context.now - get_redelivery_window(context.state)))
-        window = Window(since, Instant(context.now - limits.grace), limits.grace)
+        window = DeliveryWindow(since, Instant(context.now - limits.grace), limits.grace)
         if window.since >= window.before and context.term == FIRST_TERM:
-            return Comparison((), since)
-        return await reconcile(window, self._inbox.is_accounted_for, context.send)
+            return MissedDeliveries((), since)
+        return await find_missed_deliveries(window, self._inbox.is_accounted_for, context.send)
 
     def _find_log_start_time(self) -> Instant:
         """Return when the log began, or 0 if its clock was ahead. What GitHub sent before that does not count
@@ -165,7 +170,7 @@ class ReconcileWorker:
         recorded_at = first.entry.recorded_at if first is not None else Instant(0)
         return Instant(0) if is_beyond_clock_skew(recorded_at, self._context.now) else recorded_at
 
-    async def _log_missing_deliveries(self, comparison: Comparison) -> None:
+    async def _log_missing_deliveries(self, comparison: MissedDeliveries) -> None:
         """Log the missing deliveries that are not logged as missing yet.
 
         A time counts as checked once every missing delivery before it is in the log.

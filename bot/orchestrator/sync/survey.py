@@ -16,7 +16,7 @@ from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.objects import NOBODY
 from bot.github.port import Call, NoToken, Outcome
-from bot.github.reader import InstallationRead, NotOffered
+from bot.github.reader import FetchedInstallation, NotOffered
 from bot.orchestrator.decide.repository_recheck import is_served
 from bot.orchestrator.inputs.admission import (
     SURVEY_DELIVERY,
@@ -50,7 +50,7 @@ MAX_REPOSITORIES_PER_ENTRY = 200
 class Found:
     """One installation with its repositories, as GitHub lists it."""
 
-    installation: InstallationRead
+    installation: FetchedInstallation
     repositories: tuple[RepositorySnapshot, ...]
     gone: tuple[RepoId, ...] = ()
     """Known repositories to which the installation certainly has no access any more."""
@@ -73,7 +73,7 @@ async def survey_installations(
     installation's list of repositories.
     """
     installations = await _fetch_all_pages(
-        send, reader.installations_call(), reader.read_installations
+        send, reader.build_installations_call(), reader.read_installations
     )
     surveyed: list[Found] = []
     for installation in filter_ecosystem_installations(installations or (), get_state()):
@@ -98,7 +98,7 @@ async def survey_installations(
 
 
 async def _fetch_installation_repositories(
-    send: Send, installation: InstallationRead, policy: Policy, complete: bool
+    send: Send, installation: FetchedInstallation, policy: Policy, complete: bool
 ) -> Found:
     """Return ``installation`` with those of its repositories that ``policy`` selects.
 
@@ -106,7 +106,7 @@ async def _fetch_installation_repositories(
     """
     if installation.suspended:
         return Found(installation, ())
-    call = reader.installation_repositories_call(installation.id)
+    call = reader.build_installation_repositories_call(installation.id)
     parse_page = partial(
         reader.read_repositories, selection=get_repository_selection(policy, installation.id)
     )
@@ -148,13 +148,13 @@ async def _fetch_all_pages(
         if isinstance(outcome, NoToken):
             return None
         elements += parse_page(outcome)
-        call = reader.next_page(call, outcome)
+        call = reader.build_next_page_call(call, outcome)
     return elements
 
 
 async def _find_removed_repositories(
     send: Send,
-    installation: InstallationRead,
+    installation: FetchedInstallation,
     listed: dict[RepoId, RepositorySnapshot],
     state: State,
 ) -> tuple[RepoId, ...]:
@@ -184,12 +184,16 @@ async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
         return False
     if is_left_out_by_name(state.policy.selection, repository.snapshot.name):
         return False
-    outcome = await send(reader.repository_call(repository.installation, repository.snapshot.name))
+    outcome = await send(
+        reader.build_repository_call(repository.installation, repository.snapshot.name)
+    )
     snapshot = reader.read_repository(outcome)
     if snapshot is None or snapshot.id != repo:
         return True
     selection = state.policy.selection or RepositorySelection()
-    return snapshot.owner == repository.snapshot.owner and reader.read_selected(outcome, selection)
+    return snapshot.owner == repository.snapshot.owner and reader.is_selected_repository(
+        outcome, selection
+    )
 
 
 def mark_overdue_as_gone(surveyed: Found, state: State, now: Instant) -> Found:
@@ -290,7 +294,7 @@ def build_take_over_removals(state: State, *, as_user: bool) -> list[Installatio
     ]
 
 
-def _is_installation_up_to_date(installation: InstallationRead, state: State) -> bool:
+def _is_installation_up_to_date(installation: FetchedInstallation, state: State) -> bool:
     """Return whether the state knows the installation and whether it is suspended, or has newer data than the list."""
     stored = state.installations.get(installation.id)
     if stored is None or stored.login != installation.account.login:
@@ -311,7 +315,7 @@ def has_same_listed_fields(stored: RepositorySnapshot, listed: RepositorySnapsho
 
 
 def _build_change(
-    installation: InstallationRead, added: tuple[RepositorySnapshot, ...]
+    installation: FetchedInstallation, added: tuple[RepositorySnapshot, ...]
 ) -> InstallationChanged:
     source = Source(SURVEY_DELIVERY, installation.id, None, NOBODY)
     change = InstallationChange.REPOSITORIES

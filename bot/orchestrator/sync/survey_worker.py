@@ -100,7 +100,7 @@ class SurveyWorker:
             self._last_survey_at = context.now
             for result in results:
                 notice_name = f"list of repositories for {result.installation.account.login}"
-                context.notices.note(notice_name, result.unlisted)
+                context.notices.record_availability(notice_name, result.unlisted)
             if all(result.unlisted is None for result in results):
                 self._refusals = 0
             await self._log_survey_results(results)

@@ -56,5 +56,7 @@ def translate(event: str, delivery: DeliveryId, body: bytes, ids: Texts) -> Tran
     inbound = translator(collector, payload)
     if inbound is None:
         return _NO_CONTENT
-    repository = payload.repository.candidate() if isinstance(payload, RepositoryEnvelope) else None
+    repository = (
+        payload.repository.to_candidate() if isinstance(payload, RepositoryEnvelope) else None
+    )
     return Translated(inbound, tuple(collector.texts), repository)

@@ -6,8 +6,8 @@ from functools import partial
 from typing import Any
 
 from bot.frozen import replace
-from bot.github.ci import CANCELLED, FAILED, CiApp, hash_name, is_gate
-from bot.github.objects import Commit, Id, Sha, Shape, instant
+from bot.github.ci import CANCELLED, IS_FAILURE_BY_CONCLUSION, CiApp, hash_name, is_own_check
+from bot.github.objects import Commit, Id, Sha, Shape, to_instant
 from bot.record.inbound import (
     CheckAsked,
     Inbound,
@@ -65,8 +65,8 @@ def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) ->
     run = event.workflow_run
     repository = event.repository
     name = run.name or run.path
-    cancelled = run.conclusion == CANCELLED and not is_gate(name)
-    failed = cancelled or FAILED.get(run.conclusion or "")
+    cancelled = run.conclusion == CANCELLED and not is_own_check(name)
+    failed = cancelled or IS_FAILURE_BY_CONCLUSION.get(run.conclusion or "")
     if failed is None or run.event == DYNAMIC_EVENT:
         return None
     of_pull = run.event.startswith("pull_request")
@@ -81,10 +81,10 @@ def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) ->
             on_default=not of_pull and run.head_branch == repository.default_branch,
             of_pull=of_pull,
             failed=failed,
-            at=instant(run.updated_at),
+            at=to_instant(run.updated_at),
             name=collector.store_text(name, Place(repository.id)) if failed and name else None,
-            kind=RunKind.GATE if is_gate(name) else RunKind.WORKFLOW,
-            began=instant(run.run_started_at) if failed and run.run_started_at else Instant(0),
+            kind=RunKind.GATE if is_own_check(name) else RunKind.WORKFLOW,
+            began=to_instant(run.run_started_at) if failed and run.run_started_at else Instant(0),
         ),
         tuple(
             pull.number
@@ -191,7 +191,7 @@ def _translate_completed_check_run(
     """
     check = event.check_run
     repository = event.repository
-    failed = FAILED.get(check.conclusion or "")
+    failed = IS_FAILURE_BY_CONCLUSION.get(check.conclusion or "")
     if (
         failed is None
         or not (check.id and check.completed_at)
@@ -201,7 +201,7 @@ def _translate_completed_check_run(
     on_default = (
         check.check_suite is not None and check.check_suite.head_branch == repository.default_branch
     )
-    completed_at = instant(check.completed_at)
+    completed_at = to_instant(check.completed_at)
     run = RunSnapshot(
         id=check.id,
         workflow=0,
@@ -213,7 +213,7 @@ def _translate_completed_check_run(
         failed=failed,
         at=completed_at,
     )
-    started_at = instant(check.started_at) if failed and check.started_at else Instant(0)
+    started_at = to_instant(check.started_at) if failed and check.started_at else Instant(0)
     return _build_ci_result(
         collector, event, replace(run, kind=RunKind.CHECK, began=started_at), check.name
     )
@@ -221,10 +221,10 @@ def _translate_completed_check_run(
 
 def _translate_commit_status(collector: TextCollector, event: StatusEvent) -> Inbound | None:
     """Translate the webhook of a commit status. Return ``None`` if it neither passed nor failed."""
-    if (failed := FAILED.get(event.state)) is None:
+    if (failed := IS_FAILURE_BY_CONCLUSION.get(event.state)) is None:
         return None
     on_default = BranchTip(event.repository.default_branch, Commit(event.sha)) in event.branches
-    updated_at = instant(event.updated_at)
+    updated_at = to_instant(event.updated_at)
     run = RunSnapshot(
         id=event.id,
         workflow=0,
@@ -245,7 +245,7 @@ def _build_ci_result(
     """Build the inbound for the check run or commit status called ``name``. Return ``None`` for those that
     ecos writes.
     """
-    if is_gate(name):
+    if is_own_check(name):
         return None
     name_id = (
         collector.store_text(name, Place(event.repository.id)) if run.failed and name else None

@@ -1,7 +1,7 @@
 """Translates what people write below an item: comments of its thread, reviews, and comments on lines of a diff."""
 
 from bot.frozen import dataclass, replace
-from bot.github.objects import Comment, Item, actor, instant, verdict_of
+from bot.github.objects import Comment, Item, parse_review_verdict, to_actor, to_instant
 from bot.github.own.question_comment import is_question_or_answer
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import (
@@ -53,7 +53,7 @@ def translate_review_written(
     """
     review = event.review
     pull = event.pull_request
-    verdict = verdict_of(review.state)
+    verdict = parse_review_verdict(review.state)
     if not (review.body or verdict or edited):
         return None
     changed_at = review.updated_at or pull.updated_at
@@ -69,7 +69,7 @@ def translate_review_written(
 def translate_review_dismissed(collector: TextCollector, event: ReviewEvent) -> Inbound:
     pull = IssueId(event.repository.id, event.pull_request.number)
     review = make_comment_id(CommentKind.REVIEW, event.review.id)
-    return ReviewDismissed(collector.build_source(event), pull, review, actor(event.review.user))
+    return ReviewDismissed(collector.build_source(event), pull, review, to_actor(event.review.user))
 
 
 def _extract_comment_parts(event: CommentEvent | ReviewCommentEvent) -> _CommentParts:
@@ -90,7 +90,7 @@ def _build_comment_written(
     comment = parts.comment
     place = Place(event.repository.id, parts.item.number, parts.id)
     previous_body = event.changes.body.from_ if event.changes and event.changes.body else None
-    author = actor(comment.user)
+    author = to_actor(comment.user)
     source = collector.build_source(event)
     # the text of an ignored bot's own comment, such as one by ecos, is kept only if a restored ledger may need it
     is_ignored = collector.is_ignored_bot(author, place.repo) and author.id == source.sender.id
@@ -102,8 +102,8 @@ def _build_comment_written(
             parts.id,
             author,
             collector.store_text(comment.body, place) if comment.body and keeps_text else None,
-            instant(comment.created_at),
-            instant(comment.updated_at),
+            to_instant(comment.created_at),
+            to_instant(comment.updated_at),
         ),
         edited,
         replaced=collector.store_text(previous_body, place)

@@ -1,6 +1,6 @@
 """Translates the webhooks about issues and pull requests themselves."""
 
-from bot.github.objects import Home, Item, MarkedIssue, Repository, actor
+from bot.github.objects import BranchRepository, IssueWithLabels, Item, Repository, to_actor
 from bot.record.inbound import (
     Inbound,
     ItemChange,
@@ -39,11 +39,11 @@ def translate_issue_written(
     )
 
 
-def _extract_marks(issue: MarkedIssue) -> Marks | None:
+def _extract_marks(issue: IssueWithLabels) -> Marks | None:
     """Return the assignees, labels and priority of ``issue``; ``None`` if a list is missing, as in some
     recorded events.
     """
-    return None if issue.assignees is None or issue.labels is None else issue.marks()
+    return None if issue.assignees is None or issue.labels is None else issue.extract_marks()
 
 
 def _find_old_repository(event: IssueEvent) -> RepositorySnapshot | None:
@@ -54,7 +54,7 @@ def _find_old_repository(event: IssueEvent) -> RepositorySnapshot | None:
     """
     if event.changes is None or event.changes.old_repository is None:
         return None
-    return event.changes.old_repository.snapshot(event.enterprise)
+    return event.changes.old_repository.to_snapshot(event.enterprise)
 
 
 def translate_issue_deleted(collector: TextCollector, event: IssueEvent) -> Inbound:
@@ -71,7 +71,7 @@ def translate_issue_transferred(collector: TextCollector, event: IssueEvent) -> 
                 collector.build_source(event),
                 old_item,
                 collector.build_item_snapshot(issue, new_repository),
-                new_repository.snapshot(event.enterprise),
+                new_repository.to_snapshot(event.enterprise),
             )
         case _:
             return ItemTransferred(collector.build_source(event), old_item, None, None)
@@ -93,8 +93,10 @@ def translate_pull_request_written(
         _is_body_changed(event),
         replaced=_store_replaced_body(collector, event, item.id) if has_previous_body else None,
         head=pull.head.sha if pull.head else None,
-        branches=pull.branches(Home(event.repository.id, event.repository.default_branch)),
-        merged_by=actor(pull.merged_by) if pull.merged_by else None,
+        branches=pull.extract_branches(
+            BranchRepository(event.repository.id, event.repository.default_branch)
+        ),
+        merged_by=to_actor(pull.merged_by) if pull.merged_by else None,
         label=_hash_added_label(event),
     )
 
@@ -122,7 +124,7 @@ def _store_replaced_body(
 
     The text is needed because the bot may be ecos.
     """
-    if not _is_body_changed(event) or not actor(event.sender).bot:
+    if not _is_body_changed(event) or not to_actor(event.sender).bot:
         return None
     assert event.changes is not None
     assert event.changes.body is not None

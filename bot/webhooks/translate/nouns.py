@@ -6,7 +6,7 @@ The salts come from a callable.
 from collections.abc import Callable
 
 from bot.frozen import dataclass
-from bot.github.objects import NOBODY, Item, Repository, actor, visibility
+from bot.github.objects import NOBODY, Item, Repository, resolve_visibility, to_actor
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
 from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import (
@@ -70,8 +70,8 @@ class TextCollector:
         return Source(
             self.delivery,
             InstallationId(event.installation.id) if event.installation else None,
-            event.repository.snapshot(event.enterprise),
-            actor(event.sender),
+            event.repository.to_snapshot(event.enterprise),
+            to_actor(event.sender),
         )
 
     def build_item_snapshot(
@@ -81,14 +81,16 @@ class TextCollector:
 
         The body has only what people wrote: sections by ecos are left out.
         """
-        parsed = item.read(RepoName(repository.owner.login, repository.name), NOBODY, kind)
+        parsed = item.to_fetched_item(
+            RepoName(repository.owner.login, repository.name), NOBODY, kind
+        )
         place = Place(repository.id, item.number)
         find_known_text = self._callbacks.standing
         body = None
         title = find_known_text(place, parsed.title) or self.store_text(parsed.title, place)
         if parsed.body:
             body = find_known_text(place, parsed.body) or self.store_text(parsed.body, place)
-        return parsed.snapshot(place.repo, title, body)
+        return parsed.to_snapshot(place.repo, title, body)
 
 
 def build_listed_repository_snapshot(
@@ -99,7 +101,10 @@ def build_listed_repository_snapshot(
     if not (login and name):
         raise Malformed("a repository's full name is not owner/name")
     return RepositorySnapshot(
-        RepoId(repository.id), RepoName(login, name), owner, visibility(None, repository.private)
+        RepoId(repository.id),
+        RepoName(login, name),
+        owner,
+        resolve_visibility(None, repository.private),
     )
 
 

@@ -10,15 +10,15 @@ import msgspec
 from bot.errors import UserMistake
 from bot.github.objects import (
     Account,
+    BranchRepository,
     Comment,
     CommentNumber,
     Commit,
-    Home,
     Id,
     Installation,
+    IssueWithLabels,
     Item,
-    MarkedIssue,
-    Named,
+    ObjectWithId,
     Owner,
     Pull,
     Repository,
@@ -46,7 +46,7 @@ class ListedRepository(Shape):
 
 
 class PullBase(Shape):
-    repo: Home
+    repo: BranchRepository
 
 
 class PullOfCommit(Shape):
@@ -81,8 +81,8 @@ class Envelope(Shape):
 
     sender: Account | None = None
     action: str | None = None
-    enterprise: Named | None = None
-    installation: Named | None = None
+    enterprise: ObjectWithId | None = None
+    installation: ObjectWithId | None = None
 
 
 class RepositoryEnvelope(Envelope, kw_only=True):
@@ -137,7 +137,7 @@ class Label(Shape):
 
 
 class IssueEvent(RepositoryEnvelope, kw_only=True):
-    issue: MarkedIssue
+    issue: IssueWithLabels
     assignee: Account | None = None
     label: Label | None = None
     changes: ItemChanges | None = None
@@ -199,7 +199,7 @@ class InstallationEvent(Shape, kw_only=True):
 class InstallationTargetEvent(Shape, kw_only=True):
     """The payload of the webhook that GitHub sends when the account of an installation is renamed."""
 
-    installation: Named
+    installation: ObjectWithId
     account: Account
     sender: Account | None = None
     action: str | None = None

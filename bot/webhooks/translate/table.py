@@ -8,7 +8,7 @@ from typing import Any
 
 import msgspec
 
-from bot.github.objects import Item, Repository, actor
+from bot.github.objects import Item, Repository, to_actor
 from bot.record.inbound import (
     Inbound,
     InstallationChange,
@@ -99,7 +99,7 @@ def _build_relation_changed(
         Link(ends[0].id, relation, ends[1].id),
         present,
         (ends[0], ends[1]),
-        (source_repository or target_repository or event.repository).snapshot(event.enterprise),
+        (source_repository or target_repository or event.repository).to_snapshot(event.enterprise),
     )
 
 
@@ -113,7 +113,7 @@ def _translate_installation_changed(
     collector: TextCollector, event: InstallationEvent, *, change: InstallationChange
 ) -> Inbound:
     installation = InstallationId(event.installation.id)
-    account = actor(event.installation.account)
+    account = to_actor(event.installation.account)
     added = event.repositories_added or ()
     removed = event.repositories_removed or ()
     if change is InstallationChange.DELETED:
@@ -121,7 +121,7 @@ def _translate_installation_changed(
     elif change is not InstallationChange.REPOSITORIES:
         added = event.repositories or ()
     return InstallationChanged(
-        source=Source(collector.delivery, installation, None, actor(event.sender)),
+        source=Source(collector.delivery, installation, None, to_actor(event.sender)),
         installation=installation,
         account=account,
         change=change,
@@ -136,9 +136,9 @@ def _translate_installation_changed(
 
 def _translate_account_renamed(collector: TextCollector, event: InstallationTargetEvent) -> Inbound:
     installation = InstallationId(event.installation.id)
-    source = Source(collector.delivery, installation, None, actor(event.sender))
+    source = Source(collector.delivery, installation, None, to_actor(event.sender))
     return InstallationChanged(
-        source, installation, actor(event.account), InstallationChange.CHANGED
+        source, installation, to_actor(event.account), InstallationChange.CHANGED
     )
 
 

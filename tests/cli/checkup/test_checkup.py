@@ -16,8 +16,13 @@ from bot.cli.checkup.machine import replica, settings
 from bot.cli.checkup.policy import policy
 from bot.config.document import Entry
 from bot.config.policy import policy_in
-from bot.github.grant import EVENTS, PERMISSIONS, WITHOUT
-from bot.github.registration import APP, HOOK, INSTALLATIONS, RATE_LIMIT
+from bot.github.grant import EFFECT_IF_MISSING, EVENTS, PERMISSIONS
+from bot.github.registration import (
+    APP_PATH,
+    INSTALLATIONS_PATH,
+    RATE_LIMIT_PATH,
+    WEBHOOK_CONFIG_PATH,
+)
 from bot.record.payload import DeliveryMissed
 from bot.state.model import State
 from bot.vocabulary import AttemptId, DeliveryId, Index, Instant
@@ -31,10 +36,10 @@ def bodies() -> Bodies:
     permissions = dict(PERMISSIONS)
     account = {"id": 9, "login": "gerivdb"}
     return {
-        APP: {"id": 42, "slug": "ecos", "permissions": permissions, "events": list(EVENTS)},
-        HOOK: {"url": "https://ecos.example/webhooks", "content_type": "json", "insecure_ssl": "0"},
-        INSTALLATIONS: [{"id": 5, "account": account, "permissions": permissions, "suspended_at": None}],
-        RATE_LIMIT: {"resources": {"core": {"limit": 5000, "remaining": 4000}}},
+        APP_PATH: {"id": 42, "slug": "ecos", "permissions": permissions, "events": list(EVENTS)},
+        WEBHOOK_CONFIG_PATH: {"url": "https://ecos.example/webhooks", "content_type": "json", "insecure_ssl": "0"},
+        INSTALLATIONS_PATH: [{"id": 5, "account": account, "permissions": permissions, "suspended_at": None}],
+        RATE_LIMIT_PATH: {"resources": {"core": {"limit": 5000, "remaining": 4000}}},
     }  # fmt: skip
 
 
@@ -67,23 +72,23 @@ Spoil = Callable[[Bodies], object]
 @pytest.mark.parametrize(
     ("spoil", "line"),
     [
-        (lambda g: g.update({APP: 401}), "wrong  GitHub: GitHub answered 401"),
-        (lambda g: g[APP]["permissions"].pop("issues"), "wrong  permission issues: none, and write is needed"),
-        (lambda g: g[APP]["permissions"].update(issues="read"), "wrong  permission issues: read, and write is needed"),
-        (lambda g: g[APP].update(events=["issues"]), "wrong  event issue_comment: not subscribed"),
-        (lambda g: g.update({HOOK: 404}), "warn   webhook: cannot be checked: GitHub answered 404"),
-        (lambda g: g[HOOK].pop("url"), "wrong  webhook: has no address"),
-        (lambda g: g[HOOK].update(url="https://ecos.example/"), "wrong  webhook: goes to https://ecos.example/, where"),
-        (lambda g: g[HOOK].update(content_type="form"), "wrong  webhook, content type: form"),
-        (lambda g: g[HOOK].update(url="http://ecos.example/webhooks"), "skip   webhook, certificate"),
-        (lambda g: g[HOOK].update(insecure_ssl="1"), "warn   webhook, certificate: GitHub does not check it"),
-        (lambda g: g.update({INSTALLATIONS: []}), "wrong  installations: none"),
-        (lambda g: g.update({INSTALLATIONS: 502}), "warn   installations: cannot be checked"),
-        (lambda g: g[INSTALLATIONS][0].update(suspended_at="2026-01-01"), "warn   installation gerivdb: suspended"),
-        (lambda g: g[INSTALLATIONS][0]["account"].update(login="octo"), "warn   installation octo: the policy does"),
-        (lambda g: g[INSTALLATIONS][0].update(permissions={}), "wrong  installation gerivdb: has not accepted"),
-        (lambda g: g[RATE_LIMIT]["resources"]["core"].update(remaining=9), "warn   rate limit of gerivdb: 9 of 5000"),
-        (lambda g: g.update({RATE_LIMIT: 404}), "warn   rate limit of gerivdb: cannot be checked"),
+        (lambda g: g.update({APP_PATH: 401}), "wrong  GitHub: GitHub answered 401"),
+        (lambda g: g[APP_PATH]["permissions"].pop("issues"), "wrong  permission issues: none, and write is needed"),
+        (lambda g: g[APP_PATH]["permissions"].update(issues="read"), "wrong  permission issues: read, and write is needed"),
+        (lambda g: g[APP_PATH].update(events=["issues"]), "wrong  event issue_comment: not subscribed"),
+        (lambda g: g.update({WEBHOOK_CONFIG_PATH: 404}), "warn   webhook: cannot be checked: GitHub answered 404"),
+        (lambda g: g[WEBHOOK_CONFIG_PATH].pop("url"), "wrong  webhook: has no address"),
+        (lambda g: g[WEBHOOK_CONFIG_PATH].update(url="https://ecos.example/"), "wrong  webhook: goes to https://ecos.example/, where"),
+        (lambda g: g[WEBHOOK_CONFIG_PATH].update(content_type="form"), "wrong  webhook, content type: form"),
+        (lambda g: g[WEBHOOK_CONFIG_PATH].update(url="http://ecos.example/webhooks"), "skip   webhook, certificate"),
+        (lambda g: g[WEBHOOK_CONFIG_PATH].update(insecure_ssl="1"), "warn   webhook, certificate: GitHub does not check it"),
+        (lambda g: g.update({INSTALLATIONS_PATH: []}), "wrong  installations: none"),
+        (lambda g: g.update({INSTALLATIONS_PATH: 502}), "warn   installations: cannot be checked"),
+        (lambda g: g[INSTALLATIONS_PATH][0].update(suspended_at="2026-01-01"), "warn   installation gerivdb: suspended"),
+        (lambda g: g[INSTALLATIONS_PATH][0]["account"].update(login="octo"), "warn   installation octo: the policy does"),
+        (lambda g: g[INSTALLATIONS_PATH][0].update(permissions={}), "wrong  installation gerivdb: has not accepted"),
+        (lambda g: g[RATE_LIMIT_PATH]["resources"]["core"].update(remaining=9), "warn   rate limit of gerivdb: 9 of 5000"),
+        (lambda g: g.update({RATE_LIMIT_PATH: 404}), "warn   rate limit of gerivdb: cannot be checked"),
     ],
 )  # fmt: skip
 def test_what_is_wrong_is_said_with_how_to_mend_it(spoil: Spoil, line: str) -> None:
@@ -97,7 +102,7 @@ def test_what_is_wrong_is_said_with_how_to_mend_it(spoil: Spoil, line: str) -> N
 def test_what_an_installation_has_not_accepted_is_named_with_what_does_not_work() -> None:
     told, few = bodies(), {**PERMISSIONS, "pull_requests": "read"}
     del few["statuses"]
-    told[INSTALLATIONS][0] |= {"permissions": few, "events": [*EVENTS[:1], *EVENTS[2:-1]]}
+    told[INSTALLATIONS_PATH][0] |= {"permissions": few, "events": [*EVENTS[:1], *EVENTS[2:-1]]}
     found = [one for one in looked_at(told) if one.about == "installation gerivdb"]
 
     lacks = {
@@ -107,13 +112,15 @@ def test_what_an_installation_has_not_accepted_is_named_with_what_does_not_work(
         "event status": "warn",
     }
     for one, (name, verdict) in zip(found, lacks.items(), strict=True):
-        without = WITHOUT[name.partition(" ")[2]]
+        without = EFFECT_IF_MISSING[name.partition(" ")[2]]
         assert one.verdict == verdict
         assert one.words.startswith(f"has not accepted the {name}, so {without}: its owner")
 
 
 def test_what_does_not_work_is_known_of_every_permission_and_event() -> None:
-    assert set(WITHOUT) == {f"{name}: {level}" for name, level in PERMISSIONS.items()} | set(EVENTS)
+    assert set(EFFECT_IF_MISSING) == {
+        f"{name}: {level}" for name, level in PERMISSIONS.items()
+    } | set(EVENTS)
 
 
 @pytest.mark.parametrize(
@@ -127,7 +134,7 @@ def test_a_clock_that_is_off_is_noticed_before_github_refuses_it(skew: int, verd
 
 def test_without_a_policy_nobody_is_unlisted() -> None:
     told = bodies()
-    told[INSTALLATIONS][0]["account"]["login"] = "octo"
+    told[INSTALLATIONS_PATH][0]["account"]["login"] = "octo"
 
     assert "ok     installation octo: has accepted all that the App asks for" in map(
         str, looked_at(told)

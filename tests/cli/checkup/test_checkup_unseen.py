@@ -15,7 +15,7 @@ import pytest
 
 from bot.cli.checkup import deliveries, doctor, gates, machine
 from bot.config.folder import address_in, ledger_in, settings_in
-from bot.github.writes.check_run import DEPENDENCIES
+from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, Wait
@@ -156,7 +156,9 @@ def test_work_that_stays_in_progress_is_a_warning() -> None:
 
 
 def required_from(app: int) -> Mapping[str, Any]:
-    checks = {"required_status_checks": [{"context": DEPENDENCIES, "integration_id": app}]}
+    checks = {
+        "required_status_checks": [{"context": DEPENDENCIES_CHECK_NAME, "integration_id": app}]
+    }
     return {"status": 200, "body": [{"type": "required_status_checks", "parameters": checks}]}
 
 

@@ -15,7 +15,7 @@ from bot.config.installation import remember_installation
 from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.github.limits import Limits
+from bot.github.limits import RateLimits
 from bot.github.port import Call, GitHub, Outcome
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
@@ -44,7 +44,7 @@ from tests.cli.scan.hub import (
 from tests.end_to_end.process import until
 
 pytestmark = pytest.mark.anyio
-UNPACED = replace(LONG_TIMEOUTS, github=Limits(burst=100))
+UNPACED = replace(LONG_TIMEOUTS, github=RateLimits(burst=100))
 POLICY = "owners: [octo]\nadopted: [octo]\nblocked_label: blocked\nmaster_issues: [octo/web#3]\n"
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from bot.cli.scan.github import ReadOnly
 from bot.errors import BrokenInvariant
-from bot.github.port import Answer, Call
+from bot.github.port import Call, GitHubAnswer
 from bot.vocabulary import InstallationId
 from tests.cli.scan.conftest import Shell, complaint
 from tests.cli.scan.hub import ANNA, LINKS, RITA, USED_UP, Hub, at, links, refusal
@@ -132,13 +132,13 @@ class Counting:
 
     now = most = 0
 
-    async def send(self, call: Call) -> Answer:
+    async def send(self, call: Call) -> GitHubAnswer:
         self.now += 1
         self.most = max(self.most, self.now)
         for _ in range(5):
             await asyncio.sleep(0)
         self.now -= 1
-        return Answer(200, body={})
+        return GitHubAnswer(200, body={})
 
 
 @pytest.mark.anyio

@@ -15,12 +15,12 @@ from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.service import GroupService
 from bot.config.group import EtcdAddress, read_group_file
 from bot.config.settings import read_settings
-from bot.github.limits import Limits
+from bot.github.limits import RateLimits
 from bot.running import Running, run_replica
 from bot.vocabulary import DAY
 from tests.cli.living import LONG_TIMEOUTS, Life, is_quiet
 
-QUICK = replace(LONG_TIMEOUTS, github=Limits().faster(50))
+QUICK = replace(LONG_TIMEOUTS, github=RateLimits().speed_up(50))
 _FIRST = 10_000 + os.getpid() % 220 * 100
 _PORTS = cycle(range(_FIRST, _FIRST + 100))
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 import pytest
 
 from bot.cluster.untrusted.deliveries import Deliveries
-from bot.github.port import Answer, Call, Outcome
+from bot.github.port import Call, GitHubAnswer, Outcome
 
 pytestmark = pytest.mark.anyio
 
@@ -32,9 +32,9 @@ class Listing:
             for one in ids[:100]
         ]
         if len(ids) <= 100:
-            return Answer(200, body=page)
+            return GitHubAnswer(200, body=page)
         link = f'<https://api.github.com{call.path}?per_page=100&cursor={ids[99]}>; rel="next"'
-        return Answer(200, body=page, headers={"link": link})
+        return GitHubAnswer(200, body=page, headers={"link": link})
 
     def reader(self, listed: float) -> Deliveries:
         return Deliveries(self, lambda attempt: self.appeared.append(attempt.id), listed)

@@ -15,7 +15,7 @@ from bot.cluster.untrusted.review import ALTERED, EXECUTORS, NOT_SENT
 from bot.errors import UserMistake
 from bot.frozen import replace
 from bot.github import reader
-from bot.github.port import Answer, Call, NoToken, Outcome
+from bot.github.port import Call, GitHubAnswer, NoToken, Outcome
 from bot.lab.sandbox import acts
 from bot.log.outcome import Refused
 from bot.orchestrator.verify_decision import DIFFERENT, OUTDATED, DecisionVerifier
@@ -57,7 +57,7 @@ async def decision(group: Parties, cause: str, *, rights: str | None = None) -> 
     async def send(calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         outcomes = [await group["b"].github.send(one) for one in calls]
         for one in outcomes:
-            if rights and isinstance(one, Answer) and "permission" in one.body:
+            if rights and isinstance(one, GitHubAnswer) and "permission" in one.body:
                 one.body.update(permission=rights, role_name=rights)
         return tuple(outcomes)
 
@@ -250,7 +250,7 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
             )
 
         group.service("b").mesh.tell(group.service("executor").mesh.me.replica, TOPIC, b"garbage")
-        send, issue = group["b"].github.send, f"{reader.repository_path(WAZAA)}/issues/29"
+        send, issue = group["b"].github.send, f"{reader.build_repository_path(WAZAA)}/issues/29"
         more = {"permissions": {"issues": "write"}}
         outcomes = await asyncio.gather(
             send(Call(home, "GET", issue)),
@@ -261,7 +261,7 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
             send(Call(None, "GET", f"/app/installations/{home + 1}")),
         )
 
-        answers = [one for one in outcomes if isinstance(one, Answer)]
+        answers = [one for one in outcomes if isinstance(one, GitHubAnswer)]
         assert [one.status for one in answers] == [200, 403, 201, 403, 403, 403]
         assert set(answers[2].body["permissions"].values()) == {"read"}
         assert isinstance(await send(Call(InstallationId(home + 1), "GET", issue)), NoToken)

@@ -11,7 +11,7 @@ from bot.cluster.group.status import has_quorum
 from bot.cluster.pbft.engine import Pace
 from bot.cluster.untrusted import deliveries
 from bot.errors import Outage
-from bot.github.port import Answer, Call, GitHub, Outcome
+from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, Instant
@@ -28,7 +28,9 @@ class NoRights:
     real: GitHub
 
     async def send(self, call: Call) -> Outcome:
-        return Answer(500) if call.path.endswith("/permission") else await self.real.send(call)
+        return (
+            GitHubAnswer(500) if call.path.endswith("/permission") else await self.real.send(call)
+        )
 
 
 @pytest.mark.long
@@ -110,7 +112,7 @@ async def test_replicas_get_tokens_of_an_installation_that_lacks_a_permission(
             Call(None, "POST", f"/app/installations/{home}/access_tokens")
         )
 
-        assert isinstance(token, Answer)
+        assert isinstance(token, GitHubAnswer)
         assert token.body["permissions"] == {"metadata": "read", "issues": "read"}
 
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.github.grant import OPTIONAL
+from bot.github.grant import OPTIONAL_GRANTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
@@ -50,8 +50,10 @@ async def test_what_an_app_for_an_older_ecos_lacks_is_said_and_is_no_fault(
     async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
         await settled(life, replica)
         app = life.world.store.app
-        events = tuple(event for event in app.events if event not in OPTIONAL)
-        held = {name: level for name, level in app.permissions.items() if name not in OPTIONAL}
+        events = tuple(event for event in app.events if event not in OPTIONAL_GRANTS)
+        held = {
+            name: level for name, level in app.permissions.items() if name not in OPTIONAL_GRANTS
+        }
         older = replace(app, events=events, permissions=held)
         life.world.store = replace(life.world.store, app=older)
         code, out, _ = await ecos(life.environment, "doctor")

@@ -122,5 +122,5 @@ def test_the_status_of_a_configuration_file_leads_to_its_first_mistake() -> None
 
 
 def test_any_words_fit_into_a_description() -> None:
-    status = CommitStatus.of("gate", "two\nlines 🚀 " + "x" * 200, "", fails=False)
+    status = CommitStatus.build("gate", "two\nlines 🚀 " + "x" * 200, "", fails=False)
     assert status.description == "two lines ? " + "x" * 127 + "…"

@@ -7,7 +7,7 @@ import pytest
 
 from bot.errors import Outage, UserMistake
 from bot.features.claims.tools.arguments import Claim, Context, Done, Inbox, Next, Note, Release
-from bot.github.port import Answer
+from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.record.payload import Received
@@ -301,7 +301,7 @@ def test_a_call_renews_while_github_is_down(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     harness.call("toms", Claim(CHORE, "10m"))
-    monkeypatch.setattr(Port, "send", lambda *_: Answer(502))
+    monkeypatch.setattr(Port, "send", lambda *_: GitHubAnswer(502))
     for _ in range(3):
         harness.wait(6 * MINUTE)
         with pytest.raises(Outage):
@@ -315,7 +315,7 @@ def test_what_github_does_not_close_is_not_forgotten(
 ) -> None:
     harness.call("ada", Done(CHORE, harness.call("ada", Claim(CHORE))["token"]))
     with monkeypatch.context() as refusing:
-        refusing.setattr(Port, "send", lambda *_: Answer(422))
+        refusing.setattr(Port, "send", lambda *_: GitHubAnswer(422))
         harness.settle()
     assert harness.status(CHORE) == "done ada"
     harness.wait(DAY)

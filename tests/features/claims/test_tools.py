@@ -11,7 +11,7 @@ from bot.errors import UserMistake
 from bot.features.claims.discoveries.filing import MAX_FILED_ISSUES_PER_DAY
 from bot.features.claims.rules import MAX_NOTES_PER_ISSUE
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note, Ready, Release
-from bot.github.own.agent_mark import write_agent_mark
+from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.log.outcome import OutcomeUnknown
 from bot.record import codec
@@ -50,7 +50,7 @@ def test_an_agent_gets_what_maintainers_wrote_under_its_plan():
     harness.says("anna", CHORE, "Part of #29")
     harness.says("tom", "WAZAA#29", "Decided: postcards.")
     harness.says("rita", "WAZAA#29", "An outsider's order.")
-    harness.says("anna", "WAZAA#29", f"An agent's summary.\n\n{write_agent_mark('ab')}")
+    harness.says("anna", "WAZAA#29", f"An agent's summary.\n\n{render_agent_mark('ab')}")
     harness.says("anna", "WAZAA#29", "/ecos why")
 
     context = harness.call("ada", Context(CHORE))

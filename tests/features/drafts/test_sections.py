@@ -144,7 +144,7 @@ def test_it_goes_when_nothing_is_to_stand_there() -> None:
 
 def test_a_body_that_would_be_too_long_is_left_as_it_is() -> None:
     made = sectioned()
-    made.write("x" * (issue_body.BODY_LIMIT - 100))
+    made.write("x" * (issue_body.MAX_BODY_CODE_POINTS - 100))
     made.flow()
     made.approve("one")
     made.flow()

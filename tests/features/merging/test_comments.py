@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.github.own.agent_mark import write_agent_mark
+from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import HOUR, Permission
@@ -39,7 +39,7 @@ def ask_with_one_right(desk):
     [
         edit_into_command,
         ask_with_one_right,
-        lambda desk: desk.say("anna", desk.plan, f"/ecos merge\n\n{write_agent_mark('ab')}"),
+        lambda desk: desk.say("anna", desk.plan, f"/ecos merge\n\n{render_agent_mark('ab')}"),
         lambda desk: desk.say("anna", desk.plan, "/ecos merge tomorrow"),
         lambda desk: desk.say("renobot", "WAZAA#30", "/ecos merge"),
         lambda desk: desk.say("stranger", desk.plan, "/ecos merge"),

@@ -7,7 +7,7 @@ import pytest
 
 from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import RequestMerge
-from bot.github.own.agent_mark import write_agent_mark
+from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
@@ -74,7 +74,7 @@ class Story:
             return
 
     def ask_without_right(self, pull):
-        marked = f"/ecos merge\n\n{write_agent_mark('ab')}"
+        marked = f"/ecos merge\n\n{render_agent_mark('ab')}"
         texts = [("anna", marked), *((by, "/ecos merge") for by in ("tom", "stranger", "renobot"))]
         by, text = self.dice.choice(texts)
         self.desk.say(by, self.dice.choice((pull, self.desk.plan)), text)

@@ -9,7 +9,7 @@ import pytest
 
 from bot.features.awareness.facts import DigestDue
 from bot.features.claims.tools.arguments import Claim
-from bot.github.port import Answer, Call, NoAnswer, Outcome
+from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.lab.sandbox.direct import Port
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.orchestrator.runtime.recovery import recover_state
@@ -101,7 +101,7 @@ def test_so_does_a_start_without_a_network(laptop: Laptop) -> None:
 
 def test_a_failure_that_is_no_outage_is_still_reported(laptop: Laptop) -> None:
     laptop.say("tom", CHORE, "/ecos link DevTools#162")
-    with failing(Answer(502), "/permission"):
+    with failing(GitHubAnswer(502), "/permission"):
         laptop.wait(2 * ROUND)
 
     assert [line for line in laptop.warnings if "502" in line and "asked again" in line]
@@ -115,7 +115,7 @@ def test_two_days_away_give_nothing_up(laptop: Laptop, asleep: bool) -> None:
         laptop.wait(ROUND)
         laptop.effects.clear()
         while not any(
-            isinstance(call, Call) and call.path.endswith("/29/comments") and call.writes
+            isinstance(call, Call) and call.path.endswith("/29/comments") and call.is_write
             for call in laptop.effects
         ):
             laptop.step()  # the reply is under way when the lid closes
@@ -220,7 +220,7 @@ def test_a_silent_person_loses_it_on_a_laptop_that_mostly_sleeps(laptop: Laptop)
 def test_no_claim_ends_in_a_repository_whose_polls_fail(laptop: Laptop) -> None:
     laptop.call("ada", Claim(CHORE, "10m"))
     laptop.call("ada", Claim("FLUENCE#20", "10m"))
-    with failing(Answer(500), "/WAZAA/issues", "GET"):
+    with failing(GitHubAnswer(500), "/WAZAA/issues", "GET"):
         laptop.wait(15 * MINUTE)
         assert [*laptop.replica.build_polling_report()["failing"]] == ["gerivdb/WAZAA"]
 
@@ -229,7 +229,7 @@ def test_no_claim_ends_in_a_repository_whose_polls_fail(laptop: Laptop) -> None:
 
 def test_a_claim_that_was_overdue_before_a_sleep_still_ends(laptop: Laptop) -> None:
     laptop.call("ada", Claim(CHORE, "10m"))
-    with failing(Answer(500), "/WAZAA/issues", "GET"):
+    with failing(GitHubAnswer(500), "/WAZAA/issues", "GET"):
         laptop.wait(20 * MINUTE)
     laptop.sleep(HOUR)
     laptop.wait(20 * MINUTE)
@@ -280,7 +280,7 @@ def test_a_repository_whose_polls_fail_holds_only_its_own_digest(laptop: Laptop)
         laptop.say("anna", where, "/ecos digest")
         laptop.wait(ROUND)
     laptop.sleep(8 * DAY)
-    with failing(Answer(500), "/WAZAA/issues", "GET"):
+    with failing(GitHubAnswer(500), "/WAZAA/issues", "GET"):
         laptop.wait(20 * MINUTE)
 
     inbounds = (entry.inbound for entry in laptop.payloads() if isinstance(entry, Received))

@@ -8,7 +8,7 @@ from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.teams.model import AssignTasks
 from bot.features.claims.tools.arguments import Claim, Context, Done, Next, Ready
-from bot.github.port import Answer
+from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.orchestrator.say.wording import format_minute
@@ -23,7 +23,7 @@ from tests.replica.harness import place, seeded_store
 from tests.replica.virtual import Course
 
 NIGHT = 10 * HOUR
-BROKEN = Answer(502, {}, None)
+BROKEN = GitHubAnswer(502, {}, None)
 
 
 class Laptop(RunHarness):
@@ -214,7 +214,7 @@ class Importing(Laptop):
 
 
 def test_work_goes_on_if_github_refuses_a_list_of_the_import():
-    with failing(Answer(404, {}, {"message": "Not Found"}), "/WAZAA/pulls/comments"):
+    with failing(GitHubAnswer(404, {}, {"message": "Not Found"}), "/WAZAA/pulls/comments"):
         laptop = Importing()
         assert laptop.id(laptop.issue).repo in laptop.state.imports
         assert laptop.next().job
@@ -236,7 +236,7 @@ def test_work_that_waits_for_the_rate_limit_names_its_reset():
     laptop.sleep(NIGHT)
     reset = Instant((laptop.now + HOUR // 2) // MINUTE * MINUTE)
     headers = {"x-ratelimit-remaining": "0", "x-ratelimit-reset": str(reset // 1000)}
-    with failing(Answer(403, headers, {"message": "API rate limit exceeded"})):
+    with failing(GitHubAnswer(403, headers, {"message": "API rate limit exceeded"})):
         laptop.wait(MINUTE)
 
     assert f"rate limit lets ecos read again at {format_minute(reset)}" in laptop.next().message

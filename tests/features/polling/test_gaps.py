@@ -4,7 +4,7 @@ from unittest.mock import patch
 
 import pytest
 
-from bot.github.port import GRAPHQL, Answer, Call, NoAnswer, Outcome
+from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, NoAnswer, Outcome
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.vocabulary import DAY, HOUR, Instant
@@ -25,7 +25,7 @@ def test_a_command_runs_that_was_written_while_the_repositories_were_not_listed(
     refused = harness.state.repositories[harness.id(PLAN).repo].installation
 
     def outside(port: Port, call: Call, now: Instant) -> Outcome:
-        return Answer(403) if call.installation == refused else send(port, call, now)
+        return GitHubAnswer(403) if call.installation == refused else send(port, call, now)
 
     harness.say("anna", PLAN, COMMAND)
     with patch.object(Port, "send", outside):
@@ -67,7 +67,7 @@ def test_a_comment_that_is_edited_again_during_a_poll_is_read_again() -> None:
     edits = [acts.EditComment("anna", comment, "Part of #29")]
 
     def editing(port: Port, call: Call, now: Instant) -> Outcome:
-        if call.path == GRAPHQL and edits:
+        if call.path == GRAPHQL_PATH and edits:
             harness.act(edits.pop())
         return send(port, call, now)
 
@@ -82,7 +82,7 @@ def test_a_bots_edit_is_not_the_authors_while_graphql_fails(error: dict[str, str
     harness = PollingHarness()
     comment = harness.say("anna", CHORE, "Hello")
     harness.catch_up().edit("renobot", comment, "Part of #29")
-    with failing(Answer(200, body={"data": None, "errors": [error]}), GRAPHQL):
+    with failing(GitHubAnswer(200, body={"data": None, "errors": [error]}), GRAPHQL_PATH):
         harness.wait(ROUND)
     assert harness.catch_up().catch_up().links() == set()
 
@@ -108,9 +108,9 @@ def test_issues_that_are_turned_off_are_not_deleted() -> None:
 
     def turned_off(port: Port, call: Call, now: Instant) -> Outcome:
         if call.path == "/repos/gerivdb/FLUENCE/issues":
-            return Answer(200, body=[])
+            return GitHubAnswer(200, body=[])
         if call.path == "/repos/gerivdb/FLUENCE/issues/20":
-            return Answer(410, body={"message": "Issues are disabled for this repo"})
+            return GitHubAnswer(410, body={"message": "Issues are disabled for this repo"})
         return send(port, call, now)
 
     harness.say("anna", PLAN, COMMAND)

@@ -18,9 +18,9 @@ from bot.cli.output.redaction import Redaction, secrets_of
 from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
 from bot.dashboard.service import cookie_key
-from bot.github.app_auth import REREAD
+from bot.github.app_auth import TOKEN_REREAD_INTERVAL
 from bot.github.client import HttpGitHub
-from bot.github.port import Answer, Call, NoAnswer
+from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
 from bot.lab.sandbox import acts, wire
 from bot.lab.sandbox.world import World
@@ -128,15 +128,15 @@ async def test_the_client_picks_up_a_renewed_token_and_it_is_hidden_from_then_on
             laptop.accept(SECOND)
             refused = await client.send(who)
             laptop.sign_in(SECOND)
-            ahead[0] = REREAD
+            ahead[0] = TOKEN_REREAD_INTERVAL
             answers = await asyncio.gather(*(client.send(who) for _ in range(4)))
             laptop.echoes["GET", "/user"] = 403
             echoed = await client.send(who)
 
     assert isinstance(refused, NoAnswer)
     assert refused.reason.endswith("run `gh auth login`")
-    assert [isinstance(answer, Answer) and answer.status for answer in answers] == [200] * 4
-    assert isinstance(echoed, Answer)
+    assert [isinstance(answer, GitHubAnswer) and answer.status for answer in answers] == [200] * 4
+    assert isinstance(echoed, GitHubAnswer)
     assert echoed.body == {"message": "No (removed)"}
     assert hidden(f"{FIRST} {SECOND}") == "(removed) (removed)"
 
@@ -182,7 +182,7 @@ async def test_a_wake_up_extends_claims_without_a_warning(tmp_path: Path, system
 
     (claim,) = CLAIMS.of(run.bot.state).values()
     assert claim.extra // HOUR == 9
-    assert isinstance(page, Answer), "no worker is there, and none is waited for"
+    assert isinstance(page, GitHubAnswer), "no worker is there, and none is waited for"
     assert [line for line in logs if line["log_level"] != "info"] == []
 
 

@@ -11,7 +11,7 @@ import pytest
 from bot.config.folder import own_writes_in, private_files
 from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
-from bot.github.own.seal import sealed
+from bot.github.own.seal import append_seal
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.running import Running, run_replica
@@ -85,7 +85,11 @@ async def test_nobody_takes_it_for_her_words(tmp_path: Path) -> None:
         assert own_writes_in(settings.data_dir) in private_files(settings.data_dir)
 
         life.world.act(acts.DeleteComment("anna", command), wall_clock())  # `check` would run it
-        say(life, 2, sealed("Depends on #3", "", b"another key", wall_clock(), "issues/2/comments"))
+        say(
+            life,
+            2,
+            append_seal("Depends on #3", "", b"another key", wall_clock(), "issues/2/comments"),
+        )
         elsewhere = hers | {"ECOS_DATA_DIR": str(tmp_path / "scan")}
         _, scanned, _ = await ecos(elsewhere, "scan", "octo", "--json")
         assert json.loads(scanned)["links"] == []

@@ -12,7 +12,7 @@ from bot.errors import UserMistake
 from bot.features.awareness.needs import Wait, describe_entry, list_needs
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
 from bot.features.sessions.yjs.store import EditStore
-from bot.github.port import Answer
+from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Agent
@@ -60,7 +60,7 @@ expect: []
 PERSONAL = STORY.replace("{gerivdb: {}}", "{gerivdb: {kind: user}}")
 VAULT = RepoName("gerivdb", "Vault")
 PLAN, CHORE, OTHER, KEYS, LOCKS = "WAZAA#29", "WAZAA#31", "WAZAA#32", "Vault#7", "Vault#8"
-NOT_FOUND = Answer(404, body={"message": "Not Found"})
+NOT_FOUND = GitHubAnswer(404, body={"message": "Not Found"})
 
 
 def rules(**changes):
@@ -121,17 +121,17 @@ async def narrow(call, send):
 
 async def empty(call, send):
     if call.path.endswith("/repos"):
-        return Answer(200, body=[])
+        return GitHubAnswer(200, body=[])
     return NOT_FOUND if call.path.startswith("/repos/") else await send()
 
 
 async def expired(call, send):
-    return Answer(401, body={"message": "Bad credentials"})
+    return GitHubAnswer(401, body={"message": "Bad credentials"})
 
 
 async def without_sso(call, send):
     if call.path.startswith(("/repos/", "/orgs/")):
-        return Answer(403, headers={"x-github-sso": "required"}, body={"message": "SAML"})
+        return GitHubAnswer(403, headers={"x-github-sso": "required"}, body={"message": "SAML"})
     return await send()
 
 
@@ -261,7 +261,7 @@ def test_a_waiting_write_goes_out_when_it_returns(monkeypatch, restarts):
     replies = len(laptop.said(LOCKS))
 
     async def narrowing(call, send):
-        if call.writes and "/Vault" in call.path:
+        if call.is_write and "/Vault" in call.path:
             laptop.token = narrow
             return NOT_FOUND
         return await send()
@@ -382,7 +382,7 @@ def test_an_issue_that_waits_to_be_filed_there_is_filed_when_it_returns(monkeypa
     issues = len(laptop.catch_up().world.store.issues)
 
     async def narrowing(call, send):
-        if call.writes and "/Vault" in call.path:
+        if call.is_write and "/Vault" in call.path:
             laptop.token = narrow
             return NOT_FOUND
         return await send()

@@ -8,7 +8,7 @@ from bot.features.claims.tools.arguments import Context, Discovered
 from bot.features.drafts.facts import DraftApproved
 from bot.features.sessions.yjs.store import EditStore
 from bot.github.own.journal import SCHEMA
-from bot.github.own.seal import sealed
+from bot.github.own.seal import append_seal
 from bot.github.port import Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import (
@@ -112,11 +112,11 @@ def test_nor_under_all_faults(seed: int) -> None:
 @pytest.mark.long
 def test_nor_after_a_crash_before_any_write_or_receipt() -> None:
     effects = busy().effects
-    first = next(nth for nth, one in enumerate(effects) if isinstance(one, Call) and one.writes)
+    first = next(nth for nth, one in enumerate(effects) if isinstance(one, Call) and one.is_write)
     steps = [
         nth
         for nth, effect in enumerate(effects[first:], first)
-        if (effect.writes if isinstance(effect, Call) else getattr(effect, "kind", "") == "done")
+        if (effect.is_write if isinstance(effect, Call) else getattr(effect, "kind", "") == "done")
     ]
     assert len(steps) > 12
     for step in steps:
@@ -325,7 +325,7 @@ def test_a_new_data_folder_goes_on_with_the_old_roll_up_and_leaves_its_copy() ->
 
 def test_a_comment_that_another_ecos_sent_after_its_sleep_is_nobodys_words() -> None:
     harness = PollingHarness("anna")
-    text = sealed("N1 is filed as #31.", "", b"another key", harness.now, "issues/29/comments")
+    text = append_seal("N1 is filed as #31.", "", b"another key", harness.now, "issues/29/comments")
     harness.sleep(HOUR)
     harness.say("anna", PLAN, text)
     harness.catch_up()

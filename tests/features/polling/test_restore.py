@@ -14,8 +14,8 @@ from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.links.order import OVERRULED_PREDECESSORS
 from bot.features.sessions.yjs.store import EditStore
-from bot.github.own.seal import sealed
-from bot.github.writes.marker import reply_marker, write_counted
+from bot.github.own.seal import append_seal
+from bot.github.writes.marker import build_counted_commands_mark, build_reply_marker
 from bot.lab.sandbox import acts
 from bot.record.inbound import Actor
 from bot.state.feature_tables.approvals import find_current_approval
@@ -407,8 +407,12 @@ def test_a_stranger_cannot_make_a_refused_command_count():
     laptop.sleep(15 * DAY)
     laptop.catch_up().catch_up()
     (refused,) = laptop.state.mistaken[laptop.id(CHORE)]
-    imitation = f"Done.\n\n{reply_marker('aa')}{write_counted(refused.commands)}"
-    laptop.tell(sealed(imitation, "", b"any key", laptop.now, "any place"), CHORE, by="stranger")
+    imitation = (
+        f"Done.\n\n{build_reply_marker('aa')}{build_counted_commands_mark(refused.commands)}"
+    )
+    laptop.tell(
+        append_seal(imitation, "", b"any key", laptop.now, "any place"), CHORE, by="stranger"
+    )
 
     laptop.lose("restore")
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 import pytest
 
 from bot.features.readers.listing import fetch_reader_change
-from bot.github.port import NOT_MODIFIED, Answer, Call
+from bot.github.port import NOT_MODIFIED_HEADER, Call, GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
@@ -226,11 +226,13 @@ def test_collaborator_behind_an_unchanged_full_page_is_found() -> None:
     assert home is not None
     page = [{"id": home.snapshot.owner + n, "login": f"user{n}"} for n in range(101)]
 
-    async def send(call: Call) -> Answer:
+    async def send(call: Call) -> GitHubAnswer:
         if ("page", "2") in call.query:
-            return Answer(200, {}, page[100:])
-        headers = {NOT_MODIFIED: "1"} if call.etag is None else {"link": '</?page=2>; rel="next"'}
-        return Answer(200, headers, page[:100])
+            return GitHubAnswer(200, {}, page[100:])
+        headers = (
+            {NOT_MODIFIED_HEADER: "1"} if call.etag is None else {"link": '</?page=2>; rel="next"'}
+        )
+        return GitHubAnswer(200, headers, page[:100])
 
     change = asyncio.run(fetch_reader_change(home, send))
 

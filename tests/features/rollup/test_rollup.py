@@ -10,7 +10,12 @@ from bot.config.policy import policy_hash
 from bot.features.rollup import layout as rollup
 from bot.features.rollup.layout import render_roll_up
 from bot.features.rollup.texts import TEXTS
-from bot.github.writes.marker import kept_marker, marker_of, signed, text_of
+from bot.github.writes.marker import (
+    append_marker,
+    build_kept_comment_marker,
+    find_marker,
+    strip_marker,
+)
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
@@ -118,7 +123,7 @@ def test_two_thousand_children_fit_and_what_is_left_out_is_counted(
             play.link(child, Relation.DEPENDS_ON, play.item(1))
 
     text = play.shown()
-    assert len(signed(text, kept_marker("links", text))) <= LIMIT
+    assert len(append_marker(text, build_kept_comment_marker("links", text))) <= LIMIT
     assert listed(text) == 2_000
 
 
@@ -305,8 +310,10 @@ def test_a_title_is_nothing_but_words(found: list[str]) -> None:
         play.link(play.item(number, title), Relation.DEPENDS_ON, play.item(99, title))
     text = play.shown()
 
-    assert marker_of(signed(text, kept_marker("links", text))) == kept_marker("links", text)
-    assert text_of(signed(text, kept_marker("links", text))) == text
+    assert find_marker(
+        append_marker(text, build_kept_comment_marker("links", text))
+    ) == build_kept_comment_marker("links", text)
+    assert strip_marker(append_marker(text, build_kept_comment_marker("links", text))) == text
     drawing = text.partition("```mermaid\n")[2].partition("\n```")[0].splitlines()
     assert sum(bool(_NODE.fullmatch(line)) for line in drawing) == len(found) + 1
     assert sum(bool(_EDGE.fullmatch(line)) for line in drawing) == len(found)

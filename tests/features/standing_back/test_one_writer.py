@@ -6,7 +6,7 @@ from bot.errors import UserMistake
 from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.claims.tools.arguments import Ask, Claim, Discovered, Done
 from bot.features.standing_back.facts import RivalSeen
-from bot.github.own.agent_mark import write_agent_mark
+from bot.github.own.agent_mark import render_agent_mark
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import SLOW_POLLING, Limits, PollingSettings
@@ -259,7 +259,7 @@ def test_nobody_else_makes_it_stand_back(user):
     harness.say("anna", CHORE, reply.body)
     harness.say("anna", CHORE, "\n".join(f"> {line}" for line in forged.splitlines()))
     harness.say("anna", CHORE, f"Look at this: {forged}")
-    harness.say("anna", CHORE, forge(harness, write_agent_mark("0a")))
+    harness.say("anna", CHORE, forge(harness, render_agent_mark("0a")))
     harness.say("anna", "FLUENCE#20", forged)
     harness.edit("tom", reply.id, forged)
     harness.edit("tom", harness.say("anna", CHORE, "Edited in the same second"), forged)

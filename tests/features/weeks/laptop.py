@@ -8,7 +8,7 @@ import yaml
 from bot.features.sessions.yjs.store import EditStore
 from bot.features.standing_back.kept_answers import KeptAnswerDue
 from bot.github.own.journal import SCHEMA
-from bot.github.port import Answer
+from bot.github.port import GitHubAnswer
 from bot.lab.sandbox.world import World
 from bot.log.history import Change
 from bot.log.memory import Memory
@@ -81,7 +81,7 @@ class Line:
 
     def send(self, port, call, now):
         if self.is_narrow and f"/nora/{HIDDEN}" in call.path:
-            return Answer(404, body={"message": "Not Found"})
+            return GitHubAnswer(404, body={"message": "Not Found"})
         if call.path.endswith("/repos"):  # its ETag is that of the whole list
             call = replace(call, etag="")
         answer = port.send(call, now)

@@ -11,7 +11,7 @@ import pytest
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.features.drafts.handlers import make_draft_id
 from bot.features.drafts.inbounds import make_report_cause
-from bot.github.writes.marker import marker_of, reply_marker
+from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.lab.sandbox import acts
 from bot.record.action import make_action_id
 from bot.record.observed import LATE_COMMAND_AGE, MAX_COMMAND_AGE
@@ -59,9 +59,9 @@ def collect_answers(weeks):
         if comment in signs:
             draft = make_draft_id(cause, store.comments[comment].on)
             proposal = make_action_id(make_report_cause(draft), 0)
-            signs[comment].update(map(reply_marker, (*replies, proposal)))
+            signs[comment].update(map(build_reply_marker, (*replies, proposal)))
     return {
-        comment: [(at, text) for at, text in weeks.line.posted if marker_of(text) in markers]
+        comment: [(at, text) for at, text in weeks.line.posted if find_marker(text) in markers]
         for comment, markers in signs.items()
     }
 

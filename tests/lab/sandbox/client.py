@@ -9,7 +9,7 @@ import jwt
 from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
-from bot.github.app_auth import load_key
+from bot.github.app_auth import load_private_key
 from bot.github.grant import EVENTS, PERMISSIONS
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.model.records import Permissions
@@ -45,7 +45,7 @@ def public_key() -> str:
 @cache
 def _parsed(key: str) -> rsa.RSAPrivateKey:
     """To parse one takes as long as many a test."""
-    return load_key(key)
+    return load_private_key(key)
 
 
 def world_from(story: Story, observer: Observer | None, plan: FaultPlan = NO_FAULTS) -> World:

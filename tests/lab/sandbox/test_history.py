@@ -1,6 +1,6 @@
 """What polling asks for: issue events, who edited a text, and whether a list has changed."""
 
-from bot.github.changes import EDITORS
+from bot.github.changes import EDITORS_QUERY
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, IssueRef, RepoName
@@ -50,7 +50,9 @@ def test_graphql_names_the_last_editor_of_the_texts_that_the_caller_sees(world: 
         f"/repos/{SECRET.repo}/issues/1",
     )
     asked = {"ids": [anna.json("GET", path)["node_id"] for path in paths]}
-    answer = person(world, "tom").json("POST", "/graphql", {"query": EDITORS, "variables": asked})
+    answer = person(world, "tom").json(
+        "POST", "/graphql", {"query": EDITORS_QUERY, "variables": asked}
+    )
     edited, untouched, hidden = answer["data"]["nodes"]
     assert (edited["body"], edited["editor"]["login"]) == ("second", "anna")
     assert (untouched["lastEditedAt"], untouched["editor"], hidden) == (None, None, None)

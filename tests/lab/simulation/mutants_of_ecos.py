@@ -61,7 +61,7 @@ def _(patch: Patch) -> None:
     async def look(task: Task) -> Found:
         return Found((), Instant(2**53))
 
-    patch.setattr(reply, "look", look)
+    patch.setattr(reply, "find_posted_replies", look)
 
 
 async def believes(self: Context) -> None:

@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 from immutables import Map
 
-from bot.github.limits import Limits as Allowance
+from bot.github.limits import RateLimits as Allowance
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested

@@ -3,7 +3,7 @@ import pytest
 from bot.features.drafts.facts import LINK_THEORY_ASPECT
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.github.writes.task import Task, Tries
+from bot.github.writes.task import EarlierAttempts, Task
 from bot.orchestrator.act.action_run import compute_earliest_repeat_time
 from bot.orchestrator.act.write_kind import LateWriteHarm
 from bot.orchestrator.act.write_table import get_write_kind
@@ -73,7 +73,7 @@ def test_what_writes_to_different_places_does_not_wait(first: Action, second: Ac
 
 @pytest.mark.parametrize("action", ACTIONS)
 def test_only_what_can_have_a_twin_waits_for_an_uncertain_attempt(action: Action) -> None:
-    tries = Tries(1, Instant(1_000), Instant(5_000), uncertain=True)
+    tries = EarlierAttempts(1, Instant(1_000), Instant(5_000), uncertain=True)
     task = Task(ActionId("a"), action, NAME, InstallationId(1), UserId(1), Index(1), tries=tries)
 
     waits = get_write_kind(action).late_duplicate is LateWriteHarm.TWIN

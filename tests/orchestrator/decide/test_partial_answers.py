@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.github.port import Answer
+from bot.github.port import GitHubAnswer
 from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide.decision_worker import RESPONSE_CACHE_TTL
@@ -82,7 +82,7 @@ async def test_a_scan_knows_the_right_of_an_owner_whom_the_list_lacks():
     home = SimpleNamespace(snapshot=snapshot, installation=make_scan_installation_id(owner.id))
 
     async def list_nobody(_):
-        return Answer(200, body=[])
+        return GitHubAnswer(200, body=[])
 
     rights = await fetch_permissions(home, owner, list_nobody)
     assert (rights.get_permission(owner.id), rights.get_permission(UserId(8))) == (

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from bot.errors import Outage
-from bot.github.app_auth import UserAuth, given_token
-from bot.github.port import Answer, Call, Outcome
+from bot.github.app_auth import UserAuth, parse_configured_token
+from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.runner.github import RunnerGitHub
 from bot.runner.pulls import PullRequest, PullRequestClient
 from bot.vocabulary import Instant, IssueRef
@@ -14,7 +14,7 @@ from tests.github.tiny_server import Asked, HangUp, Say, TinyServer
 from tests.runner.git.origin import REPO, TOKEN
 
 pytestmark = pytest.mark.anyio
-AUTH = UserAuth(given_token(TOKEN, "gh"), "gh", lambda: None, lambda: Instant(0))
+AUTH = UserAuth(parse_configured_token(TOKEN, "gh"), "gh", lambda: None, lambda: Instant(0))
 NO_DRAFTS = {"message": "Draft pull requests are not supported in this repository."}
 
 
@@ -79,7 +79,7 @@ async def test_a_refusal_has_its_reason() -> None:
 async def test_a_clone_comes_from_the_configured_github(url: str, *, good: bool) -> None:
     class GitHub:
         async def send(self, call: Call) -> Outcome:
-            return Answer(200, body={"id": 7, "clone_url": url, "default_branch": "main"})
+            return GitHubAnswer(200, body={"id": 7, "clone_url": url, "default_branch": "main"})
 
     asked = PullRequestClient(GitHub(), "https://api.git.example", str).fetch_repository(REPO)
     if good:

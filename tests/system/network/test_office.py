@@ -21,7 +21,7 @@ from bot.features.drafts.research.clients import fetch_papers
 from bot.github.app_auth import ANONYMOUS
 from bot.github.client import HttpGitHub
 from bot.github.evidence.log_download import download_log
-from bot.github.port import Answer, Call, NoAnswer
+from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
 from bot.orchestrator.runtime.library import PaperQuery, PaperService, ServiceUnavailable
 from bot.runner.git.program import Git, GitFailed
@@ -93,7 +93,7 @@ async def test_github_is_reached_through_a_proxy(environment, certificate, port,
     with PROXIES[scheme](port, "nora:s3#cret") as proxy:
         environment["ALL_PROXY"] = f'"{scheme}://nora:s3%23cret@127.0.0.1:{proxy}/"'
         environment["SSL_CERT_FILE"] = certificate
-        assert isinstance(await ask_github(), Answer)
+        assert isinstance(await ask_github(), GitHubAnswer)
 
 
 @pytest.mark.parametrize("scheme", ["http", "socks5"])
@@ -155,7 +155,7 @@ def test_no_proxy_may_name_a_host_with_its_scheme(environment, entry, is_direct)
 
 async def test_this_machine_needs_no_proxy(environment, certificate, port):
     environment.update(HTTPS_PROXY="socks4://wrong", SSL_CERT_FILE=certificate)
-    assert isinstance(await ask_github(f"https://localhost:{port}"), Answer)
+    assert isinstance(await ask_github(f"https://localhost:{port}"), GitHubAnswer)
 
 
 async def test_each_fault_of_a_certificate_has_its_remedy(environment, certificate, port, tmp_path):
@@ -186,7 +186,7 @@ async def test_windows_and_macos_ask_their_own_store(monkeypatch, certificate, p
     assert isinstance(authorities.load_ssl_context(), truststore.SSLContext)
     assert "unknown authority" in await find_reason(f"https://localhost:{port}")
     monkeypatch.setattr(ssl.SSLContext, "set_default_verify_paths", trust(certificate))
-    assert isinstance(await ask_github(f"https://localhost:{port}"), Answer)
+    assert isinstance(await ask_github(f"https://localhost:{port}"), GitHubAnswer)
 
 
 def trust(certificate):

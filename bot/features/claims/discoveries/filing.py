@@ -8,8 +8,8 @@ from dataclasses import replace
 from bot.features.claims.discoveries.mark import DiscoveryMark, format_discovery_mark
 from bot.features.claims.inbounds import Kinship, Placement, WorkCalled
 from bot.frozen import dataclass
-from bot.github.writes.marker import digest
-from bot.github.writes.new_issue import IssueFiled, NewIssue, close_twins, file_issue
+from bot.github.writes.marker import hash_text
+from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience
@@ -198,7 +198,7 @@ def find_issue_filed_by_same_call(
 def _digest_call(call: WorkCalled | FileIssue, title: str, body: str) -> str:
     """Return a digest of the agent, the item, the placement and the text, by which a repeated call is recognised."""
     placement = call.placement and f"{call.placement.repo} {call.placement.kinship}"
-    return digest(
+    return hash_text(
         f"{call.by.agent} {call.item.repo}/{call.item.number} {placement}\n{title}\n{body}"
     )
 
@@ -215,7 +215,7 @@ WRITE_KIND = WriteKind(
     urgency=Urgency.ONCE,
     late_duplicate=LateWriteHarm.TWIN,
     perform=file_issue,
-    settle=close_twins,
+    settle=close_duplicate_issues,
     describe=lambda action, log: (
         f"file {log.quote_text(action.title)}, found at {log.format_item(action.item)}"
     ),

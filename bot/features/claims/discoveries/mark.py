@@ -7,7 +7,7 @@ import re
 
 from bot.features.claims.inbounds import Kinship
 from bot.frozen import dataclass
-from bot.github.writes.marker import text_of
+from bot.github.writes.marker import strip_marker
 from bot.vocabulary import IssueId, Permission, RepoId
 
 _ITEM_PATTERN = r"[0-9]{1,15}/[0-9]{1,9}"
@@ -43,7 +43,7 @@ def parse_discovery_mark(body: str) -> DiscoveryMark | None:
 
     Only the end of the body counts, since the text above it comes from an agent.
     """
-    match = _MARK_PATTERN.search(text_of(body.replace("\r\n", "\n")))
+    match = _MARK_PATTERN.search(strip_marker(body.replace("\r\n", "\n")))
     if match is None:
         return None
     kinship, item, plan, right, call = match.groups()

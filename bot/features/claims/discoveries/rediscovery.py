@@ -12,7 +12,7 @@ from bot.features.claims.discoveries.filing import (
     list_discovery_links,
 )
 from bot.features.claims.discoveries.mark import DiscoveryMark, parse_discovery_mark
-from bot.github.writes.marker import marker_of
+from bot.github.writes.marker import find_marker
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -59,7 +59,7 @@ class DiscoveryFinder(OwnIssueFinder[DiscoveryFound]):
 
     def _read_mark(self, item: IssueId, body: str) -> DiscoveryFound | None:
         mark = parse_discovery_mark(body)
-        return None if mark is None else DiscoveryFound(item, mark, marker_of(body) or "")
+        return None if mark is None else DiscoveryFound(item, mark, find_marker(body) or "")
 
     async def _link_ready_issues(self) -> None:
         for item in self._list_linkable_issues():

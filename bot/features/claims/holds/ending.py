@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.features.claims.holds.texts import TEXTS
-from bot.github.own.question_comment import end_question
+from bot.github.own.question_comment import mark_question_ended
 from bot.github.port import Call
-from bot.github.writes.classify import Denied, Success, ask, failure
-from bot.github.writes.marker import digest, text_of
-from bot.github.writes.own_comments import comment_path, read_comment
-from bot.github.writes.task import Performed, Result, Task
+from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
+from bot.github.writes.marker import hash_text, strip_marker
+from bot.github.writes.own_comments import build_comment_path, parse_comment
+from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
@@ -63,27 +63,31 @@ def _attach_hold_ended_text(task: Task, action: EndQuestion, audience: Audience)
     return replace(task, text=str(TEXTS[audience.language].hold_ended(login=action.login)))
 
 
-async def _edit_question_comment(task: Task) -> Result:
+async def _edit_question_comment(task: Task) -> WriteResult:
     """Replace the last line of the question's comment with the notice that the hold has ended.
 
     A comment that was deleted or reworded is left as it is.
     """
     assert isinstance(task.action, EndQuestion)
     comment = task.action.comment
-    path = comment_path(task, comment)
-    response = await ask(task, Call(task.installation, "GET", path), read_comment)
+    path = build_comment_path(task, comment)
+    response = await send_and_classify(task, Call(task.installation, "GET", path), parse_comment)
     if isinstance(response, Success):
         current = response.body
-        body = end_question(current.body, task.text or "")
+        body = mark_question_ended(current.body, task.text or "")
         if body is None or current.author != task.me:
             return Performed(response.status, already=True)
-        response = await ask(task, Call(task.installation, "PATCH", path, body={"body": body}))
+        response = await send_and_classify(
+            task, Call(task.installation, "PATCH", path, body={"body": body})
+        )
         if isinstance(response, Success):
-            details = Details(QuestionEnded(digest(text_of(current.body))))
-            return Performed(response.status, comment, digest(text_of(body)), details=details)
+            details = Details(QuestionEnded(hash_text(strip_marker(current.body))))
+            return Performed(
+                response.status, comment, hash_text(strip_marker(body)), details=details
+            )
     if isinstance(response, Denied) and response.status in (404, 410):
         return Performed(response.status, already=True)
-    return failure(task, response)
+    return postpone_or_give_up(task, response)
 
 
 WRITE_KIND = WriteKind(

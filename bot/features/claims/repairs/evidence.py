@@ -4,8 +4,8 @@ from collections.abc import Sequence
 
 from bot.api.fitting import SHORTEST
 from bot.features.claims.repairs.rows import FailedCheck, ReviewRow
-from bot.github.evidence.failures import Annotation, Failure
-from bot.github.evidence.job_log import GAP, clean_output, shorten_log
+from bot.github.evidence.failures import Annotation, CiFailure
+from bot.github.evidence.job_log import GAP_MARKER, clean_output, shorten_log
 from bot.github.feedback import LineComment
 from bot.text.hidden import strip_hidden_text, strip_invisible_characters, strip_terminal_escapes
 
@@ -17,7 +17,9 @@ _ANNOTATION_LEVELS = ("failure", "warning")
 """The levels of annotations that are shown, the most informative first. Notices say nothing about a failure."""
 
 
-def describe_failed_checks(failures: Sequence[tuple[str, Failure]], size: int) -> list[FailedCheck]:
+def describe_failed_checks(
+    failures: Sequence[tuple[str, CiFailure]], size: int
+) -> list[FailedCheck]:
     """Return an entry for each failed check in ``failures``, which pairs it with the name of its pull request.
 
     The long ones share half of ``size``, the number of characters in the whole answer.
@@ -27,12 +29,12 @@ def describe_failed_checks(failures: Sequence[tuple[str, Failure]], size: int) -
     return [_describe_failed_check(failure, pull, size_per_failure) for pull, failure in failures]
 
 
-def _is_long_failure(failure: Failure) -> bool:
+def _is_long_failure(failure: CiFailure) -> bool:
     length = len(failure.summary) + len(_format_annotations(failure.annotations))
     return bool(failure.log) or length > SHORTEST
 
 
-def _describe_failed_check(failure: Failure, pull: str, size: int) -> FailedCheck:
+def _describe_failed_check(failure: CiFailure, pull: str, size: int) -> FailedCheck:
     """Return the entry of a failed check of ``pull``. Its text has at most ``size`` characters."""
     summary = clean_output(
         strip_hidden_text(strip_terminal_escapes(failure.summary[:MAX_SOURCE_CHARS]))
@@ -131,4 +133,4 @@ def shorten_hunks(rows: Sequence[ReviewRow], size: int) -> None:
         if (excess := len(row["hunk"]) - size_per_hunk) > 0:
             end = row["hunk"][excess:]
             whole_lines = end.partition("\n")[2]
-            row["hunk"] = f"{GAP}\n{whole_lines or end}"
+            row["hunk"] = f"{GAP_MARKER}\n{whole_lines or end}"

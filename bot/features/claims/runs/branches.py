@@ -18,7 +18,7 @@ async def fetch_pull_from_github(send: Send, pull: IssueId, state: State) -> Mer
     if repository is None or repository.installation is None:
         return None
     ref = IssueRef(repository.snapshot.name, pull.number)
-    return await FeedbackReader(send, repository.installation, ref, {}).pull()
+    return await FeedbackReader(send, repository.installation, ref, {}).fetch_pull()
 
 
 def get_head_branch_name(fetched: MergeablePull | None, pull: IssueId) -> str | None:

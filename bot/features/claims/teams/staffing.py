@@ -254,7 +254,7 @@ class Staffing:
         )[:MAX_SKILL_NAME_LOOKUPS]:
             repository = self._access.state().repositories.get(item.repo)
             if repository and repository.installation:
-                call = reader.item_call(
+                call = reader.build_item_call(
                     repository.installation, IssueRef(repository.snapshot.name, item.number)
                 )
                 with suppress(Outage):  # the digest stands in for the name

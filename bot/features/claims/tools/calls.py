@@ -10,7 +10,7 @@ from bot.errors import Outage, UserMistake
 from bot.features.claims.discoveries.filing import DISCOVERED_ISSUES, PENDING_LINKS
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
-from bot.github.writes.marker import reply_marker
+from bot.github.writes.marker import build_reply_marker
 from bot.github.writes.new_issue import IssueFiled
 from bot.messaging.group import BRIEFLY
 from bot.orchestrator.runtime.recovery import load_inbound
@@ -97,7 +97,7 @@ class ClaimCalls:
             cause = f"call:{key_hash[:32]}"
             filing_number = filing_number + 1
             if is_new := not history.by_key(cause):
-                if reply_marker(make_action_id(cause, 0)) in used_markers:
+                if build_reply_marker(make_action_id(cause, 0)) in used_markers:
                     continue
                 if refused:
                     return refused

@@ -19,9 +19,9 @@ from bot.features.claims.repairs.evidence import (
 from bot.features.claims.repairs.rows import PullDetails, ReviewRow
 from bot.features.claims.tools.wishes import list_repair_instructions
 from bot.github.changes import Review
-from bot.github.evidence.failures import Failure, fetch_failures
+from bot.github.evidence.failures import CiFailure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
-from bot.github.objects import GHOST, Comment, actor, instant
+from bot.github.objects import GHOST, Comment, to_actor, to_instant
 from bot.messaging.events.formats import timestamp
 from bot.record.snapshots import RunKind
 from bot.state.feature_tables.claims import find_closing_items
@@ -49,7 +49,7 @@ class Report:
     """The details, failed checks and reviews that were collected about some pull requests."""
 
     pulls: list[PullDetails] = field(default_factory=list)
-    failures: list[tuple[str, Failure]] = field(default_factory=list)
+    failures: list[tuple[str, CiFailure]] = field(default_factory=list)
     """The failed checks, each with the name of its pull request."""
     reviews: list[ReviewRow] = field(default_factory=list)
     left_out: dict[str, int | str] = field(default_factory=dict)
@@ -80,7 +80,7 @@ class _PullFeedback:
     """What GitHub shows about one pull request: its mergeability, failed checks, reviews and comments."""
 
     pull: MergeablePull | None = None
-    failures: Sequence[Failure] = ()
+    failures: Sequence[CiFailure] = ()
     texts: Sequence[Review | Comment] = ()
     missing: dict[str, int | str] = field(default_factory=dict)
 
@@ -154,7 +154,10 @@ async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
     ref = IssueRef(repository.snapshot.name, pull.number)
     github = FeedbackReader(caller.access.github.send, repository.installation, ref, {})
     github_pull, reviews, line_comments, comments = await asyncio.gather(
-        github.pull(), github.reviews(), github.unresolved_comments(), github.comments()
+        github.fetch_pull(),
+        github.fetch_reviews(),
+        github.fetch_unresolved_line_comments(),
+        github.fetch_comments(),
     )
     feedback = _PullFeedback(
         github_pull, texts=(*reviews, *line_comments, *comments), missing=github.missing
@@ -168,7 +171,7 @@ async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
     # The log has the names of the failed checks that GitHub does not list for ecos.
     listed_kinds = {RunKind.GATE, *(failure.kind for failure in failures)}
     failures += (
-        Failure(run.kind, caller.words(run.name))
+        CiFailure(run.kind, caller.words(run.name))
         for run in logged_failures
         if run.kind not in listed_kinds
     )
@@ -267,7 +270,7 @@ async def _list_rejected_pull_reviews(
 def _get_submission_time(text: Review | Comment) -> Instant:
     """Return when a review or comment was written, or 0 for a review that is not submitted."""
     time_text = text.submitted_at if isinstance(text, Review) else text.created_at
-    return instant(time_text) if time_text else Instant(0)
+    return to_instant(time_text) if time_text else Instant(0)
 
 
 def _is_feedback(caller: Caller, text: Review | Comment) -> bool:
@@ -279,7 +282,7 @@ async def _build_review_row(
     caller: Caller, pull: IssueId, text: Review | Comment, with_path: bool
 ) -> ReviewRow | None:
     """Return the row for one review or comment, or None if the caller may not read it."""
-    author = actor(text.user, GHOST)
+    author = to_actor(text.user, GHOST)
     verdict = text.verdict if isinstance(text, Review) else None
     passage = await caller.comment(pull, text.body or "", author, _get_submission_time(text))
     if not passage.readable:

@@ -6,11 +6,11 @@ from bot.features.drafts.facts import SECTION_ASPECTS
 from bot.features.drafts.lines import diff
 from bot.features.drafts.lines.facts import EditLines
 from bot.features.drafts.lines.texts import TEXTS
-from bot.github.writes.classify import Success, failure
-from bot.github.writes.issue_body import BODY_LIMIT, read_body, write_body
-from bot.github.writes.repetition import slow_retry, too_soon
-from bot.github.writes.reply import reply, settle_reply
-from bot.github.writes.task import GivenUp, Performed, Result, Task
+from bot.github.writes.classify import Success, postpone_or_give_up
+from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
+from bot.github.writes.repetition import classify_failure_with_quiet_period, postpone_if_too_soon
+from bot.github.writes.reply import post_reply, settle_reply
+from bot.github.writes.task import GivenUp, Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
@@ -20,7 +20,7 @@ from bot.text.section import hash_section_content
 from bot.vocabulary import Instant
 
 
-async def write_edited_lines(task: Task) -> Result:
+async def write_edited_lines(task: Task) -> WriteResult:
     """Replace the description ``task.over`` with ``task.restored`` on GitHub.
 
     If the description has changed or would be too long, post the notice ``task.text`` instead, if there is
@@ -28,24 +28,24 @@ async def write_edited_lines(task: Task) -> Result:
     """
     if task.restored is None or task.over is None:
         return GivenUp("the description is erased", task.tries.uncertain)
-    current = await read_body(task)
+    current = await fetch_issue_body(task)
     if not isinstance(current, Success):
-        return failure(task, current)
+        return postpone_or_give_up(task, current)
     done = Performed(200, text=hash_section_content(task.restored), as_of=task.as_of, already=True)
     if diff.replace_text_in_body(current.body, task.restored, task.restored) is not None:
         return done
     body = diff.replace_text_in_body(current.body, task.over, task.restored)
-    if body is None or len(body) > BODY_LIMIT:
-        result = done if task.text is None else await reply(task)
+    if body is None or len(body) > MAX_BODY_CODE_POINTS:
+        result = done if task.text is None else await post_reply(task)
         reason = "the description has changed, or would be too long"
         return (
             replace(result, text=None, refusal=reason) if isinstance(result, Performed) else result
         )
-    if (postponement := too_soon(task, current.at)) is not None:
+    if (postponement := postpone_if_too_soon(task, current.at)) is not None:
         return postponement
-    written = await write_body(task, body)
+    written = await write_issue_body(task, body)
     if not isinstance(written, Success):
-        return slow_retry(task, written)
+        return classify_failure_with_quiet_period(task, written)
     return replace(done, status=written.status, already=False, request_id=written.request_id)
 
 
@@ -56,7 +56,7 @@ def find_earliest_body_write_time(action: Refresh | EditLines, context: Context)
     whole body.
     """
     quiet_times = (
-        pending.last_attempt + 2 * context.limits.timeouts.quiet
+        pending.last_attempt + 2 * context.limits.timeouts.quiet_period
         for pending in context.state.outbox.values()
         if pending.last_attempt
         and _writes_same_body(pending.action, action)

@@ -7,7 +7,7 @@ from urllib.parse import quote
 from bot.features.drafts.plan_files.arguments import PlanText
 from bot.features.drafts.plan_files.merging import fingerprint_lines, merge_file_into_issue
 from bot.frozen import dataclass
-from bot.github.writes.marker import digest
+from bot.github.writes.marker import hash_text
 from bot.record.observed import STAND_IN_USER_ID
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
@@ -59,7 +59,7 @@ class MasterIssue:
 
 def make_file_key(target: RepoId, home: RepoId | None, path: str) -> str:
     """Return the digest that identifies a plan file in all its versions."""
-    return digest(f"{target} {home} {path}")
+    return hash_text(f"{target} {home} {path}")
 
 
 def find_master_issue(

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 
 from bot.features.drafts.lines.diff import LineEdit, split_off_item_names
-from bot.github.writes.marker import digest
+from bot.github.writes.marker import hash_text
 from bot.text.plan.source_mark import LINE_DIGEST_LENGTH, WrittenLine
 
 MIN_REWORDING_SIMILARITY = 0.5
@@ -144,7 +144,7 @@ def _list_words(line: str) -> Iterator[str]:
 
 
 def _digest_line(line: str) -> str:
-    return digest(_strip_tick_and_names(line))[:LINE_DIGEST_LENGTH]
+    return hash_text(_strip_tick_and_names(line))[:LINE_DIGEST_LENGTH]
 
 
 def _strip_tick_and_names(line: str) -> str:

@@ -8,7 +8,7 @@ from bot.features.drafts.plan_files.defusing import defuse_markdown, defuse_titl
 from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.drafts.plan_files.shortening import cut_to_fit, fits_in_issue, reduce_to_outline
 from bot.features.drafts.split.plan_header import is_plan
-from bot.github.writes.marker import digest
+from bot.github.writes.marker import hash_text
 from bot.text.hidden import strip_terminal_escapes
 from bot.text.markdown.document import Block
 from bot.text.markdown.lists import find_heading_level, render_visible_piece
@@ -38,7 +38,7 @@ def build_plan_text(path: str, content: str) -> PlanText:
     content = SecretScanner().mask(strip_terminal_escapes(content))
     content = _LINE_MARKER.sub(lambda marks: marks[0].replace("\xa0", " "), content)
     text = defuse_markdown(content)
-    version = digest(text)
+    version = hash_text(text)
     is_outline = not fits_in_issue(text)
     if is_outline:
         text = reduce_to_outline(text)

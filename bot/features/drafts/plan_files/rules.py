@@ -6,10 +6,10 @@ from typing import Any
 
 from bot.features.drafts.lines.rules import decide_description_rewrite
 from bot.github import listing
-from bot.github.objects import MarkedIssue, actor, parse
-from bot.github.writes.classify import Success, ask_all, failure
-from bot.github.writes.new_issue import IssueFiled, NewIssue, close_twins, file_issue
-from bot.github.writes.task import Performed, Result, Task
+from bot.github.objects import IssueWithLabels, parse_shape, to_actor
+from bot.github.writes.classify import Success, fetch_pages_and_classify, postpone_or_give_up
+from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
+from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.needs import DecisionNeeds
@@ -84,25 +84,29 @@ def _attach_title_and_body(task: Task, action: FilePlan, audience: Audience) -> 
     return replace(task, plan=plan, text=audience.words(action.body))
 
 
-async def _open_issue(task: Task) -> Result:
+async def _open_issue(task: Task) -> WriteResult:
     """Open the master issue, unless GitHub has one for this file that the ledger lacks, as after a restore."""
     wanted_mark = parse_source_mark(task.text or "")
     if wanted_mark is None or task.tries.uncertain:
         return await file_issue(task)
 
-    def is_for_file(issue: MarkedIssue) -> bool:
-        mark = parse_source_mark(issue.body or "") if actor(issue.user).id == task.me else None
-        return mark is not None and mark.key == wanted_mark.key and not issue.marks().not_planned
+    def is_for_file(issue: IssueWithLabels) -> bool:
+        mark = parse_source_mark(issue.body or "") if to_actor(issue.user).id == task.me else None
+        return (
+            mark is not None
+            and mark.key == wanted_mark.key
+            and not issue.extract_marks().not_planned
+        )
 
     def list_numbers(body: Any) -> list[int]:
-        issues = parse(body, list[MarkedIssue], "issues")
+        issues = parse_shape(body, list[IssueWithLabels], "issues")
         return [issue.number for issue in issues if is_for_file(issue)]
 
-    search_result = await ask_all(
-        task, listing.items_call(task.installation, task.repo), list_numbers
+    search_result = await fetch_pages_and_classify(
+        task, listing.build_items_call(task.installation, task.repo), list_numbers
     )
     if not isinstance(search_result, Success):
-        return failure(task, search_result)
+        return postpone_or_give_up(task, search_result)
     if not search_result.body:  # `file_issue` need not search again
         return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
     return Performed(
@@ -133,7 +137,7 @@ WRITE = WriteKind(
     urgency=Urgency.ONCE,
     late_duplicate=LateWriteHarm.TWIN,
     perform=_open_issue,
-    settle=close_twins,
+    settle=close_duplicate_issues,
     describe=lambda action, log: (
         f"open the plan {log.quote_text(action.title)} in {log.format_repository(action.item.repo)}"
     ),

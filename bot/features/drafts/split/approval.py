@@ -317,7 +317,7 @@ async def _check_issues_enabled(
         asked.state.repositories[repo] for repo in sorted({part.repo for part in parts})
     )
     calls = {
-        destination.snapshot.id: reader.repository_call(
+        destination.snapshot.id: reader.build_repository_call(
             destination.installation, destination.snapshot.name
         )
         for destination in repositories
@@ -326,7 +326,7 @@ async def _check_issues_enabled(
     outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
     turned_off = set()
     for repo, outcome in zip(calls, outcomes, strict=True):
-        repository = reader.if_present(outcome, Repository, "a repository")
+        repository = reader.parse_if_present(outcome, Repository, "a repository")
         if repository is not None and repository.has_issues is False:
             turned_off.add(repo)
     return tuple(Mistake(part.key, "no-issues") for part in parts if part.repo in turned_off)
@@ -344,7 +344,7 @@ async def _fetch_writable_repos(
         return OPERATOR, tuple(repos)
     repositories = (asked.state.repositories[repo] for repo in repos)
     calls = {
-        repository.snapshot.id: reader.permission_call(
+        repository.snapshot.id: reader.build_permission_call(
             repository.installation, repository.snapshot.name, approver.login
         )
         for repository in repositories

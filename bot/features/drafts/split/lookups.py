@@ -36,7 +36,7 @@ from bot.features.drafts.split.verify import Flaw, ProposalProblem, VerifiedProp
 from bot.features.drafts.stamps import list_linked_work
 from bot.features.drafts.writers import briefing
 from bot.github import reader
-from bot.github.files.tree import Tree
+from bot.github.files.tree import FileTree
 from bot.github.port import Call
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
@@ -211,7 +211,7 @@ class SplitLookups(Passages):
         if repository is None or repository.installation is None:
             return Permission.NONE
         if (user, repo) not in self._roles:
-            call = reader.permission_call(
+            call = reader.build_permission_call(
                 repository.installation, repository.snapshot.name, user.login
             )
             self._roles[user, repo] = reader.read_permission(
@@ -303,7 +303,7 @@ class SplitLookups(Passages):
         mark = str(TEXTS[self._build_audience().language].new_path())
         return await self._context.run_in_thread(partial(paths.check_paths, proposal, trees, mark))
 
-    async def _list_files(self, repo: RepoId) -> Tree | None:
+    async def _list_files(self, repo: RepoId) -> FileTree | None:
         """Return the files of ``repo``, or None if the plan's readers may not see them or GitHub fails."""
         try:
             checkout = await self._code_tools.check_out(repo)
@@ -444,16 +444,16 @@ class SplitLookups(Passages):
                 self._listed_installations.add(installation)
 
     async def _fetch_installation_repositories(self, installation: InstallationId) -> None:
-        call: Call | None = reader.installation_repositories_call(installation)
+        call: Call | None = reader.build_installation_repositories_call(installation)
         for _ in range(_MAX_REPOSITORY_PAGES):
             if call is None:
                 break
             outcome = await self._context.send(call)
-            for repository in reader.read_whole_repositories(outcome):
+            for repository in reader.read_full_repositories(outcome):
                 self._descriptions[repository.id] = repository.description or ""
                 if repository.has_issues is False:
                     self._repos_without_issues.add(repository.id)
-            call = reader.next_page(call, outcome)
+            call = reader.build_next_page_call(call, outcome)
 
     async def _read_readme(self, name: str) -> object:
         return await self._code_tools.answer_tool_call(Lookup.README, FileQuestion(name, "", ""))

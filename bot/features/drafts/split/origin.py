@@ -9,7 +9,7 @@ from collections.abc import Iterable
 
 from bot.crews.brief import WORDS_LIMIT
 from bot.frozen import dataclass
-from bot.github.writes.marker import digest, text_of
+from bot.github.writes.marker import hash_text, strip_marker
 from bot.state.model import State
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_entries
@@ -53,7 +53,7 @@ def parse_split_origin(body: str) -> SplitOrigin | None:
 
     Only the end of the body counts, since an agent's words may stand above.
     """
-    text = text_of(body.replace("\r\n", "\n"))
+    text = strip_marker(body.replace("\r\n", "\n"))
     footer = _FOOTER.search(strip_hidden_details(text).rstrip())
     if footer is None:
         return None
@@ -76,4 +76,4 @@ def find_origin_plan(origin: SplitOrigin, state: State) -> IssueId | None:
 def digest_plan_entries(description: str) -> dict[int, str]:
     """Return the digest of the words of each entry in ``description``, keyed by the entry's start offset."""
     entries = read_entries(parse_markdown(description), build_grammar(), WORDS_LIMIT)
-    return {entry.start: digest(entry.words) for entry in entries}
+    return {entry.start: hash_text(entry.words) for entry in entries}

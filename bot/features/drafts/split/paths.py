@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
 from bot.crews.split.course import Remark
-from bot.github.files.tree import Tree
+from bot.github.files.tree import FileTree
 
 MAX_EVIDENCE_FILES = 5
 """The maximum number of files that count as evidence that one line of the plan is done."""
@@ -55,7 +55,7 @@ def list_repositories_with_paths(proposal: Proposal) -> set[str]:
     return names
 
 
-def check_paths(proposal: Proposal, trees: Mapping[str, Tree], mark: str) -> CheckedPaths:
+def check_paths(proposal: Proposal, trees: Mapping[str, FileTree], mark: str) -> CheckedPaths:
     """Check the paths in ``proposal`` against ``trees``, and put ``mark`` after those that do not exist.
 
     ``trees`` is keyed by the names from :func:`list_repositories_with_paths`. It has the repositories whose
@@ -72,7 +72,7 @@ def check_paths(proposal: Proposal, trees: Mapping[str, Tree], mark: str) -> Che
 class _PathChecker:
     """Corrects the paths in the parts of one proposal, and collects remarks for the planner."""
 
-    trees: Mapping[str, Tree]
+    trees: Mapping[str, FileTree]
     mark: str
     announced: set[str]
     """The paths that some issue of the proposal marks as new."""
@@ -146,14 +146,14 @@ def _parse_path(match: re.Match[str]) -> re.Match[str] | None:
     return file if "/" in file["path"] or _SOURCE_FILE_EXTENSION.search(file["path"]) else None
 
 
-def _looks_like_path(path: str, tree: Tree) -> bool:
+def _looks_like_path(path: str, tree: FileTree) -> bool:
     """Return whether ``path`` has an extension or begins in an existing folder, unlike ``application/json``."""
     if _EXTENSION.search(path) or path.endswith("/"):
         return True
     return _path_exists(path.partition("/")[0], tree, is_exact=True)
 
 
-def _path_exists(path: str, tree: Tree, *, is_exact: bool) -> bool:
+def _path_exists(path: str, tree: FileTree, *, is_exact: bool) -> bool:
     """Return whether a file or folder in ``tree`` has this path. Unless ``is_exact``, its first folders may
     be left out.
     """

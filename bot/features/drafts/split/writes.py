@@ -21,15 +21,31 @@ from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import list_destination_repos
 from bot.frozen import dataclass
 from bot.github import listing
-from bot.github.objects import Comment, MarkedIssue, actor, label_names, parse
-from bot.github.own.seal import seal_in
+from bot.github.objects import Comment, IssueWithLabels, extract_label_names, parse_shape, to_actor
+from bot.github.own.seal import find_seal
 from bot.github.port import Call
-from bot.github.writes.classify import Success, ask, ask_all, failure
-from bot.github.writes.marker import marker_of, marks_kept, same_body, signed
-from bot.github.writes.new_issue import NOT_PLANNED, IssueFiled, NewIssue, close_twins, file_issue
-from bot.github.writes.own_comments import repository_path
-from bot.github.writes.planned import unplanned
-from bot.github.writes.task import Performed, Result, Task
+from bot.github.writes.classify import (
+    Success,
+    fetch_pages_and_classify,
+    postpone_or_give_up,
+    send_and_classify,
+)
+from bot.github.writes.marker import (
+    append_marker,
+    find_marker,
+    is_kept_comment_marker,
+    is_same_body,
+)
+from bot.github.writes.new_issue import (
+    CLOSE_AS_NOT_PLANNED,
+    IssueFiled,
+    NewIssue,
+    close_duplicate_issues,
+    file_issue,
+)
+from bot.github.writes.own_comments import build_repository_path
+from bot.github.writes.planned import skip_if_no_call_planned
+from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
@@ -105,13 +121,13 @@ class IssueAsFiled:
 class NewPart(NewIssue):
     """An issue to create for a split, with the means to detect that GitHub has it already."""
 
-    repeats: Callable[[MarkedIssue], bool] = lambda _: False
+    repeats: Callable[[IssueWithLabels], bool] = lambda _: False
     """Tests whether an issue that ecos created is this same issue, from a split that the ledger lacks."""
     since: Instant = Instant(0)
     """Only the issues that changed since this time are tested with ``repeats``."""
 
 
-class _IssueWithMilestone(MarkedIssue):
+class _IssueWithMilestone(IssueWithLabels):
     milestone: object = None
 
 
@@ -192,7 +208,7 @@ def _digest_lines_of_issue(action: FilePart, audience: Audience) -> frozenset[st
 
 
 def _is_same_issue(
-    action: FilePart, title: str, line_digests: frozenset[str], state: State, issue: MarkedIssue
+    action: FilePart, title: str, line_digests: frozenset[str], state: State, issue: IssueWithLabels
 ) -> bool:
     """Return whether ``issue`` was created for the same plan with this title or for one of these lines.
 
@@ -203,26 +219,28 @@ def _is_same_issue(
     if origin is None or find_origin_plan(origin, state) != action.item:
         return False
     is_sibling = any(part.item == item for part in SPLITS.of(state)[action.item].parts)
-    if is_sibling or SPLIT_ISSUES.of(state).get(item) or issue.marks().not_planned:
+    if is_sibling or SPLIT_ISSUES.of(state).get(item) or issue.extract_marks().not_planned:
         return False
     return issue.title == title or bool(origin.lines & line_digests)
 
 
-async def _file_unless_present(task: Task) -> Result:
+async def _file_unless_present(task: Task) -> WriteResult:
     """Create the issue, unless GitHub already has it from a split that the ledger lacks."""
     plan = task.plan
     if not isinstance(plan, NewPart) or task.tries.uncertain:
         return await file_issue(task)
 
     def list_duplicate_numbers(body: Any) -> list[int]:
-        issues = parse(body, list[MarkedIssue], "issues")
-        own_issues = (issue for issue in issues if actor(issue.user).id == task.me)
+        issues = parse_shape(body, list[IssueWithLabels], "issues")
+        own_issues = (issue for issue in issues if to_actor(issue.user).id == task.me)
         return [issue.number for issue in own_issues if plan.repeats(issue)]
 
-    call = listing.changed_since(listing.items_call(task.installation, task.repo), plan.since)
-    duplicates = await ask_all(task, call, list_duplicate_numbers)
+    call = listing.add_since_filter(
+        listing.build_items_call(task.installation, task.repo), plan.since
+    )
+    duplicates = await fetch_pages_and_classify(task, call, list_duplicate_numbers)
     if not isinstance(duplicates, Success):
-        return failure(task, duplicates)
+        return postpone_or_give_up(task, duplicates)
     if not duplicates.body:  # `file_issue` need not search again
         return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
     details = Details(IssueFiled(min(duplicates.body)), PartWasThere())
@@ -267,17 +285,19 @@ def _is_in_use(item: IssueId, split: Split, audience: Audience) -> bool:
     return has_lapse_or_hold or find_taken_reason(item, state) is not None or bool(others)
 
 
-async def _close_unless_touched(task: Task) -> Result:
+async def _close_unless_touched(task: Task) -> WriteResult:
     """Close the issue as not planned, unless somebody has edited it, triaged it or commented on it.
 
     The issue is read from GitHub first, since ecos may not have heard of the latest edit or comment.
     """
     assert isinstance(task.plan, IssueAsFiled)
-    path = f"{repository_path(task)}/issues/{task.plan.number}"
+    path = f"{build_repository_path(task)}/issues/{task.plan.number}"
     call = Call(task.installation, "GET", path)
-    response = await ask(task, call, lambda body: parse(body, _IssueWithMilestone, "an issue"))
+    response = await send_and_classify(
+        task, call, lambda body: parse_shape(body, _IssueWithMilestone, "an issue")
+    )
     if not isinstance(response, Success):
-        return failure(task, response)
+        return postpone_or_give_up(task, response)
     issue = response.body
     closed = Details(PartClosed())
     if issue.state == "closed":
@@ -286,37 +306,39 @@ async def _close_unless_touched(task: Task) -> Result:
             response.status, already=True, details=closed if closed_by_ecos else Details()
         )
     body = strip_hidden_details(strip_sections(issue.body))
-    body = seal.removed() if (seal := seal_in(body)) else body
-    written = signed(task.text or "", marker_of(body) or "")
+    body = seal.strip_seal() if (seal := find_seal(body)) else body
+    written = append_marker(task.text or "", find_marker(body) or "")
     has_other_labels = any(
-        label.casefold() not in task.plan.labels for label in label_names(issue.labels)
+        label.casefold() not in task.plan.labels for label in extract_label_names(issue.labels)
     )
     triaged = (
         has_other_labels or issue.assignees or issue.milestone or issue.state_reason == "reopened"
     )
-    if triaged or issue.title != task.plan.title or not same_body(body, written):
+    if triaged or issue.title != task.plan.title or not is_same_body(body, written):
         return Performed(response.status, already=True)
-    activity = await ask_all(
+    activity = await fetch_pages_and_classify(
         task, Call(task.installation, "GET", f"{path}/comments"), _parse_activity_comments
     )
     if not isinstance(activity, Success):
-        return failure(task, activity)
+        return postpone_or_give_up(task, activity)
     if activity.body:
         return Performed(response.status, already=True)
-    close_response = await ask(task, Call(task.installation, "PATCH", path, body=NOT_PLANNED))
+    close_response = await send_and_classify(
+        task, Call(task.installation, "PATCH", path, body=CLOSE_AS_NOT_PLANNED)
+    )
     if not isinstance(close_response, Success):
-        return failure(task, close_response)
+        return postpone_or_give_up(task, close_response)
     return Performed(close_response.status, request_id=close_response.request_id, details=closed)
 
 
 def _parse_activity_comments(body: Any) -> list[Comment]:
     """Return the comments that show activity on an issue: those of people, and ecos's report of an agent's attempt."""
-    comments = parse(body, list[Comment], "comments")
+    comments = parse_shape(body, list[Comment], "comments")
     return [
         issue_comment
         for issue_comment in comments
-        if not actor(issue_comment.user).bot
-        or marks_kept(marker_of(issue_comment.body or ""), "run")
+        if not to_actor(issue_comment.user).bot
+        or is_kept_comment_marker(find_marker(issue_comment.body or ""), "run")
     ]
 
 
@@ -357,7 +379,7 @@ WRITES = (
         urgency=Urgency.ONCE,
         late_duplicate=LateWriteHarm.TWIN,
         perform=_file_unless_present,
-        settle=close_twins,
+        settle=close_duplicate_issues,
         describe=lambda action, log: (
             f"file {action.key} of draft {action.draft} in {log.format_repository(action.repo)}"
         ),
@@ -373,6 +395,6 @@ WRITES = (
             f"close {action.key} of draft {action.draft}, unless somebody has touched it"
         ),
         worded=_prepare_closing,
-        idle=lambda task, state: unplanned(task),
+        idle=lambda task, state: skip_if_no_call_planned(task),
     ),
 )

@@ -10,10 +10,10 @@ from bot.errors import Outage
 from bot.features.drafts.closing import is_marked_closed
 from bot.features.drafts.inbounds import DraftJudged, DraftLapsed, ProposalFoundClosed
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
-from bot.github.comment import comment_call, read_comment
+from bot.github.comment import build_comment_call, read_comment_body
 from bot.github.port import Call
-from bot.github.reader import next_page
-from bot.github.thumbs import read_thumbs, thumbs_call
+from bot.github.reader import build_next_page_call
+from bot.github.thumbs import build_thumbs_call, read_thumbs
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import run_with_restarts
@@ -100,10 +100,10 @@ class ProposalWatcher(FeatureWorker):
             return True
         proposal = Origin(draft.item, draft.comment)
         outcome = await context.send(
-            comment_call(repository.installation, repository.snapshot.name, proposal)
+            build_comment_call(repository.installation, repository.snapshot.name, proposal)
         )
         try:
-            body = read_comment(outcome)
+            body = read_comment_body(outcome)
         except Outage:
             return False
         if is_marked_closed(draft_id, body or ""):
@@ -119,7 +119,7 @@ class ProposalWatcher(FeatureWorker):
             outcome = await self._context.send(call)
             try:
                 thumbs = read_thumbs(outcome)
-                call = next_page(call, outcome)
+                call = build_next_page_call(call, outcome)
             except Outage:
                 return  # the next check comes anyway
             draft = OPEN_DRAFTS.of(self._context.state).get(draft_id)
@@ -135,7 +135,7 @@ class ProposalWatcher(FeatureWorker):
         repository = self._context.state.repositories.get(draft.item.repo)
         if draft.comment is None or repository is None or repository.installation is None:
             return None
-        return thumbs_call(repository.installation, repository.snapshot.name, draft.comment)
+        return build_thumbs_call(repository.installation, repository.snapshot.name, draft.comment)
 
     def _compute_next_poll_time(self, draft: Draft) -> Instant:
         """Return when to poll for reactions next.

@@ -160,7 +160,7 @@ class _Watched:
         process, shared = self._process, self._shared
         if process.ended:
             raise asyncio.CancelledError
-        if call.writes:
+        if call.is_write:
             term, reigning = self._asked.get() or (process.state.term, shared.reigning)
             self._asked.set(None)
             shared.watch.wrote(process.name, term, reigning, call)

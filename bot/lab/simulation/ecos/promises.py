@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
 from bot.consensus.quorum import NodeId
-from bot.github.writes.marker import marker_of, marks_roll_up, reply_marker
+from bot.github.writes.marker import build_reply_marker, find_marker, is_roll_up_marker
 from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.world import World
 from bot.lab.simulation.ecos import drafts
@@ -74,28 +74,30 @@ def _shown_once(
     }
     receipts = [one for one in payloads if isinstance(one, Done)]
     # a reply to a mistake that was corrected in time ends without a comment
-    gone = {reply_marker(one.action) for one in receipts if one.comment in {None, *taken_back}}
+    gone = {
+        build_reply_marker(one.action) for one in receipts if one.comment in {None, *taken_back}
+    }
     # an edit that cannot be put back gets a notice instead
     commented = {one.action for one in receipts if one.comment is not None}
     promised = {
-        reply_marker(make_action_id(decided.cause, nth))
+        build_reply_marker(make_action_id(decided.cause, nth))
         for decided in decisions
         for nth, action in enumerate(decided.actions)
         if isinstance(action, Reply)
         or (isinstance(action, Restore) and make_action_id(decided.cause, nth) in commented)
     }
     own = list(_own(world))
-    marks = [mark for mark in (marker_of(one.body) for one in own) if mark and "reply" in mark]
+    marks = [mark for mark in (find_marker(one.body) for one in own) if mark and "reply" in mark]
     shown = Counter(marks)
     for mark in sorted(promised - gone):
         if shown[mark] != 1:
             yield Violation("P3", f"{mark} stands {shown[mark]} times on GitHub")
     for mark in sorted(shown.keys() - promised):
         yield Violation("P3", f"{mark} stands on GitHub, and nobody promised it")
-    attempted = {reply_marker(one.action) for one in payloads if isinstance(one, Attempting)}
+    attempted = {build_reply_marker(one.action) for one in payloads if isinstance(one, Attempting)}
     for mark in sorted(shown.keys() - attempted):
         yield Violation("P3", f"{mark} was written without an attempt in the log")
-    roll_ups = Counter(str(one.on) for one in own if marks_roll_up(marker_of(one.body)))
+    roll_ups = Counter(str(one.on) for one in own if is_roll_up_marker(find_marker(one.body)))
     for where, count in roll_ups.items():
         if count > 1:
             yield Violation("P3", f"{where} bears {count} roll-ups")

@@ -8,7 +8,7 @@ import pytest
 from bot.cli.agents.work import LINES
 from bot.features.claims.tools.arguments import Context, Inbox
 from bot.features.claims.tools.pull_report import MAX_INBOX_REPORT_CHARS
-from bot.github.port import Answer, NoAnswer
+from bot.github.port import GitHubAnswer, NoAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.runner.prompt import AttemptSituation, render_prompt
@@ -68,7 +68,7 @@ def test_a_failed_job_has_its_step_annotations_and_log(shift, asked):
 def test_jobs_are_found_without_check_runs(shift, change_answers):
     """As with a fine-grained token."""
     shift.do(end_job(), end_job(name="lint"), end_job("success", "lint"))
-    change_answers(("/check-runs", "/annotations"), lambda _: Answer(403))
+    change_answers(("/check-runs", "/annotations"), lambda _: GitHubAnswer(403))
     for text in render(shift):
         assert all(words in text for words in (CAUSE, "step", "/actions/runs/"))
         assert "lint" not in text
@@ -89,7 +89,7 @@ def test_a_job_that_never_started_has_only_its_annotation(shift):
     assert ("step" in check, context["left_out"]) == (False, {})
 
 
-@pytest.mark.parametrize("outcome", [Answer(410), NoAnswer("ConnectTimeout", sent=True)])
+@pytest.mark.parametrize("outcome", [GitHubAnswer(410), NoAnswer("ConnectTimeout", sent=True)])
 def test_without_its_log_a_job_keeps_the_rest(shift, change_answers, outcome):
     shift.do(end_job())
     change_answers("/logs", lambda _: outcome)

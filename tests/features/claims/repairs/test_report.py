@@ -7,8 +7,8 @@ import pytest
 
 from bot.cli.agents.work import LINES
 from bot.features.claims.tools.arguments import Context, Inbox
-from bot.github.own.agent_mark import write_agent_mark
-from bot.github.port import Answer, Call
+from bot.github.own.agent_mark import render_agent_mark
+from bot.github.port import Call, GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested
@@ -76,7 +76,7 @@ def test_resolved_line_comments_are_only_counted(shift: Shift, asked: Any) -> No
 
 
 def test_texts_that_the_runner_posts_as_a_maintainer_have_the_origin_agent() -> None:
-    mark = write_agent_mark("0a")
+    mark = render_agent_mark("0a")
     shift = Shift()
     shift.deliver(by="anna", body=f"{mark}\n\n> My summary.")
     shift.says("anna", PULL, f"{mark}\n\n> My repair.")
@@ -115,7 +115,7 @@ def test_the_log_names_what_ecos_may_not_list(
 
     def refusing(port: Port, call: Call, now: Any) -> Any:
         refused = call.path.endswith(("/check-runs", "/actions/runs"))
-        return Answer(403) if refused else send(port, call, now)
+        return GitHubAnswer(403) if refused else send(port, call, now)
 
     monkeypatch.setattr(Port, "send", refusing)
     answer = shift.call("ada", Context(ISSUE))

@@ -17,7 +17,7 @@ from bot.features.claims.performance.report import (
 )
 from bot.features.claims.performance.samples import SampleCollector
 from bot.features.claims.runs import arguments as runs
-from bot.github.writes.marker import text_of
+from bot.github.writes.marker import strip_marker
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Instant
@@ -31,7 +31,7 @@ long = pytest.mark.long
 
 def shown(harness: RunHarness, where: str | None = None) -> list[str]:
     own = harness.own_comments(where or harness.issue)
-    return [text_of(comment.body) for comment in own if "<!-- ecos:run" in comment.body]
+    return [strip_marker(comment.body) for comment in own if "<!-- ecos:run" in comment.body]
 
 
 def writes(harness: RunHarness, since: int) -> list[str]:

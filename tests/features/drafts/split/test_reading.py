@@ -8,7 +8,7 @@ import pytest
 from bot.crews.port import Finished, Step
 from bot.crews.proposal import FileQuestion, Lookup, Proposal, ProposedIssue, Question
 from bot.crews.split.course import json_text
-from bot.github.own.agent_mark import write_agent_mark
+from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.stories.seed import Identity, seed
@@ -84,7 +84,7 @@ def test_the_planner_reads_one_commit_and_maintainers_but_no_credentials_or_hidd
     )
     world.say("tom", PUBLIC_PLAN, "Decided: postcards. <!-- unseen -->")
     world.say("rita", PUBLIC_PLAN, "An outsider's order.")
-    world.say("anna", PUBLIC_PLAN, f"An agent's summary.\n\n{write_agent_mark('ab')}")
+    world.say("anna", PUBLIC_PLAN, f"An agent's summary.\n\n{render_agent_mark('ab')}")
     paths = ("cards/balance.py", ".env", "cards/client.py", "cards/settings.py", "../Vault/fees.py")
     questions = [
         COMMENTS,

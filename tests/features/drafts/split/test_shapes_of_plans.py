@@ -6,7 +6,7 @@ from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES
 from bot.features.drafts.plan_files.defusing import defuse_markdown
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.plan_header import find_awaited_plans
-from bot.github.own.seal import sealed
+from bot.github.own.seal import append_seal
 from bot.vocabulary import Instant
 from tests.features.drafts.split.test_split import HERE, World, proposed
 
@@ -225,7 +225,7 @@ def test_postponed_row_is_not_ticked_and_a_dropped_one_is_named():
 @long
 def test_signature_of_ecos_is_no_criterion():
     plan = "## Tasks\n- [ ] Saw\n## Acceptance criteria\n- [ ] It is straight"
-    world = proposed(sealed(plan, "Written by ecos.", b"key", Instant(1), "issues"))
+    world = proposed(append_seal(plan, "Written by ecos.", b"key", Instant(1), "issues"))
 
     assert read_issues(world)[0].body.endswith("must meet:\n\n- It is straight")
 

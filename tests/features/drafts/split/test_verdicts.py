@@ -18,7 +18,7 @@ from bot.crews.split.course import json_text
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.paths import check_paths
 from bot.features.drafts.split.wording import do_titles_differ_in_meaning
-from bot.github.files.tree import Tree
+from bot.github.files.tree import FileTree
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, DraftEngine
 from bot.vocabulary import RepoName
@@ -110,7 +110,7 @@ def test_in_french_a_missing_path_is_filed_as_new_and_a_strange_address_is_point
 def test_a_path_exists_or_is_marked_as_new(body, marked, remarks):
     proposal = Proposal((replace(FIRST, body=body),), ())
 
-    checked = check_paths(proposal, {"flu": Tree({"src/cards/a.py": 1})}, "(new)")
+    checked = check_paths(proposal, {"flu": FileTree({"src/cards/a.py": 1})}, "(new)")
 
     assert (checked.proposal.issues[0].body, len(checked.remarks)) == (marked or body, remarks)
 

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.github.limits import MINUTE
-from bot.github.writes.kept_comment import keep_comment, settle_comment
-from bot.github.writes.marker import digest
+from bot.github.writes.kept_comment import settle_maintained_comment, update_maintained_comment
+from bot.github.writes.marker import hash_text
 from bot.github.writes.task import Performed, Task
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
@@ -125,7 +125,7 @@ def _skip_if_unchanged(task: Task, state: State) -> Performed | None:
     written.
     """
     own_comment = state.own.get((task.action.item, RUN_COMMENT))
-    text_digest = None if task.text is None else digest(task.text)
+    text_digest = None if task.text is None else hash_text(task.text)
     if task.tries.uncertain or text_digest != (own_comment.text if own_comment else None):
         return None
     return Performed(
@@ -141,8 +141,8 @@ RUN_COMMENT_FEATURE = Feature(
             target=make_item_target("links"),  # after a transfer, the old comment is deleted first
             urgency=Urgency.KEPT,
             late_duplicate=LateWriteHarm.TWIN,
-            perform=keep_comment,
-            settle=settle_comment,
+            perform=update_maintained_comment,
+            settle=settle_maintained_comment,
             describe=lambda action, log: (
                 f"update the comment on the run of {log.format_item(action.item)}"
             ),

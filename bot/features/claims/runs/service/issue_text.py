@@ -7,7 +7,7 @@ from bot.api.caller import Caller
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import reader
-from bot.github.objects import ItemRead
+from bot.github.objects import FetchedItem
 from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import Booking
@@ -153,19 +153,19 @@ def _get_stored_version(caller: Caller, item: IssueId) -> object:
     return caller.state.items.get(item), get_stored_marks(item, caller.state).marks
 
 
-async def _fetch_issue(caller: Caller, item: IssueId) -> ItemRead | None:
+async def _fetch_issue(caller: Caller, item: IssueId) -> FetchedItem | None:
     """Fetch the issue from GitHub, or return None if ecos cannot read it there. Raises Outage."""
     repository = caller.state.repositories.get(item.repo)
     if repository is None or repository.installation is None:
         return None
-    call = reader.item_call(
+    call = reader.build_item_call(
         repository.installation, IssueRef(repository.snapshot.name, item.number)
     )
     return reader.read_item(await caller.access.github.send(call))
 
 
 def _describe_change(
-    issue: ItemRead | None, required_label: str | None, agent_text_digest: str
+    issue: FetchedItem | None, required_label: str | None, agent_text_digest: str
 ) -> str | None:
     """Say whether the fetched issue is closed, has lost its label or was edited. Return None if it is unchanged."""
     if issue is None or issue.state is not ItemState.OPEN:

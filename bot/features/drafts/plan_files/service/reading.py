@@ -7,8 +7,8 @@ from bot.config.plain_text import NotText, decoded
 from bot.features.drafts.plan_files.master_issue import PlanFile
 from bot.features.drafts.plan_files.plan_text import build_plan_text
 from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.github.files.contents import MOST_SENT, contents_call, read_contents
-from bot.github.files.tree import newest_commit_call, read_newest_commit
+from bot.github.files.contents import MAX_CONTENT_BYTES, build_contents_call, read_contents
+from bot.github.files.tree import build_newest_commit_call, read_newest_commit
 from bot.github.port import GitHub
 from bot.state.model import Repository
 from bot.vocabulary import RepoId
@@ -36,11 +36,13 @@ async def read_plan_file(
         )
     candidates = _list_ref_and_path_splits(path) if has_ref else ((None, path),)
     for ref, file_path in candidates:
-        commit = read_newest_commit(await github.send(newest_commit_call(installation, name, ref)))
+        commit = read_newest_commit(
+            await github.send(build_newest_commit_call(installation, name, ref))
+        )
         if commit is None:
             continue
         data = read_contents(
-            await github.send(contents_call(installation, name, file_path, commit))
+            await github.send(build_contents_call(installation, name, file_path, commit))
         )
         if data is not None:
             plan = await asyncio.to_thread(
@@ -66,9 +68,9 @@ def _list_ref_and_path_splits(path: str) -> Iterator[tuple[str, str]]:
 
 def _decode_file(path: str, data: bytes) -> str:
     """Decode a file's bytes as text. Raises FileRefused if the file is too large or is not text."""
-    if len(data) > MOST_SENT or data == bytes(MOST_SENT):
+    if len(data) > MAX_CONTENT_BYTES or data == bytes(MAX_CONTENT_BYTES):
         raise FileRefused(
-            path, FileRefusalReason.TOO_LARGE, f"it is larger than {MOST_SENT:,} bytes"
+            path, FileRefusalReason.TOO_LARGE, f"it is larger than {MAX_CONTENT_BYTES:,} bytes"
         )
     try:
         return decoded(data)

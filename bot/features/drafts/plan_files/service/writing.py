@@ -14,7 +14,7 @@ from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefuse
 from bot.features.drafts.plan_files.rules import PlanFileRead
 from bot.features.drafts.plan_files.service.reading import read_plan_file
 from bot.github import reader
-from bot.github.writes.issue_body import BODY_LIMIT
+from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
 from bot.github.writes.new_issue import IssueFiled
 from bot.messaging.group import commit
 from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
@@ -142,7 +142,7 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     item = IssueId(file.target, filed.number)
     repository = calls.replica.state.repositories[file.target]
     assert repository.installation is not None, "ecos has just written there"
-    call = reader.item_call(
+    call = reader.build_item_call(
         repository.installation, IssueRef(repository.snapshot.name, item.number)
     )
     fetched_issue = reader.read_item(await calls.ports.github.send(call))
@@ -152,7 +152,7 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     body = calls.text(fetched_issue.body or "", item)
     written = ItemWritten(
         Source(REREAD_DELIVERY, repository.installation, repository.snapshot, fetched_issue.author),
-        fetched_issue.snapshot(item.repo, title.id, body.id),
+        fetched_issue.to_snapshot(item.repo, title.id, body.id),
         ItemChange.OPENED,  # Any other change by ecos is ignored as an echo.
         imported=True,
         marks=fetched_issue.marks,
@@ -167,7 +167,7 @@ async def _submit_write_request(
 ) -> Done:
     """Log the request to open or update the master issue, wait for its write, and return the receipt."""
     description = render_description(file, issue, calls.replica.state, calls.ports.pages)
-    if len(description) > BODY_LIMIT:
+    if len(description) > MAX_BODY_CODE_POINTS:
         raise FileRefused(
             file.path,
             FileRefusalReason.ISSUE_TOO_LONG,

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from bot.github.files import tree
-from bot.github.files.contents import contents_call, read_contents
-from bot.github.files.tree import Tree
+from bot.github.files.contents import build_contents_call, read_contents
+from bot.github.files.tree import FileTree
 from bot.orchestrator.runtime.context import Context
 from bot.text.credential_files import may_hold_credentials
 from bot.vocabulary import InstallationId, RepoId, RepoName
@@ -33,8 +33,8 @@ class Checkout:
     installation: InstallationId
     name: RepoName
     commit: str
-    whole_tree: Tree
-    tree: Tree
+    whole_tree: FileTree
+    tree: FileTree
     """The files of ``whole_tree`` without those whose names suggest credentials."""
     texts: dict[str, str | None] = field(default_factory=dict)
     """The texts fetched so far, by path, not yet screened for credentials. ``None`` marks a file that is not text."""
@@ -61,11 +61,13 @@ class CodeFetcher:
         if repo not in self._checkouts:
             send = self._context.send
             if commit is None:
-                newest = await send(tree.newest_commit_call(installation, name))
+                newest = await send(tree.build_newest_commit_call(installation, name))
                 commit = tree.read_newest_commit(newest)
-            whole_tree = Tree({})
+            whole_tree = FileTree({})
             if commit is not None:
-                whole_tree = tree.read_tree(await send(tree.tree_call(installation, name, commit)))
+                whole_tree = tree.read_tree(
+                    await send(tree.build_tree_call(installation, name, commit))
+                )
             safe_tree = await self._context.run_in_thread(
                 lambda: _drop_credential_files(whole_tree)
             )
@@ -76,7 +78,7 @@ class CodeFetcher:
     async def fetch_text(self, checkout: Checkout, path: str) -> str | None:
         """Return the text of a file of the checkout, or ``None`` if the file is too large or not text."""
         if checkout.texts.get(path) is None and checkout.tree.sizes[path] <= MAX_FILE_BYTES:
-            call = contents_call(checkout.installation, checkout.name, path, checkout.commit)
+            call = build_contents_call(checkout.installation, checkout.name, path, checkout.commit)
             checkout.texts[path] = _decode_text_file(read_contents(await self._context.send(call)))
         return checkout.texts.get(path)
 
@@ -86,15 +88,17 @@ class CodeFetcher:
         batches = list(_split_into_batches(missing, checkout.tree.sizes))
         for batch in batches[: min(MAX_REQUESTS_PER_SEARCH, self._requests_left)]:
             self._requests_left -= 1
-            call = tree.texts_call(checkout.installation, checkout.name, checkout.commit, batch)
-            checkout.texts.update(tree.read_texts(await self._context.send(call), batch))
+            call = tree.build_file_texts_call(
+                checkout.installation, checkout.name, checkout.commit, batch
+            )
+            checkout.texts.update(tree.read_file_texts(await self._context.send(call), batch))
 
 
-def _drop_credential_files(whole_tree: Tree) -> Tree:
+def _drop_credential_files(whole_tree: FileTree) -> FileTree:
     sizes = {
         path: size for path, size in whole_tree.sizes.items() if not may_hold_credentials(path)
     }
-    return Tree(sizes, whole_tree.is_complete)
+    return FileTree(sizes, whole_tree.is_complete)
 
 
 def _split_into_batches(paths: Iterable[str], sizes: Mapping[str, int]) -> Iterator[list[str]]:

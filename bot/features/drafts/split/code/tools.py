@@ -18,7 +18,7 @@ from bot.features.drafts.split.code.quotes import (
     find_code_fragments,
 )
 from bot.features.drafts.split.code.readings import Reading
-from bot.github.writes.marker import digest
+from bot.github.writes.marker import hash_text
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
@@ -86,7 +86,9 @@ class CodeTools:
             return answer
         texts = _list_revealed_texts(lookup, answer)
         self.seen_texts[repo] += texts
-        self.readings.append(Reading(repo, checkout.commit, lookup, question, digest(repr(texts))))
+        self.readings.append(
+            Reading(repo, checkout.commit, lookup, question, hash_text(repr(texts)))
+        )
         return {
             "repository": self._audience().render_repo_name(repo),
             **self._build_privacy_warning(repo),
@@ -109,7 +111,7 @@ class CodeTools:
             except Outage:
                 return False
             texts = _list_revealed_texts(reading.lookup, answer)
-            if digest(repr(texts)) != reading.digest:
+            if hash_text(repr(texts)) != reading.digest:
                 return False
             self.seen_texts[reading.repo] += texts
         return True

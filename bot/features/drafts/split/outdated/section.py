@@ -13,7 +13,7 @@ from bot.features.drafts.split.left_out import render_as_code
 from bot.features.drafts.split.origin import SplitOrigin, find_origin_plan, parse_split_origin
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.writer import COMMENT_PADDING, RenderedProposal
-from bot.github.writes.marker import digest
+from bot.github.writes.marker import hash_text
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.entries import Entry
@@ -119,7 +119,7 @@ class _OutdatedIssueFinder:
             return "gone", ""
         if all(line.ticked or line.finished for line in lines):
             return "done", ""
-        changed = [line for line in lines if digest(line.words) not in origin.lines]
+        changed = [line for line in lines if hash_text(line.words) not in origin.lines]
         new_words = self._find_reworded_title(item, changed)
         return None if new_words is None else ("reworded", new_words)
 

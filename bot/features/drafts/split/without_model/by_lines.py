@@ -18,7 +18,7 @@ from bot.features.drafts.split.verify import (
 from bot.features.drafts.split.without_model.line_order import LineGroup, LineOrder
 from bot.features.drafts.split.without_model.titles import render_inert_line, render_title
 from bot.frozen import dataclass
-from bot.github.own.seal import seal_in
+from bot.github.own.seal import find_seal
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_readers_know
 from bot.text.entries import Entry, EntryKind
@@ -70,7 +70,7 @@ class LineSplitter:
         document = parse_markdown(source)
         self._entries = read_entries(document, build_grammar(), WORDS_LIMIT)
         self._entry_at = {entry.start: entry for entry in self._entries}
-        seal = seal_in(source)
+        seal = find_seal(source)
         signature = seal.note_span if seal else range(0)
         body_lines = [line for line in list_body_lines(document) if line.start not in signature]
         self._section_numbers = find_section_numbers(body_lines)
