@@ -20,7 +20,7 @@ from benchmarks.inputs import sandbox
 from benchmarks.inputs.delivery import Template, template
 from benchmarks.servers.backlog import REPOSITORIES, ready
 from bot.app import open_ledger
-from bot.config.folder import token_in
+from bot.config.folder import get_operator_token_path
 from bot.config.settings import read_settings
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.system.garbage_collector import pause_garbage_collector
@@ -54,7 +54,7 @@ def run(size: Size) -> dict[str, Any]:
             Process(python("backlog", size.items), environment) as bot,
             closing(Table(folder / "peer", size.items, ready(size.items))) as table,
         ):
-            terminal = Caller(port, token_in(folder / "data").read_text("ascii"))
+            terminal = Caller(port, get_operator_token_path(folder / "data").read_text("ascii"))
             uvloop.run(_check_backlog(terminal, size))
             agents = uvloop.run(_registered(terminal, "agent", 1 + max(size.agents)))
             for count in size.agents:
@@ -67,7 +67,7 @@ def run(size: Size) -> dict[str, Any]:
             # New ones, since `next` gives no agent an issue that it gave back.
             waiters = uvloop.run(_registered(terminal, "waiter", min(len(agents), 1 + WAITING)))
             notes["all wait for one item"] = uvloop.run(_waiting(waiters, deliveries))
-        notes["ranking_us_an_item"] = _ranking(read_settings(environment).ledger)
+        notes["ranking_us_an_item"] = _ranking(read_settings(environment).ledger_path)
         floor = {"sync": machine.sync_latency(folder, size.syncs)}
     names = [one for one in rows.samples if not one.startswith(SQLITE)]
     return {

@@ -14,7 +14,7 @@ from typing import Any
 from benchmarks.harness import beside, machine
 from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
-from bot.config.crews import crew_python
+from bot.config.crews import find_crew_python
 from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
 from bot.crews.pipe import SWITCHES
 from bot.crews.port import Job, Step
@@ -87,7 +87,9 @@ async def house() -> AsyncIterator[CrewPool]:
     path = (("PATH", os.environ.get("PATH", "")),)
     with Provider() as provider:
         model, deadline = Model("openai/fake", provider.url), Duration(120_000)
-        crews = CrewPool(CrewSettings(crew_python(), model, deadline=deadline, environment=path))
+        crews = CrewPool(
+            CrewSettings(find_crew_python(), model, deadline=deadline, environment=path)
+        )
         try:
             yield crews
         finally:
@@ -95,8 +97,8 @@ async def house() -> AsyncIterator[CrewPool]:
 
 
 def run(size: Size) -> dict[str, Any]:
-    if not crew_python().exists():
-        raise SystemExit(f"no crew environment at {crew_python()}: make setup")
+    if not find_crew_python().exists():
+        raise SystemExit(f"no crew environment at {find_crew_python()}: make setup")
     rows = Rows()
     for _ in range(size.repetitions):
         asyncio.run(_drafts(rows, size))
@@ -169,7 +171,7 @@ def _bare(size: Size) -> Measures:
     script = Path(__file__).with_name("servers") / "bare_crewai.py"
     with tempfile.TemporaryDirectory() as home:
         told = subprocess.run(
-            [crew_python(), script, str(size.drafts)],
+            [find_crew_python(), script, str(size.drafts)],
             env={**SWITCHES, "PATH": os.environ.get("PATH", ""), "HOME": home},
             cwd=home,
             capture_output=True,

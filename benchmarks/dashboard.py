@@ -17,7 +17,7 @@ from benchmarks.harness.process import Process, free_port, python
 from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
 from benchmarks.inputs import plans, sandbox
-from bot.config.folder import events_in
+from bot.config.folder import get_events_path
 from bot.config.settings import read_settings
 from bot.dashboard.cookies import Cookies
 from bot.dashboard.service import cookie_key
@@ -128,8 +128,11 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
         }
         settings = read_settings(environment)
         with pause_garbage_collector():
-            plans.write(settings.ledger, there, size.items)
-        with LedgerReader(settings.ledger) as log, closing(Store(events_in(folder), log)) as events:
+            plans.write(settings.ledger_path, there, size.items)
+        with (
+            LedgerReader(settings.ledger_path) as log,
+            closing(Store(get_events_path(folder), log)) as events,
+        ):
             events.resume()
             events.add((), log.head().index)  # the bot need not publish the past year
         cookies = Cookies(cookie_key(settings), wall_clock, secure=False)

@@ -15,7 +15,7 @@ from bot.api.arguments import TokenRow
 from bot.api.event_stream import MOST_BY_TOKEN
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import Client
-from bot.config.folder import token_in
+from bot.config.folder import get_operator_token_path
 from bot.features.claims.tools.arguments import Ready
 from bot.lab.sandbox import acts, shell
 from bot.messaging.jsonrpc import LONGEST
@@ -57,7 +57,7 @@ async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], 
 
 
 async def _tokens(data: Path, port: int, readers: int) -> list[str]:
-    address = Address(f"http://127.0.0.1:{port}", token_in(data).read_text())
+    address = Address(f"http://127.0.0.1:{port}", get_operator_token_path(data).read_text())
     rows = (
         TokenRow(str(n), repository=str(sandbox.REPO)) for n in range(0, readers, MOST_BY_TOKEN)
     )

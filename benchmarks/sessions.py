@@ -23,7 +23,7 @@ from benchmarks.harness.process import python
 from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
 from benchmarks.inputs import sandbox
-from bot.config.folder import address_in, token_in
+from bot.config.folder import get_bot_address_path, get_operator_token_path
 from bot.system.garbage_collector import freeze_and_tune_collector
 from tests.clients.with_pycrdt import Client
 
@@ -56,8 +56,12 @@ def run(size: Size) -> dict[str, Any]:
 async def _measure(rows: Rows, folder: Path, size: Size) -> None:
     async with AsyncExitStack() as stack:
         await group_reply.imported((await group_reply.start(stack, folder, "abc"))[0])
-        ports = [int(address_in(folder / one).read_text().rpartition(":")[2]) for one in "abc"]
-        with closing(Caller(ports[0], token_in(folder / "a").read_text("ascii"))) as terminal:
+        ports = [
+            int(get_bot_address_path(folder / one).read_text().rpartition(":")[2]) for one in "abc"
+        ]
+        with closing(
+            Caller(ports[0], get_operator_token_path(folder / "a").read_text("ascii"))
+        ) as terminal:
             added = await terminal.call("agents.add", name="ada", repositories=[sandbox.REPO.name])
         prober = await asyncio.create_subprocess_exec(
             *python("prober", *ports), stdin=PIPE, stdout=PIPE

@@ -10,7 +10,7 @@ from typing import Any
 
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import TINY, Size
-from bot.config.crews import crew_python
+from bot.config.crews import find_crew_python
 from bot.crews.settings import CrewSettings
 from bot.features.claims.teams.fit import MAX_FIT, compute_fit_matrix
 from bot.features.claims.teams.formation import form_team
@@ -70,7 +70,7 @@ def run(size: Size) -> dict[str, Any]:
 
 
 async def _assignments(rows: Rows, seed: int, shape: tuple[int, int]) -> None:
-    planner = TeamPlanner(SolverProcess(CrewSettings(crew_python())))
+    planner = TeamPlanner(SolverProcess(CrewSettings(find_crew_python())))
     rooms = {"cold": 20, "warm": 20, "greedy": 20, "capacity 3": 3, "capacity 1000": 1000}
     try:
         for row, room in rooms.items():
@@ -89,7 +89,7 @@ def _bare(workers: list[Worker], tasks: list[Task]) -> Measures:
     """Fit alone, without ranks, offers or load. ``s``: the call; ``cold_s``: the whole process."""
     line, began = json.dumps(compute_fit_matrix(workers, tasks)).encode(), time.perf_counter()
     said = subprocess.check_output(
-        [crew_python(), "-Ic", BARE], input=line, env={"OPENBLAS_NUM_THREADS": "1"}
+        [find_crew_python(), "-Ic", BARE], input=line, env={"OPENBLAS_NUM_THREADS": "1"}
     )
     took, fit, count = map(float, said.split())
     return {

@@ -26,8 +26,8 @@ from bot.api.operation import Parts
 from bot.api.operator import Operator, carry_out
 from bot.api.routes import Router, messaging_routes, routes
 from bot.cluster.group.ownership import refuse_alone
-from bot.config.folder import own_writes_in, replica_id, sessions_in
-from bot.config.messaging import CREWS, IMPORTS
+from bot.config.folder import get_own_writes_path, get_sessions_path, load_or_create_replica_id
+from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.settings import Settings
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
@@ -207,7 +207,13 @@ def _build_agreement(
         group = GroupService(settings.group, ledger, settings, adapters.now)
         return group, None, group.engine
     refuse_alone(ledger, ledger.path)
-    return None, None, adapters.agreement(Solo(ledger, replica_id(settings.data_dir), adapters.now))
+    return (
+        None,
+        None,
+        adapters.agreement(
+            Solo(ledger, load_or_create_replica_id(settings.data_dir), adapters.now)
+        ),
+    )
 
 
 class Bot:
@@ -248,14 +254,14 @@ class Bot:
         self.relay = FreshnessRelay(lambda: self.replica, self.messaging.group)
         self.messaging.join(self.member)
         queues = self.messaging.dispatchers
-        pages = QueuedPages(client, settings.github_api_url, queues[IMPORTS], adapters.now)
-        self.performers: dict[str, Perform] = {IMPORTS: pages.perform}
+        pages = QueuedPages(client, settings.github_api_url, queues[IMPORTS_QUEUE], adapters.now)
+        self.performers: dict[str, Perform] = {IMPORTS_QUEUE: pages.perform}
         self.crews: Crews = WordMatcher()
         queued_crews: Crews = self.crews
         if settings.crews is not None:
             self.crews = CrewPool(settings.crews)
-            queued_crews = QueuedCrews(queues[CREWS], access.state)
-            self.performers[CREWS] = performer(self.crews, settings.crews.model)
+            queued_crews = QueuedCrews(queues[CREWS_QUEUE], access.state)
+            self.performers[CREWS_QUEUE] = performer(self.crews, settings.crews.model)
         # GitHub cannot derive a narrower token from a user's, so with such a token no worker can read pages.
         github = adapters.github(self._wrap_with_attribution(self._user_client or pages))
         on_folded = self._notify_parts_of_fold
@@ -271,7 +277,7 @@ class Bot:
         )
         self._ports = replace(self._ports, machine=machine_clock, as_user=settings.user is not None)
         self._ports = replace(
-            self._ports, pages=settings.pages, lookout=self._attribution.rival_detector
+            self._ports, pages=settings.item_link_base_url, lookout=self._attribution.rival_detector
         )
         self._ports = replace(self._ports, copied_upto=ledger.note_copy())
         if pbft is None:
@@ -282,7 +288,7 @@ class Bot:
             )
         self.planner = TeamPlanner(SolverProcess(settings.crews) if settings.crews else None)
         self.replica = Replica(
-            App(settings.app_id, settings.pages, settings.github_host, self.duty),
+            App(settings.app_id, settings.item_link_base_url, settings.github_host, self.duty),
             self._ports,
             salt,
             Pacer(replace(timeouts.github, shared=settings.user is not None)),
@@ -298,7 +304,7 @@ class Bot:
 
         An App also reads the journal of own writes, if a token wrote from this data folder before.
         """
-        path = own_writes_in(self.settings.data_dir)
+        path = get_own_writes_path(self.settings.data_dir)
         as_user = self.settings.user is not None
         self._own_writes = Database(path, SCHEMA, RECOVERY_ADVICE)
         journal = (
@@ -336,7 +342,12 @@ class Bot:
             AgentRegistry(calls, access, messaging.tokens),
             SessionTools(calls, self.sessions, messaging.group),
             MessagingHandlers(messaging),
-            OperatorActs(self.replica, self._ports, self.settings.pages, self._build_status_report),
+            OperatorActs(
+                self.replica,
+                self._ports,
+                self.settings.item_link_base_url,
+                self._build_status_report,
+            ),
         )
         self.operations = OperationRunner(
             parts, access, self._ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
@@ -369,7 +380,7 @@ class Bot:
         return self.replica.state
 
     def _build_sessions(self, adapters: Adapters) -> SessionService:
-        store = EditStore(sessions_in(self.settings.data_dir))
+        store = EditStore(get_sessions_path(self.settings.data_dir))
         origin = os.urandom(8).hex()
         sessions = SessionService(store, lambda: self.state, self.ledger.text, adapters.now, origin)
         if (member := self.member) is not None:

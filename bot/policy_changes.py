@@ -7,7 +7,7 @@ from pathlib import Path
 
 import structlog
 
-from bot.config.policy import doubts, policy_hash, read_policy
+from bot.config.policy import compute_policy_hash, find_policy_warnings, read_policy
 from bot.errors import Misconfigured
 from bot.record.policy import Policy
 from bot.replica import Replica
@@ -41,14 +41,14 @@ class PolicyFileWatcher:
     async def _reload_policy(self) -> None:
         """Read the policy file, adopt it if it has changed, and warn about the guards that it loosens."""
         policy = await asyncio.to_thread(read_policy, self.file)
-        if policy_hash(policy) == self.replica.state.policy_hash and not self.was_refused:
+        if compute_policy_hash(policy) == self.replica.state.policy_hash and not self.was_refused:
             return
         loosened = [*describe_loosened_guards(self.replica.state.policy, policy)]
         await self.replica.adopt_policy(policy)
         self.was_refused = False
         # A warning, since `ecos up` shows nothing less.
         log.warning("the changed policy is in force", file=str(self.file))
-        for doubt in (*loosened, *doubts(policy)):
+        for doubt in (*loosened, *find_policy_warnings(policy)):
             log.warning("ECOS_ECOSYSTEM", doubt=doubt)
 
 

@@ -9,7 +9,7 @@ from enum import Enum, auto
 from functools import partial
 from typing import Any
 
-from bot.config.policy import check_change, losses, policy_hash
+from bot.config.policy import compute_policy_hash, describe_policy_deletions, refuse_emptied_policy
 from bot.errors import Misconfigured
 from bot.github.pacer import Pacer
 from bot.github.reconcile import DeliveryAttempt
@@ -239,12 +239,12 @@ class Replica:
         """Append ``policy`` to the log if it differs from the current one. Raises Misconfigured if the policy
         was emptied.
         """
-        if policy is None or policy_hash(policy) == self.state.policy_hash:
+        if policy is None or compute_policy_hash(policy) == self.state.policy_hash:
             return
-        check_change(self.state.policy, policy)
-        for loss in losses(self.state.policy, policy):
+        refuse_emptied_policy(self.state.policy, policy)
+        for loss in describe_policy_deletions(self.state.policy, policy):
             self._ports.warn(f"policy: {loss}")
-        adopted = PolicyAdopted(policy_hash(policy), policy)
+        adopted = PolicyAdopted(compute_policy_hash(policy), policy)
         await self._ports.log.append([codec.encode(adopted, adopted.hash)])
 
     async def reimport_if_outdated(self) -> None:

@@ -10,13 +10,13 @@ from pathlib import Path
 from bot.api.server import Server, listen, url_of
 from bot.api.shared_socket import Shared
 from bot.app import Adapters, Bot, OpenedResources, Timeouts
-from bot.config.dashboard import key_for
+from bot.config.dashboard import derive_dashboard_key
 from bot.config.folder import (
-    address_in,
-    dashboard_address_in,
-    make_folder,
-    operator_token,
-    refuse_emptied,
+    get_bot_address_path,
+    get_dashboard_address_path,
+    make_data_folder,
+    refuse_moved_or_emptied_ledger,
+    renew_operator_token,
 )
 from bot.config.settings import Settings
 from bot.feature_list import register_features
@@ -66,11 +66,11 @@ async def run_replica(
     Raises Misconfigured if the data folder or the address cannot be used on this machine.
     """
     register_features()
-    make_folder(settings.data_dir)
-    refuse_emptied(settings.data_dir)
+    make_data_folder(settings.data_dir)
+    refuse_moved_or_emptied_ledger(settings.data_dir)
     adapters = adapters or Adapters()
     async with AsyncExitStack() as stack:
-        ledger = adapters.ledger(settings.ledger)
+        ledger = adapters.ledger(settings.ledger_path)
         stack.callback(ledger.close)
         listening_socket = stack.enter_context(listen(settings.host, settings.port))
         clock = adapters.build_checked_clock(ledger)
@@ -99,7 +99,7 @@ async def run_replica(
         stack.push_async_callback(bot.messaging.close)
         killed = _start_following_log(stack, bot)
         _start_watching_policy_file(stack, bot)
-        token = operator_token(settings.data_dir, shared.token if shared else None)
+        token = renew_operator_token(settings.data_dir, shared.token if shared else None)
         router, end_requests = bot.build_router(token)
         tasks += (
             _start_task(stack, bot, name, coroutine)
@@ -123,9 +123,9 @@ async def run_replica(
 
 def _publish_address(stack: AsyncExitStack, folder: Path, url: str) -> None:
     """Write the bot's address to a file in ``folder`` for the command line, and remove that file when the bot ends."""
-    remove_file(dashboard_address_in(folder))  # A killed `ecos up` leaves it.
-    write_private_file(address_in(folder), f"{url}\n")
-    stack.callback(remove_file, address_in(folder))
+    remove_file(get_dashboard_address_path(folder))  # A killed `ecos up` leaves it.
+    write_private_file(get_bot_address_path(folder), f"{url}\n")
+    stack.callback(remove_file, get_bot_address_path(folder))
 
 
 async def _start_dashboard(
@@ -136,14 +136,16 @@ async def _start_dashboard(
         return None, ""
     from bot.dashboard import page, service  # noqa: PLC0415 only a bot that has one loads it
 
-    dashboard_settings = replace(dashboard_settings, key=key_for(dashboard_settings, token))
+    dashboard_settings = replace(
+        dashboard_settings, key=derive_dashboard_key(dashboard_settings, token)
+    )
     settings = replace(bot.settings, dashboard=dashboard_settings)
     messaging = bot.messaging
     parts = page.Parts(
         bot.calls,
         messaging.feed,
         bot.sessions,
-        settings.pages,
+        settings.item_link_base_url,
         messaging,
         bot.group,
         bot.runs.reports,

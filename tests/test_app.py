@@ -32,7 +32,7 @@ async def test_a_log_that_grew_is_saved_while_the_bot_runs(
     monkeypatch.setattr(snapshots, "PAUSE", 0.01)
     async with sandbox(tmp_path) as life, lived_in(life) as replica:
         life.say("anna", "/ecos help")
-        with LedgerReader(life.settings().ledger) as history:
+        with LedgerReader(life.settings().ledger_path) as history:
             while (kept := history.latest_snapshot(FOLD_VERSION)) is None:
                 assert not replica.has_ended
                 await asyncio.sleep(0.01)
@@ -88,7 +88,7 @@ async def test_after_the_ledger_is_deleted_a_webhook_gets_503_and_the_bot_ends(
         await settled(life, replica)
         life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = life.world.due_webhooks(wall_clock())
-        life.settings().ledger.unlink()
+        life.settings().ledger_path.unlink()
         answer = await web.post("/webhooks", content=hook.body, headers=dict(hook.headers))
         assert answer.status_code == 503
         with pytest.raises(Outage, match="was deleted or replaced while ecos ran"):
@@ -105,7 +105,7 @@ async def test_a_costly_snapshot_delays_the_next_one_but_not_the_last(
     monkeypatch.setattr(snapshots, "thread_time", count(step=1_000_000).__next__)
     async with sandbox(tmp_path) as life:
         async with lived_in(life) as replica:
-            with LedgerReader(life.settings().ledger) as history:
+            with LedgerReader(life.settings().ledger_path) as history:
                 life.say("anna", "/ecos help")
                 while (first := history.latest_snapshot(FOLD_VERSION)) is None:
                     assert not replica.has_ended
@@ -113,7 +113,7 @@ async def test_a_costly_snapshot_delays_the_next_one_but_not_the_last(
                 life.say("anna", "/ecos help")
                 await settled(life, replica)
                 assert history.latest_snapshot(FOLD_VERSION) == first
-        with LedgerReader(life.settings().ledger) as history:
+        with LedgerReader(life.settings().ledger_path) as history:
             last = history.latest_snapshot(FOLD_VERSION)
 
     assert last is not None

@@ -4,7 +4,7 @@ from typing import Annotated, Any, Literal, NamedTuple, TypedDict, cast
 
 from msgspec import Meta, Struct
 
-from bot.config.messaging import QUEUES, TOPIC
+from bot.config.messaging import EVENTS_TOPIC, QUEUES
 from bot.errors import UserMistake
 
 JsonObject = dict[str, Any]
@@ -132,7 +132,7 @@ class TokenRow(Struct, frozen=True):
         str | None, Option("Reads what may be named in this repository.", "REPO")
     ] = None
     queues: Annotated[tuple[str, ...], Option("Takes such jobs.", None, "--work", QUEUES)] = ()
-    stream: Annotated[bool, Option(f"Also publish them in Redis, as {TOPIC}:NAME.")] = False
+    stream: Annotated[bool, Option(f"Also publish them in Redis, as {EVENTS_TOPIC}:NAME.")] = False
     agent: bool = False
 
 

@@ -6,7 +6,7 @@ from immutables import Map
 
 from bot.api.arguments import ItemRow
 from bot.api.passage import Passage, Passages
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.messaging.access import Access
 from bot.messaging.events.formats import timestamp
@@ -77,7 +77,7 @@ class Caller(Passages):
             advice = (
                 "check the repository and the number" if mention and mention.repo else ITEM_FORMS
             )
-            raise UserMistake(f"{quoted(words)} is no issue that you can see: {advice}")
+            raise UserMistake(f"{quote_for_error(words)} is no issue that you can see: {advice}")
         return found[1]
 
     def workable(self, words: str) -> IssueId:

@@ -8,7 +8,7 @@ import httpx
 
 from bot.api.rpc.caller import Address, refusal
 from bot.api.rpc.client import answer_in, http_client, report_unreachable
-from bot.config.messaging import TOPIC
+from bot.config.messaging import EVENTS_TOPIC
 from bot.errors import Outage, UserMistake
 from bot.messaging.bus.port import Bus
 from bot.messaging.events.event import Event
@@ -83,7 +83,7 @@ class Follower:
 
     async def _receive(self, bus: Bus, group: str) -> None:
         while True:
-            deliveries = await bus.receive(TOPIC, group, PAUSE if self.follow else 0)
+            deliveries = await bus.receive(EVENTS_TOPIC, group, PAUSE if self.follow else 0)
             self._failing = False
             if not deliveries and not self.follow:
                 return
@@ -93,5 +93,5 @@ class Follower:
                         raise UserMistake(one.fault)
                     self.handle(CLOUD_EVENTS.read(one.body))
                 except UserMistake as foreign:
-                    self.warn(f"skipped entry {one.position} of {TOPIC}: {foreign}")
-            await bus.confirm(TOPIC, group, deliveries)
+                    self.warn(f"skipped entry {one.position} of {EVENTS_TOPIC}: {foreign}")
+            await bus.confirm(EVENTS_TOPIC, group, deliveries)

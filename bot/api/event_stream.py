@@ -12,7 +12,7 @@ from starlette.types import Receive, Scope, Send
 
 from bot.api.connection import STREAMS
 from bot.api.http import ADVICE, catch_up, while_connected
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.frozen import dataclass
 from bot.messaging.access import Access
@@ -104,7 +104,9 @@ class Stream:
         query = request.query_params
         if unknown := {*query}.difference(_PARAMETERS):
             known = ", ".join(_PARAMETERS)
-            raise UserMistake(f"{quoted(min(unknown))} is no parameter: choose from {known}")
+            raise UserMistake(
+                f"{quote_for_error(min(unknown))} is no parameter: choose from {known}"
+            )
         follow = query.get("follow", "true")
         inbox = query.get("inbox", "false")
         if not {follow, inbox} <= {"true", "false"}:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from bot.api.arguments import JsonObject
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.frozen import dataclass
 from bot.messaging.jsonrpc import INVALID, NOT_JSON, WRONG_PARAMS
 
@@ -86,7 +86,7 @@ def is_modern(request: McpRequest, headers: Mapping[str, str] | None) -> bool:
 
 def _check_revision(revision: str) -> None:
     if revision not in REVISIONS:
-        message = f"ecos does not know the revision {quoted(revision)}: use {', '.join(REVISIONS)}"
+        message = f"ecos does not know the revision {quote_for_error(revision)}: use {', '.join(REVISIONS)}"
         raise ProtocolError(UNSUPPORTED_REVISION, message, supported=REVISIONS, requested=revision)
 
 
@@ -98,5 +98,5 @@ def _check_header(headers: Mapping[str, str], name: str, expected: object) -> No
         except ValueError:
             raise ProtocolError(HEADER_MISMATCH, f"the header {name} is not Base64") from None
     if value != expected:
-        message = f"the header {name} must be {quoted(str(expected))}, as in the body"
+        message = f"the header {name} must be {quote_for_error(str(expected))}, as in the body"
         raise ProtocolError(HEADER_MISMATCH, message)

@@ -17,8 +17,14 @@ from bot.api.mcp_server import SESSION, McpServer, Peer, Reply, error_reply
 from bot.api.operation import Right, Tool, select_for_runs
 from bot.api.operator import Operator
 from bot.api.rpc.server import SMALL, Run, has_right
-from bot.config.messaging import MCP_HOSTS, MCP_ORIGINS, McpSettings, host_in, origin_in
-from bot.config.values import quoted
+from bot.config.messaging import (
+    MCP_HOSTS_VARIABLE,
+    MCP_ORIGINS_VARIABLE,
+    McpSettings,
+    extract_host,
+    normalize_origin,
+)
+from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.messaging.tokens import Tokens
@@ -83,11 +89,14 @@ class McpEndpoint:
     async def _check(self, request: Request) -> None:
         host = request.headers.get("host", "")
         origin = request.headers.get("origin")
-        if host_in(host) not in self.settings.hosts:
-            raise BodyRefused(421, f"the host {quoted(host)} is not allowed: add it to {MCP_HOSTS}")
-        own = {origin_in(f"{scheme}://{host}") for scheme in ("http", "https")}
-        if origin is not None and origin_in(origin) not in self.settings.origins | own:
-            why = f"the origin {quoted(origin)} is not allowed: add it to {MCP_ORIGINS}"
+        if extract_host(host) not in self.settings.hosts:
+            raise BodyRefused(
+                421,
+                f"the host {quote_for_error(host)} is not allowed: add it to {MCP_HOSTS_VARIABLE}",
+            )
+        own = {normalize_origin(f"{scheme}://{host}") for scheme in ("http", "https")}
+        if origin is not None and normalize_origin(origin) not in self.settings.origins | own:
+            why = f"the origin {quote_for_error(origin)} is not allowed: add it to {MCP_ORIGINS_VARIABLE}"
             raise BodyRefused(403, why)
         await sender(self.tokens.group, request, self._grant, self.settings.deadline / 1000)
         if request.method != "POST":

@@ -21,7 +21,7 @@ from bot.api.mcp_request import (
 )
 from bot.api.mcp_tools import described, typed_arguments
 from bot.api.operation import Tool
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.jsonrpc import INTERNAL, NO_METHOD, WRONG_PARAMS
 from bot.record.plain import to_plain
@@ -140,7 +140,7 @@ class McpServer:
                 return {"protocolVersion": revision, "serverInfo": SERVER, **ABOUT}
             case "ping" if not modern:
                 return {}
-        raise ProtocolError(NO_METHOD, f"ecos has no method {quoted(request.method)}", 404)
+        raise ProtocolError(NO_METHOD, f"ecos has no method {quote_for_error(request.method)}", 404)
 
     def _cancel(self, peer: Peer, number: object) -> None:
         for task, running in self._running.items():
@@ -173,7 +173,7 @@ class McpServer:
         name = str(params.get("name"))
         arguments = params.get("arguments")
         if (tool := self._tools.get(name)) is None:
-            message = f"there is no tool {quoted(name)}: use {', '.join(self._tools)}"
+            message = f"there is no tool {quote_for_error(name)}: use {', '.join(self._tools)}"
             raise ProtocolError(WRONG_PARAMS, message)
         if not isinstance(arguments, dict | None):
             raise ProtocolError(WRONG_PARAMS, "params.arguments must be an object")

@@ -8,10 +8,10 @@ import click
 
 from bot.cli.client.checkout import ITEM_PARAMETERS, complete_item
 from bot.cli.client.running_demo import beside_demo
-from bot.config.given import as_given
-from bot.config.installation import with_installation
-from bot.config.saved import read_saved, with_saved
-from bot.config.variables import data_dir, texts_of
+from bot.config.given import normalize_environment
+from bot.config.installation import add_installation_to_environment
+from bot.config.saved import merge_settings_file, read_settings_file
+from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import UserMistake
 from bot.system.terminal import has_terminal
 
@@ -31,13 +31,13 @@ class Terminal:
     """``environment``: without the settings file. What errors and logs need is imported when there is one."""
 
     def __init__(self, environment: Mapping[str, str]) -> None:
-        self.environment: Mapping[str, str] = as_given(environment)
+        self.environment: Mapping[str, str] = normalize_environment(environment)
         self._settings = self.environment
         self._redaction: Redaction | None = None
 
     def settings(self) -> Mapping[str, str]:
         """The environment and the settings file. Raises Misconfigured if that file cannot be used."""
-        self._settings = as_given(with_saved(self.environment))
+        self._settings = normalize_environment(merge_settings_file(self.environment))
         if self._redaction is not None:
             self._redaction.add_settings(self._settings)
         return self._settings
@@ -57,9 +57,9 @@ class Terminal:
         """Add the user's installation to the environment, unless ``command`` is to make a folder of its own."""
         if command in OWN_FOLDER:
             return
-        found = with_installation(self.environment)
+        found = add_installation_to_environment(self.environment)
         if command != "serve" or not _describes_other_bot(found):
-            self.environment = as_given(found)
+            self.environment = normalize_environment(found)
 
     @property
     def redaction(self) -> "Redaction":
@@ -118,7 +118,7 @@ def confirm(question: str, done: str) -> None:
 
 def _describes_other_bot(environment: Mapping[str, str]) -> bool:
     """Whether the variables name another App, policy or GitHub than the settings file of the data folder does."""
-    saved = texts_of(read_saved(data_dir(environment)))
+    saved = read_variables_with_defaults(read_settings_file(get_data_dir(environment)))
     given = {name: environment.get(name, "").strip().rstrip("/") for name in _OF_ONE_BOT}
     return any(text not in ("", saved[name]) for name, text in given.items())
 

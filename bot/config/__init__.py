@@ -1,4 +1,4 @@
-"""Settings: turns the environment and the policy file into frozen values, or raises an error that says what to fix.
+"""Turns the environment and the policy file into frozen settings, or raises an error that says what to fix.
 
-Used by ``app`` and ``cli`` only. Never opens a connection or starts anything.
+Only ``app`` and ``cli`` use this package. It never opens a connection or starts anything.
 """

@@ -1,48 +1,52 @@
-"""``agent_rules`` in the server's ``ecosystem.yml``: what agents may take and finish."""
+"""Parses ``agent_rules`` in the server's ``ecosystem.yml``, which says what agents may take and finish."""
 
 from dataclasses import fields
 from typing import Any
 
 from bot.config.document import Entry
-from bot.config.file_keys import LONGEST_LABEL, FileKeys, known_key
+from bot.config.file_keys import MAX_LABEL_LENGTH, ConfigFileReader, require_known_key
 from bot.frozen import replace
 from bot.record.policy import AgentRules
 
-FIELDS = tuple(field.name for field in fields(AgentRules))
-MOST_RELEASES = 100
+RULE_KEYS = tuple(field.name for field in fields(AgentRules))
+MAX_RELEASES_LIMIT = 100
+"""The largest value that ``max_releases`` may have."""
 
 
-def agent_rules_in(keys: FileKeys) -> AgentRules:
-    """Mistakes are added to those of ``keys``."""
+def parse_agent_rules(reader: ConfigFileReader) -> AgentRules:
+    """Return the ``agent_rules`` of the server's file. Mistakes are collected in ``reader`` and not raised."""
     rules = AgentRules()
-    with keys.caught():
-        for key, entry in keys.table["agent_rules"].named("{label: agent-ready}"):
-            with keys.caught():
-                known_key(key, entry, FIELDS)
+    with reader.collect_mistake():
+        for key, entry in reader.table["agent_rules"].iter_mapping("{label: agent-ready}"):
+            with reader.collect_mistake():
+                require_known_key(key, entry, RULE_KEYS)
                 if entry.value is not None:
-                    rules = _with(rules, key, entry)
+                    rules = _apply_rule(rules, key, entry)
     return rules
 
 
-def _with(rules: AgentRules, key: str, entry: Entry) -> AgentRules:
+def _apply_rule(rules: AgentRules, key: str, entry: Entry) -> AgentRules:
+    """Return a copy of ``rules`` in which the rule ``key`` has the value of ``entry``."""
     if key == "label":
-        return replace(rules, label=_label(entry))
+        return replace(rules, label=_parse_label(entry))
     if key == "max_releases":
-        return replace(rules, max_releases=_releases(entry))
-    flag: dict[str, Any] = {key: entry.flag()}
+        return replace(rules, max_releases=_parse_max_releases(entry))
+    flag: dict[str, Any] = {key: entry.parse_boolean()}
     return replace(rules, **flag)
 
 
-def _label(entry: Entry) -> str:
-    if entry.is_flag():
-        raise entry.mistake("write the label's name, such as agent-ready, or remove the line")
-    if len(name := entry.text()) > LONGEST_LABEL:
-        raise entry.mistake(f"GitHub takes at most {LONGEST_LABEL} characters")
+def _parse_label(entry: Entry) -> str:
+    if entry.is_boolean():
+        raise entry.build_mistake("write the label's name, such as agent-ready, or remove the line")
+    if len(name := entry.parse_name()) > MAX_LABEL_LENGTH:
+        raise entry.build_mistake(f"GitHub takes at most {MAX_LABEL_LENGTH} characters")
     return name
 
 
-def _releases(entry: Entry) -> int:
-    written = entry.text()
-    if written not in map(str, range(1, MOST_RELEASES + 1)):
-        raise entry.mistake(f"write a number from 1 to {MOST_RELEASES}, or remove the line")
-    return int(written)
+def _parse_max_releases(entry: Entry) -> int:
+    text = entry.parse_name()
+    if text not in map(str, range(1, MAX_RELEASES_LIMIT + 1)):
+        raise entry.build_mistake(
+            f"write a number from 1 to {MAX_RELEASES_LIMIT}, or remove the line"
+        )
+    return int(text)

@@ -1,4 +1,4 @@
-"""The environment variables for crews: which interpreter they run in, which model they use, and what it may cost."""
+"""Parses the environment variables for crews: their interpreter, their model, and what the model may cost."""
 
 import os
 import re
@@ -10,8 +10,14 @@ from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from bot.config.plain_text import unquoted
-from bot.config.values import Faults, http_address, key_file, repeated, whole_number
+from bot.config.plain_text import strip_quotes
+from bot.config.values import (
+    SettingErrors,
+    parse_whole_number,
+    quote_unless_secret,
+    read_key_file,
+    validate_http_url,
+)
 from bot.config.variables import is_credential
 from bot.crews.llm.providers import route
 from bot.crews.settings import EXTRACTIVE, SPLIT_RUN, UNBOUNDED, CrewSettings, Model, Price
@@ -20,225 +26,268 @@ from bot.record.draft import ModelUsage
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, get_venv_python
 from bot.vocabulary import Duration
 
-KEY_FILE = "ECOS_LLM_KEY_FILE"
+KEY_FILE_VARIABLE = "ECOS_LLM_KEY_FILE"
 KEY_VARIABLE = "ECOS_LLM_KEY_VARIABLE"
-READS_CODE = "ECOS_LLM_READS_CODE"
-BUDGETS = ("ECOS_LLM_RUN_BUDGET", "ECOS_LLM_DAY_BUDGET")
-PASSED_ON = (
+"""The name of the setting that names another variable, which holds the model's key."""
+READS_CODE_VARIABLE = "ECOS_LLM_READS_CODE"
+BUDGET_VARIABLES = ("ECOS_LLM_RUN_BUDGET", "ECOS_LLM_DAY_BUDGET")
+INHERITED_VARIABLES = (
     *("PATH", "LANG", "LC_ALL", "SSL_CERT_FILE", "SSL_CERT_DIR"),
     *PROXY_VARIABLES,
     *SYSTEM_VARIABLES,
 )
-"""All variables of the bot's environment that crews get: how programs are found, and how a provider is reached."""
+"""The only variables of the bot's environment that crews get. They serve to find programs and reach a provider."""
 
-LONGEST_RUN = 86_400
-"""Seconds of a day; the budget of a day covers no longer run."""
-SMALLEST_CONTEXT = 2_048
-"""Tokens for the instructions, one pair and an answer."""
-_MOST_TOKENS = 100_000_000
-_NAMED = re.compile(r"(?:export )?\w+_API_KEY=")
+MAX_CREW_RUN_SECONDS = 86_400
+"""The longest time that a crew run may take. It is one day, since the daily budget covers no longer run."""
+MIN_CONTEXT_TOKENS = 2_048
+"""The smallest context that a model may have. It has room for the instructions, one pair and an answer."""
+_MAX_TOKENS = 100_000_000
+_KEY_ASSIGNMENT_PREFIX = re.compile(r"(?:export )?\w+_API_KEY=")
 _MILLION = 1_000_000
-_MOST = 10**12
-"""The largest number in a budget."""
-_DEAREST_DIGITS = 9
+_MAX_BUDGET_NUMBER = 10**12
+"""The largest number that a budget may contain."""
+_MAX_DOLLAR_DIGITS = 9
 
 
-def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str]) -> CrewSettings:
-    """The settings in the variables ``given`` (defaults filled in). Raises Misconfigured."""
-    faults = Faults()
-    deadline = "ECOS_CREW_DEADLINE"
+def read_crew_settings(
+    variables: Mapping[str, str], environment: Mapping[str, str]
+) -> CrewSettings:
+    """Parse the settings of crews from ``variables``, in which defaults are filled in. Raises Misconfigured.
 
-    def number(name: str, least: int, most: int) -> int:
-        return faults.of(whole_number, name, given[name], least, most)
+    ``environment`` is the environment without defaults. It supplies the model's key, and tells which limits
+    the user has set.
+    """
+    errors = SettingErrors()
+    deadline_variable = "ECOS_CREW_DEADLINE"
 
-    name = faults.of(_model, given["ECOS_LLM"])
+    def parse_number(name: str, minimum: int, maximum: int) -> int:
+        return errors.try_parse(parse_whole_number, name, variables[name], minimum, maximum)
+
+    name = errors.try_parse(_validate_model_name, variables["ECOS_LLM"])
     model = Model(
         name=name,
-        base_url=faults.of(_base_url, given["ECOS_LLM_BASE_URL"]),
-        key=faults.of(_key, given["ECOS_LLM"], given[KEY_FILE], environment),
-        price=faults.of(_price, given["ECOS_LLM_PRICE"]),
-        context=number("ECOS_LLM_CONTEXT", SMALLEST_CONTEXT, _MOST_TOKENS),
-        answer_tokens=number("ECOS_LLM_ANSWER_TOKENS", 16, _MOST_TOKENS),
-        record=faults.of(_kept_in, given["ECOS_LLM_RECORD"]),
-        replay=faults.of(_tape_folder, given["ECOS_LLM_REPLAY"]),
+        base_url=errors.try_parse(_parse_base_url, variables["ECOS_LLM_BASE_URL"]),
+        key=errors.try_parse(
+            _read_model_key, variables["ECOS_LLM"], variables[KEY_FILE_VARIABLE], environment
+        ),
+        price=errors.try_parse(_parse_price, variables["ECOS_LLM_PRICE"]),
+        context=parse_number("ECOS_LLM_CONTEXT", MIN_CONTEXT_TOKENS, _MAX_TOKENS),
+        answer_tokens=parse_number("ECOS_LLM_ANSWER_TOKENS", 16, _MAX_TOKENS),
+        record=errors.try_parse(_parse_record_folder, variables["ECOS_LLM_RECORD"]),
+        replay=errors.try_parse(_parse_replay_folder, variables["ECOS_LLM_REPLAY"]),
     )
-    run, day = (faults.of(_budget, budget, given[budget]) for budget in BUDGETS)
-    seconds, timeout = (number(name, 1, LONGEST_RUN) for name in (deadline, "ECOS_LLM_TIMEOUT"))
-    reads_code = faults.of(read_consent, given[READS_CODE])
-    if given["ECOS_LLM_RECORD"] and given["ECOS_LLM_REPLAY"]:
-        faults.add("ECOS_LLM_RECORD and ECOS_LLM_REPLAY are both set: keep one")
-    faults.end()
+    run_budget, day_budget = (
+        errors.try_parse(_parse_budget, budget, variables[budget]) for budget in BUDGET_VARIABLES
+    )
+    seconds, timeout = (
+        parse_number(name, 1, MAX_CREW_RUN_SECONDS)
+        for name in (deadline_variable, "ECOS_LLM_TIMEOUT")
+    )
+    reads_code = errors.try_parse(parse_reads_code, variables[READS_CODE_VARIABLE])
+    if variables["ECOS_LLM_RECORD"] and variables["ECOS_LLM_REPLAY"]:
+        errors.add("ECOS_LLM_RECORD and ECOS_LLM_REPLAY are both set: keep one")
+    errors.raise_if_any()
     model = replace(model, timeout=Duration(1000 * timeout))
     route(model)
     # A slow model needs one setting, not three: the limits of a run that are not set grow with the timeout.
-    slower = max(1, model.timeout / Model().timeout)
+    slowdown = max(1, model.timeout / Model().timeout)
     split_run = split_deadline = None
-    if not environment.get(deadline, "").strip():
-        seconds = min(round(seconds * slower), LONGEST_RUN)
+    if not environment.get(deadline_variable, "").strip():
+        seconds = min(round(seconds * slowdown), MAX_CREW_RUN_SECONDS)
         split_deadline = Duration(max(1000 * seconds, SPLIT_RUN.millis))
-    if not environment.get(BUDGETS[0], "").strip():
-        run = replace(run, millis=round(run.millis * slower))
-        split_millis = max(run.millis, SPLIT_RUN.millis)
-        split_run = replace(SPLIT_RUN if reads_code else run, millis=split_millis)
-    if model.unpriced and min(run.micros, day.micros) < UNBOUNDED:
+    if not environment.get(BUDGET_VARIABLES[0], "").strip():
+        run_budget = replace(run_budget, millis=round(run_budget.millis * slowdown))
+        split_millis = max(run_budget.millis, SPLIT_RUN.millis)
+        split_run = replace(SPLIT_RUN if reads_code else run_budget, millis=split_millis)
+    if model.unpriced and min(run_budget.micros, day_budget.micros) < UNBOUNDED:
         raise Misconfigured(
             "ECOS_LLM_PRICE is not set, so a budget in dollars cannot be checked: "
             "give dollars for a million tokens, as 2.50/10"
         )
     return CrewSettings(
-        python=crew_python(given["ECOS_CREW_PYTHON"]),
+        python=find_crew_python(variables["ECOS_CREW_PYTHON"]),
         model=model,
         reads_code=reads_code,
-        run=run,
-        day=day,
+        run=run_budget,
+        day=day_budget,
         deadline=Duration(1000 * seconds),
         split_run=split_run,
         split_deadline=split_deadline,
-        environment=tuple((name, environment[name]) for name in PASSED_ON if name in environment),
+        environment=tuple(
+            (name, environment[name]) for name in INHERITED_VARIABLES if name in environment
+        ),
     )
 
 
-def crew_python(text: str = "") -> Path:
-    """As given; else the bot's own if it has CrewAI (the extra ``crew``); else that of ``make setup``."""
-    if text:
-        return Path(text).absolute()
+def find_crew_python(configured_path: str = "") -> Path:
+    """Return the Python interpreter in which crews run.
+
+    That is ``configured_path`` if it is given, else the bot's own interpreter if it has CrewAI (the extra
+    ``crew``), else the one that ``make setup`` installs.
+    """
+    if configured_path:
+        return Path(configured_path).absolute()
     if find_spec("crewai") is not None:
         return Path(sys.executable)
     return get_venv_python(Path(f"{sys.prefix}-crew"))
 
 
-def read_consent(text: str) -> bool:
-    """Read the value of ``ECOS_LLM_READS_CODE``. Raises Misconfigured."""
+def parse_reads_code(text: str) -> bool:
+    """Parse ``ECOS_LLM_READS_CODE``, the consent to send code to the model. Raises Misconfigured."""
     if text.casefold() not in ("true", "false"):
-        raise Misconfigured(f"{READS_CODE} is {repeated(text)}: give true or false")
+        raise Misconfigured(
+            f"{READS_CODE_VARIABLE} is {quote_unless_secret(text)}: give true or false"
+        )
     return text.casefold() == "true"
 
 
-def _model(name: str) -> str:
+def _validate_model_name(name: str) -> str:
     if name != EXTRACTIVE and (len(name.split()) > 1 or not all(name.partition("/"))):
-        raise Misconfigured(f"ECOS_LLM is {repeated(name)}: give {EXTRACTIVE}, or provider/model")
+        raise Misconfigured(
+            f"ECOS_LLM is {quote_unless_secret(name)}: give {EXTRACTIVE}, or provider/model"
+        )
     return name
 
 
-def name_key_variable(model: str, environment: Mapping[str, str]) -> str:
-    """Return the variable that the user named, or else the provider's own, such as ``OPENAI_API_KEY``.
+def get_key_variable_name(model: str, environment: Mapping[str, str]) -> str:
+    """Return the name of the environment variable that holds the model's key.
 
-    Raises Misconfigured, whose message does not repeat what may be the key itself.
+    That is the variable that the user named, or else the provider's own, such as ``OPENAI_API_KEY``. Raises
+    Misconfigured, whose message does not repeat what may be the key itself.
     """
-    named = environment.get(KEY_VARIABLE, "").strip()
-    if not named:
+    variable = environment.get(KEY_VARIABLE, "").strip()
+    if not variable:
         provider = model.partition("/")[0].upper().replace("-", "_")
         return f"{provider}_API_KEY"
-    if not re.fullmatch(r"[A-Za-z_]\w*", named, re.ASCII):
+    if not re.fullmatch(r"[A-Za-z_]\w*", variable, re.ASCII):
         raise Misconfigured(f"{KEY_VARIABLE}: write only a variable's name, such as GATEWAY_KEY")
-    if is_credential(named, environment.get(named, "")):
+    if is_credential(variable, environment.get(variable, "")):
         raise Misconfigured(
             f"{KEY_VARIABLE}: a model gets no credential for GitHub or ecos: name another variable"
         )
-    return named
+    return variable
 
 
-def _key(model: str, path: str, environment: Mapping[str, str]) -> str | None:
-    """The key in the file; else in its variable."""
+def _read_model_key(model: str, path: str, environment: Mapping[str, str]) -> str | None:
+    """Return the model's key from the file at ``path``, or from its environment variable if ``path`` is empty."""
     if not path:
-        return unquoted(environment.get(name_key_variable(model, environment), "")).strip() or None
-    words = _key_in(key_file(KEY_FILE, path, "the file with the provider's key")).split()
+        return (
+            strip_quotes(environment.get(get_key_variable_name(model, environment), "")).strip()
+            or None
+        )
+    words = _extract_key(
+        read_key_file(KEY_FILE_VARIABLE, path, "the file with the provider's key")
+    ).split()
     if len(words) != 1:
-        wrong = "holds more than one word" if words else "is empty"
+        problem = "holds more than one word" if words else "is empty"
         raise Misconfigured(
-            f"{KEY_FILE}: {path} {wrong}: put the provider's key there, and nothing else"
+            f"{KEY_FILE_VARIABLE}: {path} {problem}: put the provider's key there, and nothing else"
         )
     return words[0]
 
 
-def _key_in(text: str) -> str:
-    """The key without quotes and without the name of its variable: ``OPENAI_API_KEY="…"``."""
-    return unquoted(_NAMED.sub("", text.strip()))
+def _extract_key(text: str) -> str:
+    """Return the bare key from a text such as ``OPENAI_API_KEY="…"``, without quotes and the variable's name."""
+    return strip_quotes(_KEY_ASSIGNMENT_PREFIX.sub("", text.strip()))
 
 
-def model_secrets(environment: Mapping[str, str]) -> set[str]:
-    """Everything that may be the key or the password of a model, even if the settings are wrong."""
+def collect_model_secrets(environment: Mapping[str, str]) -> set[str]:
+    """Return everything that may be the key or the password of a model, even if the settings are wrong."""
     keys = [value.strip() for name, value in environment.items() if name.endswith("_API_KEY")]
-    keys.append(unquoted(environment.get(environment.get(KEY_VARIABLE, "").strip(), "")).strip())
-    path, address = (environment.get(name, "").strip() for name in (KEY_FILE, "ECOS_LLM_BASE_URL"))
+    keys.append(
+        strip_quotes(environment.get(environment.get(KEY_VARIABLE, "").strip(), "")).strip()
+    )
+    path, address = (
+        environment.get(name, "").strip() for name in (KEY_FILE_VARIABLE, "ECOS_LLM_BASE_URL")
+    )
     with suppress(Misconfigured):
         if os.path.isfile(path):  # noqa: PTH113 false for a key given as its path; and a pipe is read once
-            keys.append(_key_in(key_file(KEY_FILE, path, "")))
+            keys.append(_extract_key(read_key_file(KEY_FILE_VARIABLE, path, "")))
     with suppress(ValueError):  # The address may be malformed.
         keys.extend(Model(base_url=address).secrets())
     return {secret for key in keys for secret in Model(key=key).secrets()}
 
 
-def _price(text: str) -> Price | None:
+def _parse_price(text: str) -> Price | None:
     if not text:
         return None
     prompt, _, answer = text.partition("/")
     name = "ECOS_LLM_PRICE"
-    return Price(_dollars(name, prompt), _dollars(name, answer or prompt))
+    return Price(_parse_microdollars(name, prompt), _parse_microdollars(name, answer or prompt))
 
 
-def _budget(name: str, text: str) -> ModelUsage:
-    """``calls=24 tokens=200000 seconds=300 dollars=0.50``; without ``dollars`` money is not bounded."""
+def _parse_budget(name: str, text: str) -> ModelUsage:
+    """Parse a budget such as ``calls=24 tokens=200000 seconds=300 dollars=0.50``.
+
+    Without ``dollars``, the cost is not limited.
+    """
     parts = dict(part.partition("=")[::2] for part in text.split())
     unknown = parts.keys() - {"calls", "tokens", "seconds", "dollars"}
     missing = {"calls", "tokens", "seconds"} - parts.keys()
     if unknown or missing or len(parts) < len(text.split()):
         raise Misconfigured(
-            f"{name} is {repeated(text)}: give calls=… tokens=… seconds=… and, if money is bounded, dollars=…"
+            f"{name} is {quote_unless_secret(text)}: give calls=… tokens=… seconds=… and, if money is bounded, dollars=…"
         )
     return ModelUsage(
-        calls=whole_number(f"{name}: calls", parts["calls"], 0, _MOST),
-        tokens=whole_number(f"{name}: tokens", parts["tokens"], 0, _MOST),
-        millis=1000 * whole_number(f"{name}: seconds", parts["seconds"], 0, _MOST),
-        micros=_dollars(name, parts["dollars"]) if "dollars" in parts else UNBOUNDED,
+        calls=parse_whole_number(f"{name}: calls", parts["calls"], 0, _MAX_BUDGET_NUMBER),
+        tokens=parse_whole_number(f"{name}: tokens", parts["tokens"], 0, _MAX_BUDGET_NUMBER),
+        millis=1000
+        * parse_whole_number(f"{name}: seconds", parts["seconds"], 0, _MAX_BUDGET_NUMBER),
+        micros=_parse_microdollars(name, parts["dollars"]) if "dollars" in parts else UNBOUNDED,
     )
 
 
-def _dollars(name: str, text: str) -> int:
-    """The amount in millionths of a dollar."""
-    whole, _, part = text.partition(".")
-    digits = whole + part
-    fits = len(part) <= 6 and len(whole.lstrip("0")) <= _DEAREST_DIGITS
+def _parse_microdollars(name: str, text: str) -> int:
+    """Parse an amount in dollars, such as ``2.50``, and return it in millionths of a dollar."""
+    whole, _, fraction = text.partition(".")
+    digits = whole + fraction
+    fits = len(fraction) <= 6 and len(whole.lstrip("0")) <= _MAX_DOLLAR_DIGITS
     if not digits.isascii() or not digits.isdigit() or not fits:
         raise Misconfigured(
-            f"{name}: {repeated(text)} is not an amount in dollars: write it as 2.50, "
-            f"with at most {_DEAREST_DIGITS} digits before the point and six behind"
+            f"{name}: {quote_unless_secret(text)} is not an amount in dollars: write it as 2.50, "
+            f"with at most {_MAX_DOLLAR_DIGITS} digits before the point and six behind"
         )
-    return int(whole.lstrip("0") or "0") * _MILLION + int(part.ljust(6, "0"))
+    return int(whole.lstrip("0") or "0") * _MILLION + int(fraction.ljust(6, "0"))
 
 
-def _base_url(text: str) -> str | None:
+def _parse_base_url(text: str) -> str | None:
     if not text:
         return None
-    return http_address("ECOS_LLM_BASE_URL", text, "http://127.0.0.1:8080/v1")
+    return validate_http_url("ECOS_LLM_BASE_URL", text, "http://127.0.0.1:8080/v1")
 
 
-def _tape_folder(text: str) -> str | None:
+def _parse_replay_folder(text: str) -> str | None:
+    """Return the absolute path in ``ECOS_LLM_REPLAY``, or None if it is not set. The folder must exist."""
     if not text:
         return None
     folder = Path(text).absolute()
     try:
-        found = folder.is_dir()
+        is_folder = folder.is_dir()
     except OSError:  # a name that is too long, such as a key
-        found = False
-    if not found:
+        is_folder = False
+    if not is_folder:
         raise Misconfigured(
-            f"ECOS_LLM_REPLAY: there is no folder {repeated(text, path=True)}: name one that ECOS_LLM_RECORD filled"
+            f"ECOS_LLM_REPLAY: there is no folder {quote_unless_secret(text, path=True)}: name one that ECOS_LLM_RECORD filled"
         )
     return str(folder)
 
 
-def _kept_in(text: str) -> str | None:
-    """Check that the folder can be made, but leave nothing there: reading the settings must not make a folder."""
+def _parse_record_folder(text: str) -> str | None:
+    """Return the absolute path in ``ECOS_LLM_RECORD``, or None if it is not set.
+
+    This checks that the folder can be created but leaves nothing there, since reading the settings must not
+    create a folder.
+    """
     if not text:
         return None
     folder = Path(text).absolute()
     try:
-        nearest = next(one for one in (folder, *folder.parents) if one.exists())
+        nearest = next(candidate for candidate in (folder, *folder.parents) if candidate.exists())
         with TemporaryDirectory(dir=nearest):
             return str(folder)
     except OSError as error:
         raise Misconfigured(
-            f"ECOS_LLM_RECORD: {repeated(text, path=True)} cannot be written ({error.strerror}): "
+            f"ECOS_LLM_RECORD: {quote_unless_secret(text, path=True)} cannot be written ({error.strerror}): "
             "name a folder that the bot may make and fill"
         ) from None

@@ -1,4 +1,4 @@
-"""Reads a YAML document; an error names the file and the line. Knows nothing of policies and stories."""
+"""Parses YAML documents, with errors that name the file and the line. It knows nothing of policies and stories."""
 
 import errno
 import re
@@ -10,60 +10,68 @@ from typing import Any, TypeVar
 import yaml
 from yaml.reader import ReaderError
 
-from bot.config.plain_text import NotText, decoded, unquoted
-from bot.config.values import quoted, repeated
+from bot.config.plain_text import NotTextError, decode_text, strip_quotes
+from bot.config.values import quote_for_error, quote_unless_secret
 from bot.errors import Misconfigured
 from bot.system import backslashes
 from bot.system.small_files import read_small_file
 
-_NO_BREAK = re.compile(r"^[ -]*\u00a0|[:\-]\u00a0")
-"""A no-break space where YAML needs a plain one."""
-_BREAK = re.compile("[\n\x85\u2028\u2029]")
-"""What ends a line for YAML."""
-_LOST = re.compile(r"[ \t]+(#[1-9][0-9]*)\b")
-_LOST_IN_ROW = re.compile(
+_MISPLACED_NO_BREAK_SPACE = re.compile(r"^[ -]*\u00a0|[:\-]\u00a0")
+"""Matches a no-break space where YAML needs a plain one."""
+_LINE_BREAK = re.compile("[\n\x85\u2028\u2029]")
+"""Matches each character that ends a line in YAML."""
+_NUMBER_AS_COMMENT = re.compile(r"[ \t]+(#[1-9][0-9]*)\b")
+"""Matches an issue's number, such as ``#3``, that YAML reads as a comment because a space precedes it."""
+_COMMENT_IN_BRACKETS = re.compile(
     r"""^(?:[^#"']|(?<![\s,[\]{}])(?<!^)#|"[^"]*"|'[^']*')*?"""
     r"(?:^|(?<=[\s,[\]{}]))(#(?:[1-9][0-9]*\b|[\w-]++(?=.*[\]}])))"
 )
-"""A number in a comment between brackets, or a name in one that hides the closing bracket."""
+"""Matches an unintended comment between brackets: a number such as ``#3``, or a name that hides the closing bracket."""
 _DOUBLE_QUOTED = re.compile(r'"((?:[^"\\]|\\.)*+)', re.DOTALL)
-A_COMMENT = "in YAML # begins a comment here, so {} is not read: quote the whole name or text"
+UNINTENDED_COMMENT_ADVICE = (
+    "in YAML # begins a comment here, so {} is not read: quote the whole name or text"
+)
 
 
-def fault(error: yaml.YAMLError, text: str) -> tuple[int, str]:
-    """The line and what is wrong there, without quoting more than one character."""
+def explain_yaml_error(error: yaml.YAMLError, text: str) -> tuple[int, str]:
+    """Return the line of a YAML syntax error and a description of it, which quotes at most one character."""
     if isinstance(error, ReaderError):
         line = text.count("\n", 0, error.position) + 1
-        number = ord(text[error.position])
-        return line, f"the character U+{number:04X} may not be in YAML: remove it"
+        code_point = ord(text[error.position])
+        return line, f"the character U+{code_point:04X} may not be in YAML: remove it"
     if not isinstance(error, yaml.MarkedYAMLError) or error.problem_mark is None:
         return 1, str(error)
     mark = error.problem_mark
     context = error.context_mark
-    rows = _BREAK.split(text)
+    lines = _LINE_BREAK.split(text)
     # A value that begins with a no-break space ends in the next line, so check the line before too.
-    for nth in (mark.line, mark.line + 1):
-        if nth and _NO_BREAK.search(rows[nth - 1]):
-            return nth, "there is a no-break space (U+00A0): type a plain one"
-    here = mark.line + 1
-    letter = text[mark.index : mark.index + 1]
-    if letter == "\t":
-        return here, "there is a tab where YAML needs spaces"
-    if letter and letter in "`@%":
-        return here, f"{letter} begins a value: quote the value, or remove what is not YAML"
+    for line_number in (mark.line, mark.line + 1):
+        if line_number and _MISPLACED_NO_BREAK_SPACE.search(lines[line_number - 1]):
+            return line_number, "there is a no-break space (U+00A0): type a plain one"
+    error_line = mark.line + 1
+    character = text[mark.index : mark.index + 1]
+    if character == "\t":
+        return error_line, "there is a tab where YAML needs spaces"
+    if character and character in "`@%":
+        return (
+            error_line,
+            f"{character} begins a value: quote the value, or remove what is not YAML",
+        )
     if "alias" in f"{error.context} {error.problem}":
-        return here, f'{error.problem}: if this is a pattern, quote it, as in "*-old"'
-    first = _unclosed(text, mark.index)
-    if first is not None:
-        for nth, row in enumerate(rows[first : mark.line + 1], start=first + 1):
-            if lost := _LOST_IN_ROW.match(row):
-                return nth, A_COMMENT.format(lost[1])
-    began = f", {error.context} from line {context.line + 1}" if context else ""
-    return here, f"{error.problem}{began}"
+        return error_line, f'{error.problem}: if this is a pattern, quote it, as in "*-old"'
+    bracket_line = _find_unclosed_bracket_line(text, mark.index)
+    if bracket_line is not None:
+        for line_number, line_text in enumerate(
+            lines[bracket_line : mark.line + 1], start=bracket_line + 1
+        ):
+            if comment := _COMMENT_IN_BRACKETS.match(line_text):
+                return line_number, UNINTENDED_COMMENT_ADVICE.format(comment[1])
+    context_note = f", {error.context} from line {context.line + 1}" if context else ""
+    return error_line, f"{error.problem}{context_note}"
 
 
-def _unclosed(text: str, end: int) -> int | None:
-    """The line of the first bracket that is still open at ``end``, counted from 0."""
+def _find_unclosed_bracket_line(text: str, end: int) -> int | None:
+    """Return the line, counted from 0, of the first bracket that is still open at the offset ``end``, or None."""
     lines: list[int] = []
     try:
         for token in yaml.scan(text):
@@ -78,265 +86,314 @@ def _unclosed(text: str, end: int) -> int | None:
     return lines[0] if lines else None
 
 
-def lost_number(node: yaml.Node) -> str | None:
-    """``#3`` if that stands behind the unquoted value of ``node``, where YAML reads a comment."""
+def find_number_read_as_comment(node: yaml.Node) -> str | None:
+    """Return a number such as ``#3`` that follows the unquoted value of ``node``, where YAML reads it as a comment."""
     mark = node.end_mark
     if not isinstance(node, yaml.ScalarNode) or node.style is not None or mark.buffer is None:
         return None
-    found = _LOST.match(mark.buffer, mark.pointer)
-    return found[1] if found else None
+    number_match = _NUMBER_AS_COMMENT.match(mark.buffer, mark.pointer)
+    return number_match[1] if number_match else None
 
 
 T = TypeVar("T", bound=str)
-MOST_REPEATED = 1_000_000
-"""Characters that the aliases of a document may stand for. A few lines of nested ones can fill any memory."""
-_NO_CHARACTER = r"an escape such as \ud800 stands for no character: write the character itself"
-_FLAGS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
+MAX_ALIAS_EXPANSION_CHARS = 1_000_000
+"""How many characters the aliases of a document may expand to. A few lines of nested aliases can fill any memory."""
+_INVALID_ESCAPE_ADVICE = (
+    r"an escape such as \ud800 stands for no character: write the character itself"
+)
+_BOOLEAN_WORDS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 
 
-class Mistake(Misconfigured):
-    """What is wrong in a document: ``words`` about its ``line``; 0 if it was not read from a file."""
+class ConfigMistake(Misconfigured):
+    """One mistake in a YAML document, with the line that it is on."""
 
-    def __init__(self, text: str, line: int, words: str) -> None:
-        super().__init__(text)
+    def __init__(self, message: str, line: int, problem: str) -> None:
+        super().__init__(message)
         self.line = line
-        self.words = words
+        """The line of the mistake, or 0 if the document was not read from a file."""
+        self.words = problem
+        """The description of what is wrong, without the file and the line."""
 
 
-class Mistakes(Misconfigured):
-    """All that is wrong in a document; once, even if aliases repeat it."""
+class ConfigMistakes(Misconfigured):
+    """All mistakes in a YAML document, sorted by line. Each is listed once, even if aliases repeat it."""
 
-    def __init__(self, found: Iterable[Mistake]) -> None:
+    def __init__(self, mistakes: Iterable[ConfigMistake]) -> None:
         self.found = tuple(
-            sorted({str(one): one for one in found}.values(), key=lambda one: one.line)
+            sorted(
+                {str(mistake): mistake for mistake in mistakes}.values(),
+                key=lambda mistake: mistake.line,
+            )
         )
         super().__init__("\n".join(map(str, self.found)))
 
 
-class _Loader(yaml.SafeLoader):
-    """The loader of all YAML that people write. Only null is no text. ``whole``: aliases are refused."""
+class _StrictLoader(yaml.SafeLoader):
+    """The loader for all YAML that people write. It reads every scalar except null as a string.
 
-    def __init__(self, text: str, *, whole: bool, is_prose: bool) -> None:
+    With ``forbid_aliases``, it refuses aliases.
+    """
+
+    def __init__(self, text: str, *, forbid_aliases: bool, is_prose: bool) -> None:
         super().__init__(text)
         self._text = text
         self._is_prose = is_prose
-        self._whole = whole
-        self._repeated = 0
-        self._lengths: dict[str, int] = {}
-        """Of each part that has an anchor, with the aliases in it written out."""
+        self._forbid_aliases = forbid_aliases
+        self._expanded_chars = 0
+        self._length_by_anchor: dict[str, int] = {}
+        """The length of each part that has an anchor, with the aliases in it expanded."""
 
     def scan_flow_scalar(self, style: str) -> Any:
-        """Refuses a path of Windows in double quotes, which YAML would garble or fail to read."""
+        """Scan a quoted scalar, but refuse a Windows path in double quotes, which YAML would garble or fail to read."""
         if style != '"':
             return super().scan_flow_scalar(style)
         line = self.line + 1
-        written = _DOUBLE_QUOTED.match(self._text, self.index)
-        if written and backslashes.has_windows_path(written[1], is_prose=self._is_prose):
-            raise _at(line, backslashes.BACKSLASH_ADVICE)
+        quoted_match = _DOUBLE_QUOTED.match(self._text, self.index)
+        if quoted_match and backslashes.has_windows_path(quoted_match[1], is_prose=self._is_prose):
+            raise _build_line_mistake(line, backslashes.BACKSLASH_ADVICE)
         try:
             return super().scan_flow_scalar(style)
         except yaml.MarkedYAMLError as error:
             if "escape" in str(error.problem):
-                raise _at(self.line + 1, backslashes.BACKSLASH_ADVICE) from None
+                raise _build_line_mistake(self.line + 1, backslashes.BACKSLASH_ADVICE) from None
             raise
 
     def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
+        """Compose the next node, and keep count of the characters that aliases expand to."""
         event = self.peek_event()  # type: ignore[no-untyped-call]
-        before = self._repeated
+        expanded_before = self._expanded_chars
         anchor = event.anchor
         line = event.start_mark.line + 1
         node = super().compose_node(parent, index)
         if isinstance(event, yaml.AliasEvent):
-            self._repeat(anchor, line)
+            self._count_alias(anchor, line)
         elif node is not None and anchor is not None:
-            written = node.end_mark.index - node.start_mark.index
-            self._lengths[anchor] = written + self._repeated - before
+            source_length = node.end_mark.index - node.start_mark.index
+            self._length_by_anchor[anchor] = source_length + self._expanded_chars - expanded_before
         return node
 
-    def _repeat(self, anchor: str, line: int) -> None:
-        if self._whole:
-            raise _at(line, f"*{anchor} refers to another part of the file: write that part out")
-        if anchor not in self._lengths:
-            raise _at(line, f"*{anchor} is inside the part that it refers to: remove it")
-        self._repeated += self._lengths[anchor]
-        if self._repeated > MOST_REPEATED:
-            words = f"with *{anchor}, aliases repeat more than {MOST_REPEATED:,} characters"
-            raise _at(line, f"{words}: use fewer, and do not nest them")
+    def _count_alias(self, anchor: str, line: int) -> None:
+        """Add an alias's expansion to the total. Raises ConfigMistake if it is forbidden, recursive or
+        exceeds the limit.
+        """
+        if self._forbid_aliases:
+            raise _build_line_mistake(
+                line, f"*{anchor} refers to another part of the file: write that part out"
+            )
+        if anchor not in self._length_by_anchor:
+            raise _build_line_mistake(
+                line, f"*{anchor} is inside the part that it refers to: remove it"
+            )
+        self._expanded_chars += self._length_by_anchor[anchor]
+        if self._expanded_chars > MAX_ALIAS_EXPANSION_CHARS:
+            problem = (
+                f"with *{anchor}, aliases repeat more than {MAX_ALIAS_EXPANSION_CHARS:,} characters"
+            )
+            raise _build_line_mistake(line, f"{problem}: use fewer, and do not nest them")
 
     def compose_scalar_node(self, anchor: dict[Any, Any]) -> yaml.ScalarNode:
-        r"""Joins the halves of a character that is escaped as in JSON, such as ``"\ud83d\ude00"``."""
+        r"""Compose a scalar, and join surrogate pairs that are escaped as in JSON, such as ``"\ud83d\ude00"``."""
         node = super().compose_scalar_node(anchor)
         try:
             node.value = node.value.encode("utf-16", "surrogatepass").decode("utf-16")
         except UnicodeDecodeError:
-            raise _at(node.start_mark.line + 1, _NO_CHARACTER) from None
+            raise _build_line_mistake(node.start_mark.line + 1, _INVALID_ESCAPE_ADVICE) from None
         return node
 
     def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> dict[Any, Any]:
-        """Refuses duplicate keys, of which YAML silently takes the last."""
-        seen = set()
+        """Build a mapping, but refuse duplicate keys, of which YAML would silently take the last."""
+        seen_keys = set()
         # With a tag, as in `!!map [x]`, the node may be of another kind.
         pairs = node.value if isinstance(node, yaml.MappingNode) else ()
         for key, _ in pairs:
             line = key.start_mark.line + 1
             if not isinstance(key, yaml.ScalarNode):
-                raise _at(line, "a list or a mapping is no key: write a name")
-            name = unquoted(key.value)
-            if name in seen:
-                raise _at(line, f"{name} is given twice: keep one")
-            seen.add(name)
+                raise _build_line_mistake(line, "a list or a mapping is no key: write a name")
+            name = strip_quotes(key.value)
+            if name in seen_keys:
+                raise _build_line_mistake(line, f"{name} is given twice: keep one")
+            seen_keys.add(name)
         return super().construct_mapping(node, deep=deep)
 
 
-def _at(line: int, words: str) -> Mistake:
-    return Mistake(f"line {line}: {words}", line, words)
+def _build_line_mistake(line: int, problem: str) -> ConfigMistake:
+    return ConfigMistake(f"line {line}: {problem}", line, problem)
 
 
-def _as_written(loader: _Loader, node: yaml.ScalarNode) -> str:
-    """A name such as 007, no or 2026-11-29, which YAML takes for another type."""
+def _construct_as_string(loader: _StrictLoader, node: yaml.ScalarNode) -> str:
+    """Return a scalar as it was written, since YAML takes names such as 007, no or 2026-11-29 for other types."""
     return str(loader.construct_scalar(node))
 
 
 for _tag in ("bool", "int", "float", "timestamp"):
-    _Loader.add_constructor(f"tag:yaml.org,2002:{_tag}", _as_written)
+    _StrictLoader.add_constructor(f"tag:yaml.org,2002:{_tag}", _construct_as_string)
 
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """A value of a document; ``keys`` lead to it. If it was read from a file, ``node`` knows its line, and ``key`` that
-    of its key in a mapping.
-    """
+    """A value in a YAML document together with its location, so that errors can name the file, line and keys."""
 
     value: Any
     source: str
+    """The name of the document's file, for error messages."""
     keys: str = ""
+    """The keys that lead to this value, joined by colons."""
     node: yaml.Node | None = None
+    """The node of the value, which knows its line. It is None if the value was not read from a file."""
     key: yaml.Node | None = None
+    """The node of the value's key, which knows its line, if the value was read from a mapping in a file."""
 
     @property
     def line(self) -> int:
-        """0 if it was not read from a file."""
+        """The line of this value, or 0 if it was not read from a file."""
         return self.node.start_mark.line + 1 if self.node else 0
 
-    def mistake(self, words: str) -> Mistake:
-        """The error that says where this value is, and whether YAML took a number behind it for a comment."""
-        line = f", line {self.line}" if self.line else ""
-        lost = lost_number(self.node) if self.node else None
-        if lost:
-            why = A_COMMENT.format(lost)
-            words = f"{words}; {why}" if self.value else why
-        keys = f"{self.keys}: " if self.keys else ""
-        words = f"{keys}{words}"
-        return Mistake(f"{self.source}{line}: {words}", self.line, words)
+    def build_mistake(self, problem: str) -> ConfigMistake:
+        """Return an error that reports ``problem`` at the location of this value.
 
-    def misplaced(self, words: str) -> Mistake:
-        """The same for an entry whose key is wrong."""
-        return replace(self, node=self.key or self.node).mistake(words)
+        If YAML took a number after the value for a comment, the error says so.
+        """
+        line_suffix = f", line {self.line}" if self.line else ""
+        lost_issue_number = find_number_read_as_comment(self.node) if self.node else None
+        if lost_issue_number:
+            advice = UNINTENDED_COMMENT_ADVICE.format(lost_issue_number)
+            problem = f"{problem}; {advice}" if self.value else advice
+        key_prefix = f"{self.keys}: " if self.keys else ""
+        problem = f"{key_prefix}{problem}"
+        return ConfigMistake(f"{self.source}{line_suffix}: {problem}", self.line, problem)
 
-    def named(self, such_as: str) -> Iterator[tuple[str, "Entry"]]:
-        """The rows of a mapping; none if it is empty."""
+    def build_key_mistake(self, problem: str) -> ConfigMistake:
+        """Return an error that reports ``problem`` at the line of this value's key, for a key that is wrong."""
+        return replace(self, node=self.key or self.node).build_mistake(problem)
+
+    def iter_mapping(self, example: str) -> Iterator[tuple[str, "Entry"]]:
+        """Yield each key of this mapping with its entry. An empty value yields nothing.
+
+        Raises ConfigMistake, which shows ``example``, if the value is not a mapping of names.
+        """
         if self._is_empty():
             return
         if not isinstance(self.value, dict) or not all(isinstance(key, str) for key in self.value):
-            raise self.mistake(f"must be a mapping of names, such as {such_as}")
+            raise self.build_mistake(f"must be a mapping of names, such as {example}")
         pairs = self.node.value if isinstance(self.node, yaml.MappingNode) else ()
         nodes = {key.value: (node, key) for key, node in pairs}
         for key, value in self.value.items():
             keys = f"{self.keys}: {key}" if self.keys else key
-            yield unquoted(key), Entry(value, self.source, keys, *nodes.get(key, (self.node,)))
+            yield strip_quotes(key), Entry(value, self.source, keys, *nodes.get(key, (self.node,)))
 
-    def rows(self, such_as: str) -> Iterator["Entry"]:
-        """The rows of a list; none if it is empty."""
+    def iter_list(self, example: str) -> Iterator["Entry"]:
+        """Yield an entry for each element of this list. An empty value yields nothing.
+
+        Raises ConfigMistake, which shows ``example``, if the value is not a list.
+        """
         if self._is_empty():
             return
         if not isinstance(self.value, list):
-            raise self.mistake(f"must be a list, such as {such_as}")
+            raise self.build_mistake(f"must be a list, such as {example}")
         nodes = self.node.value if isinstance(self.node, yaml.SequenceNode) else []
-        for place, value in enumerate(self.value):
-            node = nodes[place] if nodes else self.node
+        for position, value in enumerate(self.value):
+            node = nodes[position] if nodes else self.node
             yield Entry(value, self.source, self.keys, node)
 
-    def text(self) -> str:
-        """A name, without typographic quotes, which are none for YAML."""
+    def parse_name(self) -> str:
+        """Return this value as a non-empty name. Raises ConfigMistake if it is not one.
+
+        Typographic quotes around the name are removed, since YAML does not treat them as quotes.
+        """
         name = self.value.strip() if isinstance(self.value, str) else ""
         if isinstance(self.node, yaml.ScalarNode) and self.node.style is None:
-            name = unquoted(name)
+            name = strip_quotes(name)
         if not name:
-            given = "an empty row" if self.value in (None, "") else quoted(repr(self.value))
-            raise self.mistake(f"{given} is not a name: remove it, or write a name and quote it")
+            description = (
+                "an empty row" if self.value in (None, "") else quote_for_error(repr(self.value))
+            )
+            raise self.build_mistake(
+                f"{description} is not a name: remove it, or write a name and quote it"
+            )
         self.refuse_garbled_name()
         return name
 
     def refuse_garbled_name(self) -> None:
-        """Raise if this name or path has a control character from an escape, such as a line break."""
+        """Raise ConfigMistake if an escape has put a control character, such as a line break, into this name
+        or path.
+        """
         if not isinstance(self.node, yaml.ScalarNode) or self.node.style != '"':
             return
         if backslashes.is_garbled(self.node.value.strip()):
-            raise self.mistake(backslashes.BACKSLASH_ADVICE)
+            raise self.build_mistake(backslashes.BACKSLASH_ADVICE)
 
-    def one_of(self, known: Iterable[T]) -> T:
-        """The known name that this is, in whatever case."""
-        for name in known:
-            if unquoted(str(self.value)).casefold() == name.casefold():
+    def parse_choice(self, choices: Iterable[T]) -> T:
+        """Return the member of ``choices`` that this value names, ignoring case. Raises ConfigMistake if
+        there is none.
+        """
+        for name in choices:
+            if strip_quotes(str(self.value)).casefold() == name.casefold():
                 return name
-        raise self.mistake(f"must be one of {', '.join(known)}")
+        raise self.build_mistake(f"must be one of {', '.join(choices)}")
 
-    def flag(self) -> bool:
-        return _FLAGS[self.one_of(_FLAGS)]
+    def parse_boolean(self) -> bool:
+        return _BOOLEAN_WORDS[self.parse_choice(_BOOLEAN_WORDS)]
 
-    def is_flag(self) -> bool:
-        """Whether YAML reads true or false: ``no``, but not ``"no"``."""
+    def is_boolean(self) -> bool:
+        """Return whether YAML reads this value as true or false, as it does for ``no`` but not for ``"no"``."""
         return self.node is not None and self.node.tag == "tag:yaml.org,2002:bool"
 
     def _is_empty(self) -> bool:
-        if not self.value and self.node is not None and lost_number(self.node):
-            raise self.mistake("is empty")
+        """Return whether the value is empty. Raises ConfigMistake if that is because YAML took a number for a
+        comment.
+        """
+        if not self.value and self.node is not None and find_number_read_as_comment(self.node):
+            raise self.build_mistake("is empty")
         return not self.value
 
 
-def contents(path: Path) -> bytes:
-    """What the file at ``path`` contains. Raises Misconfigured."""
+def read_config_bytes(path: Path) -> bytes:
+    """Return the bytes of the file at ``path``. Raises Misconfigured if it cannot be read or is too large."""
     try:
         return read_small_file(path)
     except OSError as error:
         is_large = error.errno == errno.EFBIG
         remedy = "shorten it, or name another" if is_large else "name a file that the bot may read"
         raise Misconfigured(
-            f"cannot read {repeated(str(path), path=True)} ({error.strerror}): {remedy}"
+            f"cannot read {quote_unless_secret(str(path), path=True)} ({error.strerror}): {remedy}"
         ) from None
 
 
 def read_document(path: Path) -> Entry:
-    """The contents of the file at ``path``. Raises Misconfigured."""
+    """Read and parse the YAML file at ``path``. Raises Misconfigured."""
     try:
-        text = decoded(contents(path))
-    except NotText as error:
-        raise Mistake(f"{path}: {error}", error.line, str(error)) from None
+        text = decode_text(read_config_bytes(path))
+    except NotTextError as error:
+        raise ConfigMistake(f"{path}: {error}", error.line, str(error)) from None
     return parse_document(text, str(path))
 
 
-def parse_document(text: str, source: str, *, whole: bool = False, is_prose: bool = False) -> Entry:
-    """The contents of ``text``; ``source`` names its file. Raises Mistake.
+def parse_document(
+    text: str, source: str, *, forbid_aliases: bool = False, is_prose: bool = False
+) -> Entry:
+    """Parse ``text`` as YAML, and return its root entry. Raises ConfigMistake, which names the file ``source``.
 
-    ``whole``: references within the file are refused, since it comes from people who may not be trusted.
-    ``is_prose``: its values are texts with escaped line breaks, rather than names and commands.
+    Set ``forbid_aliases`` to refuse references within a file that comes from people who may not be trusted.
+    Set ``is_prose`` if its values are texts with escaped line breaks, rather than names and commands.
     """
     try:
-        loader = _Loader(text, whole=whole, is_prose=is_prose)
-        node = _composed(loader)
+        loader = _StrictLoader(text, forbid_aliases=forbid_aliases, is_prose=is_prose)
+        node = _compose_root_node(loader)
         return Entry(loader.construct_document(node) if node else None, source, node=node)
-    except Mistake as error:
-        raise Mistake(f"{source}, {error}", error.line, error.words) from None
+    except ConfigMistake as error:
+        raise ConfigMistake(f"{source}, {error}", error.line, error.words) from None
     except yaml.YAMLError as error:
-        line, words = fault(error, text)
-        raise Mistake(f"{source} is not valid YAML: line {line}: {words}", line, words) from None
+        line, problem = explain_yaml_error(error, text)
+        raise ConfigMistake(
+            f"{source} is not valid YAML: line {line}: {problem}", line, problem
+        ) from None
     except RecursionError:
-        words = "is nested too deeply: check brackets and spaces"
-        raise Mistake(f"{source} {words}", 1, f"the file {words}") from None
+        problem = "is nested too deeply: check brackets and spaces"
+        raise ConfigMistake(f"{source} {problem}", 1, f"the file {problem}") from None
 
 
-def _composed(loader: _Loader) -> yaml.Node | None:
+def _compose_root_node(loader: _StrictLoader) -> yaml.Node | None:
     try:
         return loader.get_single_node()
     except (ValueError, OverflowError):  # chr() raises these for an escape beyond Unicode.
-        raise _at(loader.line + 1, _NO_CHARACTER) from None
+        raise _build_line_mistake(loader.line + 1, _INVALID_ESCAPE_ADVICE) from None

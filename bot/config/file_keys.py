@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from bot.config.document import Entry, Mistake
-from bot.config.values import QUOTED, quoted
+from bot.config.document import ConfigMistake, Entry
+from bot.config.values import MAX_QUOTED_CHARS, quote_for_error
 from bot.record.policy import Alias, FileKind, Levels, RelationWords
 from bot.text.mentions import parse_reference
 from bot.text.relations import (
@@ -16,13 +16,13 @@ from bot.text.relations import (
 )
 from bot.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoName
 
-SHARED = (
+SHARED_KEYS = (
     *("repositories", "master_issues", "relation_words"),
     *("blocked_label", "language", "checks", "propose_updates"),
     *("hold_labels", "notify_when_free", "close_issues"),
 )
-"""The keys that each kind of file may have."""
-SERVER_ONLY = (
+"""The keys that every kind of configuration file may have."""
+SERVER_ONLY_KEYS = (
     "owners",
     "select",
     "trust",
@@ -34,243 +34,292 @@ SERVER_ONLY = (
     "people",
     "agent_rules",
 )
-"""These give power, so only who runs ecos may set them."""
-KEYS = {
-    FileKind.SERVER: (*SERVER_ONLY, *SHARED),
-    FileKind.OWNER: SHARED,
-    FileKind.REPOSITORY: SHARED,
+"""The keys that only the server's file may have. They grant rights, so only whoever runs ecos may set them."""
+KEYS_BY_FILE_KIND = {
+    FileKind.SERVER: (*SERVER_ONLY_KEYS, *SHARED_KEYS),
+    FileKind.OWNER: SHARED_KEYS,
+    FileKind.REPOSITORY: SHARED_KEYS,
 }
-DEFAULT = "default"
-LONGEST_LABEL = 50
-NOWHERE = RepoName("", "")
-_NOT_PLAIN = re.compile(r"[^a-z0-9._-]+")
-_NONE = ("no", "off", "false", "0")
-"""What people write behind a repository that has no short names."""
-_NUMBER = re.compile(r"[1-9][0-9]{0,9}", re.ASCII)
-_TAKEN = (
+DEFAULT_LEVEL_KEY = "default"
+MAX_LABEL_LENGTH = 50
+NO_REPOSITORY = RepoName("", "")
+"""The placeholder for the repository of a file that is in none, or whose repository is not known."""
+_NON_ALIAS_CHARACTERS = re.compile(r"[^a-z0-9._-]+")
+_NO_ALIASES_WORDS = ("no", "off", "false", "0")
+"""The words that people write after a repository to say that it has no short names."""
+_ISSUE_NUMBER = re.compile(r"[1-9][0-9]{0,9}", re.ASCII)
+_ALIAS_TAKEN_ADVICE = (
     "means another repository already, by the file of the server or of the owner, which come first: "
     "choose another short name"
 )
-_FORMS = {
+_NAME_FORMATS = {
     FileKind.SERVER: ("owner/name", "owner/name#number", "[gerivdb/WAZAA#29]"),
     FileKind.OWNER: ("owner/name or name", "name#number", "[WAZAA#29]"),
     FileKind.REPOSITORY: ("owner/name or name", "#number", '["#29"]'),
 }
-"""How each kind of file names repositories and issues, with an example."""
+"""For each kind of file, the format of a repository's name, the format of an issue's name, and an example."""
 
 
-class FileKeys:
-    """``home``: the repository that the file is in, for what short forms leave out. The server's file is in none.
+class ConfigFileReader:
+    """Parses the top-level keys of one configuration file, and collects mistakes instead of raising them.
 
-    Each method reads the value of a key, and leaves out the parts that are in ``mistakes`` afterwards. ``doubts`` are
-    about what is allowed and has no effect.
+    Each method for a key returns its value without the invalid parts, which it reports in ``mistakes``.
+    ``own_repository`` is the repository that the file is in, and supplies what short forms of names leave
+    out. The server's file is in no repository.
     """
 
-    def __init__(self, document: Entry, kind: FileKind, home: RepoName = NOWHERE) -> None:
-        self.mistakes: list[Mistake] = []
-        self.doubts: list[Mistake] = []
+    def __init__(
+        self, document: Entry, kind: FileKind, own_repository: RepoName = NO_REPOSITORY
+    ) -> None:
+        self.mistakes: list[ConfigMistake] = []
+        self.doubts: list[ConfigMistake] = []
+        """Warnings about settings that are allowed but have no effect."""
         self._kind = kind
-        self._home = home
-        self.table = {key: Entry(None, document.source, key) for key in KEYS[kind]}
-        such_as = "owners: [gerivdb]" if kind is FileKind.SERVER else "language: en"
-        with self.caught():
-            for key, value in document.named(such_as):
-                with self.caught():
-                    self.table[known_key(key, value, KEYS[kind])] = value
+        self._own_repository = own_repository
+        self.table = {key: Entry(None, document.source, key) for key in KEYS_BY_FILE_KIND[kind]}
+        """The entry of each key that this kind of file may have. Its value is None if the file lacks the key."""
+        example = "owners: [gerivdb]" if kind is FileKind.SERVER else "language: en"
+        with self.collect_mistake():
+            for key, value in document.iter_mapping(example):
+                with self.collect_mistake():
+                    self.table[require_known_key(key, value, KEYS_BY_FILE_KIND[kind])] = value
 
     @contextmanager
-    def caught(self) -> Iterator[None]:
-        """Collects the mistake that ends its block."""
+    def collect_mistake(self) -> Iterator[None]:
+        """Catch a ConfigMistake that ends the ``with`` block, and add it to ``mistakes``."""
         try:
             yield
-        except Mistake as mistake:
+        except ConfigMistake as mistake:
             self.mistakes.append(mistake)
 
-    def names(self, key: str) -> tuple[str, ...]:
-        found = []
-        with self.caught():
-            for one in self.table[key].rows("[gerivdb]"):
-                with self.caught():
-                    found.append(one.text())
-        return tuple(found)
+    def parse_names(self, key: str) -> tuple[str, ...]:
+        """Return the list of names under ``key``."""
+        names = []
+        with self.collect_mistake():
+            for entry in self.table[key].iter_list("[gerivdb]"):
+                with self.collect_mistake():
+                    names.append(entry.parse_name())
+        return tuple(names)
 
-    def aliases(self, taken: Sequence[Alias] = ()) -> tuple[Alias, ...]:
-        """Each repository with its own name, too. ``taken``: those of the files that come first."""
-        found: list[Alias] = []
-        own: dict[str, RepoName] = {}
-        before = {row.alias.casefold(): row.repo for row in reversed(taken)}
-        with self.caught():
-            for written, names in self.table["repositories"].named("gerivdb/WAZAA: [wz]"):
-                with self.caught():
-                    repo = self.repository(written, names)
-                    rows = () if str(names.value).casefold() in _NONE else names.rows("[wz]")
-                    for alias in (repo.name, *(one.text() for one in rows)):
-                        _check_readable(alias, names)
-                        other = own.setdefault(alias.casefold(), repo)
-                        if other.casefold() != repo.casefold():
-                            raise names.mistake(f"{alias!r} names both {other} and {repo}")
-                        found.append(Alias(alias, repo))
-                        if before.get(alias.casefold(), repo).casefold() != repo.casefold():
-                            self.doubts.append(names.mistake(f"{alias!r} {_TAKEN}"))
-        return tuple(found)
+    def parse_aliases(self, earlier_aliases: Sequence[Alias] = ()) -> tuple[Alias, ...]:
+        """Return the short names under ``repositories``, including each repository's own name.
 
-    def masters(self) -> tuple[IssueRef, ...]:
-        found = []
-        with self.caught():
-            for one in self.table["master_issues"].rows(_FORMS[self._kind][2]):
-                with self.caught():
-                    found.append(self._issue(one))
-        return tuple(found)
+        ``earlier_aliases`` are those of the files that take precedence. One that this file uses for another
+        repository causes a warning.
+        """
+        aliases: list[Alias] = []
+        repo_by_alias: dict[str, RepoName] = {}
+        earlier_repo_by_alias = {
+            earlier.alias.casefold(): earlier.repo for earlier in reversed(earlier_aliases)
+        }
+        with self.collect_mistake():
+            for repo_text, entry in self.table["repositories"].iter_mapping("gerivdb/WAZAA: [wz]"):
+                with self.collect_mistake():
+                    repo = self.parse_repository(repo_text, entry)
+                    alias_entries = (
+                        ()
+                        if str(entry.value).casefold() in _NO_ALIASES_WORDS
+                        else entry.iter_list("[wz]")
+                    )
+                    for alias in (
+                        repo.name,
+                        *(alias_entry.parse_name() for alias_entry in alias_entries),
+                    ):
+                        _check_alias_is_parsable(alias, entry)
+                        first_repo = repo_by_alias.setdefault(alias.casefold(), repo)
+                        if first_repo.casefold() != repo.casefold():
+                            raise entry.build_mistake(
+                                f"{alias!r} names both {first_repo} and {repo}"
+                            )
+                        aliases.append(Alias(alias, repo))
+                        if (
+                            earlier_repo_by_alias.get(alias.casefold(), repo).casefold()
+                            != repo.casefold()
+                        ):
+                            self.doubts.append(
+                                entry.build_mistake(f"{alias!r} {_ALIAS_TAKEN_ADVICE}")
+                            )
+        return tuple(aliases)
 
-    def words(self) -> tuple[RelationWords, ...]:
-        found = []
-        with self.caught():
-            for words, meaning in self.table["relation_words"].named("leans on: depends-on"):
-                with self.caught():
-                    one = _relation_words(words, meaning)
+    def parse_master_issues(self) -> tuple[IssueRef, ...]:
+        issues = []
+        with self.collect_mistake():
+            for entry in self.table["master_issues"].iter_list(_NAME_FORMATS[self._kind][2]):
+                with self.collect_mistake():
+                    issues.append(self._parse_issue_ref(entry))
+        return tuple(issues)
+
+    def parse_relation_words(self) -> tuple[RelationWords, ...]:
+        """Return the custom phrases under ``relation_words``, each with the relation that it means."""
+        phrases = []
+        with self.collect_mistake():
+            for words, meaning in self.table["relation_words"].iter_mapping("leans on: depends-on"):
+                with self.collect_mistake():
+                    phrase = _parse_relation_phrase(words, meaning)
                     # The server's file is exempt, so that one that was accepted before stays valid.
                     if self._kind is not FileKind.SERVER:
-                        _check_new(one, meaning)
-                    found.append(one)
-        return tuple(found)
+                        _check_no_builtin_conflict(phrase, meaning)
+                    phrases.append(phrase)
+        return tuple(phrases)
 
-    def language(self) -> Language | None:
-        written = self.table["language"]
-        with self.caught():
-            if written.value is not None:
-                return written.one_of(Language)
+    def parse_language(self) -> Language | None:
+        entry = self.table["language"]
+        with self.collect_mistake():
+            if entry.value is not None:
+                return entry.parse_choice(Language)
         return None
 
-    def flag(self, key: str) -> bool | None:
-        with self.caught():
+    def parse_flag(self, key: str) -> bool | None:
+        """Return the boolean under ``key``, or None if it is missing or invalid."""
+        with self.collect_mistake():
             if self.table[key].value is not None:
-                return self.table[key].flag()
+                return self.table[key].parse_boolean()
         return None
 
-    def blocked_label(self) -> str | None:
-        """As written: on GitHub, the label may have quotes."""
-        written = self.table["blocked_label"]
-        with self.caught():
-            if written.is_flag():
-                raise written.mistake(
-                    f"{written.value} may mean no label, or one of this name: remove the line, or quote the name"
+    def parse_blocked_label(self) -> str | None:
+        """Return ``blocked_label`` exactly as it is written, since a label on GitHub may contain quotes."""
+        entry = self.table["blocked_label"]
+        with self.collect_mistake():
+            if entry.is_boolean():
+                raise entry.build_mistake(
+                    f"{entry.value} may mean no label, or one of this name: remove the line, or quote the name"
                 )
-            if written.value is not None:
-                name = written.text()
+            if entry.value is not None:
+                name = entry.parse_name()
                 # The server's file is exempt, so that one that was accepted before stays valid.
-                if len(name) > LONGEST_LABEL and self._kind is not FileKind.SERVER:
-                    raise written.mistake(f"GitHub takes at most {LONGEST_LABEL} characters")
-                return str(written.value)
+                if len(name) > MAX_LABEL_LENGTH and self._kind is not FileKind.SERVER:
+                    raise entry.build_mistake(f"GitHub takes at most {MAX_LABEL_LENGTH} characters")
+                return str(entry.value)
         return None
 
-    def hold_labels(self) -> tuple[str, ...] | None:
-        """An empty list is no hold label at all."""
-        written = self.table["hold_labels"]
-        found = []
-        with self.caught():
-            for one in written.rows('[wontfix, "on hold"]'):
-                with self.caught():
-                    if len(name := one.text()) > LONGEST_LABEL:
-                        raise one.mistake(f"GitHub takes at most {LONGEST_LABEL} characters")
-                    found.append(name)
-        return None if written.value is None else tuple(found)
+    def parse_hold_labels(self) -> tuple[str, ...] | None:
+        """Return the labels under ``hold_labels``, or None if it is not set. An empty list means no hold
+        label at all.
+        """
+        entry = self.table["hold_labels"]
+        labels = []
+        with self.collect_mistake():
+            for label_entry in entry.iter_list('[wontfix, "on hold"]'):
+                with self.collect_mistake():
+                    if len(name := label_entry.parse_name()) > MAX_LABEL_LENGTH:
+                        raise label_entry.build_mistake(
+                            f"GitHub takes at most {MAX_LABEL_LENGTH} characters"
+                        )
+                    labels.append(name)
+        return None if entry.value is None else tuple(labels)
 
-    def levels(self) -> Levels:
-        """One level for all repositories, or a mapping of repositories and ``default``."""
-        written = self.table["checks"]
+    def parse_check_levels(self) -> Levels:
+        """Parse ``checks``, which is one level for all repositories, or maps repositories and ``default`` to levels."""
+        entry = self.table["checks"]
         default = None
-        named = []
-        with self.caught():
-            if written.value is None:
+        repo_levels = []
+        with self.collect_mistake():
+            if entry.value is None:
                 return Levels()
-            if not isinstance(written.value, dict):
-                return Levels(written.one_of(CheckLevel))
+            if not isinstance(entry.value, dict):
+                return Levels(entry.parse_choice(CheckLevel))
             if self._kind is FileKind.REPOSITORY:
-                raise written.misplaced(
+                raise entry.build_key_mistake(
                     "write one level, for this repository, such as checks: gate"
                 )
-            for name, level in written.named("{default: advise, gerivdb/WAZAA: gate}"):
-                with self.caught():
-                    if name.casefold() == DEFAULT:
-                        default = level.one_of(CheckLevel)
+            for name, level in entry.iter_mapping("{default: advise, gerivdb/WAZAA: gate}"):
+                with self.collect_mistake():
+                    if name.casefold() == DEFAULT_LEVEL_KEY:
+                        default = level.parse_choice(CheckLevel)
                     else:
-                        repo = self._own(self.repository(name, level), level)
-                        named.append((repo, level.one_of(CheckLevel)))
-        return Levels(default, tuple(named))
+                        repo = self._require_in_scope(self.parse_repository(name, level), level)
+                        repo_levels.append((repo, level.parse_choice(CheckLevel)))
+        return Levels(default, tuple(repo_levels))
 
-    def repository(self, written: str, entry: Entry) -> RepoName:
-        """The repository of this name; in a repository's file, its owner may be left out."""
-        owner, slash, name = map(str.strip, written.rpartition("/"))
+    def parse_repository(self, text: str, entry: Entry) -> RepoName:
+        """Parse ``text`` as the name of a repository. Raises ConfigMistake at the location of ``entry``.
+
+        The owner may be left out, except in the server's file.
+        """
+        owner, slash, name = map(str.strip, text.rpartition("/"))
         if self._kind is not FileKind.SERVER and not slash:
-            owner = self._home.owner
+            owner = self._own_repository.owner
         elif not owner:
             name = ""
         if not name or "/" in owner:
-            raise entry.mistake(f"{quoted(written)} is not {_FORMS[self._kind][0]}")
+            raise entry.build_mistake(
+                f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][0]}"
+            )
         return RepoName(owner, name)
 
-    def _issue(self, one: Entry) -> IssueRef:
-        written = one.text()
-        repo, _, number = map(str.strip, written.rpartition("#"))
-        if not _NUMBER.fullmatch(number) or not (repo or self._kind is FileKind.REPOSITORY):
-            raise one.mistake(f"{quoted(written)} is not {_FORMS[self._kind][1]}")
-        named = self.repository(repo, one) if repo else self._home
-        return IssueRef(self._own(named, one), int(number))
+    def _parse_issue_ref(self, entry: Entry) -> IssueRef:
+        text = entry.parse_name()
+        repo_text, _, number = map(str.strip, text.rpartition("#"))
+        if not _ISSUE_NUMBER.fullmatch(number) or not (
+            repo_text or self._kind is FileKind.REPOSITORY
+        ):
+            raise entry.build_mistake(
+                f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][1]}"
+            )
+        repository = self.parse_repository(repo_text, entry) if repo_text else self._own_repository
+        return IssueRef(self._require_in_scope(repository, entry), int(number))
 
-    def _own(self, repo: RepoName, entry: Entry) -> RepoName:
-        """``repo``, if the file may decide about it. Raises Mistake."""
-        home = self._home.casefold()
-        named = repo.casefold()
-        if self._kind is FileKind.SERVER or not home.owner:
+    def _require_in_scope(self, repo: RepoName, entry: Entry) -> RepoName:
+        """Return ``repo`` if this file may configure it, and raise ConfigMistake otherwise."""
+        own_repo = self._own_repository.casefold()
+        named_repo = repo.casefold()
+        if self._kind is FileKind.SERVER or not own_repo.owner:
             return repo
-        if named.owner != home.owner:
-            raise entry.mistake(
+        if named_repo.owner != own_repo.owner:
+            raise entry.build_mistake(
                 f"{repo} belongs to another owner: name it in the `ecosystem.yml` of that owner's `.github` repository"
             )
-        if self._kind is FileKind.REPOSITORY and named != home:
-            raise entry.mistake(
+        if self._kind is FileKind.REPOSITORY and named_repo != own_repo:
+            raise entry.build_mistake(
                 f"{repo} is another repository: name it in its own `.github/ecos.yml`, "
                 "or in the owner's `ecosystem.yml`"
             )
         return repo
 
 
-def known_key(key: str, value: Entry, known: Sequence[str]) -> str:
-    """``key``, if it is among the ``known`` ones. Raises Mistake."""
-    if key in known:
+def require_known_key(key: str, entry: Entry, known_keys: Sequence[str]) -> str:
+    """Return ``key`` if it is among ``known_keys``, and raise ConfigMistake otherwise."""
+    if key in known_keys:
         return key
-    if key in SERVER_ONLY:
-        raise value.misplaced(
+    if key in SERVER_ONLY_KEYS:
+        raise entry.build_key_mistake(
             "only the server's file may say this: remove it here, and ask whoever runs ecos to set it there"
         )
-    raise value.misplaced(f"unknown key {key!r}; known are {', '.join(known)}")
+    raise entry.build_key_mistake(f"unknown key {key!r}; known are {', '.join(known_keys)}")
 
 
-def _check_readable(alias: str, entry: Entry) -> None:
-    """Raise Mistake if ``alias#1`` would be read as another item, or as none."""
-    seen = parse_reference(f"{alias}#1", 0, build_grammar(aliases=(alias,)))
-    if seen is None or (seen.owner, seen.repo) != (None, alias):
-        plain = _NOT_PLAIN.sub("-", normalize_words(alias[:QUOTED])).strip("-")
-        such = f", such as {plain!r}" if plain else ""
-        raise entry.mistake(
-            f"{quoted(alias)} is not read in commands and plain texts: take letters, digits, '.', '_' "
-            f"and '-', at most 100{such}"
+def _check_alias_is_parsable(alias: str, entry: Entry) -> None:
+    """Raise ConfigMistake if ``alias#1`` would be read as another item, or as no item at all."""
+    reference = parse_reference(f"{alias}#1", 0, build_grammar(aliases=(alias,)))
+    if reference is None or (reference.owner, reference.repo) != (None, alias):
+        plain_alias = _NON_ALIAS_CHARACTERS.sub(
+            "-", normalize_words(alias[:MAX_QUOTED_CHARS])
+        ).strip("-")
+        suggestion = f", such as {plain_alias!r}" if plain_alias else ""
+        raise entry.build_mistake(
+            f"{quote_for_error(alias)} is not read in commands and plain texts: take letters, digits, '.', '_' "
+            f"and '-', at most 100{suggestion}"
         )
 
 
-def _check_new(one: RelationWords, entry: Entry) -> None:
-    """Raise Mistake if ecos's own words would mean another relation, also in commands."""
-    known = get_default_relation_words().get(normalize_words(one.words))
-    if known is not None and (known.relation, known.inverse) != (one.relation, one.inverse):
-        meaning = get_canonical_word(known.relation, known.inverse)
-        raise entry.mistake(f"these words mean {meaning} everywhere: choose others")
+def _check_no_builtin_conflict(phrase: RelationWords, entry: Entry) -> None:
+    """Raise ConfigMistake if ``phrase`` would give one of ecos's own phrases another relation, also in commands."""
+    builtin = get_default_relation_words().get(normalize_words(phrase.words))
+    if builtin is not None and (builtin.relation, builtin.inverse) != (
+        phrase.relation,
+        phrase.inverse,
+    ):
+        meaning = get_canonical_word(builtin.relation, builtin.inverse)
+        raise entry.build_mistake(f"these words mean {meaning} everywhere: choose others")
 
 
-def _relation_words(words: str, meaning: Entry) -> RelationWords:
-    row = {"relation": meaning}
-    known = ("relation", "inverse")
+def _parse_relation_phrase(words: str, meaning: Entry) -> RelationWords:
+    entry_by_key = {"relation": meaning}
+    allowed_keys = ("relation", "inverse")
     if isinstance(meaning.value, dict):
-        rows = meaning.named("{relation: depends-on, inverse: true}")
-        row = {known_key(key, value, known): value for key, value in rows}
-    inverse = "inverse" in row and row["inverse"].flag()
-    return RelationWords(words, row.get("relation", meaning).one_of(Relation), inverse)
+        pairs = meaning.iter_mapping("{relation: depends-on, inverse: true}")
+        entry_by_key = {require_known_key(key, value, allowed_keys): value for key, value in pairs}
+    inverse = "inverse" in entry_by_key and entry_by_key["inverse"].parse_boolean()
+    return RelationWords(
+        words, entry_by_key.get("relation", meaning).parse_choice(Relation), inverse
+    )

@@ -1,4 +1,7 @@
-"""The files of the data folder: the ledger, the replica's id, and what the terminal needs to reach the bot."""
+"""Locates and creates the files of the data folder.
+
+Among them are the ledger, the replica's id, and what the terminal needs to reach the bot.
+"""
 
 import uuid
 from pathlib import Path
@@ -9,89 +12,113 @@ from bot.system.files import remove_file
 from bot.system.private_files import ensure_private_file, make_private_folder, write_private_file
 from bot.vocabulary import ReplicaId
 
-_ID = "replica.id"
-LEADER = "leader"
-"""In the folder of a local group: a link to the data folder of its last leader."""
+_REPLICA_ID_FILE = "replica.id"
+LEADER_LINK_NAME = "leader"
+"""The name of the link, in the folder of a local group, to the data folder of the group's last leader."""
 
 
-def ledger_in(folder: Path) -> Path:
+def get_ledger_path(folder: Path) -> Path:
     return folder / "ledger.sqlite"
 
 
-def events_in(folder: Path) -> Path:
+def get_events_path(folder: Path) -> Path:
     return folder / "events.sqlite"
 
 
-def bus_in(folder: Path) -> Path:
+def get_bus_path(folder: Path) -> Path:
     return folder / "bus.sqlite"
 
 
-def sessions_in(folder: Path) -> Path:
-    """The documents of eventually consistent sessions; made at first use."""
+def get_sessions_path(folder: Path) -> Path:
+    """Return the path of the database with the documents of eventually consistent sessions.
+
+    The database is created at its first use.
+    """
     return folder / "sessions.db"
 
 
-def own_writes_in(folder: Path) -> Path:
-    """What ecos wrote with a user's token, and the key of its markers."""
+def get_own_writes_path(folder: Path) -> Path:
+    """Return the path of the database that records what ecos wrote with a user's token, and the key of its markers."""
     return folder / "own-writes.sqlite"
 
 
-def tokens_in(folder: Path) -> Path:
-    """The hashes of the tokens of readers and workers."""
+def get_token_hashes_path(folder: Path) -> Path:
+    """Return the path of the file with the hashes of the tokens of readers and workers."""
     return folder / "tokens.json"
 
 
-def token_in(folder: Path) -> Path:
-    """The token that the terminal sends to the running bot."""
+def get_operator_token_path(folder: Path) -> Path:
+    """Return the path of the file with the token that the terminal sends to the running bot."""
     return folder / "operator.token"
 
 
-def address_in(folder: Path) -> Path:
-    """Where the running bot listens, for the terminal."""
+def get_bot_address_path(folder: Path) -> Path:
+    """Return the path of the file that tells the terminal where the running bot listens."""
     return folder / "address"
 
 
-def dashboard_address_in(folder: Path) -> Path:
-    """The address that signs the operator's browser in, while the bot runs."""
+def get_dashboard_address_path(folder: Path) -> Path:
+    """Return the path of the file with the address that signs the operator's browser in while the bot runs."""
     return folder / "dashboard.address"
 
 
-def settings_in(folder: Path) -> Path:
-    """The settings that `ecos setup` wrote."""
+def get_settings_path(folder: Path) -> Path:
+    """Return the path of the settings file that `ecos setup` writes."""
     return folder / "ecos.env"
 
 
-def key_in(folder: Path) -> Path:
-    """The App's private key that `ecos setup` wrote."""
+def get_app_key_path(folder: Path) -> Path:
+    """Return the path of the App's private key that `ecos setup` writes."""
     return folder / "app.pem"
 
 
-def local_group_in(folder: Path) -> Path:
-    """The members that `ecos orchestrate` runs."""
+def get_local_group_path(folder: Path) -> Path:
+    """Return the path of the folder for the members that `ecos orchestrate` runs."""
     return folder / "local-group"
 
 
-def ledger_to_read(folder: Path) -> Path:
-    """If ``folder`` has a local group, the ledger of its last leader."""
-    group = local_group_in(folder)
+def find_ledger_to_read(folder: Path) -> Path:
+    """Return the path of the ledger of the last leader if ``folder`` has a local group, and else of its own ledger."""
+    group = get_local_group_path(folder)
     try:
-        return ledger_in(group / (group / LEADER).readlink())
+        return get_ledger_path(group / (group / LEADER_LINK_NAME).readlink())
     except OSError:
-        return ledger_in(folder)
+        return get_ledger_path(folder)
 
 
-def private_files(folder: Path) -> list[Path]:
-    """The files in ``folder`` that ecos keeps there, as far as they exist."""
-    places = (ledger_in, events_in, bus_in, sessions_in, own_writes_in)
-    databases = (f"{place(folder).name}*" for place in places)
-    files = (token_in, tokens_in, address_in, dashboard_address_in, settings_in)
-    others = (place(folder) for place in files)
-    homes = (folder, *sorted(local_group_in(folder).glob("members/*")))
-    found = (path for name in databases for home in homes for path in sorted(home.glob(name)))
-    return [*found, *(one for one in (folder / _ID, *others) if one.exists())]
+def list_private_files(folder: Path) -> list[Path]:
+    """List the existing files that ecos keeps in ``folder``, including the databases of a local group's members."""
+    database_getters = (
+        get_ledger_path,
+        get_events_path,
+        get_bus_path,
+        get_sessions_path,
+        get_own_writes_path,
+    )
+    database_patterns = (f"{get_path(folder).name}*" for get_path in database_getters)
+    file_getters = (
+        get_operator_token_path,
+        get_token_hashes_path,
+        get_bot_address_path,
+        get_dashboard_address_path,
+        get_settings_path,
+    )
+    other_paths = (get_path(folder) for get_path in file_getters)
+    data_folders = (folder, *sorted(get_local_group_path(folder).glob("members/*")))
+    database_paths = (
+        path
+        for pattern in database_patterns
+        for data_folder in data_folders
+        for path in sorted(data_folder.glob(pattern))
+    )
+    return [
+        *database_paths,
+        *(path for path in (folder / _REPLICA_ID_FILE, *other_paths) if path.exists()),
+    ]
 
 
-def make_folder(folder: Path) -> None:
+def make_data_folder(folder: Path) -> None:
+    """Create the data folder, accessible only to its user. Raises Misconfigured if that fails."""
     try:
         make_private_folder(folder)
     except OSError as error:
@@ -101,36 +128,42 @@ def make_folder(folder: Path) -> None:
         ) from None
 
 
-def refuse_emptied(folder: Path) -> None:
-    """Raise Misconfigured if the ledger went to a local group, or is an empty file though it had content: the id
-    beside it is made later.
+def refuse_moved_or_emptied_ledger(folder: Path) -> None:
+    """Raise Misconfigured if the ledger has moved to a local group, or is an empty file though it had content.
+
+    The replica's id is created after the ledger, so an id beside an empty ledger proves that it had content.
     """
-    if local_group_in(folder).exists():
+    if get_local_group_path(folder).exists():
         raise Misconfigured(
             f"{folder} has a group: start it with `ecos orchestrate`; docs/machines.md says how to leave it"
         )
-    ledger = ledger_in(folder)
-    identity = folder / _ID
-    if all(path.exists() for path in (ledger, identity)) and not ledger.stat().st_size:
+    ledger = get_ledger_path(folder)
+    replica_id_path = folder / _REPLICA_ID_FILE
+    if all(path.exists() for path in (ledger, replica_id_path)) and not ledger.stat().st_size:
         raise Misconfigured(
             f"{ledger}: an empty file, and ecos has run here: restore it from a backup; "
-            f"to begin anew, remove it and {identity}"
+            f"to begin anew, remove it and {replica_id_path}"
         )
 
 
-def replica_id(folder: Path) -> ReplicaId:
-    """The id is kept beside the ledger and lost with it: it must never be used with another ledger."""
-    path = folder / _ID
+def load_or_create_replica_id(folder: Path) -> ReplicaId:
+    """Return the replica's id from the data folder, and create one if there is none yet.
+
+    The id is kept beside the ledger and is lost with it, since it must never be used with another ledger.
+    """
+    path = folder / _REPLICA_ID_FILE
     ensure_private_file(path)
     if not path.read_bytes():
         write_private_file(path, f"{uuid.uuid4()}\n")
     return ReplicaId(path.read_text("utf-8").strip())
 
 
-def operator_token(folder: Path, given: str | None = None) -> str:
-    """Write a new token; done at every start."""
-    token = given or token_urlsafe(32)
-    path = token_in(folder)
+def renew_operator_token(folder: Path, preset_token: str | None = None) -> str:
+    """Write a new operator token, or ``preset_token``, into the data folder and return it. This is done at
+    every start.
+    """
+    token = preset_token or token_urlsafe(32)
+    path = get_operator_token_path(folder)
     remove_file(path)  # whoever has the old file open must not read the new token
     write_private_file(path, token)
     return token

@@ -1,46 +1,61 @@
-"""Removes from the environment what shells remove, and files for ``docker --env-file`` and systemd may keep."""
+"""Normalizes environment variables as a shell would have done: it removes quotes and expands ``~``.
+
+Files for ``docker --env-file`` and systemd may leave both in the values.
+"""
 
 from collections.abc import Mapping
 from pathlib import Path
 
-from bot.config.plain_text import unquoted
+from bot.config.plain_text import strip_quotes
 
-PATHS = frozenset(
+PATH_VARIABLES = frozenset(
     f"ECOS_{name}"
     for name in (
         *("PRIVATE_KEY_PATH", "DATA_DIR", "ECOSYSTEM", "CREW_PYTHON"),
         *("LLM_KEY_FILE", "LLM_RECORD", "LLM_REPLAY"),
     )
 )
-SECRET = "ECOS_WEBHOOK_SECRET"  # noqa: S105 the name of a variable
-"""Its quotes may belong to it: ``webhook_secrets`` takes it with and without them."""
+WEBHOOK_SECRET_VARIABLE = "ECOS_WEBHOOK_SECRET"  # noqa: S105 the name of a variable
+"""The variable with the webhook secret.
+
+Its quotes may be part of the secret, so ``parse_webhook_secrets`` accepts it with and without them.
+"""
 
 
-def as_given(environment: Mapping[str, str]) -> dict[str, str]:
-    """``environment`` without quotes around the values that ecos reads, and with the home folder in place of ``~``."""
-    return {name: _plain(name, value) for name, value in environment.items()}
+def normalize_environment(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return ``environment`` without quotes around the values that ecos reads, and with ``~`` expanded in its paths."""
+    return {name: _normalize_value(name, value) for name, value in environment.items()}
 
 
-def _plain(name: str, value: str) -> str:
-    if name in PATHS:
-        return _path(value)
-    ours = name.startswith("ECOS_") or name.endswith("_API_KEY")
-    return unquoted(value) if ours and name != SECRET else value
+def _normalize_value(name: str, value: str) -> str:
+    if name in PATH_VARIABLES:
+        return _normalize_path(value)
+    is_read_by_ecos = name.startswith("ECOS_") or name.endswith("_API_KEY")
+    return strip_quotes(value) if is_read_by_ecos and name != WEBHOOK_SECRET_VARIABLE else value
 
 
-def _path(value: str) -> str:
-    """As it is if it exists like that: an earlier ecos may have made the folder."""
-    plain = unquoted(value)
+def _normalize_path(value: str) -> str:
+    """Remove quotes from a path and expand ``~``, unless the path exists exactly as it is written.
+
+    An earlier version of ecos may have created a folder with that literal name.
+    """
+    unquoted_path = strip_quotes(value)
     try:
         if Path(value.strip()).exists():
             return value
-        return str(Path(plain).expanduser()) if plain.startswith("~") else plain
+        return (
+            str(Path(unquoted_path).expanduser())
+            if unquoted_path.startswith("~")
+            else unquoted_path
+        )
     except (OSError, ValueError, RuntimeError):  # It is not a path, or the user has no home folder.
         return value
 
 
-def webhook_secrets(environment: Mapping[str, str]) -> tuple[str, ...]:
-    """Each secret, and the same without quotes around it."""
-    text = environment.get(SECRET, "")
-    parts = [part.strip() for whole in (unquoted(text), text) for part in whole.split(",")]
-    return tuple(dict.fromkeys(one for part in parts for one in (unquoted(part), part) if one))
+def parse_webhook_secrets(environment: Mapping[str, str]) -> tuple[str, ...]:
+    """Return each of the comma-separated webhook secrets, both with and without any quotes around it."""
+    text = environment.get(WEBHOOK_SECRET_VARIABLE, "")
+    parts = [part.strip() for variant in (strip_quotes(text), text) for part in variant.split(",")]
+    return tuple(
+        dict.fromkeys(secret for part in parts for secret in (strip_quotes(part), part) if secret)
+    )

@@ -4,24 +4,27 @@ import re
 from ipaddress import ip_address
 from socket import inet_aton
 
-from bot.config.values import repeated
+from bot.config.values import quote_unless_secret
 from bot.errors import Misconfigured
 
 _HOST = re.compile(r"[\w.-]+")
 
 
-def host_address(name: str, text: str) -> str:
-    """A name is looked up only when ecos begins to listen."""
-    last = text.rpartition(".")[2]
+def validate_listen_host(name: str, text: str) -> str:
+    """Return ``text`` if it has the form of an IP address or a host name, and raise Misconfigured otherwise.
+
+    A host name is resolved only when ecos begins to listen.
+    """
+    last_label = text.rpartition(".")[2]
     try:
         if ":" in text:
             ip_address(text)
-        elif last.isdigit():
+        elif last_label.isdigit():
             inet_aton(text)
         elif not _HOST.fullmatch(text):
             raise ValueError
     except (OSError, ValueError):
         raise Misconfigured(
-            f"{name} is {repeated(text)}: give an address of this machine, such as 127.0.0.1, or 0.0.0.0 for all"
+            f"{name} is {quote_unless_secret(text)}: give an address of this machine, such as 127.0.0.1, or 0.0.0.0 for all"
         ) from None
     return text

@@ -8,9 +8,9 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
-from bot.config.folder import settings_in
+from bot.config.folder import get_settings_path
 from bot.config.plain_text import read_text
-from bot.config.variables import DATA_DIR
+from bot.config.variables import DEFAULT_DATA_DIR
 from bot.errors import Misconfigured
 from bot.system.files import replace_file
 from bot.system.places import get_state_folder
@@ -21,12 +21,12 @@ from bot.system.private_files import (
     write_private_file,
 )
 
-IN_RUN = "ECOS_IN_RUN"
-"""The runner sets this variable for all that it starts: the agent, the set-up and the tests."""
-_COME_FIRST = ("ECOS_DATA_DIR", "ECOS_URL", "ECOS_TOKEN")
+IN_AGENT_RUN_VARIABLE = "ECOS_IN_RUN"
+"""The variable that the runner sets for every process that it starts: the agent, the set-up and the tests."""
+_OVERRIDING_VARIABLES = ("ECOS_DATA_DIR", "ECOS_URL", "ECOS_TOKEN")
 
 
-def default_data_folder(environment: Mapping[str, str]) -> Path:
+def get_default_data_folder(environment: Mapping[str, str]) -> Path:
     """Return where ``ecos up`` keeps a new installation. Raises Misconfigured if the user has no home folder."""
     try:
         return get_state_folder(environment) / "ecos" / "data"
@@ -35,23 +35,29 @@ def default_data_folder(environment: Mapping[str, str]) -> Path:
 
 
 def remember_installation(environment: Mapping[str, str], data_dir: Path) -> bool:
-    """Make ``data_dir`` the installation that commands find, in place of an earlier one. Returns whether they do."""
-    if is_in_run(environment):
+    """Record ``data_dir`` as the installation that commands find, in place of an earlier one.
+
+    Returns whether commands now find an installation.
+    """
+    if is_in_agent_run(environment):
         return False
     try:
         record = _locate_record(environment)
         make_private_folder(record.parent)
-        fresh = record.with_name(f"{record.name}.{os.getpid()}.new")
-        write_private_file(fresh, f"{data_dir.resolve()}\n")
-        replace_file(fresh, record)
+        temporary_file = record.with_name(f"{record.name}.{os.getpid()}.new")
+        write_private_file(temporary_file, f"{data_dir.resolve()}\n")
+        replace_file(temporary_file, record)
     except (OSError, UnicodeError):
         return False
     return find_installation(environment) is not None
 
 
 def find_installation(environment: Mapping[str, str]) -> Path | None:
-    """Return the data folder that was remembered, if it still has its settings. What the runner starts finds none."""
-    if is_in_run(environment):
+    """Return the data folder that was remembered, if it still has its settings file.
+
+    A process that the runner started always gets None.
+    """
+    if is_in_agent_run(environment):
         return None
     try:
         record = _locate_record(environment)
@@ -59,29 +65,41 @@ def find_installation(environment: Mapping[str, str]) -> Path | None:
             return None
         folder = Path(read_text(record).strip())
         is_usable = (
-            folder.is_absolute() and has_trusted_owner(folder) and settings_in(folder).is_file()
+            folder.is_absolute()
+            and has_trusted_owner(folder)
+            and get_settings_path(folder).is_file()
         )
     except (OSError, ValueError):
         return None
     return folder if is_usable else None
 
 
-def with_installation(environment: Mapping[str, str]) -> Mapping[str, str]:
-    """Add the remembered installation to ``environment`` as ``ECOS_DATA_DIR``, unless something else comes first."""
-    if is_installation_overruled(environment) or os.path.lexists(DATA_DIR):
+def add_installation_to_environment(environment: Mapping[str, str]) -> Mapping[str, str]:
+    """Return ``environment`` with the remembered installation as ``ECOS_DATA_DIR``.
+
+    It is returned unchanged if a variable overrules the installation, or if the current folder has a data
+    folder.
+    """
+    if is_installation_overruled(environment) or os.path.lexists(DEFAULT_DATA_DIR):
         return environment
     folder = find_installation(environment)
     return environment if folder is None else {**environment, "ECOS_DATA_DIR": str(folder)}
 
 
 def is_installation_overruled(environment: Mapping[str, str]) -> bool:
-    """Whether a variable comes before the installation. Whoever has an ``ECOS_TOKEN`` is not the operator."""
-    return any(environment.get(name, "").strip() for name in _COME_FIRST)
+    """Return whether a variable is set that takes precedence over the remembered installation.
+
+    ``ECOS_TOKEN`` is among them, since whoever has such a token is not the operator.
+    """
+    return any(environment.get(name, "").strip() for name in _OVERRIDING_VARIABLES)
 
 
-def is_in_run(environment: Mapping[str, str]) -> bool:
-    """Whether the runner started this process. Tox and MCP clients drop variables, so a workspace counts too."""
-    if IN_RUN in environment:
+def is_in_agent_run(environment: Mapping[str, str]) -> bool:
+    """Return whether the runner started this process, directly or through an agent.
+
+    Tox and MCP clients drop variables, so a current folder inside a runner's workspace counts too.
+    """
+    if IN_AGENT_RUN_VARIABLE in environment:
         return True
     try:
         parents = Path.cwd().parents
@@ -91,8 +109,10 @@ def is_in_run(environment: Mapping[str, str]) -> bool:
 
 
 def _locate_record(environment: Mapping[str, str]) -> Path:
+    """Return the path of the file in which the installation's data folder is remembered."""
     return get_state_folder(environment) / "ecos" / "installation"
 
 
 def _is_protected(path: Path) -> bool:
+    """Return whether ``path`` belongs to this user and no other user may write to it."""
     return has_trusted_owner(path) and not is_writable_by_others(path)

@@ -1,4 +1,7 @@
-"""Reads the file of one member of a PBFT group. It lists all members, and never changes but for addresses."""
+"""Reads the configuration file of one member of a PBFT group.
+
+The file lists all members, and nothing in it ever changes except for addresses.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -6,16 +9,22 @@ from hashlib import sha256
 from pathlib import Path
 
 from bot.config.document import Entry, read_document
-from bot.config.group import GroupFile, address_in, like, read_group_file, rows_of
+from bot.config.group import (
+    GroupFile,
+    parse_address_entry,
+    parse_mapping_with_keys,
+    read_group_file,
+    require_pattern,
+)
 from bot.consensus.quorum import NodeId
 from bot.vocabulary import Index
 
 EXECUTOR_NAME = "executor"
-PREFIX = "pbft-"
-"""Begins the name of each such group."""
-FIXED = "a PBFT group has fixed members: to change them, make a new group from a backup (docs/machines.md#pbft)"
-_KEY = "[0-9a-f]{64}"
-_KEYS = (
+PBFT_GROUP_PREFIX = "pbft-"
+"""The prefix of the name of every PBFT group."""
+FIXED_MEMBERS_MESSAGE = "a PBFT group has fixed members: to change them, make a new group from a backup (docs/machines.md#pbft)"
+_HEX_32_BYTES = "[0-9a-f]{64}"
+_REQUIRED_KEYS = (
     "group",
     "name",
     "certificate",
@@ -28,7 +37,9 @@ _KEYS = (
 
 
 @dataclass(frozen=True, slots=True)
-class Party:
+class PbftMember:
+    """The name, address and public key of one member of a PBFT group."""
+
     name: str
     address: str
     public_key: bytes
@@ -36,73 +47,86 @@ class Party:
 
 @dataclass(frozen=True, slots=True)
 class PbftFile:
-    """``members``: by id, so the executor is first. ``key``: this member's, for signatures.
-
-    All start with the same log of ``founded`` entries, of which the last has the hash ``founded_hash``.
-    """
+    """The contents of the configuration file of one member of a PBFT group."""
 
     group: str
     me: NodeId
     certificate: Path
     key: bytes = field(repr=False)
+    """This member's private key for signatures."""
     listen: tuple[str, int]
     founded: Index
+    """The number of entries in the log with which all members start."""
     founded_hash: bytes
-    members: tuple[Party, ...]
+    """The hash of the last entry of the log with which all members start."""
+    members: tuple[PbftMember, ...]
+    """All members in the order of their ids, so the executor is first."""
 
     @property
     def name(self) -> str:
         return self.members[self.me].name
 
     @property
-    def executes(self) -> bool:
+    def is_executor(self) -> bool:
         from bot.consensus.pbft.committee import EXECUTOR  # noqa: PLC0415 only a PBFT member loads it
 
         return self.me == EXECUTOR
 
 
-def group_name(members: Sequence[Party], founded: int, founded_hash: bytes) -> str:
-    """Each signature covers it. So members whose files differ in one of these cannot work together."""
-    lines = (f"{one.name} {one.public_key.hex()}" for one in members)
+def compute_group_name(members: Sequence[PbftMember], founded: int, founded_hash: bytes) -> str:
+    """Compute the name of a PBFT group as a hash of its members' names and keys and of its initial log.
+
+    Every signature covers this name, so members whose files differ in any of these cannot work together.
+    """
+    lines = (f"{member.name} {member.public_key.hex()}" for member in members)
     text = "\n".join((*lines, f"{founded} {founded_hash.hex()}"))
-    return PREFIX + sha256(text.encode()).hexdigest()[:32]
+    return PBFT_GROUP_PREFIX + sha256(text.encode()).hexdigest()[:32]
 
 
-def pbft_name(owner: object) -> str | None:
-    """The member's name, if the ``owner`` of a ledger is in a PBFT group."""
-    name, found, _ = str(owner).partition(f" of {PREFIX}")
-    return name if found else None
+def extract_pbft_member_name(owner: object) -> str | None:
+    """Return the member's name if the ``owner`` of a ledger is in a PBFT group, and None otherwise."""
+    name, separator, _ = str(owner).partition(f" of {PBFT_GROUP_PREFIX}")
+    return name if separator else None
 
 
 def read_member_file(path: Path) -> GroupFile | PbftFile:
-    """Of any kind of group. Raises Misconfigured."""
+    """Read the configuration file of a member of any kind of group, PBFT or not. Raises Misconfigured."""
     document = read_document(path)
     if (
         not isinstance(document.value, dict)
         or not {"members", "signing_key"} & document.value.keys()
     ):
         return read_group_file(path)
-    rows = rows_of(document, _KEYS, ())
-    members = tuple(map(_party, rows["members"].rows("[{name: a, address: …, public_key: …}]")))
-    founded = Index(int(like(rows["founded"], "[0-9]{1,18}")))
-    founded_hash = bytes.fromhex(like(rows["founded_hash"], _KEY))
-    if rows["group"].value != group_name(members, founded, founded_hash):
-        raise rows["group"].mistake(
+    entries = parse_mapping_with_keys(document, _REQUIRED_KEYS, ())
+    members = tuple(
+        map(_parse_member, entries["members"].iter_list("[{name: a, address: …, public_key: …}]"))
+    )
+    founded = Index(int(require_pattern(entries["founded"], "[0-9]{1,18}")))
+    founded_hash = bytes.fromhex(require_pattern(entries["founded_hash"], _HEX_32_BYTES))
+    if entries["group"].value != compute_group_name(members, founded, founded_hash):
+        raise entries["group"].build_mistake(
             "does not fit the rest of this file: undo the edit; only addresses may be changed"
         )
-    key = bytes.fromhex(like(rows["signing_key"], _KEY))
+    key = bytes.fromhex(require_pattern(entries["signing_key"], _HEX_32_BYTES))
     from bot.consensus.pbft.ed25519 import public_key  # noqa: PLC0415 only a PBFT member loads it
 
-    own = (rows["name"].value, public_key(key))
-    me = next((nth for nth, one in enumerate(members) if (one.name, one.public_key) == own), None)
-    if me is None:
-        raise rows["signing_key"].mistake("is not that of this member: use its own file")
-    certificate = path.parent / rows["certificate"].text()
-    listen = address_in(rows["listen"])
-    group = rows["group"].text()
+    own_identity = (entries["name"].value, public_key(key))
+    own_id = next(
+        (
+            member_id
+            for member_id, member in enumerate(members)
+            if (member.name, member.public_key) == own_identity
+        ),
+        None,
+    )
+    if own_id is None:
+        raise entries["signing_key"].build_mistake("is not that of this member: use its own file")
+    certificate = path.parent / entries["certificate"].parse_name()
+    listen = parse_address_entry(entries["listen"])
+    group = entries["group"].parse_name()
     return PbftFile(
         group=group,
-        me=NodeId(me),
+        me=NodeId(own_id),
         certificate=certificate,
         key=key,
         listen=listen,
@@ -112,8 +136,8 @@ def read_member_file(path: Path) -> GroupFile | PbftFile:
     )
 
 
-def _party(entry: Entry) -> Party:
-    rows = rows_of(entry, ("name", "address", "public_key"), ())
-    address_in(rows["address"])
-    key = bytes.fromhex(like(rows["public_key"], _KEY))
-    return Party(rows["name"].text(), str(rows["address"].value).strip(), key)
+def _parse_member(entry: Entry) -> PbftMember:
+    entries = parse_mapping_with_keys(entry, ("name", "address", "public_key"), ())
+    parse_address_entry(entries["address"])
+    key = bytes.fromhex(require_pattern(entries["public_key"], _HEX_32_BYTES))
+    return PbftMember(entries["name"].parse_name(), str(entries["address"].value).strip(), key)

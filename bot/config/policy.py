@@ -1,4 +1,4 @@
-"""``ecosystem.yml``: the policy of an ecosystem, checked before it may enter the log.
+"""Parses ``ecosystem.yml``, the policy of an ecosystem, and validates it before it may enter the log.
 
 Unknown and duplicate keys are refused: if a ``trust`` were silently ignored, that would be noticed too late.
 """
@@ -8,11 +8,11 @@ from collections.abc import Callable, Iterator, Sequence
 from hashlib import sha256
 from pathlib import Path
 
-from bot.config.agent_rules import agent_rules_in
-from bot.config.agents import agents_in, profiles_in
-from bot.config.document import Entry, Mistakes, read_document
-from bot.config.file_keys import FileKeys, known_key
-from bot.config.values import quoted
+from bot.config.agent_rules import parse_agent_rules
+from bot.config.agents import parse_agents, parse_profiles
+from bot.config.document import ConfigMistakes, Entry, read_document
+from bot.config.file_keys import ConfigFileReader, require_known_key
+from bot.config.values import quote_for_error
 from bot.errors import Misconfigured
 from bot.record import codec
 from bot.record.policy import (
@@ -25,56 +25,56 @@ from bot.record.policy import (
 )
 from bot.vocabulary import Language, RepoName
 
-_GROUPS = "[[gerivdb/Vault, gerivdb/WAZAA]]"
-_PATTERN = re.compile(r"(?:[\w*?-]{1,39}/)?[\w.*?-]{1,100}", re.ASCII)
+_GROUPS_EXAMPLE = "[[gerivdb/Vault, gerivdb/WAZAA]]"
+_REPOSITORY_PATTERN = re.compile(r"(?:[\w*?-]{1,39}/)?[\w.*?-]{1,100}", re.ASCII)
 _TOPIC = re.compile(r"[a-z0-9][a-z0-9-]{0,49}")
-_SELECT = ("names", "topics", "exclude", "forks", "archived")
-NAMED = 5
-"""Master issues that a warning names."""
+_SELECT_KEYS = ("names", "topics", "exclude", "forks", "archived")
+MAX_MASTERS_IN_WARNING = 5
+"""The largest number of master issues that one warning names."""
 
 
 def read_policy(path: Path) -> Policy:
-    """The policy in the file at ``path``. Raises Misconfigured, which says where the error is and how to fix it."""
+    """Read the policy file at ``path``. Raises Misconfigured, which says where the error is and how to fix it."""
     try:
-        return policy_in(read_document(path))
+        return parse_policy(read_document(path))
     except Misconfigured as error:
         raise Misconfigured(f"ECOS_ECOSYSTEM: {error}") from None
 
 
-def policy_in(document: Entry) -> Policy:
-    """The policy in a YAML file, or in a part of one. Raises Mistakes."""
-    keys = FileKeys(document, FileKind.SERVER)
-    owners = keys.names("owners")
-    agents = agents_in(keys)
+def parse_policy(document: Entry) -> Policy:
+    """Parse the policy from a YAML document, or from a part of one. Raises ConfigMistakes."""
+    reader = ConfigFileReader(document, FileKind.SERVER)
+    owners = reader.parse_names("owners")
+    agents = parse_agents(reader)
     policy = Policy(
         owners=owners,
-        aliases=keys.aliases(),
-        masters=keys.masters(),
-        words=keys.words(),
-        trust=tuple(_groups(keys, "trust")),
-        share_code=tuple(_groups(keys, "share_code")),
-        trust_same_readers=bool(keys.flag("trust_same_readers")),
-        merge=bool(keys.flag("merge")),
-        blocked_label=keys.blocked_label(),
-        language=keys.language() or Language.ENGLISH,
-        adopted=tuple(_adopted(keys, owners)),
-        checks=keys.levels(),
-        propose_updates=keys.flag("propose_updates") is not False,
-        hold_labels=keys.hold_labels(),
-        notify_when_free=bool(keys.flag("notify_when_free")),
-        close_issues=bool(keys.flag("close_issues")),
+        aliases=reader.parse_aliases(),
+        masters=reader.parse_master_issues(),
+        words=reader.parse_relation_words(),
+        trust=tuple(_parse_repository_groups(reader, "trust")),
+        share_code=tuple(_parse_repository_groups(reader, "share_code")),
+        trust_same_readers=bool(reader.parse_flag("trust_same_readers")),
+        merge=bool(reader.parse_flag("merge")),
+        blocked_label=reader.parse_blocked_label(),
+        language=reader.parse_language() or Language.ENGLISH,
+        adopted=tuple(_parse_adopted_owners(reader, owners)),
+        checks=reader.parse_check_levels(),
+        propose_updates=reader.parse_flag("propose_updates") is not False,
+        hold_labels=reader.parse_hold_labels(),
+        notify_when_free=bool(reader.parse_flag("notify_when_free")),
+        close_issues=bool(reader.parse_flag("close_issues")),
         agents=agents,
-        profiles=profiles_in(keys, agents),
-        selection=_selection(keys),
-        agent_rules=agent_rules_in(keys),
+        profiles=parse_profiles(reader, agents),
+        selection=_parse_selection(reader),
+        agent_rules=parse_agent_rules(reader),
     )
-    if keys.mistakes:
-        raise Mistakes(keys.mistakes)
+    if reader.mistakes:
+        raise ConfigMistakes(reader.mistakes)
     return policy
 
 
-def doubts(policy: Policy) -> Iterator[str]:
-    """What is allowed, but hardly meant; each with what to do."""
+def find_policy_warnings(policy: Policy) -> Iterator[str]:
+    """Yield a warning, with advice, for each setting of ``policy`` that is allowed but probably not intended."""
     owners = {owner.casefold() for owner in policy.owners}
     if not owners:
         yield "it lists no `owners`, so ecos serves the owner of the first installation alone: list them"
@@ -93,8 +93,8 @@ def doubts(policy: Policy) -> Iterator[str]:
                 yield f"{repo} of the agent {agent.name} belongs to none of its owners: list {repo.owner} there, too"
 
 
-def check_change(before: Policy, after: Policy) -> None:
-    """Raise Misconfigured if the file of a running ecos was emptied, which is hardly meant."""
+def refuse_emptied_policy(before: Policy, after: Policy) -> None:
+    """Raise Misconfigured if the policy file of a running ecos was emptied, which is probably not intended."""
     if after == Policy() != before:
         raise Misconfigured(
             "ECOS_ECOSYSTEM: the file is empty now, so ecos would delete its roll-ups and labels: restore it, or "
@@ -102,20 +102,22 @@ def check_change(before: Policy, after: Policy) -> None:
         )
 
 
-def losses(before: Policy, after: Policy) -> Iterator[str]:
-    """What ecos deletes on GitHub when ``after`` takes the place of ``before``."""
+def describe_policy_deletions(before: Policy, after: Policy) -> Iterator[str]:
+    """Yield a warning for each thing that ecos deletes on GitHub when the policy ``after`` replaces ``before``."""
     masters = [ref for ref in before.masters if ref not in after.masters]
     if masters:
-        names = ", ".join(map(str, masters[:NAMED])) + (", …" if len(masters) > NAMED else "")
+        names = ", ".join(map(str, masters[:MAX_MASTERS_IN_WARNING])) + (
+            ", …" if len(masters) > MAX_MASTERS_IN_WARNING else ""
+        )
         yield f"`master_issues` lacks {names} now: ecos deletes the roll-ups there"
     for owner in before.adopted:
         if owner not in after.adopted:
             yield f"`adopted` lacks {owner} now: unless somebody wrote `/ecos adopt`, ecos deletes what it keeps there"
     if before.blocked_label and before.blocked_label != after.blocked_label:
-        yield f"`blocked_label` was {quoted(before.blocked_label)}: ecos takes that label off"
+        yield f"`blocked_label` was {quote_for_error(before.blocked_label)}: ecos takes that label off"
 
 
-_LATER_KEYS = (
+_DEFAULTS_OMITTED_FROM_HASH = (
     *(b'"profiles":[]', b'"propose_updates":true'),
     *(b'"hold_labels":null', b'"notify_when_free":false', b'"close_issues":false'),
     b'"selection":null',
@@ -124,92 +126,118 @@ _LATER_KEYS = (
     b'"merge":false',
     b'"agent_rules":' + codec.dump(AgentRules()),
 )
-"""With their defaults they are left out of the hash, so that older files keep theirs."""
+"""The keys that were added to the policy later, serialized with their defaults.
+
+They are left out of the hash, so that older files keep their hashes.
+"""
 
 
-def policy_hash(policy: Policy) -> str:
-    """Identifies a policy in the log and in every decision that followed it."""
-    written = codec.dump(policy)
-    for unused in _LATER_KEYS:
-        written = written.replace(b"," + unused, b"")
-    return sha256(written).hexdigest()
+def compute_policy_hash(policy: Policy) -> str:
+    """Return the hash that identifies ``policy`` in the log and in every decision that followed it."""
+    serialized = codec.dump(policy)
+    for default_pair in _DEFAULTS_OMITTED_FROM_HASH:
+        serialized = serialized.replace(b"," + default_pair, b"")
+    return sha256(serialized).hexdigest()
 
 
-def pattern_of(text: str) -> str:
-    """A pattern for names of repositories. Raises Misconfigured."""
-    if not _PATTERN.fullmatch(text):
+def parse_repository_pattern(text: str) -> str:
+    """Validate a wildcard pattern for names of repositories, and return it in lower case. Raises Misconfigured."""
+    if not _REPOSITORY_PATTERN.fullmatch(text):
         raise Misconfigured(
-            f'{quoted(text)} is no pattern: write name or owner/name, with * and ? as wildcards, such as "api-*"'
+            f'{quote_for_error(text)} is no pattern: write name or owner/name, with * and ? as wildcards, such as "api-*"'
         )
     return text.lower()
 
 
-def topic_of(text: str) -> str:
-    """Raises Misconfigured."""
+def parse_topic(text: str) -> str:
+    """Validate the name of a GitHub topic, and return it in lower case. Raises Misconfigured."""
     if not _TOPIC.fullmatch(text.lower()):
         raise Misconfigured(
-            f"{quoted(text)} is no topic: on GitHub, one has letters, digits and hyphens, at most 50"
+            f"{quote_for_error(text)} is no topic: on GitHub, one has letters, digits and hyphens, at most 50"
         )
     return text.lower()
 
 
-def _selection(keys: FileKeys) -> RepositorySelection | None:
-    written = keys.table["select"]
-    if written.value is None:
+def _parse_selection(reader: ConfigFileReader) -> RepositorySelection | None:
+    """Parse ``select``, which says which repositories ecos serves. Return None if it is not set."""
+    entry = reader.table["select"]
+    if entry.value is None:
         return None
-    parts = {key: Entry(None, written.source, key) for key in _SELECT}
-    with keys.caught():
-        for key, value in written.named('{names: ["api-*"], topics: [backend]}'):
-            with keys.caught():
-                parts[known_key(key, value, _SELECT)] = value
+    entry_by_key = {key: Entry(None, entry.source, key) for key in _SELECT_KEYS}
+    with reader.collect_mistake():
+        for key, value in entry.iter_mapping('{names: ["api-*"], topics: [backend]}'):
+            with reader.collect_mistake():
+                entry_by_key[require_known_key(key, value, _SELECT_KEYS)] = value
 
-    def flag(key: str) -> bool:
-        with keys.caught():
-            if parts[key].value is not None:
-                return parts[key].flag()
+    def parse_flag(key: str) -> bool:
+        with reader.collect_mistake():
+            if entry_by_key[key].value is not None:
+                return entry_by_key[key].parse_boolean()
         return False
 
     return RepositorySelection(
-        tuple(_words(keys, parts["names"], pattern_of, '["api-*", acme/web]')),
-        tuple(_words(keys, parts["topics"], topic_of, "[backend]")),
-        tuple(_words(keys, parts["exclude"], pattern_of, '["*-old"]')),
-        forks=flag("forks"),
-        archived=flag("archived"),
+        tuple(
+            _parse_string_list(
+                reader, entry_by_key["names"], parse_repository_pattern, '["api-*", acme/web]'
+            )
+        ),
+        tuple(_parse_string_list(reader, entry_by_key["topics"], parse_topic, "[backend]")),
+        tuple(
+            _parse_string_list(
+                reader, entry_by_key["exclude"], parse_repository_pattern, '["*-old"]'
+            )
+        ),
+        forks=parse_flag("forks"),
+        archived=parse_flag("archived"),
     )
 
 
-def _words(keys: FileKeys, rows: Entry, read: Callable[[str], str], such_as: str) -> Iterator[str]:
-    with keys.caught():
-        for row in rows.rows(such_as):
-            with keys.caught():
-                text = row.text()
+def _parse_string_list(
+    reader: ConfigFileReader, entry: Entry, parse_value: Callable[[str], str], example: str
+) -> Iterator[str]:
+    """Yield each element of the list ``entry`` as parsed by ``parse_value``, and collect mistakes in ``reader``."""
+    with reader.collect_mistake():
+        for element in entry.iter_list(example):
+            with reader.collect_mistake():
+                text = element.parse_name()
                 try:
-                    yield read(text)
+                    yield parse_value(text)
                 except Misconfigured as error:
-                    raise row.mistake(str(error)) from None
+                    raise element.build_mistake(str(error)) from None
 
 
-def _group(group: Entry, keys: FileKeys, key: str) -> tuple[RepoName, ...]:
+def _parse_repository_group(
+    group: Entry, reader: ConfigFileReader, key: str
+) -> tuple[RepoName, ...]:
     if isinstance(group.value, str):
-        raise group.mistake(
-            f"{quoted(group.value)} is not a group: {key} is a list of groups, such as {_GROUPS}"
+        raise group.build_mistake(
+            f"{quote_for_error(group.value)} is not a group: {key} is a list of groups, such as {_GROUPS_EXAMPLE}"
         )
-    return tuple(keys.repository(one.text(), one) for one in group.rows(_GROUPS))
+    return tuple(
+        reader.parse_repository(entry.parse_name(), entry)
+        for entry in group.iter_list(_GROUPS_EXAMPLE)
+    )
 
 
-def _groups(keys: FileKeys, key: str) -> Iterator[tuple[RepoName, ...]]:
-    with keys.caught():
-        for group in keys.table[key].rows(_GROUPS):
-            with keys.caught():
-                yield _group(group, keys, key)
+def _parse_repository_groups(reader: ConfigFileReader, key: str) -> Iterator[tuple[RepoName, ...]]:
+    with reader.collect_mistake():
+        for group in reader.table[key].iter_list(_GROUPS_EXAMPLE):
+            with reader.collect_mistake():
+                yield _parse_repository_group(group, reader, key)
 
 
-def _adopted(keys: FileKeys, owners: Sequence[str]) -> Iterator[str]:
-    """Without ``owners``, the owner of the first installation counts, who is not known yet."""
-    listed = {owner.casefold() for owner in owners}
-    with keys.caught():
-        for one in keys.table["adopted"].rows("[gerivdb]"):
-            with keys.caught():
-                if listed and one.text().casefold() not in listed:
-                    raise one.mistake(f"{one.text()!r} is not among the owners: list it there, too")
-                yield one.text()
+def _parse_adopted_owners(reader: ConfigFileReader, owners: Sequence[str]) -> Iterator[str]:
+    """Yield the owners under ``adopted``, each of which must be among ``owners``.
+
+    If ``owners`` is empty, any name is accepted: ecos then serves the owner of the first installation, who is
+    not known yet.
+    """
+    listed_owners = {owner.casefold() for owner in owners}
+    with reader.collect_mistake():
+        for entry in reader.table["adopted"].iter_list("[gerivdb]"):
+            with reader.collect_mistake():
+                if listed_owners and entry.parse_name().casefold() not in listed_owners:
+                    raise entry.build_mistake(
+                        f"{entry.parse_name()!r} is not among the owners: list it there, too"
+                    )
+                yield entry.parse_name()

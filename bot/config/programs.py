@@ -1,4 +1,7 @@
-"""Asks ``git`` and ``gh``, which may be missing. The current folder may be a checkout that somebody else wrote."""
+"""Runs ``git`` and ``gh``, which may be missing, to read their output.
+
+The current folder is not trusted, since it may be a checkout that somebody else wrote.
+"""
 
 import subprocess
 from pathlib import Path
@@ -6,41 +9,47 @@ from pathlib import Path
 from bot.errors import Misconfigured
 from bot.system.places import find_program
 
-TIMEOUT = 30
-"""Seconds; ``gh`` may wait for a keyring."""
+PROGRAM_TIMEOUT_SECONDS = 30
+"""How long a program may run. It is generous because ``gh`` may wait for a keyring."""
 
 
-def output_of(program: str, *arguments: str, folder: Path | None = None) -> str | None:
-    """``None`` if the program is missing or fails. One in the current folder is never run."""
-    found = find_program(program)
-    if found is None:
+def read_program_output(program: str, *arguments: str, folder: Path | None = None) -> str | None:
+    """Run ``program`` and return its standard output, or None if it is missing or fails.
+
+    A program in the current folder is never run.
+    """
+    executable = find_program(program)
+    if executable is None:
         return None
     try:
-        done = subprocess.run(  # noqa: S603 no shell, and no argument comes from a file
-            (found, *arguments),
+        process = subprocess.run(  # noqa: S603 no shell, and no argument comes from a file
+            (executable, *arguments),
             cwd=folder,
             stdin=subprocess.DEVNULL,
             capture_output=True,
-            timeout=TIMEOUT,
+            timeout=PROGRAM_TIMEOUT_SECONDS,
             check=True,
         )
     except (OSError, subprocess.SubprocessError):
         return None
-    return done.stdout.decode(errors="replace").strip()
+    return process.stdout.decode(errors="replace").strip()
 
 
-def refuse_tracked(folder: Path) -> None:
-    """Raise Misconfigured if git tracks a file in the data folder: it came with the checkout, or will leave with it."""
-    if folder.exists() and any(map(_is_tracked, {folder.absolute(), folder.resolve()})):
+def refuse_git_tracked_folder(folder: Path) -> None:
+    """Raise Misconfigured if git tracks a file in the data folder.
+
+    Such a file either came with the checkout or will be passed on with it.
+    """
+    if folder.exists() and any(map(_is_tracked_by_git, {folder.absolute(), folder.resolve()})):
         raise Misconfigured(
             f"git tracks the data folder {folder}, so anybody may have written it: name another one in "
             f"ECOS_DATA_DIR, or if it is yours, run `git rm -r --cached {folder}`"
         )
 
 
-def _is_tracked(path: Path) -> bool:
-    """Without regard to case, which some file systems ignore."""
-    if not any((one / ".git").exists() for one in path.parents):
+def _is_tracked_by_git(path: Path) -> bool:
+    """Return whether git tracks ``path`` or a file below it. Case is ignored, as some file systems ignore it."""
+    if not any((parent / ".git").exists() for parent in path.parents):
         return False
-    listing = ("-c", "core.fsmonitor=false", "ls-files", "--", f":(literal,icase){path.name}")
-    return bool(output_of("git", *listing, folder=path.parent))
+    git_arguments = ("-c", "core.fsmonitor=false", "ls-files", "--", f":(literal,icase){path.name}")
+    return bool(read_program_output("git", *git_arguments, folder=path.parent))

@@ -1,81 +1,100 @@
-"""The configuration files in repositories: ``ecosystem.yml`` of an owner, and ``.github/ecos.yml`` of a repository."""
+"""Parses the configuration files in repositories: an owner's ``ecosystem.yml`` and a repository's
+``.github/ecos.yml``.
+"""
 
 from collections.abc import Sequence
 
-from bot.config.document import Entry, Mistake, parse_document
-from bot.config.file_keys import NOWHERE, FileKeys
-from bot.config.plain_text import NotText, decoded
+from bot.config.document import ConfigMistake, Entry, parse_document
+from bot.config.file_keys import NO_REPOSITORY, ConfigFileReader
+from bot.config.plain_text import NotTextError, decode_text
 from bot.frozen import dataclass
 from bot.record import codec
 from bot.record.policy import CONFIG_FILE_PATHS, Alias, ConfigFile, FileKind, FileSettings
 from bot.vocabulary import RepoName
 
-LONGEST = 32_000
-"""Bytes of a file, so that reading it holds up nothing else."""
-MOST_SETTINGS = 100_000
-"""Bytes of its settings in the log, below the limit of an entry."""
-LINES = 20
-"""Lines with mistakes that are remembered."""
+MAX_CONFIG_FILE_BYTES = 32_000
+"""The largest size of a configuration file, so that parsing it holds up nothing else."""
+MAX_SETTINGS_BYTES = 100_000
+"""The largest size of a file's settings in the log. It is below the size limit of a log entry."""
+MAX_MISTAKE_LINES = 20
+"""The largest number of lines with mistakes that are remembered for one file."""
 
 
 @dataclass(frozen=True, slots=True)
-class FileRead:
-    """``mistakes``: all of them, by line. ``doubts``: about what has no effect."""
+class ParsedConfigFile:
+    """The result of parsing a configuration file: its settings, mistakes and warnings."""
 
     settings: FileSettings = FileSettings()
-    mistakes: tuple[Mistake, ...] = ()
-    doubts: tuple[Mistake, ...] = ()
+    mistakes: tuple[ConfigMistake, ...] = ()
+    """All mistakes in the file, sorted by line."""
+    doubts: tuple[ConfigMistake, ...] = ()
+    """Warnings about settings that have no effect."""
 
 
-def read_file(
-    data: bytes, kind: FileKind, home: RepoName = NOWHERE, taken: Sequence[Alias] = ()
-) -> FileRead:
-    """Read a file in the repository ``home``. ``taken``: the short names of the files that come first."""
+def parse_config_file(
+    data: bytes,
+    kind: FileKind,
+    own_repository: RepoName = NO_REPOSITORY,
+    earlier_aliases: Sequence[Alias] = (),
+) -> ParsedConfigFile:
+    """Parse ``data``, the contents of a configuration file in ``own_repository``. Mistakes are returned, not raised.
+
+    ``earlier_aliases`` are the short names from the files that take precedence.
+    """
     try:
-        document = _document(data, CONFIG_FILE_PATHS[kind])
-    except Mistake as mistake:
-        return FileRead(mistakes=(mistake,))
-    keys = FileKeys(document, kind, home)
+        document = _parse_untrusted_document(data, CONFIG_FILE_PATHS[kind])
+    except ConfigMistake as mistake:
+        return ParsedConfigFile(mistakes=(mistake,))
+    reader = ConfigFileReader(document, kind, own_repository)
     settings = FileSettings(
-        aliases=keys.aliases(taken),
-        masters=keys.masters(),
-        words=keys.words(),
-        blocked_label=keys.blocked_label(),
-        language=keys.language(),
-        checks=keys.levels(),
-        propose_updates=keys.flag("propose_updates"),
-        hold_labels=keys.hold_labels(),
-        notify_when_free=keys.flag("notify_when_free"),
-        close_issues=keys.flag("close_issues"),
+        aliases=reader.parse_aliases(earlier_aliases),
+        masters=reader.parse_master_issues(),
+        words=reader.parse_relation_words(),
+        blocked_label=reader.parse_blocked_label(),
+        language=reader.parse_language(),
+        checks=reader.parse_check_levels(),
+        propose_updates=reader.parse_flag("propose_updates"),
+        hold_labels=reader.parse_hold_labels(),
+        notify_when_free=reader.parse_flag("notify_when_free"),
+        close_issues=reader.parse_flag("close_issues"),
     )
-    if not keys.mistakes and len(codec.dump(settings)) > MOST_SETTINGS:
-        keys.mistakes.append(
-            _whole(CONFIG_FILE_PATHS[kind], "it has too many names: keep those that people use")
+    if not reader.mistakes and len(codec.dump(settings)) > MAX_SETTINGS_BYTES:
+        reader.mistakes.append(
+            _build_file_mistake(
+                CONFIG_FILE_PATHS[kind], "it has too many names: keep those that people use"
+            )
         )
-    mistakes = tuple(sorted(keys.mistakes, key=lambda one: one.line))
-    return FileRead(settings, mistakes, tuple(keys.doubts))
+    mistakes = tuple(sorted(reader.mistakes, key=lambda mistake: mistake.line))
+    return ParsedConfigFile(settings, mistakes, tuple(reader.doubts))
 
 
-def config_file(
-    data: bytes, kind: FileKind, home: RepoName, known: ConfigFile | None
+def build_config_file_record(
+    data: bytes, kind: FileKind, own_repository: RepoName, previous: ConfigFile | None
 ) -> ConfigFile:
-    """The file as ``known`` continues: with mistakes, the settings of its last version without any stay in force."""
-    read = read_file(data, kind, home)
-    if not read.mistakes:
-        return ConfigFile(read.settings)
-    wrong = sorted({mistake.line for mistake in read.mistakes})
-    return ConfigFile(known.settings if known else FileSettings(), tuple(wrong[:LINES]))
+    """Return the record of a configuration file whose contents are now ``data``, given its ``previous`` record.
+
+    If the file has mistakes, the settings of its last version without any stay in force.
+    """
+    parsed = parse_config_file(data, kind, own_repository)
+    if not parsed.mistakes:
+        return ConfigFile(parsed.settings)
+    mistake_lines = sorted({mistake.line for mistake in parsed.mistakes})
+    return ConfigFile(
+        previous.settings if previous else FileSettings(), tuple(mistake_lines[:MAX_MISTAKE_LINES])
+    )
 
 
-def _document(data: bytes, source: str) -> Entry:
-    if len(data) > LONGEST:
-        raise _whole(source, f"it is longer than {LONGEST:,} bytes: shorten it")
+def _parse_untrusted_document(data: bytes, source: str) -> Entry:
+    if len(data) > MAX_CONFIG_FILE_BYTES:
+        raise _build_file_mistake(
+            source, f"it is longer than {MAX_CONFIG_FILE_BYTES:,} bytes: shorten it"
+        )
     try:
-        return parse_document(decoded(data), source, whole=True)
-    except NotText as error:
-        raise Mistake(f"{source}: {error}", error.line, str(error)) from None
+        return parse_document(decode_text(data), source, forbid_aliases=True)
+    except NotTextError as error:
+        raise ConfigMistake(f"{source}: {error}", error.line, str(error)) from None
 
 
-def _whole(source: str, words: str) -> Mistake:
-    """A mistake of the whole file."""
-    return Mistake(f"{source}: {words}", 1, words)
+def _build_file_mistake(source: str, problem: str) -> ConfigMistake:
+    """Return a mistake that concerns the whole file. It is reported at line 1."""
+    return ConfigMistake(f"{source}: {problem}", 1, problem)

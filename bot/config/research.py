@@ -3,46 +3,54 @@
 import re
 from collections.abc import Mapping
 
-from bot.config.values import http_address, yes_or_no
+from bot.config.values import parse_yes_or_no, validate_http_url
 from bot.errors import Misconfigured
 from bot.frozen import dataclass
 
 ARXIV_API = "https://export.arxiv.org/api/query"
 CROSSREF_API = "https://api.crossref.org"
-STAND_INS = "/_stand-ins"
-"""Where the sandbox has its stand-ins."""
+STAND_INS_PATH = "/_stand-ins"
+"""The path under which the sandbox serves its simulated arXiv and Crossref."""
 
 
 @dataclass(frozen=True, slots=True)
 class ResearchSettings:
-    """``private``: references of issues that are not public may be sent too. ``timeout``: seconds for a request."""
+    """The addresses of arXiv and Crossref, and how `ecos research` may use them."""
 
     arxiv: str
     crossref: str
     mailto: str = ""
     private: bool = False
+    """Whether references from issues that are not public may be sent to these services too."""
     timeout: float = 20
+    """The timeout of one request, in seconds."""
 
     @property
-    def stand_ins(self) -> bool:
-        return STAND_INS in self.arxiv + self.crossref
+    def uses_stand_ins(self) -> bool:
+        """Whether one of the addresses is that of a simulated service in the sandbox."""
+        return STAND_INS_PATH in self.arxiv + self.crossref
 
 
-def stand_ins_at(sandbox: str) -> ResearchSettings:
-    return ResearchSettings(f"{sandbox}{STAND_INS}/arxiv", f"{sandbox}{STAND_INS}/crossref")
+def build_sandbox_research_settings(sandbox_url: str) -> ResearchSettings:
+    """Return settings that use the simulated arXiv and Crossref of the sandbox at ``sandbox_url``."""
+    return ResearchSettings(
+        f"{sandbox_url}{STAND_INS_PATH}/arxiv", f"{sandbox_url}{STAND_INS_PATH}/crossref"
+    )
 
 
-def read_research(text: Mapping[str, str]) -> ResearchSettings:
-    """Raises Misconfigured."""
-    mailto = text["ECOS_CROSSREF_MAILTO"]
-    private = text["ECOS_RESEARCH_PRIVATE"]
+def read_research_settings(variables: Mapping[str, str]) -> ResearchSettings:
+    """Parse the environment variables of `ecos research`. Raises Misconfigured."""
+    mailto = variables["ECOS_CROSSREF_MAILTO"]
+    private = variables["ECOS_RESEARCH_PRIVATE"]
     if mailto and not re.fullmatch(r"[\w.+'-]+@[\w.-]+", mailto, re.ASCII):
         raise Misconfigured(
             "ECOS_CROSSREF_MAILTO is no e-mail address: give one such as ops@example.org"
         )
     return ResearchSettings(
-        http_address("ECOS_ARXIV_URL", text["ECOS_ARXIV_URL"], ARXIV_API),
-        http_address("ECOS_CROSSREF_URL", text["ECOS_CROSSREF_URL"], CROSSREF_API).rstrip("/"),
+        validate_http_url("ECOS_ARXIV_URL", variables["ECOS_ARXIV_URL"], ARXIV_API),
+        validate_http_url("ECOS_CROSSREF_URL", variables["ECOS_CROSSREF_URL"], CROSSREF_API).rstrip(
+            "/"
+        ),
         mailto,
-        yes_or_no("ECOS_RESEARCH_PRIVATE", private),
+        parse_yes_or_no("ECOS_RESEARCH_PRIVATE", private),
     )

@@ -7,44 +7,53 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from bot.config.crews import read_crew_settings
-from bot.config.dashboard import DashboardSettings, read_dashboard
-from bot.config.folder import ledger_in
-from bot.config.given import SECRET, webhook_secrets
+from bot.config.dashboard import DashboardSettings, read_dashboard_settings
+from bot.config.folder import get_ledger_path
+from bot.config.given import WEBHOOK_SECRET_VARIABLE, parse_webhook_secrets
 from bot.config.group import GroupFile
-from bot.config.host import host_address
+from bot.config.host import validate_listen_host
 from bot.config.messaging import (
-    LOOPBACK,
+    LOOPBACK_HOSTS,
     QUEUES,
     McpSettings,
-    host_in,
-    local_queues,
-    read_mcp,
-    redis_url,
+    extract_host,
+    parse_local_queues,
+    parse_redis_url,
+    read_mcp_settings,
 )
 from bot.config.pbft import PbftFile
 from bot.config.policy import read_policy
-from bot.config.research import ResearchSettings, read_research
-from bot.config.values import Faults, http_address, key_file, whole_number, yes_or_no
-from bot.config.variables import GITHUB_API, KEY, KEY_PATH, VARIABLES, data_dir, texts_of
+from bot.config.research import ResearchSettings, read_research_settings
+from bot.config.values import (
+    SettingErrors,
+    parse_whole_number,
+    parse_yes_or_no,
+    read_key_file,
+    validate_http_url,
+)
+from bot.config.variables import (
+    GITHUB_API,
+    PRIVATE_KEY_PATH_VARIABLE,
+    PRIVATE_KEY_VARIABLE,
+    VARIABLES,
+    get_data_dir,
+    read_variables_with_defaults,
+)
 from bot.crews.settings import CrewSettings
 from bot.errors import Misconfigured
 from bot.github.app_auth import UserAuth
 from bot.record.policy import Policy
 
-_USUAL_PORT = {"https": 443, "http": 80}
-_ALIKE = 0.8
-"""How much of a name has to be right, so that ecos asks whether it is misspelt."""
-LARGEST_ID = 2**53 - 1
-"""GitHub's numbers are in JSON, in which larger ones are not exact."""
+_DEFAULT_PORT_BY_SCHEME = {"https": 443, "http": 80}
+_MISSPELLING_SIMILARITY = 0.8
+"""How similar an unknown variable's name must be to a known one for ecos to ask whether it is misspelt."""
+MAX_GITHUB_ID = 2**53 - 1
+"""The largest id that GitHub can have. Its numbers are sent in JSON, in which larger ones are not exact."""
 
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """Everything that a replica needs to start. ``policy`` and ``crews`` are ``None`` if it has none.
-
-    ``key_variable``: the variable that contained the private key. A replica of a ``pbft`` group has no such key.
-    ``poll``: no webhooks come. Then ``app_id`` may be 0, and ecos acts with the token of ``user``.
-    """
+    """All settings that a replica needs to start."""
 
     app_id: int
     private_key: str = field(repr=False)
@@ -54,9 +63,12 @@ class Settings:
     host: str
     port: int
     policy: Policy | None = None
+    """The contents of ``ecosystem.yml``, or None if the replica has no such file."""
     policy_file: Path | None = None
     crews: CrewSettings | None = None
-    key_variable: str = KEY
+    """The settings of crews, or None if the replica has no crews."""
+    key_variable: str = PRIVATE_KEY_VARIABLE
+    """The variable that contained the private key. A replica of a ``pbft`` group has no such key."""
     redis_url: str | None = field(default=None, repr=False)
     local_queues: tuple[str, ...] = QUEUES
     mcp: McpSettings = McpSettings()
@@ -65,40 +77,50 @@ class Settings:
     dashboard: DashboardSettings | None = None
     pbft: PbftFile | None = None
     poll: bool = False
+    """Whether ecos polls GitHub and gets no webhooks. Then ``app_id`` may be 0, and ecos acts with the token
+    of ``user``.
+    """
     user: UserAuth | None = field(default=None, repr=False)
 
     @property
-    def ledger(self) -> Path:
-        return ledger_in(self.data_dir)
+    def ledger_path(self) -> Path:
+        return get_ledger_path(self.data_dir)
 
     @property
     def github_host(self) -> str:
-        """The host of the pages that people see, as in their URLs: with its port only if they need one."""
+        """The host of GitHub's web pages, as in their URLs. It includes the port only if that is not the default."""
         parts = urlsplit(self.github_api_url)
         host = parts.hostname or ""
         if host == "api.github.com" or (host.startswith("api.") and host.endswith(".ghe.com")):
             host = host.removeprefix("api.")
         host = f"[{host}]" if ":" in host else host
-        plain = parts.port in (None, _USUAL_PORT.get(parts.scheme))
-        return host if plain else f"{host}:{parts.port}"
+        has_default_port = parts.port in (None, _DEFAULT_PORT_BY_SCHEME.get(parts.scheme))
+        return host if has_default_port else f"{host}:{parts.port}"
 
     @property
     def github_url(self) -> str:
-        return pages_url(self.github_host, self.github_api_url)
+        return build_github_web_url(self.github_host, self.github_api_url)
 
     @property
-    def pages(self) -> str:
-        """The base of links to items. GitHub's redirect host leaves no mark in the timeline of the linked item."""
+    def item_link_base_url(self) -> str:
+        """The base URL of links to items.
+
+        On github.com it is GitHub's redirect host, since links through it leave no mark in the timeline of
+        the linked item.
+        """
         return (
             "https://redirect.github.com" if self.github_host == "github.com" else self.github_url
         )
 
 
-def pages_url(host: str, api_url: str) -> str:
-    """The address of GitHub's pages on ``host``. It has the scheme of ``api_url`` if that is on the same host."""
+def build_github_web_url(host: str, api_url: str) -> str:
+    """Return the address of GitHub's web pages on ``host``.
+
+    It has the scheme of ``api_url`` if the API is on the same host.
+    """
     scheme, _, rest = api_url.partition("://")
-    if not rest or host_in(rest.partition("/")[0]) != host_in(host):
-        scheme = "http" if host_in(host) in LOOPBACK else "https"
+    if not rest or extract_host(rest.partition("/")[0]) != extract_host(host):
+        scheme = "http" if extract_host(host) in LOOPBACK_HOSTS else "https"
     return f"{scheme.lower()}://{host}"
 
 
@@ -110,116 +132,144 @@ def read_settings(
     complete: bool = True,
     pbft: PbftFile | None = None,
 ) -> Settings:
-    """Check all variables. Raises Misconfigured, with a line for each that is missing or wrong.
+    """Parse and validate all environment variables. Raises Misconfigured, with a line for each missing or wrong one.
 
-    ``check_key`` gets the private key and the name of its variable, ``check_folder`` the data folder; both may raise
-    Misconfigured too. Without ``complete``, only what is needed without GitHub is read, and the App may be missing.
+    ``check_key`` gets the private key and the name of its variable, and ``check_folder`` gets the data
+    folder; both may raise Misconfigured too. Without ``complete``, only the settings that are needed without
+    GitHub are read, and the App may be missing.
     """
-    text = texts_of(environment)
-    number = text["ECOS_APP_ID"]
-    ecosystem = text["ECOS_ECOSYSTEM"]
-    faults = Faults()
-    keyless = pbft is not None and not pbft.executes
+    variables = read_variables_with_defaults(environment)
+    app_id_text = variables["ECOS_APP_ID"]
+    policy_path = variables["ECOS_ECOSYSTEM"]
+    errors = SettingErrors()
+    is_keyless = pbft is not None and not pbft.is_executor
 
-    poll = faults.of(yes_or_no, "ECOS_POLL", text["ECOS_POLL"])
-    as_user = poll and not (number or text[KEY] or text[KEY_PATH])
+    poll = errors.try_parse(parse_yes_or_no, "ECOS_POLL", variables["ECOS_POLL"])
+    as_user = poll and not (
+        app_id_text or variables[PRIVATE_KEY_VARIABLE] or variables[PRIVATE_KEY_PATH_VARIABLE]
+    )
 
     settings = Settings(
-        app_id=faults.of(_app_id, number) if number or (complete and not as_user) else 0,
+        app_id=errors.try_parse(_parse_app_id, app_id_text)
+        if app_id_text or (complete and not as_user)
+        else 0,
         private_key="",
         webhook_secrets=(),
-        github_api_url=faults.of(_github, text["ECOS_GITHUB_API_URL"]),
-        data_dir=data_dir(environment),
+        github_api_url=errors.try_parse(_parse_github_api_url, variables["ECOS_GITHUB_API_URL"]),
+        data_dir=get_data_dir(environment),
         host="",
         port=0,
-        policy=faults.of(read_policy, Path(ecosystem)) if ecosystem else None,
-        policy_file=Path(ecosystem) if ecosystem else None,
+        policy=errors.try_parse(read_policy, Path(policy_path)) if policy_path else None,
+        policy_file=Path(policy_path) if policy_path else None,
         pbft=pbft,
         poll=poll,
     )
     if complete:
         settings = replace(
             settings,
-            private_key="" if as_user else faults.of(_key, text, check_key, keyless),
-            webhook_secrets=() if poll else faults.of(_secrets, environment),
-            host=faults.of(host_address, "ECOS_HOST", text["ECOS_HOST"]),
-            port=faults.of(whole_number, "ECOS_PORT", text["ECOS_PORT"], 0, 65_535),
-            crews=None if keyless else faults.of(read_crew_settings, text, environment),
-            key_variable=KEY if text[KEY] else KEY_PATH,
-            redis_url=faults.of(redis_url, text["ECOS_REDIS_URL"]),
-            local_queues=faults.of(local_queues, text["ECOS_LOCAL_QUEUES"]),
-            mcp=faults.of(read_mcp, text),
-            research=faults.of(read_research, text),
-            dashboard=faults.of(read_dashboard, text),
+            private_key=""
+            if as_user
+            else errors.try_parse(_load_and_check_private_key, variables, check_key, is_keyless),
+            webhook_secrets=() if poll else errors.try_parse(_require_webhook_secrets, environment),
+            host=errors.try_parse(validate_listen_host, "ECOS_HOST", variables["ECOS_HOST"]),
+            port=errors.try_parse(
+                parse_whole_number, "ECOS_PORT", variables["ECOS_PORT"], 0, 65_535
+            ),
+            crews=None
+            if is_keyless
+            else errors.try_parse(read_crew_settings, variables, environment),
+            key_variable=PRIVATE_KEY_VARIABLE
+            if variables[PRIVATE_KEY_VARIABLE]
+            else PRIVATE_KEY_PATH_VARIABLE,
+            redis_url=errors.try_parse(parse_redis_url, variables["ECOS_REDIS_URL"]),
+            local_queues=errors.try_parse(parse_local_queues, variables["ECOS_LOCAL_QUEUES"]),
+            mcp=errors.try_parse(read_mcp_settings, variables),
+            research=errors.try_parse(read_research_settings, variables),
+            dashboard=errors.try_parse(read_dashboard_settings, variables),
         )
     if check_folder:
-        faults.of(check_folder, settings.data_dir)
-    faults.end(f"{name} {advice}" for name, advice in misspelt(environment))
+        errors.try_parse(check_folder, settings.data_dir)
+    errors.raise_if_any(f"{name} {advice}" for name, advice in find_misspelt_variables(environment))
     return settings
 
 
-def misspelt(environment: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """Variables that ecos does not read, with the advice to set the one that is probably meant."""
-    known = [row.name for row in VARIABLES]
-    unset = [name for name in known if not environment.get(name, "").strip()]
-    for name in sorted(environment.keys() - known):
+def find_misspelt_variables(environment: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield each variable that ecos does not read but that resembles a setting, with advice on which is
+    probably meant.
+    """
+    known_names = [variable.name for variable in VARIABLES]
+    unset = [name for name in known_names if not environment.get(name, "").strip()]
+    for name in sorted(environment.keys() - known_names):
         upper = name.upper()
         if not upper.startswith("ECOS_"):
             continue
-        near = upper if upper in known else " or ".join(get_close_matches(upper, unset, 2, _ALIKE))
-        if near:
-            yield name, f"is no setting, so it is not read: do you mean {near}?"
+        suggestion = (
+            upper
+            if upper in known_names
+            else " or ".join(get_close_matches(upper, unset, 2, _MISSPELLING_SIMILARITY))
+        )
+        if suggestion:
+            yield name, f"is no setting, so it is not read: do you mean {suggestion}?"
 
 
-def _key(text: Mapping[str, str], check: Callable[[str, str], object] | None, keyless: bool) -> str:
-    variable = KEY if text[KEY] else KEY_PATH
-    if keyless:
-        return _no_key(text[variable], variable)
-    key = _private_key(text[KEY], text[KEY_PATH])
-    if check:
-        check(key, variable)
+def _load_and_check_private_key(
+    variables: Mapping[str, str], check_key: Callable[[str, str], object] | None, is_keyless: bool
+) -> str:
+    variable = (
+        PRIVATE_KEY_VARIABLE if variables[PRIVATE_KEY_VARIABLE] else PRIVATE_KEY_PATH_VARIABLE
+    )
+    if is_keyless:
+        return _require_no_private_key(variables[variable], variable)
+    key = _read_private_key(variables[PRIVATE_KEY_VARIABLE], variables[PRIVATE_KEY_PATH_VARIABLE])
+    if check_key:
+        check_key(key, variable)
     return key
 
 
-def _private_key(text: str, path: str) -> str:
+def _read_private_key(text: str, path: str) -> str:
     if text and path:
-        raise Misconfigured(f"{KEY} is set, and so is {KEY_PATH}: keep one")
+        raise Misconfigured(
+            f"{PRIVATE_KEY_VARIABLE} is set, and so is {PRIVATE_KEY_PATH_VARIABLE}: keep one"
+        )
     if text:
         return text.replace("\\n", "\n")
     if not path:
-        raise Misconfigured(f"{KEY} is not set, nor is {KEY_PATH}: set one")
-    return key_file(KEY_PATH, path, "the .pem file that GitHub made")
+        raise Misconfigured(
+            f"{PRIVATE_KEY_VARIABLE} is not set, nor is {PRIVATE_KEY_PATH_VARIABLE}: set one"
+        )
+    return read_key_file(PRIVATE_KEY_PATH_VARIABLE, path, "the .pem file that GitHub made")
 
 
-def _no_key(given: str, variable: str) -> str:
-    if given:
+def _require_no_private_key(value: str, variable: str) -> str:
+    """Return an empty key for a replica of a PBFT group, and raise Misconfigured if it was given the App's key."""
+    if value:
         raise Misconfigured(
             f"{variable} is set, but in a PBFT group only `ecos executor` may have the App's key: unset it here"
         )
     return ""
 
 
-def _app_id(text: str) -> int:
+def _parse_app_id(text: str) -> int:
     if not text:
         raise Misconfigured(
             "ECOS_APP_ID is not set: give the number of the GitHub App; `ecos setup` makes one; "
             "with your own token, run `ecos init`"
         )
-    return whole_number("ECOS_APP_ID", text, 1, LARGEST_ID)
+    return parse_whole_number("ECOS_APP_ID", text, 1, MAX_GITHUB_ID)
 
 
-def _secrets(environment: Mapping[str, str]) -> tuple[str, ...]:
-    secrets = webhook_secrets(environment)
+def _require_webhook_secrets(environment: Mapping[str, str]) -> tuple[str, ...]:
+    secrets = parse_webhook_secrets(environment)
     if not secrets:
-        raise Misconfigured(f"{SECRET} is not set: give the App's webhook secret")
+        raise Misconfigured(f"{WEBHOOK_SECRET_VARIABLE} is not set: give the App's webhook secret")
     return secrets
 
 
-def _github(text: str) -> str:
+def _parse_github_api_url(text: str) -> str:
     name = "ECOS_GITHUB_API_URL"
     if "@" in text:
         raise Misconfigured(
             f"{name} has a user name or a password in it, and ecos signs in as the App alone: "
             f"give an address such as {GITHUB_API}"
         )
-    return http_address(name, text, GITHUB_API).rstrip("/")
+    return validate_http_url(name, text, GITHUB_API).rstrip("/")

@@ -1,4 +1,4 @@
-"""The environment variables and their defaults. Every command imports this, so it imports little."""
+"""Lists the environment variables and their defaults. Every command imports this module, so it imports little."""
 
 import re
 from collections.abc import Mapping
@@ -8,21 +8,21 @@ from bot.config.messaging import QUEUES
 from bot.config.research import ARXIV_API, CROSSREF_API
 from bot.frozen import dataclass
 
-USER_TOKENS = ("GH_TOKEN", "GITHUB_TOKEN")
+USER_TOKEN_VARIABLES = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"
-DATA_DIR = ".ecos"
-KEY = "ECOS_PRIVATE_KEY"
-KEY_PATH = "ECOS_PRIVATE_KEY_PATH"
+DEFAULT_DATA_DIR = ".ecos"
+PRIVATE_KEY_VARIABLE = "ECOS_PRIVATE_KEY"
+PRIVATE_KEY_PATH_VARIABLE = "ECOS_PRIVATE_KEY_PATH"
 CREDENTIAL_NAME = re.compile(
     r"(?:\w+_)?(?:GH|GITHUB)_(?:\w+_)?(?:TOKEN|PAT|KEY|PASSWORD|SECRET)|ECOS_\w+|SSH_AUTH_SOCK|(?:GIT|SSH)_ASKPASS",
     re.IGNORECASE,
 )
-_TOKEN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w{20}")
+_GITHUB_TOKEN_PATTERN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w{20}")
 
 
 @dataclass(frozen=True, slots=True)
 class Variable:
-    """One row of the table in docs/reference/configuration.md."""
+    """An environment variable that ecos reads. Each is one row of the table in docs/reference/configuration.md."""
 
     name: str
     default: str
@@ -32,8 +32,8 @@ class Variable:
 VARIABLES: tuple[Variable, ...] = (
     Variable("ECOS_APP_ID", "", "number of the GitHub App; without it, polling uses your token"),
     Variable("ECOS_POLL", "no", "yes asks GitHub for changes, as `ecos serve --poll` does"),
-    Variable(KEY, "", "the App's private key, PEM text; or set the next one"),
-    Variable(KEY_PATH, "", "path of the App's private key"),
+    Variable(PRIVATE_KEY_VARIABLE, "", "the App's private key, PEM text; or set the next one"),
+    Variable(PRIVATE_KEY_PATH_VARIABLE, "", "path of the App's private key"),
     Variable(
         "ECOS_WEBHOOK_SECRET",
         "",
@@ -44,7 +44,7 @@ VARIABLES: tuple[Variable, ...] = (
         GITHUB_API,
         "address of GitHub's API; also GHES, GHE.com, the sandbox",
     ),
-    Variable("ECOS_DATA_DIR", DATA_DIR, "folder of the ledger and of the terminal's token"),
+    Variable("ECOS_DATA_DIR", DEFAULT_DATA_DIR, "folder of the ledger and of the terminal's token"),
     Variable("ECOS_HOST", "127.0.0.1", "address to listen on"),
     Variable("ECOS_PORT", "8000", "port to listen on; 0 for any"),
     Variable(
@@ -115,16 +115,22 @@ VARIABLES: tuple[Variable, ...] = (
 )
 
 
-def texts_of(environment: Mapping[str, str]) -> dict[str, str]:
-    """The text of each of :data:`VARIABLES`, or its default."""
-    return {row.name: environment.get(row.name, "").strip() or row.default for row in VARIABLES}
+def read_variables_with_defaults(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the value of each of :data:`VARIABLES` by name, with the default for those that are unset or blank."""
+    return {
+        variable.name: environment.get(variable.name, "").strip() or variable.default
+        for variable in VARIABLES
+    }
 
 
-def data_dir(environment: Mapping[str, str]) -> Path:
-    """The one setting that commands need which only read; it needs no secret."""
-    return Path(environment.get("ECOS_DATA_DIR", "").strip() or DATA_DIR)
+def get_data_dir(environment: Mapping[str, str]) -> Path:
+    """Return the data folder that ``environment`` names, or the default one.
+
+    This is the only setting that read-only commands need, and it requires no secret.
+    """
+    return Path(environment.get("ECOS_DATA_DIR", "").strip() or DEFAULT_DATA_DIR)
 
 
 def is_credential(name: str, value: str) -> bool:
-    """Whether the variable gives access to GitHub or ecos."""
-    return bool(CREDENTIAL_NAME.fullmatch(name) or _TOKEN.search(value))
+    """Return whether an environment variable gives access to GitHub or ecos, judging by its name and value."""
+    return bool(CREDENTIAL_NAME.fullmatch(name) or _GITHUB_TOKEN_PATTERN.search(value))

@@ -12,7 +12,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 from starlette.types import Scope
 
-from bot.config.dashboard import LOOPBACK
+from bot.config.dashboard import LOOPBACK_HOSTS
 from bot.dashboard.cookies import Cookies, same
 from bot.record.snapshots import Actor
 
@@ -30,7 +30,7 @@ def begin_visit(
     """
     response = RedirectResponse(back, 303)
     kind = "user"
-    if host in LOOPBACK and is_from_browser(request):
+    if host in LOOPBACK_HOSTS and is_from_browser(request):
         kind = "local"
         add_prefix(response, cookies.prefix)
     cookie = cookies.of_user(user, secrets.token_urlsafe(16), kind)

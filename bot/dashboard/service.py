@@ -12,7 +12,7 @@ from socket import socket
 from bot.api.connection import Limits, usual_limits
 from bot.api.server import Server, listen, url_of
 from bot.api.shared_socket import Shared
-from bot.config.dashboard import HOST, PORT
+from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE
 from bot.config.settings import Settings
 from bot.dashboard.page import Parts
 from bot.dashboard.sign_in import Provider
@@ -42,7 +42,11 @@ async def serving(
     dashboard = Dashboard(own, replace(parts, pages=pages), key, Provider(pages, api))
     share = usual_limits().connections  # webhooks must still find files to open
     server = Server(dashboard, count, Limits(replace(share, in_all=share.in_all // 4)))
-    with shared.dup() if shared else listen(own.host, own.port, f"{HOST}, {PORT}") as listening:
+    with (
+        shared.dup()
+        if shared
+        else listen(own.host, own.port, f"{HOST_VARIABLE}, {PORT_VARIABLE}") as listening
+    ):
         answering = supervisor.start_essential(
             "dashboard",
             Shared(listening, "").serve(server, parts.member)

@@ -15,7 +15,7 @@ import structlog
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from bot.config.dashboard import CALLBACK, DashboardSettings
+from bot.config.dashboard import SIGN_IN_CALLBACK_PATH, DashboardSettings
 from bot.config.variables import GITHUB_API
 from bot.dashboard.cookies import Cookies, encoded, same
 from bot.dashboard.prefix import begin_visit
@@ -91,7 +91,7 @@ class SignIn:
     def _callback(self, request: Request) -> str:
         """Return the address to which GitHub sends the browser back."""
         base = self.settings.url or f"http://{request.headers['host']}"
-        return base + CALLBACK
+        return base + SIGN_IN_CALLBACK_PATH
 
     def _client(self, request: Request) -> dict[str, str]:
         return {"client_id": self.settings.client_id, "redirect_uri": self._callback(request)}

@@ -4,7 +4,7 @@ import asyncio
 from collections import Counter, deque
 from functools import partial
 
-from bot.config.dashboard import DashboardSettings, Open
+from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import Parts, Viewer
 from bot.dashboard.view import seen_by
 from bot.errors import Outage
@@ -68,7 +68,7 @@ class Viewers:
     async def of(self, user: Actor | None) -> tuple[Viewer, bool]:
         """The viewer, and whether their calls are spent or an outage hides a repository that they saw before."""
         parts = self._parts
-        everything = self._settings.open is Open.EVERYTHING or user == DASHBOARD_OPERATOR
+        everything = self._settings.open is AnonymousAccess.EVERYTHING or user == DASHBOARD_OPERATOR
         answers: dict[RepoId, bool | None] = {}
         if user and not everything:
             private = set(parts.state.repositories) - self._public()
@@ -103,7 +103,7 @@ class Viewers:
         return viewer, incomplete
 
     def is_operator(self, user: Actor | None) -> bool:
-        return self._operates(user) or self._settings.open is Open.EVERYTHING
+        return self._operates(user) or self._settings.open is AnonymousAccess.EVERYTHING
 
     def _operates(self, user: Actor | None) -> bool:
         named = user is not None and user.login.casefold() in self._settings.operators

@@ -4,7 +4,7 @@ import asyncio
 from dataclasses import replace
 from functools import cache
 
-from bot.config.dashboard import DashboardSettings, Open
+from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import Parts, Request
 from bot.dashboard.pages import home, search
 from bot.dashboard.past import Past
@@ -27,7 +27,7 @@ class Warming:
     def __init__(self, settings: DashboardSettings, parts: Parts) -> None:
         self._parts = parts
         self._read = -UNREAD
-        self._viewers = Viewers(replace(settings, open=Open.EVERYTHING), parts)
+        self._viewers = Viewers(replace(settings, open=AnonymousAccess.EVERYTHING), parts)
         self.fault: str | None = None
 
     async def run(self) -> None:

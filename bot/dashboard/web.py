@@ -14,7 +14,13 @@ from starlette.responses import PlainTextResponse, RedirectResponse, Response
 from starlette.routing import compile_path
 from starlette.types import Receive, Scope, Send
 
-from bot.config.dashboard import CALLBACK, LOOPBACK, URL, DashboardSettings, Open
+from bot.config.dashboard import (
+    LOOPBACK_HOSTS,
+    SIGN_IN_CALLBACK_PATH,
+    URL_VARIABLE,
+    AnonymousAccess,
+    DashboardSettings,
+)
 from bot.dashboard.actions import ACTIONS, CONFIRMATIONS, Notice
 from bot.dashboard.cache import Cache
 from bot.dashboard.cookies import Cookies, Visit, same
@@ -107,7 +113,7 @@ class Dashboard:
         self.live = Live(parts)
         self._turn = asyncio.Lock()
         self._sign_in = SignIn(settings, self.cookies, provider)
-        self._hosts = {*LOOPBACK, urlsplit(settings.url).hostname}
+        self._hosts = {*LOOPBACK_HOSTS, urlsplit(settings.url).hostname}
         self._headers = HEADERS | (
             {"strict-transport-security": "max-age=31536000"} if secure else {}
         )
@@ -139,7 +145,9 @@ class Dashboard:
         host = _HOST.fullmatch(http.headers.get("host", "").lower())
         path = http.scope["path"]
         if not host or (host[1] or host[2]) not in self._hosts:
-            return PlainTextResponse(f"To use this address, the operator must set {URL}.\n", 421)
+            return PlainTextResponse(
+                f"To use this address, the operator must set {URL_VARIABLE}.\n", 421
+            )
         if http.method == "POST":
             return await self._post(http)
         if http.method not in ("GET", "HEAD"):
@@ -150,7 +158,7 @@ class Dashboard:
             return static(path.removeprefix("/static/"))
         if self.settings.client_id and path == "/sign-in":
             return self._sign_in.begin(http)
-        if self.settings.client_id and path == CALLBACK:
+        if self.settings.client_id and path == SIGN_IN_CALLBACK_PATH:
             return await self._sign_in.finish(http)
         if self.settings.key and "key" in http.query_params:
             return self._take_key(http)
@@ -187,7 +195,7 @@ class Dashboard:
 
     def _admit(self, http: Http) -> tuple[Page, Request]:
         visit = self.cookies.visit(http)
-        if visit is None and self.settings.open is Open.NO:
+        if visit is None and self.settings.open is AnonymousAccess.NO:
             raise self._signed_out()
         page, values = self._route(http.scope["path"])
         if not self._may_open(page, visit):
@@ -208,7 +216,7 @@ class Dashboard:
     def _may_open(self, page: Page, visit: Visit | None) -> bool:
         if page.operators:
             return self.viewers.is_operator(visit.user if visit else None)
-        return visit is not None or self.settings.open is not Open.NO
+        return visit is not None or self.settings.open is not AnonymousAccess.NO
 
     async def _data(self, http: Http) -> tuple[Data, bool]:
         visit = self.cookies.visit(http)

@@ -4,7 +4,7 @@ import asyncio
 from collections import defaultdict
 from collections.abc import Callable, Iterable
 
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.frozen import dataclass
 from bot.github import reader
@@ -115,7 +115,9 @@ class Access:
         found = current or former
         if len(found) != 1:
             what = "several repositories" if found else "no repository"
-            raise UserMistake(f"ecos knows {what} {quoted(name)}: write OWNER/NAME as on GitHub")
+            raise UserMistake(
+                f"ecos knows {what} {quote_for_error(name)}: write OWNER/NAME as on GitHub"
+            )
         return min(found)
 
     async def user(self, login: str) -> Actor:
@@ -128,7 +130,7 @@ class Access:
             raise UserMistake("ecos cannot look up users before the App is installed")
         user = reader.read_user(await self.github.send(reader.build_user_call(installation, login)))
         if user is None:
-            raise UserMistake(f"GitHub has no user {quoted(login)}")
+            raise UserMistake(f"GitHub has no user {quote_for_error(login)}")
         return user
 
     async def role(self, user: Actor, repo: RepoId) -> Permission:

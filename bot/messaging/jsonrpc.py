@@ -4,13 +4,13 @@ import json
 import zlib
 from typing import Any
 
-from bot.config.messaging import LONGEST_REQUEST
+from bot.config.messaging import MAX_REQUEST_SECONDS
 from bot.frozen import dataclass
 from bot.record.plain import to_plain
 from bot.vocabulary import Duration
 
 DEADLINE = Duration(5_000)
-LONGEST = Duration(1000 * LONGEST_REQUEST)
+LONGEST = Duration(1000 * MAX_REQUEST_SECONDS)
 DEADLINE_HEADER = "ecos-deadline"
 """The milliseconds that are left, so that the two clocks need not agree."""
 GZIP_ABOVE = 1024

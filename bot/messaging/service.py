@@ -10,7 +10,7 @@ import structlog
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
-from bot.config.folder import events_in
+from bot.config.folder import get_events_path
 from bot.config.messaging import QUEUES
 from bot.errors import Outage
 from bot.frozen import dataclass
@@ -55,7 +55,7 @@ class Messaging(Collector):
         self, folder: Path, bus: Bus, basis: Basis, access: Access, terms: QueueLimits
     ) -> None:
         self.bus = bus
-        self.feed = Feed(basis.history, Store(events_in(folder), basis.history), access.state)
+        self.feed = Feed(basis.history, Store(get_events_path(folder), basis.history), access.state)
         self.access = access
         self.group = group = Group(self.feed.news)
         self.tokens = Tokens(basis.history, basis.log, group, access.state)

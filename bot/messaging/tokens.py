@@ -7,9 +7,9 @@ from secrets import token_hex
 
 from starlette.requests import Request
 
-from bot.config.folder import tokens_in
-from bot.config.messaging import INSTANCE_HEADER, NAME, NAME_RULE
-from bot.config.values import quoted
+from bot.config.folder import get_token_hashes_path
+from bot.config.messaging import CLIENT_NAME_ADVICE, CLIENT_NAME_PATTERN, INSTANCE_HEADER
+from bot.config.values import quote_for_error
 from bot.errors import BrokenInvariant, Misconfigured, UserMistake
 from bot.frozen import replace
 from bot.log.history import START, Reading
@@ -95,7 +95,9 @@ class Tokens(Grants):
             if grant.name == name:
                 await self._change(TokenChanged(digest, None))
                 return grant
-        raise UserMistake(f"there is no token {quoted(name)}; `ecos token list` shows them")
+        raise UserMistake(
+            f"there is no token {quote_for_error(name)}; `ecos token list` shows them"
+        )
 
     def holder(self, token: str) -> Grant | None:
         return self._grants.get(digest_of(token.partition(".")[0]))
@@ -118,8 +120,10 @@ class Tokens(Grants):
             return grant or OPERATOR
         _, dot, name = token.strip().partition(".")
         instance = name if dot else request.headers.get(INSTANCE_HEADER, "")
-        if instance and not NAME.fullmatch(instance):
-            raise BodyRefused(400, f"{quoted(instance)} is no name for an instance: {NAME_RULE}")
+        if instance and not CLIENT_NAME_PATTERN.fullmatch(instance):
+            raise BodyRefused(
+                400, f"{quote_for_error(instance)} is no name for an instance: {CLIENT_NAME_ADVICE}"
+            )
         return replace(grant, instance=instance)
 
     def _of_run(self, token: str) -> Grant | None:
@@ -146,7 +150,7 @@ def tokens_to_import(folder: Path, history: Reading) -> list[Proposal]:
 
 def tokens_of_file(folder: Path) -> dict[str, Grant]:
     """Earlier versions kept tokens in a file. Raises Misconfigured if it cannot be read."""
-    path = tokens_in(folder)
+    path = get_token_hashes_path(folder)
     try:
         return codec.load(dict[str, Grant], path.read_bytes()) if path.exists() else {}
     except (BrokenInvariant, OSError) as error:
@@ -157,8 +161,8 @@ def tokens_of_file(folder: Path) -> dict[str, Grant]:
 
 
 def check_name(name: str) -> None:
-    if not NAME.fullmatch(name):
-        raise UserMistake(f"{quoted(name)} is no name: {NAME_RULE}")
+    if not CLIENT_NAME_PATTERN.fullmatch(name):
+        raise UserMistake(f"{quote_for_error(name)} is no name: {CLIENT_NAME_ADVICE}")
 
 
 def new_token() -> str:

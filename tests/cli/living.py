@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.app import Timeouts
-from bot.config.research import stand_ins_at
+from bot.config.research import build_sandbox_research_settings
 from bot.config.settings import Settings, read_settings
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK, JOBS
 from bot.lab.sandbox import acts, shell
@@ -51,7 +51,7 @@ expect: []
 
 def environment(folder: Path, api_url: str) -> dict[str, str]:
     """All that a bot needs to know, and nothing of this machine's own."""
-    papers = stand_ins_at(api_url.removesuffix("/api"))
+    papers = build_sandbox_research_settings(api_url.removesuffix("/api"))
     return {
         "ECOS_APP_ID": str(APP_ID),
         "ECOS_PRIVATE_KEY": private_key(),

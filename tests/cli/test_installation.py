@@ -9,7 +9,11 @@ from bot.cli.client import remote
 from bot.cli.client.running_demo import Demo, announced
 from bot.cli.main import main
 from bot.cli.terminal import Terminal
-from bot.config.installation import find_installation, remember_installation, with_installation
+from bot.config.installation import (
+    add_installation_to_environment,
+    find_installation,
+    remember_installation,
+)
 from bot.errors import Outage
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import Profile
@@ -90,7 +94,7 @@ def test_what_the_runner_starts_neither_finds_nor_replaces_it(user, folder, tmp_
     variables = job.build_environment(agent=is_agent)
 
     assert variables["HOME"] == user["HOME"]
-    assert "ECOS_DATA_DIR" not in with_installation(variables)
+    assert "ECOS_DATA_DIR" not in add_installation_to_environment(variables)
     assert not remember_installation(variables, tmp_path)
     assert find_installation(user) == folder
 

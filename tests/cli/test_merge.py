@@ -8,7 +8,7 @@ import pytest
 
 from bot.cli.main import main
 from bot.config.settings import read_settings
-from bot.config.user_token import user_auth
+from bot.config.user_token import build_user_auth
 from bot.errors import Misconfigured
 from bot.features.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts, shell
@@ -48,7 +48,7 @@ async def test_the_first_merge_offers_to_turn_it_on(tmp_path, monkeypatch, capfd
         )
         variables |= {"ECOS_POLL": "yes", "GH_TOKEN": "ghp_a", "ECOS_ECOSYSTEM": str(file)}
         settings = replace(
-            read_settings(variables), user=user_auth("github.com", variables), crews=None
+            read_settings(variables), user=build_user_auth("github.com", variables), crews=None
         )
         async with run_replica(settings) as replica:
             while pull not in replica.bot.state.items:  # noqa: ASYNC110 nothing signals it

@@ -12,8 +12,14 @@ import pytest
 
 from bot.cli import main as terminal
 from bot.cli.client.running_demo import NEVER, OF_A_SCAN, Demo, announced, beside_demo
-from bot.config.folder import key_in, ledger_in, local_group_in, settings_in, token_in
-from bot.config.variables import data_dir
+from bot.config.folder import (
+    get_app_key_path,
+    get_ledger_path,
+    get_local_group_path,
+    get_operator_token_path,
+    get_settings_path,
+)
+from bot.config.variables import get_data_dir
 from tests.end_to_end.process import ROOT
 
 Capture = pytest.CaptureFixture[str]
@@ -89,22 +95,31 @@ def test_a_variable_comes_first(user: User, demo: Demo, name: str) -> None:
     assert used(user | {name: ""}) == demo.folder
 
 
-@pytest.mark.parametrize("place", [settings_in, key_in, token_in, local_group_in, ledger_in])
+@pytest.mark.parametrize(
+    "place",
+    [
+        get_settings_path,
+        get_app_key_path,
+        get_operator_token_path,
+        get_local_group_path,
+        get_ledger_path,
+    ],
+)
 def test_the_folder_of_a_server_comes_first(
     user: User, demo: Demo, place: Callable[[Path], Path]
 ) -> None:
-    (data_dir({}) / "sandbox").mkdir(parents=True)
+    (get_data_dir({}) / "sandbox").mkdir(parents=True)
     assert used(user, "session") == demo.folder
-    place(data_dir({})).touch()
+    place(get_data_dir({})).touch()
     assert used(user, "session") is None
 
 
 def test_a_newer_scan_keeps_the_commands_that_it_can_answer(
     user: User, demo: Demo, capfd: Capture
 ) -> None:
-    data_dir({}).mkdir()
-    (data_dir({}) / ".gitignore").touch()
-    (ledger := ledger_in(data_dir({}))).touch()
+    get_data_dir({}).mkdir()
+    (get_data_dir({}) / ".gitignore").touch()
+    (ledger := get_ledger_path(get_data_dir({}))).touch()
     began = files(user)[0].stat().st_mtime
     os.utime(ledger, (began - 1, began - 1))
     assert used(user) == demo.folder

@@ -8,9 +8,9 @@ from bot.cli.up import browser
 from bot.cli.up.model import decide_on_code, read_model
 from bot.cli.up.needs import describe_news
 from bot.cli.up.place import choose_data_folder
-from bot.config.crews import model_secrets, read_crew_settings
-from bot.config.installation import default_data_folder
-from bot.config.variables import texts_of
+from bot.config.crews import collect_model_secrets, read_crew_settings
+from bot.config.installation import get_default_data_folder
+from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.lab.sandbox import acts
 from tests.features.awareness.test_needs import view
@@ -33,8 +33,8 @@ def test_only_the_name_of_the_keys_variable_is_kept(variable):
 
     settings = ENVIRONMENT | saved
     assert KEY not in str(saved)
-    assert read_crew_settings(texts_of(settings), settings).model.key == KEY
-    assert KEY in model_secrets(settings)
+    assert read_crew_settings(read_variables_with_defaults(settings), settings).model.key == KEY
+    assert KEY in collect_model_secrets(settings)
 
 
 @pytest.mark.parametrize("answer", [KEY, f"{MODEL} {KEY}", f"{MODEL} GH_TOKEN", f"{MODEL} ALIAS"])
@@ -59,8 +59,10 @@ def test_a_model_may_read_code_only_once_the_user_is_told_where_that_goes():
     consent, notice = decide_on_code(model, ENVIRONMENT)
 
     assert "http://localhost:4000/v1" in notice
-    assert read_crew_settings(texts_of(model | consent), model | consent).reads_code
-    assert not read_crew_settings(texts_of(model), model).reads_code
+    assert read_crew_settings(
+        read_variables_with_defaults(model | consent), model | consent
+    ).reads_code
+    assert not read_crew_settings(read_variables_with_defaults(model), model).reads_code
     assert decide_on_code(model, {"ECOS_LLM_READS_CODE": "false"})[0] == {}
     assert decide_on_code(read_model("none", {}), consent) == ({"ECOS_LLM_READS_CODE": ""}, None)
 
@@ -74,7 +76,7 @@ def test_a_folder_that_came_with_a_download_is_no_installation(name, tmp_path, m
     file.chmod(0o644)
     user = {"XDG_STATE_HOME": str(tmp_path / "state")}
 
-    assert choose_data_folder(user) == default_data_folder(user)
+    assert choose_data_folder(user) == get_default_data_folder(user)
     assert file.exists()
 
 

@@ -122,7 +122,7 @@ class EtcdGroup:
 
     def put_of(self, name: str) -> bytes:
         """How a write to this key begins in a request."""
-        return b'"request_put":{"key":"' + b64encode((self.address.prefix + name).encode())
+        return b'"request_put":{"key":"' + b64encode((self.address.key_prefix + name).encode())
 
     async def stored(self, name: str) -> list[Stored]:
         keys = self.gateway.keys

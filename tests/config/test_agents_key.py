@@ -4,9 +4,9 @@ import jsonschema_rs
 import pytest
 import yaml
 
-from bot.config.document import Mistakes, parse_document
-from bot.config.policy import doubts, policy_in
-from bot.config.repository_file import read_file
+from bot.config.document import ConfigMistakes, parse_document
+from bot.config.policy import find_policy_warnings, parse_policy
+from bot.config.repository_file import parse_config_file
 from bot.record.policy import Agent, FileKind
 from bot.vocabulary import RepoName
 from tests.config.test_schema import schema
@@ -23,7 +23,7 @@ agents:
 def test_agents_are_read() -> None:
     here = (RepoName("a", "b"),)
 
-    assert policy_in(parse_document(GOOD, "file")).agents == (
+    assert parse_policy(parse_document(GOOD, "file")).agents == (
         Agent("builder", here, user="anna"),
         Agent("reno", here, bot="renovate[bot]"),
         Agent("free", user="tom"),
@@ -51,24 +51,26 @@ def test_agents_are_read() -> None:
 )
 def test_parser_and_schema_refuse_a_wrong_agent(row: str, said: str) -> None:
     text = f"{GOOD}  {row}\n"
-    with pytest.raises(Mistakes, match=f"^file, line 6: agents: .*{said}"):
-        policy_in(parse_document(text, "file"))
+    with pytest.raises(ConfigMistakes, match=f"^file, line 6: agents: .*{said}"):
+        parse_policy(parse_document(text, "file"))
     assert not jsonschema_rs.is_valid(schema("ecosystem.schema.json"), yaml.safe_load(text))
 
 
 def test_a_bot_is_one_agent() -> None:
     text = GOOD + "  x: {repositories: [a/c], bot: 'Renovate[bot]'}\n"
-    with pytest.raises(Mistakes, match=r"line 6: .* is the agent reno already"):
-        policy_in(parse_document(text, "file"))
+    with pytest.raises(ConfigMistakes, match=r"line 6: .* is the agent reno already"):
+        parse_policy(parse_document(text, "file"))
 
 
 def test_a_repository_of_another_owner_gets_a_warning() -> None:
-    assert not [*doubts(policy_in(parse_document(f"{GOOD}owners: [A]", "file")))]
-    assert "agent builder" in next(doubts(policy_in(parse_document(f"{GOOD}owners: [c]", "file"))))
+    assert not [*find_policy_warnings(parse_policy(parse_document(f"{GOOD}owners: [A]", "file")))]
+    assert "agent builder" in next(
+        find_policy_warnings(parse_policy(parse_document(f"{GOOD}owners: [c]", "file")))
+    )
 
 
 @pytest.mark.parametrize("kind", [FileKind.OWNER, FileKind.REPOSITORY])
 def test_no_file_on_github_registers_an_agent(kind: FileKind) -> None:
-    (mistake,) = read_file(GOOD.encode(), kind).mistakes
+    (mistake,) = parse_config_file(GOOD.encode(), kind).mistakes
 
     assert "only the server's file" in mistake.words

@@ -7,21 +7,21 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.crews import crew_python, read_crew_settings
-from bot.config.variables import texts_of
+from bot.config.crews import find_crew_python, read_crew_settings
+from bot.config.variables import read_variables_with_defaults
 from bot.crews.settings import UNBOUNDED, CrewSettings, Price
 from bot.errors import Misconfigured
 from bot.record.draft import ModelUsage
 
 
 def crew_settings(environment: dict[str, str]) -> CrewSettings:
-    return read_crew_settings(texts_of(environment), environment)
+    return read_crew_settings(read_variables_with_defaults(environment), environment)
 
 
 def test_unasked_a_crew_has_its_own_model_and_the_environment_of_make_setup() -> None:
     read = crew_settings({"PATH": "/bin", "GITHUB_TOKEN": "s"})
 
-    defaults = CrewSettings(crew_python(), environment=(("PATH", "/bin"),))
+    defaults = CrewSettings(find_crew_python(), environment=(("PATH", "/bin"),))
     assert replace(read, split_run=None, split_deadline=None) == defaults
     assert read.python in {
         Path(sys.executable),

@@ -6,8 +6,8 @@ import pytest
 
 from bot.cli.checkup.machine import settings
 from bot.cli.main import main
-from bot.config.given import as_given, webhook_secrets
-from bot.config.settings import misspelt, read_settings
+from bot.config.given import normalize_environment, parse_webhook_secrets
+from bot.config.settings import find_misspelt_variables, read_settings
 from bot.errors import Misconfigured
 from tests.webhooks.deliveries import comment_created
 
@@ -27,7 +27,9 @@ def test_what_env_files_keep_around_a_value_is_no_part_of_it(tmp_path: Path, aro
         "ECOS_LLM": "openai/some-model",
     }
 
-    read = read_settings(as_given({name: around.format(value) for name, value in plain.items()}))
+    read = read_settings(
+        normalize_environment({name: around.format(value) for name, value in plain.items()})
+    )
 
     wanted = read_settings(plain)
     assert set(wanted.webhook_secrets) <= set(read.webhook_secrets)
@@ -36,10 +38,10 @@ def test_what_env_files_keep_around_a_value_is_no_part_of_it(tmp_path: Path, aro
 
 
 def test_quotes_around_a_secret_may_belong_to_it() -> None:
-    read = webhook_secrets({"ECOS_WEBHOOK_SECRET": '"old",new'})
+    read = parse_webhook_secrets({"ECOS_WEBHOOK_SECRET": '"old",new'})
 
     assert {"old", '"old"', "new"} <= set(read)
-    assert webhook_secrets({"ECOS_WEBHOOK_SECRET": "old, new"}) == ("old", "new")
+    assert parse_webhook_secrets({"ECOS_WEBHOOK_SECRET": "old, new"}) == ("old", "new")
 
 
 def test_the_home_folder_is_meant_unless_there_is_a_folder_of_that_name(
@@ -49,14 +51,16 @@ def test_the_home_folder_is_meant_unless_there_is_a_folder_of_that_name(
     monkeypatch.chdir(tmp_path)
     given = {"ECOS_DATA_DIR": "~/ecos", "ECOS_ECOSYSTEM": '""', "PATH": "~"}
 
-    assert as_given(given) == {
+    assert normalize_environment(given) == {
         "ECOS_DATA_DIR": str(tmp_path / "me/ecos"),
         "ECOS_ECOSYSTEM": "",
         "PATH": "~",
     }
 
     (tmp_path / "~" / "ecos").mkdir(parents=True)
-    assert as_given(given)["ECOS_DATA_DIR"] == "~/ecos", "an earlier ecos has its ledger there"
+    assert normalize_environment(given)["ECOS_DATA_DIR"] == "~/ecos", (
+        "an earlier ecos has its ledger there"
+    )
 
 
 @pytest.mark.parametrize("command", ["serve", "receive"])
@@ -120,9 +124,13 @@ def test_every_way_to_write_an_address_to_listen_on_is_taken(host: str) -> None:
 def test_a_misspelt_variable_is_no_silent_default(name: str, meant: str) -> None:
     advice = f"is no setting, so it is not read: do you mean {meant}?"
 
-    assert list(misspelt({name: "x", "ECOS_LONG": "1", "PATH": "x"})) == [(name, advice)]
+    assert list(find_misspelt_variables({name: "x", "ECOS_LONG": "1", "PATH": "x"})) == [
+        (name, advice)
+    ]
     assert f"warn   {name}: {advice}" in [str(one) for one in settings({name: "x"}, running=False)]
-    assert list(misspelt({name: "x"} | dict.fromkeys(meant.split(" or "), "y"))) == []
+    assert (
+        list(find_misspelt_variables({name: "x"} | dict.fromkeys(meant.split(" or "), "y"))) == []
+    )
 
 
 def test_one_wrong_setting_is_one_line() -> None:

@@ -7,10 +7,15 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.folder import settings_in
-from bot.config.saved import read_saved, renewed_text, saved_text, with_saved
-from bot.config.settings import misspelt
-from bot.config.variables import KEY, KEY_PATH
+from bot.config.folder import get_settings_path
+from bot.config.saved import (
+    merge_settings_file,
+    read_settings_file,
+    render_settings_file,
+    render_updated_settings_file,
+)
+from bot.config.settings import find_misspelt_variables
+from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE
 from bot.errors import Misconfigured
 from tests.config.variants import REFUSED, SAME, Save
 
@@ -25,90 +30,102 @@ def _private() -> Iterator[None]:
 
 
 def write(folder: Path, text: str) -> None:
-    settings_in(folder).write_text(text, "utf-8")
+    get_settings_path(folder).write_text(text, "utf-8")
 
 
 def test_ecos_and_a_shell_read_the_same(tmp_path: Path) -> None:
-    file = settings_in(tmp_path)
-    write(tmp_path, saved_text(ODD))
+    file = get_settings_path(tmp_path)
+    write(tmp_path, render_settings_file(ODD))
     shell = ["sh", "-c", 'set -a; . "$0"; env -0', str(file)]
     told = subprocess.run(shell, capture_output=True, check=True, env={}).stdout.decode()
 
-    assert read_saved(tmp_path) == ODD
+    assert read_settings_file(tmp_path) == ODD
     assert {f"{name}={value}" for name, value in ODD.items()} <= set(told.split("\0"))
 
 
 @pytest.mark.parametrize("save", SAME.values(), ids=SAME)
 def test_the_file_means_the_same_however_it_was_saved(tmp_path: Path, save: Save) -> None:
-    settings_in(tmp_path).write_bytes(save("# été\n" + saved_text(ODD)))
+    get_settings_path(tmp_path).write_bytes(save("# été\n" + render_settings_file(ODD)))
 
-    assert read_saved(tmp_path) == ODD
+    assert read_settings_file(tmp_path) == ODD
 
 
 @pytest.mark.parametrize(("save", "cause"), REFUSED.values(), ids=REFUSED)
 def test_a_file_that_would_be_a_guess_is_refused(tmp_path: Path, save: Save, cause: str) -> None:
-    settings_in(tmp_path).write_bytes(save("# été\n" + saved_text(ODD)))
+    get_settings_path(tmp_path).write_bytes(save("# été\n" + render_settings_file(ODD)))
 
     with pytest.raises(Misconfigured, match=cause):
-        read_saved(tmp_path)
+        read_settings_file(tmp_path)
 
 
 def test_the_environment_comes_first_and_the_folder_is_the_one_it_lies_in(tmp_path: Path) -> None:
-    write(tmp_path, f"A=1\nexport B='2'\n# C=3\n\nECOS_DATA_DIR=/else\n{KEY_PATH}=/else/app.pem\n")
+    write(
+        tmp_path,
+        f"A=1\nexport B='2'\n# C=3\n\nECOS_DATA_DIR=/else\n{PRIVATE_KEY_PATH_VARIABLE}=/else/app.pem\n",
+    )
     given = {"ECOS_DATA_DIR": str(tmp_path), "A": "own", "B": " "}
 
-    assert with_saved(given) == {**given, "B": "2", KEY_PATH: "/else/app.pem"}
-    assert KEY_PATH not in with_saved(given | {KEY: "a key"})
+    assert merge_settings_file(given) == {
+        **given,
+        "B": "2",
+        PRIVATE_KEY_PATH_VARIABLE: "/else/app.pem",
+    }
+    assert PRIVATE_KEY_PATH_VARIABLE not in merge_settings_file(
+        given | {PRIVATE_KEY_VARIABLE: "a key"}
+    )
 
 
 def test_a_file_that_came_with_somebody_elses_folder_is_refused(tmp_path: Path) -> None:
     write(tmp_path, "ECOS_CREW_PYTHON=/bad/python\n")
-    settings_in(tmp_path).chmod(0o644)
+    get_settings_path(tmp_path).chmod(0o644)
 
     with pytest.raises(Misconfigured, match="chmod 600"):
-        with_saved({"ECOS_DATA_DIR": str(tmp_path)})
+        merge_settings_file({"ECOS_DATA_DIR": str(tmp_path)})
 
 
 def test_without_the_file_nothing_changes(tmp_path: Path) -> None:
     given = {"ECOS_DATA_DIR": str(tmp_path)}
 
-    assert with_saved(given) is given
+    assert merge_settings_file(given) is given
 
 
 def test_a_moved_folder_has_its_files_with_it(tmp_path: Path) -> None:
-    write(tmp_path, f"{KEY_PATH}=app.pem\nECOS_ECOSYSTEM=/etc/e.yml\nECOS_LLM_KEY_FILE=~/key\n")
+    write(
+        tmp_path,
+        f"{PRIVATE_KEY_PATH_VARIABLE}=app.pem\nECOS_ECOSYSTEM=/etc/e.yml\nECOS_LLM_KEY_FILE=~/key\n",
+    )
 
-    assert read_saved(tmp_path) == {
-        KEY_PATH: str(tmp_path / "app.pem"),
+    assert read_settings_file(tmp_path) == {
+        PRIVATE_KEY_PATH_VARIABLE: str(tmp_path / "app.pem"),
         "ECOS_ECOSYSTEM": "/etc/e.yml",
         "ECOS_LLM_KEY_FILE": "~/key",
     }
 
 
 def test_only_a_missing_file_is_an_empty_one(tmp_path: Path) -> None:
-    assert read_saved(tmp_path / "none") == {}
-    assert read_saved(Path(os.devnull)) == {}
+    assert read_settings_file(tmp_path / "none") == {}
+    assert read_settings_file(Path(os.devnull)) == {}
 
-    settings_in(tmp_path).mkdir()
+    get_settings_path(tmp_path).mkdir()
     with pytest.raises(Misconfigured, match="cannot be read"):
-        read_saved(tmp_path)
+        read_settings_file(tmp_path)
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root gives files away")
 def test_a_file_of_another_user_is_refused(tmp_path: Path) -> None:
     write(tmp_path, "ECOS_CREW_PYTHON=/bad/python\n")
-    os.chown(settings_in(tmp_path), 4242, -1)
+    os.chown(get_settings_path(tmp_path), 4242, -1)
 
     with pytest.raises(Misconfigured, match=r"belongs to another user: .*4242"):
-        read_saved(tmp_path)
+        read_settings_file(tmp_path)
 
 
 @pytest.mark.parametrize("line", ["A=8000 # the bot's", "A='8000'  #", 'A=80"0"0', "A=8000"])
 def test_a_comment_behind_a_value_is_none_of_it(tmp_path: Path, line: str) -> None:
     write(tmp_path, f"{line}\nB=a#b\nC= # nothing\n")
 
-    assert read_saved(tmp_path) == {"A": "8000", "B": "a#b", "C": ""}
-    shell = ["sh", "-c", '. "$0"; echo "$A $B $C"', str(settings_in(tmp_path))]
+    assert read_settings_file(tmp_path) == {"A": "8000", "B": "a#b", "C": ""}
+    shell = ["sh", "-c", '. "$0"; echo "$A $B $C"', str(get_settings_path(tmp_path))]
     told = subprocess.run(shell, capture_output=True, check=True, env={}, text=True).stdout
     assert told == "8000 a#b \n"
 
@@ -117,14 +134,14 @@ def test_a_name_that_is_set_twice_is_told(tmp_path: Path) -> None:
     write(tmp_path, "A=1\nB=1\nA=2\n")
 
     with pytest.raises(Misconfigured, match="line 3: A is set a second time"):
-        read_saved(tmp_path)
+        read_settings_file(tmp_path)
 
 
 @pytest.mark.parametrize("line", ["hidden", "A=hidden too", "A='hidden", "-A=hidden"])
 def test_a_line_that_is_no_setting_is_named_and_not_shown(tmp_path: Path, line: str) -> None:
     write(tmp_path, f"B=1\n{line}\n")
     with pytest.raises(Misconfigured, match="line 2") as wrong:
-        read_saved(tmp_path)
+        read_settings_file(tmp_path)
 
     assert "hidden" not in str(wrong.value)
 
@@ -135,11 +152,11 @@ PEM = "-----BEGIN KEY-----\n  hidden+/\n\n# hidden\nhidden==\n-----END KEY-----\
 @pytest.mark.parametrize("quote", ["'", '"'])
 @pytest.mark.parametrize("end", ["\n", "\r\n"])
 def test_a_quoted_value_may_have_several_lines(tmp_path: Path, quote: str, end: str) -> None:
-    text = f"A=1\nexport {KEY}={quote}{PEM}{quote} # it's the key\nB=2\n"
+    text = f"A=1\nexport {PRIVATE_KEY_VARIABLE}={quote}{PEM}{quote} # it's the key\nB=2\n"
     write(tmp_path, text.replace("\n", end))
 
-    assert read_saved(tmp_path) == {"A": "1", KEY: PEM, "B": "2"}
-    assert renewed_text(tmp_path, {"B": "3"}) == "A=1\nB=3\n"
+    assert read_settings_file(tmp_path) == {"A": "1", PRIVATE_KEY_VARIABLE: PEM, "B": "2"}
+    assert render_updated_settings_file(tmp_path, {"B": "3"}) == "A=1\nB=3\n"
 
 
 @pytest.mark.parametrize(
@@ -157,7 +174,7 @@ def test_mistakes_around_several_lines_are_named(tmp_path: Path, text: str, told
     """A forgotten quotation mark must not turn the next settings into a value."""
     write(tmp_path, text)
     with pytest.raises(Misconfigured, match=told) as wrong:
-        read_saved(tmp_path)
+        read_settings_file(tmp_path)
 
     assert "hidden" not in str(wrong.value)
 
@@ -167,6 +184,6 @@ def test_mistakes_around_several_lines_are_named(tmp_path: Path, text: str, told
 def test_a_name_in_lower_case_gives_a_warning(tmp_path: Path, name: str, more: str) -> None:
     write(tmp_path, f"{name}=9000\n{more}")
 
-    assert list(misspelt(with_saved({"ECOS_DATA_DIR": str(tmp_path)}))) == [
+    assert list(find_misspelt_variables(merge_settings_file({"ECOS_DATA_DIR": str(tmp_path)}))) == [
         (name, "is no setting, so it is not read: do you mean ECOS_PORT?")
     ]

@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives.serialization import (
     PublicFormat,
 )
 
-from bot.config.given import as_given
+from bot.config.given import normalize_environment
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured
 from bot.github.app_auth import load_private_key
@@ -109,7 +109,7 @@ def test_the_key_of_a_model_is_the_same_however_it_was_saved(
 
 def test_a_key_in_the_environment_is_read_on_one_line_and_in_quotes() -> None:
     for text in (private_key().replace("\n", " "), private_key().replace("\n", "\\n")):
-        given = as_given({"ECOS_PRIVATE_KEY": f'"{text}"'})
+        given = normalize_environment({"ECOS_PRIVATE_KEY": f'"{text}"'})
 
         assert (
             load_private_key(given["ECOS_PRIVATE_KEY"]).private_numbers() == key().private_numbers()

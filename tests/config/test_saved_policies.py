@@ -7,7 +7,7 @@ import pytest
 
 from bot.cli.checkup.policy import policy
 from bot.cli.main import main
-from bot.config.policy import check_change, doubts, read_policy
+from bot.config.policy import find_policy_warnings, read_policy, refuse_emptied_policy
 from bot.errors import Misconfigured
 from bot.state.model import State
 from tests.cli.living import environment
@@ -147,7 +147,7 @@ def test_a_number_that_yaml_takes_for_a_comment_is_explained(
 def test_what_is_hardly_meant_is_read_and_doubted(file: Path, text: str, told: str) -> None:
     file.write_text(text)
 
-    (doubt,) = doubts(read_policy(file))
+    (doubt,) = find_policy_warnings(read_policy(file))
 
     assert doubt.startswith(told)
 
@@ -169,7 +169,7 @@ def test_an_emptied_policy_is_told_at_the_start_and_by_the_doctor(
 def test_owners_are_compared_without_letter_case(file: Path) -> None:
     file.write_text("owners: [GeriVDB]\nmaster_issues: [gerivdb/WAZAA#29]")
 
-    assert list(doubts(read_policy(file))) == []
+    assert list(find_policy_warnings(read_policy(file))) == []
 
 
 def test_what_a_changed_policy_takes_away_is_told_before_the_restart(file: Path) -> None:
@@ -195,4 +195,4 @@ def test_a_policy_that_was_emptied_is_refused(file: Path) -> None:
         [str(one) for one in policy(state, str(file), running=True)]
     )
     with pytest.raises(Misconfigured, match="the file is empty now"):
-        check_change(state.policy, read_policy(file))
+        refuse_emptied_policy(state.policy, read_policy(file))

@@ -10,9 +10,9 @@ import pytest
 import yaml
 
 from bot.config.document import Entry, parse_document
-from bot.config.file_keys import KEYS
-from bot.config.policy import policy_in
-from bot.config.repository_file import read_file
+from bot.config.file_keys import KEYS_BY_FILE_KIND
+from bot.config.policy import parse_policy
+from bot.config.repository_file import parse_config_file
 from bot.record.policy import FileKind
 from bot.vocabulary import CheckLevel, Language, Relation
 
@@ -32,16 +32,16 @@ def schema(name: str) -> dict[str, Any]:
 def accept(text: str, kind: FileKind) -> None:
     """Fails if the parser finds a mistake."""
     if kind is FileKind.SERVER:
-        policy_in(parse_document(text, "example"))
+        parse_policy(parse_document(text, "example"))
     else:
-        assert read_file(text.encode(), kind).mistakes == ()
+        assert parse_config_file(text.encode(), kind).mistakes == ()
 
 
 @pytest.mark.parametrize("name", NAMES)
 def test_a_schema_has_each_key_and_each_word(name: str) -> None:
     told = schema(name)
 
-    assert set(told["properties"]) == set(KEYS[NAMES[name]])
+    assert set(told["properties"]) == set(KEYS_BY_FILE_KIND[NAMES[name]])
     assert told["$defs"]["level"]["enum"] == [*CheckLevel]
     assert told["$defs"]["relation"]["enum"] == [*Relation]
     assert told["properties"]["language"]["enum"] == [*Language, None]
@@ -69,4 +69,4 @@ def test_the_examples_in_the_documentation_are_valid() -> None:
 def test_a_schema_refuses_what_the_parser_refuses(wrong: dict[str, Any]) -> None:
     assert not jsonschema_rs.is_valid(schema("ecosystem.schema.json"), wrong)
     with pytest.raises(Exception, match=next(iter(wrong))):
-        policy_in(Entry(wrong, "test"))
+        parse_policy(Entry(wrong, "test"))

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.config.document import parse_document
-from bot.config.policy import doubts, policy_hash, policy_in
+from bot.config.policy import compute_policy_hash, find_policy_warnings, parse_policy
 from bot.errors import Misconfigured
 from bot.record.policy import Policy, RepositoryCandidate, is_selected
 from bot.vocabulary import RepoName
@@ -18,7 +18,7 @@ REPOSITORIES = (
 
 
 def read(text: str) -> Policy:
-    return policy_in(parse_document(f"owners: [acme, other]\n{text}", "ecosystem.yml"))
+    return parse_policy(parse_document(f"owners: [acme, other]\n{text}", "ecosystem.yml"))
 
 
 @pytest.mark.parametrize(
@@ -63,13 +63,16 @@ def test_a_mistake_is_named_with_its_line(select: str, words: str) -> None:
 
 def test_a_file_without_the_key_keeps_its_hash() -> None:
     assert (
-        policy_hash(read("")) == "85c5d0f413e275ec56900c44c02c665c578838e872b2f50841cc3e2c60b63044"
+        compute_policy_hash(read(""))
+        == "85c5d0f413e275ec56900c44c02c665c578838e872b2f50841cc3e2c60b63044"
     )
-    assert policy_hash(read("select: {}")) != policy_hash(read(""))
+    assert compute_policy_hash(read("select: {}")) != compute_policy_hash(read(""))
 
 
 def test_a_master_issue_that_cannot_be_selected_is_doubted() -> None:
     masters = "master_issues: [acme/web#1]\n"
 
-    assert "leaves out" in next(doubts(read(f"{masters}select: {{names: [api]}}")))
-    assert not [*doubts(read(f"{masters}select: {{names: [api], topics: [backend]}}"))]
+    assert "leaves out" in next(find_policy_warnings(read(f"{masters}select: {{names: [api]}}")))
+    assert not [
+        *find_policy_warnings(read(f"{masters}select: {{names: [api], topics: [backend]}}"))
+    ]

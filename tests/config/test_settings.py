@@ -95,6 +95,6 @@ def test_pages_are_where_people_see_them_however_the_api_is_spelled(api: str, pa
     read = read_settings(SOUND | {"ECOS_GITHUB_API_URL": api})
     shown = pages.replace("redirect.", "")
 
-    assert read.pages == pages
+    assert read.item_link_base_url == pages
     (claim,) = find_links(f"{shown}/o/r/issues/3", build_grammar(hosts=(read.github_host,)))
     assert (claim.mention.owner, claim.mention.repo, claim.mention.number) == ("o", "r", 3)

@@ -7,9 +7,9 @@ import pytest
 import yaml
 
 from bot.config.document import parse_document, read_document
-from bot.config.plain_text import NotText, decode_leniently, decoded
-from bot.config.saved import read_saved
-from bot.config.values import key_file
+from bot.config.plain_text import NotTextError, decode_leniently, decode_text
+from bot.config.saved import read_settings_file
+from bot.config.values import read_key_file
 from bot.errors import Misconfigured
 from bot.runner.agents.profiles import load_profiles
 from bot.system.private_files import write_private_file
@@ -97,7 +97,7 @@ def test_a_story_keeps_its_line_breaks_but_garbles_no_path():
 def test_lines_that_powershell_appended_are_read(first, mark):
     appended = f"{mark}B=Zoë\r\n{mark}C=3\r\n" if first != "utf-16" else "B=Zoë\r\nC=3\r\n"
     data = "A=é\n".encode(first) + appended.encode("utf-16-le")
-    assert decoded(data) == decode_leniently(data) == "A=é\nB=Zoë\nC=3\n"
+    assert decode_text(data) == decode_leniently(data) == "A=é\nB=Zoë\nC=3\n"
 
 
 @pytest.mark.parametrize(
@@ -111,27 +111,27 @@ def test_lines_that_powershell_appended_are_read(first, mark):
     ],
 )
 def test_other_mixtures_are_refused_with_the_cause(data, line):
-    with pytest.raises(NotText, match=f"from line {line} on, UTF-8 and UTF-16 .* PowerShell"):
-        decoded(data)
+    with pytest.raises(NotTextError, match=f"from line {line} on, UTF-8 and UTF-16 .* PowerShell"):
+        decode_text(data)
 
 
 @pytest.mark.parametrize("encoding", ["utf-16", "utf-16-be", "utf-32"])
 def test_chinese_whose_bytes_look_like_a_line_is_no_mixture(encoding):
     text = "A=在上面\n在上面\n"
-    assert decoded(text.encode(encoding)) == text
+    assert decode_text(text.encode(encoding)) == text
 
 
 def test_a_byte_order_mark_does_not_hide_the_line_in_another_encoding():
-    with pytest.raises(NotText, match="line 2 is not in UTF-8"):
-        decoded("A=1\n".encode("utf-8-sig") + "B=é\n".encode("cp1252"))
+    with pytest.raises(NotTextError, match="line 2 is not in UTF-8"):
+        decode_text("A=1\n".encode("utf-8-sig") + "B=é\n".encode("cp1252"))
 
 
 @pytest.mark.parametrize(
     "read",
     [
         read_document,
-        lambda path: read_saved(path.parent),
-        lambda path: key_file("K", str(path), "a key"),
+        lambda path: read_settings_file(path.parent),
+        lambda path: read_key_file("K", str(path), "a key"),
     ],
 )
 def test_a_huge_file_is_refused_unread(tmp_path, read):

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import uvloop
 
-from bot.config.crews import crew_python
+from bot.config.crews import find_crew_python
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings, Model
 from bot.crews.shell import CrewPool
@@ -23,7 +23,7 @@ from tests.crews.roadmap import job
 @pytest.fixture(scope="session")
 def python() -> Path:
     """The interpreter of crews."""
-    python = crew_python()
+    python = find_crew_python()
     if not python.exists():
         pytest.skip(f"no crew environment at {python}: make setup")
     return python

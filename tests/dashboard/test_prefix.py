@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.config.dashboard import Open
+from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
 from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, form_in, parts_of
@@ -16,7 +16,7 @@ HERE = "http://127.0.0.1:8040"
 
 
 def visit(harness, **headers):
-    settings = replace(SETTINGS, url="", client_id="", open=Open.NO, key="printed")
+    settings = replace(SETTINGS, url="", client_id="", open=AnonymousAccess.NO, key="printed")
     visitor = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
     visitor.client.base_url = HERE
     del visitor.client.headers["accept"]
@@ -59,7 +59,7 @@ def test_only_a_script_gets_a_cookie_for_the_plain_routes():
 
 
 def test_a_script_signs_in_by_key_through_a_proxy_that_rewrites_the_host():
-    settings = replace(SETTINGS, client_id="", open=Open.NO, key="printed")
+    settings = replace(SETTINGS, client_id="", open=AnonymousAccess.NO, key="printed")
     harness = RunHarness()
     script = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
     answer = script.send("GET", "/?key=printed", headers={"host": "127.0.0.1:8040"})

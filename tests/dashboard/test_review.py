@@ -6,7 +6,7 @@ import pytest
 
 from bot.cli.client.ledger import Opened
 from bot.cli.plans.review import show_review
-from bot.config.dashboard import Open
+from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.review import page
 from bot.dashboard.review.diffs import LINES_A_FILE, LONGEST_LINE, describe_files
 from bot.dashboard.web import Dashboard
@@ -247,7 +247,9 @@ def test_a_hidden_repository_leaves_no_trace_and_its_code_needs_the_right_to_rea
     assert "the recipe" in Visitor(harness, "anna").html(path_of(harness))
     assert (rita.json(path_of(harness)), rita.html(path_of(harness))) == before
     assert rita.get(f"/review/gerivdb/{PRIVATE}/900").status_code == 404
-    open_to_all = Dashboard(replace(SETTINGS, open=Open.EVERYTHING), parts_of(harness), b"key")
+    open_to_all = Dashboard(
+        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), parts_of(harness), b"key"
+    )
     shown = Visitor(harness, None, open_to_all).html(path_of(harness))
     assert f"{PRIVATE}#900" in shown
     assert "secret.txt" not in shown

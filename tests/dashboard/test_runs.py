@@ -4,7 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from bot.config.dashboard import DashboardSettings, Open, addresses, key_for
+from bot.config.dashboard import (
+    AnonymousAccess,
+    DashboardSettings,
+    derive_dashboard_key,
+    format_dashboard_addresses,
+)
 from bot.dashboard.web import Dashboard
 from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.runs import arguments as runs
@@ -41,7 +46,9 @@ def test_output_and_cost_are_for_those_who_may_write() -> None:
             assert "running" in text
             assert "words" not in text
             assert "0.25" not in text
-    everything = Dashboard(replace(SETTINGS, open=Open.EVERYTHING), parts_of(harness), b"key")
+    everything = Dashboard(
+        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), parts_of(harness), b"key"
+    )
     assert Visitor(harness, None, everything).json(page)["output"] is None
     harness.end(job, AttemptEnding.TESTS_FAILED, output="last words")
     assert anna.json(page)["output"] == "last words"
@@ -136,13 +143,15 @@ def test_writers_pause_a_profile_and_operators_resume_it() -> None:
     assert harness.beat(job).stop is None
 
 
-@pytest.mark.parametrize("how", [Open.NO, pytest.param(Open.EVERYTHING, marks=long)])
-def test_the_key_makes_the_operator_and_leaves_the_address(how: Open) -> None:
+@pytest.mark.parametrize(
+    "how", [AnonymousAccess.NO, pytest.param(AnonymousAccess.EVERYTHING, marks=long)]
+)
+def test_the_key_makes_the_operator_and_leaves_the_address(how: AnonymousAccess) -> None:
     harness = RunHarness()
     job, settings = harness.job(), replace(SETTINGS, client_id="", open=how, key="right")
     visitor = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
     target = f"gerivdb/WAZAA/{job.number}"
-    assert visitor.get("/runs").status_code == (401 if how is Open.NO else 200)
+    assert visitor.get("/runs").status_code == (401 if how is AnonymousAccess.NO else 200)
     for refused in (
         visitor.get("/?key=wröng"),
         visitor.get("/?key="),
@@ -159,12 +168,14 @@ def test_the_key_makes_the_operator_and_leaves_the_address(how: Open) -> None:
 
 def test_a_key_is_only_for_a_dashboard_without_sign_in_that_nobody_overhears() -> None:
     alone = DashboardSettings(8040)
-    assert "" != key_for(alone, "token") != key_for(alone, "another")
-    assert key_for(replace(alone, url="https://a.test"), "token")
-    assert not key_for(replace(alone, url="http://a.test"), "token")
-    assert not key_for(replace(alone, client_id="id"), "token")
-    assert addresses(alone, "http://h", "k") == "http://h/?key=k"
-    assert addresses(replace(alone, open=Open.PUBLIC), "http://h", "k").startswith("http://h\n")
+    assert "" != derive_dashboard_key(alone, "token") != derive_dashboard_key(alone, "another")
+    assert derive_dashboard_key(replace(alone, url="https://a.test"), "token")
+    assert not derive_dashboard_key(replace(alone, url="http://a.test"), "token")
+    assert not derive_dashboard_key(replace(alone, client_id="id"), "token")
+    assert format_dashboard_addresses(alone, "http://h", "k") == "http://h/?key=k"
+    assert format_dashboard_addresses(
+        replace(alone, open=AnonymousAccess.PUBLIC), "http://h", "k"
+    ).startswith("http://h\n")
 
 
 @long
@@ -221,7 +232,9 @@ def test_an_agent_hears_of_a_persons_answer_and_cannot_give_one() -> None:
 def test_a_dashboard_that_shows_everything_gives_nobody_a_right() -> None:
     harness = RunHarness()
     harness.job()
-    opened = Dashboard(replace(SETTINGS, open=Open.EVERYTHING), parts_of(harness), b"key")
+    opened = Dashboard(
+        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), parts_of(harness), b"key"
+    )
     rita, anna = Visitor(harness, "rita", opened), Visitor(harness, "anna", opened)
     assert rita.post("/actions/pause", profile=PROFILE).status_code == 403
     assert "/actions/" not in rita.html("/runs")

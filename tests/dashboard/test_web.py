@@ -12,7 +12,7 @@ import httpx
 import pytest
 from structlog.testing import capture_logs
 
-from bot.config.dashboard import Open
+from bot.config.dashboard import AnonymousAccess
 from bot.dashboard import live, render, viewers
 from bot.dashboard.page import Data, Page, Request, Viewer
 from bot.dashboard.sign_in import Provider, own_path
@@ -51,7 +51,7 @@ class Site:
         """Each has a server of its own, as if at another member."""
         usual = replace(
             SETTINGS,
-            open=Open.NO,
+            open=AnonymousAccess.NO,
             client_id=self.app.client_id,
             client_secret=self.app.client_secret,
         )
@@ -150,12 +150,14 @@ def test_forms_need_their_token_and_end_with_the_sign_in(site: Site) -> None:
     assert site.posted == [{"text": "yes"}]
 
 
-@pytest.mark.parametrize("how", [Open.PUBLIC, Open.EVERYTHING])
-def test_without_sign_in_one_only_reads(site: Site, how: Open) -> None:
+@pytest.mark.parametrize("how", [AnonymousAccess.PUBLIC, AnonymousAccess.EVERYTHING])
+def test_without_sign_in_one_only_reads(site: Site, how: AnonymousAccess) -> None:
     anybody = site.visitor(open=how, client_id="")
     page, figures = anybody.html("/"), anybody.get("/all").is_success
     assert "WAZAA" in page
-    assert {"Vault" in page, "Inner" in page, "/all" in page, figures} == {how is Open.EVERYTHING}
+    assert {"Vault" in page, "Inner" in page, "/all" in page, figures} == {
+        how is AnonymousAccess.EVERYTHING
+    }
     assert anybody.post("/").status_code == 403
 
 
@@ -220,7 +222,7 @@ def test_a_slow_page_does_not_stop_the_updates_of_others(site: Site) -> None:
 
 
 def test_the_bot_runs_between_the_pages_of_a_burst(site: Site) -> None:
-    anybody, order = site.visitor(open=Open.PUBLIC), list[str]()
+    anybody, order = site.visitor(open=AnonymousAccess.PUBLIC), list[str]()
 
     async def data(viewer: Viewer, request: Request) -> Data:
         order.append("page")
@@ -262,7 +264,7 @@ def listen(visitor: Visitor, address: str = "/") -> "tuple[list[bytes], asyncio.
 
 def test_an_open_page_hears_only_of_what_its_viewer_sees(monkeypatch: pytest.MonkeyPatch) -> None:
     site = Site()
-    tom, anybody = site.visitor("tom"), site.visitor(open=Open.PUBLIC)
+    tom, anybody = site.visitor("tom"), site.visitor(open=AnonymousAccess.PUBLIC)
     (toms, _), (others, task) = listen(tom), listen(anybody)
     site.harness.does(acts.CloseIssue, "anna", "Vault#7")
     assert (len(toms), len(others)) == (2, 1)

@@ -7,7 +7,7 @@ from typing import Any
 
 import httpx
 
-from bot.config.dashboard import DashboardSettings, Open
+from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import Parts
 from bot.dashboard.web import Dashboard
 from bot.record.snapshots import Actor
@@ -16,7 +16,12 @@ from tests.features.claims.harness import AgentHarness
 
 URL = "https://ecos.test"
 SETTINGS = DashboardSettings(
-    0, url=URL, client_id="id", client_secret="secret", operators=("anna",), open=Open.PUBLIC
+    0,
+    url=URL,
+    client_id="id",
+    client_secret="secret",
+    operators=("anna",),
+    open=AnonymousAccess.PUBLIC,
 )
 
 
@@ -78,7 +83,7 @@ class Visitor:
 
 def with_key(harness: AgentHarness) -> Visitor:
     """At a dashboard without sign-in, after the address that the terminal printed."""
-    settings = replace(SETTINGS, client_id="", open=Open.NO, key="printed")
+    settings = replace(SETTINGS, client_id="", open=AnonymousAccess.NO, key="printed")
     visitor = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
     visitor.get("/?key=printed")
     visitor.csrf = re.findall('name="csrf" value="(.*?)"', visitor.html("/runs"))[0]

@@ -159,7 +159,7 @@ async def until(done: Callable[[], bool], *at_work: asyncio.subprocess.Process) 
 
 
 def folded(life: Life) -> State:
-    with LedgerReader(life.settings().ledger) as history:
+    with LedgerReader(life.settings().ledger_path) as history:
         return evolve.fold_entries_up_to(history.rows(), history.head().index)
 
 

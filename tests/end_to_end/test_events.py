@@ -8,7 +8,7 @@ import httpx
 import pytest
 
 from bot.api.connection import Limits
-from bot.config.messaging import TOPIC
+from bot.config.messaging import EVENTS_TOPIC
 from bot.record.clients import Grant
 from bot.running import Running
 from bot.webhooks.client_limits import Quota
@@ -98,9 +98,9 @@ async def test_a_group_goes_on_where_it_stopped_and_skips_what_is_foreign(
         async with lived_in(life) as replica:
             await link(life, replica, "Uses FLUENCE#20")
             for entry in (("a", "b"), ("event", "{}"), ("event", "x" * 5_000_000)):
-                redis_server.call("XADD", TOPIC, "*", *entry)
+                redis_server.call("XADD", EVENTS_TOPIC, "*", *entry)
             await link(life, replica, "Uses FLUENCE#21")
-            await until(lambda: redis_server.call("XLEN", TOPIC) == 5)
+            await until(lambda: redis_server.call("XLEN", EVENTS_TOPIC) == 5)
         code, out, err = await ecos(life.environment, "events", "--group", "g")
         assert await ecos(life.environment, "events", "--group", "g") == (0, "", "")
 
@@ -120,11 +120,11 @@ async def test_the_stream_of_a_token_has_what_its_user_may_see(
             await link(life, replica, "Uses FLUENCE#20")
             await ecos(life.environment, "link", "FLUENCE#20", "from", "FLUENCE#21")
             await ecos(life.environment, "token", "add", "r", "--user", "rita", "--stream")
-            await until(lambda: redis_server.call("XLEN", f"{TOPIC}:r"))
-            ((_, (_, event)),) = redis_server.call("XRANGE", f"{TOPIC}:r", "-", "+")
+            await until(lambda: redis_server.call("XLEN", f"{EVENTS_TOPIC}:r"))
+            ((_, (_, event)),) = redis_server.call("XRANGE", f"{EVENTS_TOPIC}:r", "-", "+")
             assert b"WAZAA" not in event
             await ecos(life.environment, "token", "revoke", "r")
-            assert redis_server.call("KEYS", f"*{TOPIC}:r*") == []
+            assert redis_server.call("KEYS", f"*{EVENTS_TOPIC}:r*") == []
 
 
 @pytest.mark.long
@@ -140,9 +140,11 @@ async def test_webhooks_go_on_while_redis_is_down_but_a_wrong_password_is_refuse
             life.environment["ECOS_REDIS_URL"] = server.url
             async with lived_in(life) as replica:
                 await link(life, replica, "Uses FLUENCE#20")
-                await until(lambda: TOPIC in replica.bot.messaging.report()["faults"])
+                await until(lambda: EVENTS_TOPIC in replica.bot.messaging.report()["faults"])
                 assert "uses gerivdb/FLUENCE#20" in (await ecos(life.environment, "events"))[1]
-                assert f"{TOPIC}: ECOS_REDIS_URL" in (await ecos(life.environment, "doctor"))[1]
+                assert (
+                    f"{EVENTS_TOPIC}: ECOS_REDIS_URL" in (await ecos(life.environment, "doctor"))[1]
+                )
                 server.start()
                 await until(lambda: not replica.bot.messaging.report()["faults"])
-                assert server.call("XLEN", TOPIC) == 1
+                assert server.call("XLEN", EVENTS_TOPIC) == 1

@@ -17,8 +17,8 @@ from mcp.types import CallToolResult, ErrorData, ListToolsResult, TextContent
 
 from bot.api.mcp_route import McpEndpoint
 from bot.api.operator import Operator
-from bot.config.messaging import McpSettings, read_mcp
-from bot.config.variables import texts_of
+from bot.config.messaging import McpSettings, read_mcp_settings
+from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.log.memory import Memory
 from bot.log.solo import Solo
@@ -257,10 +257,15 @@ async def test_a_call_is_answered_whatever_its_tool_does(tokens: Tokens, said: s
 
 
 def test_hosts_and_origins_are_explicit() -> None:
-    assert "ecos.test" in read_mcp(texts_of({"ECOS_URL": "https://Ecos.test:8/bot"})).hosts
+    assert (
+        "ecos.test"
+        in read_mcp_settings(
+            read_variables_with_defaults({"ECOS_URL": "https://Ecos.test:8/bot"})
+        ).hosts
+    )
     for name, wrong in (("ECOS_MCP_HOSTS", "*"), ("ECOS_MCP_ORIGINS", "app.test")):
         with pytest.raises(Misconfigured, match=name):
-            read_mcp(texts_of({name: wrong}))
+            read_mcp_settings(read_variables_with_defaults({name: wrong}))
 
 
 async def test_a_refusal_waits_until_the_client_has_sent_its_body(tokens: Tokens) -> None:

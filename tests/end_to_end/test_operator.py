@@ -149,7 +149,7 @@ async def test_words_are_erased_from_every_file_of_the_running_bot(
         received = [one.entry.key for one in replica.bot.ledger.read() if one.first]
         delivery = next(key.partition(":")[2] for key in received if key.startswith("4242:"))
 
-        where = f"{replica.bot.settings.pages}/gerivdb/WAZAA/issues/29"
+        where = f"{replica.bot.settings.item_link_base_url}/gerivdb/WAZAA/issues/29"
         address = f"{where}#issuecomment-{comment}"
         one = await ecos(life.environment, "erase", address, "--why", "a secret", "--yes")
         assert "swordfish" not in on_disk(life)
@@ -241,7 +241,7 @@ async def park(life: Life, *causes: str) -> None:
     """A ledger in which ``causes`` are parked, as a bot leaves it whose rules broke."""
     settings = life.settings()
     await asyncio.to_thread(settings.data_dir.mkdir, parents=True)
-    ledger = Ledger(settings.ledger, DEDUPLICATED_KINDS)
+    ledger = Ledger(settings.ledger_path, DEDUPLICATED_KINDS)
     agreement = Solo(ledger, ReplicaId("past"), wall_clock)
     await agreement.claim()
     for cause in causes:

@@ -25,7 +25,7 @@ pytestmark = pytest.mark.anyio
 
 def receipts(life: Life) -> list[Done]:
     """What the log says was done with a comment to show for it."""
-    with LedgerReader(life.settings().ledger) as history:
+    with LedgerReader(life.settings().ledger_path) as history:
         payloads = [codec.decode(committed.entry) for committed in history.read()]
     return [one for one in payloads if isinstance(one, Done) and one.comment is not None]
 
@@ -175,7 +175,7 @@ async def test_what_it_saved_at_its_end_is_where_it_starts(
         for _ in range(2):
             async with serving(life.environment):
                 continue
-        with LedgerReader(life.settings().ledger) as history:
+        with LedgerReader(life.settings().ledger_path) as history:
             kept = history.latest_snapshot(FOLD_VERSION)
             assert kept is not None
             assert kept.index == history.head().index

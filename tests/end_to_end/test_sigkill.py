@@ -21,7 +21,7 @@ STEPS = ("written", *LATER)
 
 def kinds(life: Life) -> list[str]:
     """What stands in the log about the command, by the causes that decided to reply."""
-    with LedgerReader(life.settings().ledger) as history:
+    with LedgerReader(life.settings().ledger_path) as history:
         entries = [one.entry for one in history.read()]
     hook = [
         one.key for one in entries if one.kind == "received" and b"comment-written" in one.payload

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from bot.config.folder import ledger_in
+from bot.config.folder import get_ledger_path
 from bot.config.group import read_group_file
 from bot.lab.audit.auditor import audit
 from bot.lab.audit.evidence import Scene
@@ -18,7 +18,7 @@ from tests.lab.sandbox.client import APP_ID
 
 
 def log_of(group: Group, name: str) -> list[Entry]:
-    with LedgerReader(ledger_in(group.data(name))) as ledger:
+    with LedgerReader(get_ledger_path(group.data(name))) as ledger:
         assert ledger.verify().holds, f"the chain of hashes of {name} is broken"
         return [one.entry for one in ledger.read()]
 
@@ -31,7 +31,7 @@ def check(group: Group, github: GitHub, upto: int) -> tuple[list[str], str]:
     names = {str(name): repo for name, repo in store.names.items()}
     scene = Scene(APP_ID, store.users[store.app.user].login, names, {}, {})
     assert github.journal_path is not None
-    found = audit(github.journal_path, ledger_in(group.data(name)), scene, ())
+    found = audit(github.journal_path, get_ledger_path(group.data(name)), scene, ())
     history = group.trace.history(log, read_group_file(group.files.file(name)).founded)
     answers = [one for one in github.world.journal if isinstance(one, Delivered)]
     failures = [

@@ -9,12 +9,12 @@ from bot.commands.catalogue import format_canonical_command
 from bot.commands.command import Mistake
 from bot.commands.parser import parse_commands, parse_terminal_command
 from bot.config.document import parse_document
-from bot.config.folder import settings_in
-from bot.config.given import PATHS, as_given
-from bot.config.plain_text import NotText, decoded
-from bot.config.policy import doubts, policy_hash, policy_in
-from bot.config.repository_file import config_file
-from bot.config.saved import read_saved
+from bot.config.folder import get_settings_path
+from bot.config.given import PATH_VARIABLES, normalize_environment
+from bot.config.plain_text import NotTextError, decode_text
+from bot.config.policy import compute_policy_hash, find_policy_warnings, parse_policy
+from bot.config.repository_file import build_config_file_record
+from bot.config.saved import read_settings_file
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured, UserMistake
 from bot.feature_list import register_features
@@ -113,17 +113,19 @@ def papers(data: bytes) -> None:
 
 def configuration(data: bytes) -> None:
     for kind in (FileKind.OWNER, FileKind.REPOSITORY):
-        codec.dump(config_file(data, kind, RepoName("octo", "docs"), None))
-    with suppress(NotText, Misconfigured):
-        policy = policy_in(parse_document(decoded(data), "ecosystem.yml"))
-        codec.dump([policy_hash(policy), *doubts(policy)])
+        codec.dump(build_config_file_record(data, kind, RepoName("octo", "docs"), None))
+    with suppress(NotTextError, Misconfigured):
+        policy = parse_policy(parse_document(decode_text(data), "ecosystem.yml"))
+        codec.dump([compute_policy_hash(policy), *find_policy_warnings(policy)])
     if b"=" in data:
         with TemporaryDirectory() as folder, suppress(Misconfigured):
-            settings_in(Path(folder)).touch(0o600)
-            settings_in(Path(folder)).write_bytes(data)
-            saved = read_saved(Path(folder))
+            get_settings_path(Path(folder)).touch(0o600)
+            get_settings_path(Path(folder)).write_bytes(data)
+            saved = read_settings_file(Path(folder))
             # without paths, so that no input opens a file of this machine
-            read_settings(as_given({name: saved[name] for name in saved.keys() - PATHS}))
+            read_settings(
+                normalize_environment({name: saved[name] for name in saved.keys() - PATH_VARIABLES})
+            )
 
 
 def updates(data: bytes) -> None:

@@ -7,7 +7,7 @@ from cProfile import Profile
 
 import pytest
 
-from bot.config.document import Mistake, parse_document
+from bot.config.document import ConfigMistake, parse_document
 from bot.orchestrator.runtime.library import split_normalized_words
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
@@ -27,7 +27,7 @@ def planned(source: str) -> list[str]:
 
 
 def refusal(text: str) -> tuple[int, str]:
-    with pytest.raises(Mistake) as refused:
+    with pytest.raises(ConfigMistake) as refused:
         parse_document(text, "ecos.yml")
     return refused.value.line, refused.value.words
 

@@ -10,7 +10,7 @@ import pytest
 from bot.api.operation import Operation, Params, Result
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import Client, http_client
-from bot.config.folder import token_in
+from bot.config.folder import get_operator_token_path
 from bot.errors import Outage
 from bot.messaging.group import CUT_OFF, NEW_LEADER
 from bot.messaging.jsonrpc import LONGEST
@@ -39,7 +39,9 @@ def held(monkeypatch: pytest.MonkeyPatch) -> set[object]:
 
 
 def address(group: Bots, name: str, token: str = "") -> Address:
-    return Address(group.up[name].url, token or token_in(group.folder / name).read_text())
+    return Address(
+        group.up[name].url, token or get_operator_token_path(group.folder / name).read_text()
+    )
 
 
 async def call(to: Address, method: Operation[Params, Result], params: Params) -> Result:

@@ -14,7 +14,7 @@ import pytest
 from bot.api.arguments import Arguments, Named, TokenRow
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import http_client
-from bot.config.messaging import TOPIC
+from bot.config.messaging import EVENTS_TOPIC
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.operations import ADD_AGENT, LIST_AGENTS
 from bot.features.claims.tools import arguments as tools
@@ -131,9 +131,9 @@ async def test_a_new_leader_that_is_behind_goes_on_in_redis(
         assert [*map(published, topics)] == [heard, heard]
 
     def publishers() -> list[str]:
-        return [name for name, run in group.up.items() if TOPIC in run.bot.messaging._parts]
+        return [name for name, run in group.up.items() if EVENTS_TOPIC in run.bot.messaging._parts]
 
-    topics = (TOPIC, f"{TOPIC}:r")
+    topics = (EVENTS_TOPIC, f"{EVENTS_TOPIC}:r")
     async with sandbox(tmp_path) as life:
         life.environment["ECOS_REDIS_URL"] = redis_server.url
         async with bots(life, tmp_path, *"abc") as group:
@@ -149,7 +149,7 @@ async def test_a_new_leader_that_is_behind_goes_on_in_redis(
             await claiming
             await claim("c", "WAZAA#29")
             await call(address(group, "a"), REVOKE_TOKEN, Named("r"))
-            assert redis_server.call("KEYS", f"*{TOPIC}:r*") == []
+            assert redis_server.call("KEYS", f"*{EVENTS_TOPIC}:r*") == []
 
 
 @pytest.mark.long

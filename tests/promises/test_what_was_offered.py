@@ -28,8 +28,8 @@ from bot.cluster.mesh.mesh import PROTOCOL
 from bot.cluster.untrusted.status import DropMeters
 from bot.commands.catalogue import list_command_specs
 from bot.config import agent_rules, agents, profiles
-from bot.config.file_keys import KEYS
-from bot.config.policy import _SELECT
+from bot.config.file_keys import KEYS_BY_FILE_KIND
+from bot.config.policy import _SELECT_KEYS
 from bot.config.variables import VARIABLES
 from bot.dashboard.actions import ACTIONS
 from bot.dashboard.web import all_pages
@@ -125,16 +125,18 @@ def policy(line: str) -> bool:
     """``agents  repositories as``: a key, and those of its rows."""
     key, *fields = line.split()
     known = {
-        "agents": agents.FIELDS,
-        "people": profiles.FIELDS,
-        "select": _SELECT,
-        "agent_rules": agent_rules.FIELDS,
+        "agents": agents.AGENT_KEYS,
+        "people": profiles.PROFILE_KEYS,
+        "select": _SELECT_KEYS,
+        "agent_rules": agent_rules.RULE_KEYS,
     }.get(key, ())
-    return key in KEYS[FileKind.SERVER] and {*fields} <= {*known}
+    return key in KEYS_BY_FILE_KIND[FileKind.SERVER] and {*fields} <= {*known}
 
 
 def repofile(line: str) -> bool:
-    return line in KEYS[FileKind.OWNER] and line in KEYS[FileKind.REPOSITORY]
+    return (
+        line in KEYS_BY_FILE_KIND[FileKind.OWNER] and line in KEYS_BY_FILE_KIND[FileKind.REPOSITORY]
+    )
 
 
 def event(line: str) -> bool:

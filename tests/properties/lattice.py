@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 
 from bot.config.document import Entry
-from bot.config.policy import policy_in
+from bot.config.policy import parse_policy
 from bot.lab.sandbox.model.store import Store
 from bot.record.policy import Policy
 from bot.vocabulary import Permission, Visibility
@@ -293,7 +293,7 @@ expect: []
 
 
 def policy_of(setting: Setting) -> Policy:
-    return policy_in(
+    return parse_policy(
         Entry(
             {
                 "owners": ["gerivdb", "partner"],

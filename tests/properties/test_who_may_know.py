@@ -10,7 +10,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from bot.config.document import Entry
-from bot.config.policy import policy_in
+from bot.config.policy import parse_policy
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.refusal import Refusal
@@ -100,7 +100,7 @@ expect: []
 
 
 def policy_of(opened: Open) -> Policy:
-    return policy_in(
+    return parse_policy(
         Entry(
             {
                 "owners": ["gerivdb", "partner"],

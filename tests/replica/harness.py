@@ -7,7 +7,7 @@ from functools import cache
 from typing import Any
 
 from bot.config.document import Entry
-from bot.config.policy import policy_in
+from bot.config.policy import parse_policy
 from bot.github.writes.marker import strip_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
@@ -96,7 +96,7 @@ def seeded_store(story: str = ECOSYSTEM) -> Store:
 
 
 def policy(**changes: Any) -> Policy:
-    return policy_in(Entry(POLICY | changes, "harness"))
+    return parse_policy(Entry(POLICY | changes, "harness"))
 
 
 def place(written: Place) -> IssueRef:

@@ -10,7 +10,7 @@ import pytest
 
 from bot.api.rpc.caller import Address
 from bot.cli.client import remote
-from bot.config.user_token import user_auth
+from bot.config.user_token import build_user_auth
 from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import ENROLL, NEXT
@@ -85,7 +85,7 @@ async def open_machine(tmp_path: Path, story) -> AsyncIterator[Machine]:
 
         bot = BotConnection(find_bot, Duration(60_000))
         api_url = lab.stage.box.api_url
-        auth = user_auth("127.0.0.1", environment, lambda _: None, "a test")
+        auth = build_user_auth("127.0.0.1", environment, lambda _: None, "a test")
         async with aclosing(bot), RunnerGitHub(api_url, auth) as github:
             await bot.call(ENROLL, runs.Enroll(PROFILE))
             folder = Folder(tmp_path / "runner")

@@ -3,8 +3,8 @@
 import pytest
 
 from bot.config.document import parse_document
-from bot.config.policy import policy_hash, policy_in
-from bot.config.repository_file import read_file
+from bot.config.policy import compute_policy_hash, parse_policy
+from bot.config.repository_file import parse_config_file
 from bot.orchestrator.inputs.name_lookup import build_name_resolver
 from bot.record.fact import InstallationObserved, RepositoryObserved, RepositoryRemoved
 from bot.record.inbound import RepositorySnapshot
@@ -57,15 +57,15 @@ checks: observe
 @pytest.fixture
 def log() -> Writer:
     log = Writer()
-    policy = policy_in(parse_document(SERVER, "ecosystem.yml"))
-    log.write(PolicyAdopted(policy_hash(policy), policy), "policy")
+    policy = parse_policy(parse_document(SERVER, "ecosystem.yml"))
+    log.write(PolicyAdopted(compute_policy_hash(policy), policy), "policy")
     log.find(InstallationObserved(InstallationId(5), UserId(7), "geri"))
     log.find(*(RepositoryObserved(one, InstallationId(5)) for one in (HOME, WAZAA, FLUENCE, SHOP)))
     return log
 
 
 def keep(log: Writer, home: RepositorySnapshot, kind: FileKind, text: str) -> None:
-    read = read_file(text.encode(), kind, home.name)
+    read = parse_config_file(text.encode(), kind, home.name)
     assert not read.mistakes
     log.write(FilesRead(((FilePlace(home.id, kind), ConfigFile(read.settings)),)), "files")
 

@@ -10,7 +10,7 @@ from typing import Any
 import httpx
 import pytest
 
-from bot.config.crews import crew_python
+from bot.config.crews import find_crew_python
 from tests.crews.provider import Provider
 from tests.data_folders import require_outside_data
 from tests.recorded_github import serve_recording
@@ -180,7 +180,7 @@ def test_an_agent_claims_an_issue_over_stdio(user: User) -> None:
 
 
 def test_a_crew_makes_a_draft(user: User, request: pytest.FixtureRequest) -> None:
-    if not crew_python().exists():
+    if not find_crew_python().exists():
         pytest.skip("CrewAI is not installed")
     user.environment |= user.stack.enter_context(Provider()).environment
     request.getfixturevalue("served")

@@ -13,8 +13,8 @@ from zipfile import ZipFile
 
 import pytest
 
-from bot.config.folder import settings_in
-from bot.config.saved import read_saved
+from bot.config.folder import get_settings_path
+from bot.config.saved import read_settings_file
 from bot.errors import Misconfigured
 from bot.system import terminal
 from bot.system.child_process import ChildProcess
@@ -110,15 +110,15 @@ else:
 
 
 def test_settings_that_others_may_read_are_refused(tmp_path: Path) -> None:
-    write_private_file(path := settings_in(tmp_path), "A=1\n")
+    write_private_file(path := get_settings_path(tmp_path), "A=1\n")
     assert (has_trusted_owner(path), is_exposed(path), path.read_bytes()) == (True, False, b"A=1\n")
 
     expose(path)
     with pytest.raises(Misconfigured, match="icacls" if terminal.WINDOWS else "chmod 600"):
-        read_saved(tmp_path)
+        read_settings_file(tmp_path)
 
     ensure_private_file(path)
-    assert read_saved(tmp_path) == {"A": "1"}
+    assert read_settings_file(tmp_path) == {"A": "1"}
 
 
 def test_settings_from_an_archive_are_refused(tmp_path: Path) -> None:
@@ -128,7 +128,7 @@ def test_settings_from_an_archive_are_refused(tmp_path: Path) -> None:
         archive.extractall(tmp_path / "checkout")
 
     with pytest.raises(Misconfigured, match="if these are your settings"):
-        read_saved(tmp_path / "checkout/.ecos")
+        read_settings_file(tmp_path / "checkout/.ecos")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
@@ -137,10 +137,14 @@ def test_settings_from_powershell_keep_their_backslashes(
 ) -> None:
     monkeypatch.setattr("bot.config.saved.WINDOWS", True)
     lines = r"A=C:\Zoé\new", r"B='\\server\a b'", 'C="C:\\O\'Hara\\"'
-    ensure_private_file(path := settings_in(tmp_path))
+    ensure_private_file(path := get_settings_path(tmp_path))
     path.write_bytes("\r\n".join(lines).encode(encoding))
 
-    assert [*read_saved(tmp_path).values()] == [r"C:\Zoé\new", r"\\server\a b", "C:\\O'Hara\\"]
+    assert [*read_settings_file(tmp_path).values()] == [
+        r"C:\Zoé\new",
+        r"\\server\a b",
+        "C:\\O'Hara\\",
+    ]
 
 
 def test_a_file_is_replaced_though_somebody_is_reading_it(tmp_path: Path) -> None:

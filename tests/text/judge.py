@@ -9,8 +9,8 @@ from typing import Any
 
 import yaml
 
-from bot.config.document import fault
-from bot.config.plain_text import NotText, read_text
+from bot.config.document import explain_yaml_error
+from bot.config.plain_text import NotTextError, read_text
 from bot.text.links import LinkStatement, apply_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar
@@ -50,7 +50,7 @@ def labelled(path: Path) -> Iterator[Labelled]:
     try:
         table = yaml.load(text, yaml.CSafeLoader)
     except yaml.YAMLError as error:
-        raise NotText("line {}: {}".format(*fault(error, text))) from None
+        raise NotTextError("line {}: {}".format(*explain_yaml_error(error, text))) from None
     if isinstance(table, dict):
         yield from _of_story(table)
         return
@@ -138,7 +138,7 @@ def main(paths: list[str]) -> None:
         try:
             for one in labelled(path):
                 groups.setdefault(one.group, []).append(one)
-        except NotText as error:
+        except NotTextError as error:
             sys.exit(f"{path}: {error}")
         except (OSError, AttributeError, KeyError, TypeError) as error:
             sys.exit(f"{path} cannot be read ({error!r}): see {FOLDER / 'README.md'} for its form")

@@ -12,7 +12,7 @@ from starlette.types import Scope
 
 from bot.api.http import ADVICE, Upload, catch_up, may_wait, sender, while_connected
 from bot.api.operation import Operation, Right
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.messaging.group import Group
@@ -98,7 +98,9 @@ class Endpoint:
             )
         operation = self._operations.get(sent["method"])
         if operation is None:
-            return _error(jsonrpc.NO_METHOD, f"this ecos has no method {quoted(sent['method'])}")
+            return _error(
+                jsonrpc.NO_METHOD, f"this ecos has no method {quote_for_error(sent['method'])}"
+            )
         if not has_right(grant, operation.right):
             return _error(jsonrpc.FORBIDDEN, f"this needs {operation.right.value}")
         try:

@@ -6,8 +6,14 @@ from pathlib import Path
 
 import apsw
 
-from bot.config.folder import key_in, ledger_to_read, own_writes_in, sessions_in, settings_in
-from bot.config.variables import data_dir
+from bot.config.folder import (
+    find_ledger_to_read,
+    get_app_key_path,
+    get_own_writes_path,
+    get_sessions_path,
+    get_settings_path,
+)
+from bot.config.variables import get_data_dir
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.log.reader import LedgerReader
@@ -31,19 +37,21 @@ class Companion:
 def list_databases(folder: Path) -> list[Companion]:
     """List the databases that belong to the ledger in ``folder``, whether they exist or not."""
     return [
-        Companion("the sessions", sessions_in(folder), "sessions", copy_database),
-        Companion("the journal of own writes", own_writes_in(folder), "own-writes", copy_database),
+        Companion("the sessions", get_sessions_path(folder), "sessions", copy_database),
+        Companion(
+            "the journal of own writes", get_own_writes_path(folder), "own-writes", copy_database
+        ),
     ]
 
 
 def list_companions(settings: Mapping[str, str]) -> list[Companion]:
     """List all that a restore needs besides the ledger, whether it exists or not."""
-    folder = data_dir(settings)
+    folder = get_data_dir(settings)
     policy = Path(settings.get("ECOS_ECOSYSTEM", "").strip() or folder / "ecosystem.yml")
     return [
-        *list_databases(ledger_to_read(folder).parent),
-        Companion("the settings", settings_in(folder), "ecos.env", _copy_file),
-        Companion("the App's key", key_in(folder), "app.pem", _copy_file),
+        *list_databases(find_ledger_to_read(folder).parent),
+        Companion("the settings", get_settings_path(folder), "ecos.env", _copy_file),
+        Companion("the App's key", get_app_key_path(folder), "app.pem", _copy_file),
         Companion("the policy", policy, "ecosystem.yml", _copy_file),
     ]
 

@@ -7,10 +7,10 @@ import click
 
 from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option
-from bot.config.document import Mistake, Mistakes, contents, read_document
-from bot.config.file_keys import NOWHERE
-from bot.config.policy import doubts, policy_in
-from bot.config.repository_file import read_file
+from bot.config.document import ConfigMistake, ConfigMistakes, read_config_bytes, read_document
+from bot.config.file_keys import NO_REPOSITORY
+from bot.config.policy import find_policy_warnings, parse_policy
+from bot.config.repository_file import parse_config_file
 from bot.record.policy import CONFIG_FILE_PATHS, OWNER_CONFIG_REPOSITORY, FileKind
 from bot.vocabulary import RepoName
 
@@ -73,21 +73,21 @@ def kind_of(file: Path) -> FileKind:
     )
 
 
-def remarks(file: Path, kind: FileKind, home: RepoName = NOWHERE) -> list[Remark]:
+def remarks(file: Path, kind: FileKind, home: RepoName = NO_REPOSITORY) -> list[Remark]:
     """Everything to say about the file, in the order of its lines."""
     if kind is not FileKind.SERVER:
-        mistakes = read_file(contents(file), kind, home).mistakes
+        mistakes = parse_config_file(read_config_bytes(file), kind, home).mistakes
         return [*_misnamed(file, kind), *map(_error, mistakes)]
     try:
-        policy = policy_in(read_document(file))
-    except Mistakes as wrong:
+        policy = parse_policy(read_document(file))
+    except ConfigMistakes as wrong:
         return [_error(one) for one in wrong.found]
-    except Mistake as wrong:
+    except ConfigMistake as wrong:
         return [_error(wrong)]
-    return [Remark(0, "warning", doubt) for doubt in doubts(policy)]
+    return [Remark(0, "warning", doubt) for doubt in find_policy_warnings(policy)]
 
 
-def _error(mistake: Mistake) -> Remark:
+def _error(mistake: ConfigMistake) -> Remark:
     return Remark(mistake.line, "error", mistake.words)
 
 
@@ -100,7 +100,7 @@ def _misnamed(file: Path, kind: FileKind) -> list[Remark]:
 
 def _home(repository: str | None) -> RepoName:
     if repository is None:
-        return NOWHERE
+        return NO_REPOSITORY
     owner, _, name = repository.partition("/")
     if not owner or not name or "/" in name:
         raise click.BadParameter(f"{repository!r} is not owner/name", param_hint="--repository")

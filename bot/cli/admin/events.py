@@ -12,9 +12,9 @@ from bot.cli.client import remote
 from bot.cli.client.service import bot_report
 from bot.cli.output.formatting import visible, wants_json
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.folder import bus_in, local_group_in
-from bot.config.messaging import redis_url
-from bot.config.variables import data_dir, texts_of
+from bot.config.folder import get_bus_path, get_local_group_path
+from bot.config.messaging import parse_redis_url
+from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.messaging.bus.choice import open_bus
 from bot.messaging.events.event import Event, all_types, types_named
@@ -60,16 +60,16 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
 
 async def _as_group(environment: Mapping[str, str], follower: Follower, group: str) -> None:
     check_name(group)
-    text = texts_of(environment)
-    folder = data_dir(environment)
-    url = redis_url(text["ECOS_REDIS_URL"])
+    text = read_variables_with_defaults(environment)
+    folder = get_data_dir(environment)
+    url = parse_redis_url(text["ECOS_REDIS_URL"])
     if text["ECOS_TOKEN"]:
         raise Misconfigured("--group reads the whole bus and takes no ECOS_TOKEN: use --after")
-    if url is None and (members := local_group_in(folder)).exists():
+    if url is None and (members := get_local_group_path(folder)).exists():
         raise Misconfigured(
             f"each member has its own bus: set ECOS_DATA_DIR to {members}/members/NAME, or use Redis"
         )
-    if url is None and not bus_in(folder).exists():
+    if url is None and not get_bus_path(folder).exists():
         raise Misconfigured(
             f"--group finds no bus in {folder}: set ECOS_REDIS_URL or ECOS_DATA_DIR as for `ecos serve`"
         )

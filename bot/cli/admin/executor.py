@@ -27,7 +27,7 @@ def executor_command(environment: Mapping[str, str], group: str, shared: tuple[i
     that only read. Whoever runs it is trusted. The settings are those of `ecos serve`. See docs/machines.md#pbft.
     """
     file = read_member_file(Path(group))
-    if not isinstance(file, PbftFile) or not file.executes:
+    if not isinstance(file, PbftFile) or not file.is_executor:
         raise Misconfigured(
             f"{group} is a replica's: start it with `ecos serve --group {group}`; the executor needs executor.yml"
         )

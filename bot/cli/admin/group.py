@@ -23,8 +23,8 @@ from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.status import GroupStatus, summary
 from bot.cluster.untrusted.advice import after_lies
-from bot.config.group import AUTHORITY, read_group_file
-from bot.config.pbft import FIXED
+from bot.config.group import AUTHORITY_NAME, read_group_file
+from bot.config.pbft import FIXED_MEMBERS_MESSAGE
 from bot.errors import Misconfigured, UserMistake
 from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
@@ -90,7 +90,7 @@ def transfer_command(environment: Mapping[str, str], name: str) -> None:
     show_result(status, [f"{status.leader} leads."])
 
 
-def refuse_pbft(environment: Mapping[str, str], why: str = FIXED) -> None:
+def refuse_pbft(environment: Mapping[str, str], why: str = FIXED_MEMBERS_MESSAGE) -> None:
     if pbft_member(environment):
         raise UserMistake(why)
 
@@ -106,7 +106,7 @@ def add(environment: Mapping[str, str], files: GroupFolder, seat: Seat) -> Group
     if any(row.name == seat.name for row in status.members):
         raise UserMistake(f"{seat.name} is a member: choose another name, or remove it first")
     try:
-        shared = files.file(AUTHORITY)
+        shared = files.file(AUTHORITY_NAME)
         if not shared.exists() or status.group.encode() not in shared.read_bytes():
             raise Misconfigured(
                 f"{files.path} is not the folder that `ecos group init` made for {status.group}: name it with --folder"

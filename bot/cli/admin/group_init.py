@@ -21,11 +21,16 @@ from bot.cluster.group.changes import check_seats
 from bot.cluster.group.founding import GroupFolder, found
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted import founding as untrusted
-from bot.config.folder import ledger_in, make_folder, refuse_emptied
-from bot.config.group import EtcdAddress, etcd_endpoint, host_and_port, member_name
-from bot.config.pbft import EXECUTOR_NAME, pbft_name
-from bot.config.values import quoted
-from bot.config.variables import data_dir
+from bot.config.folder import get_ledger_path, make_data_folder, refuse_moved_or_emptied_ledger
+from bot.config.group import (
+    EtcdAddress,
+    parse_etcd_endpoint,
+    parse_host_and_port,
+    parse_member_name,
+)
+from bot.config.pbft import EXECUTOR_NAME, extract_pbft_member_name
+from bot.config.values import quote_for_error
+from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
@@ -90,7 +95,7 @@ def init_command(
     seats = [*map(seat_of, members)]
     etcd = etcd_of(options)
     files = GroupFolder(folder)
-    data = data_dir(environment)
+    data = get_data_dir(environment)
     pbft = algorithm_of(options) == "pbft"
     if pbft != (options["executor"] is not None):
         raise click.UsageError("--consensus-algorithm pbft and --executor HOST:PORT go together.")
@@ -103,7 +108,7 @@ def init_command(
     show_result({"entries": entries, "files": {name: files.file(name) for name in names}})
     if entries:
         show(
-            f"The group begins with the {entries} entries of {options['backup'] or ledger_in(data)}."
+            f"The group begins with the {entries} entries of {options['backup'] or get_ledger_path(data)}."
         )
     else:
         show(f"The group begins empty: {data} (ECOS_DATA_DIR) had no ledger.")
@@ -149,9 +154,9 @@ def init_pbft(
 @contextmanager
 def _founding(data: Path, files: GroupFolder, backup: Path | None) -> Iterator[Ledger]:
     """A ledger that belongs to no group. After an error, a restored one is deleted again."""
-    make_folder(data)
-    refuse_emptied(data)
-    path = ledger_in(data)
+    make_data_folder(data)
+    refuse_moved_or_emptied_ledger(data)
+    path = get_ledger_path(data)
     undo = ExitStack()
     try:
         make_private_folder(files.path)
@@ -162,7 +167,7 @@ def _founding(data: Path, files: GroupFolder, backup: Path | None) -> Iterator[L
         with closing(open_ledger(path)) as ledger:
             refuse_newer_ledger(ledger.newest_fold(), ledger.newest("decided"))
             if (owner := ledger.vote().group) is not None:
-                add = "" if pbft_name(owner) else "use `ecos group add`; or, "
+                add = "" if extract_pbft_member_name(owner) else "use `ecos group add`; or, "
                 raise Misconfigured(
                     f"{path} belongs to {owner}: {add}for a new group, "
                     "`ecos backup FILE` and `--from FILE` with another ECOS_DATA_DIR"
@@ -181,14 +186,18 @@ def seat_of(text: str) -> Seat:
     """A member takes first the jobs of the repositories behind its address, or else of the one with its name."""
     given, sign, rest = text.partition("=")
     if not sign:
-        raise Misconfigured(f"{quoted(text)} is no member: write {SEAT}, such as a=10.0.0.1:7000")
-    name = member_name(given)
+        raise Misconfigured(
+            f"{quote_for_error(text)} is no member: write {SEAT}, such as a=10.0.0.1:7000"
+        )
+    name = parse_member_name(given)
     (address, *repositories) = rest.lower().split(",")
-    if host_and_port(address)[0] in ("0.0.0.0", "::"):  # noqa: S104 it is refused
+    if parse_host_and_port(address)[0] in ("0.0.0.0", "::"):  # noqa: S104 it is refused
         raise Misconfigured(f"others cannot connect to {address}: name the machine of {name}")
     for one in repositories:
         if not re.fullmatch(r"([\w-]+/)?[\w.-]+", one, re.ASCII):
-            raise Misconfigured(f"{quoted(one)} is no repository: put spaces between members")
+            raise Misconfigured(
+                f"{quote_for_error(one)} is no repository: put spaces between members"
+            )
     return Seat(name, address, "", tuple(repositories) or (name,))
 
 
@@ -206,7 +215,7 @@ def tolerance(members: int, *, etcd: bool) -> str:
 
 def how_to_start(files: GroupFolder, seat: Seat) -> str:
     file = files.file(seat.name)
-    host = host_and_port(seat.address)[0]
+    host = parse_host_and_port(seat.address)[0]
     return (
         f"Copy {file} and {files.certificate(seat.name).name} to {host}, and start {seat.name} "
         f"with its own ECOS_DATA_DIR:\n  ecos serve --group {file.name}"
@@ -217,7 +226,7 @@ def _pbft_steps(
     data: Path, files: GroupFolder, replicas: Sequence[Seat], *, copied: bool
 ) -> Iterator[str]:
     file = shlex.quote(str(files.file(EXECUTOR_NAME)))
-    copy = ledger_in(files.path)
+    copy = get_ledger_path(files.path)
     yield f"The files of the group are in {files.path}. {advice.tolerance(len(replicas))}\n"
     yield f"Start the executor here, with the ledger in {data}:\n  ecos executor --group {file}"
     yield from (how_to_start(files, seat) for seat in replicas)
@@ -262,7 +271,7 @@ def algorithm_of(options: Mapping[str, Any]) -> str | None:
         return None
     if (name := given.lower()) not in ("raft", "pbft"):
         raise Misconfigured(
-            f"ecos has no algorithm {quoted(given)}: use --consensus-algorithm raft or pbft"
+            f"ecos has no algorithm {quote_for_error(given)}: use --consensus-algorithm raft or pbft"
         )
     if name == "pbft" and (options["etcd"] is not None or options.get("state_sync") == "etcd"):
         raise Misconfigured(NO_ETCD)
@@ -275,5 +284,5 @@ def etcd_of(options: Mapping[str, Any]) -> EtcdAddress | None:
         if any(files):
             raise click.UsageError("The files for etcd need --etcd.")
         return None
-    endpoints = tuple(etcd_endpoint("--etcd", one) for one in options["etcd"].split(","))
+    endpoints = tuple(parse_etcd_endpoint("--etcd", one) for one in options["etcd"].split(","))
     return EtcdAddress(endpoints, "", *files)

@@ -15,8 +15,8 @@ from bot.cli.client.ledger import opened_ledger
 from bot.cli.output.formatting import counted, show, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.roster import has_joined
-from bot.config.pbft import EXECUTOR_NAME, pbft_name
-from bot.config.saved import with_saved
+from bot.config.pbft import EXECUTOR_NAME, extract_pbft_member_name
+from bot.config.saved import merge_settings_file
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.exchange import verify_export
 from bot.log.history import LogCheck
@@ -87,7 +87,7 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
         for path in filter(os.path.lexists, _list_irreplaceable(companions, target)):
             raise Misconfigured(f"{path} exists already: name a new file")
         owner = history.meta("group")
-        member = pbft_name(owner)
+        member = extract_pbft_member_name(owner)
         if owner is not None and not member and not has_joined(history.meta("member"), history):
             raise Outage(f"{owner} has not copied the log yet: back up another member")
         _make_folder_of(target)
@@ -118,7 +118,7 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
 def _read_settings(environment: Mapping[str, str]) -> Mapping[str, str]:
     """Add the settings file, which may name the policy. A mistake in it must not cost the ledger, so it only warns."""
     try:
-        return with_saved(environment)
+        return merge_settings_file(environment)
     except Misconfigured as mistake:
         warning = "Warning: the backup may lack the policy, since the settings cannot be used"
         show(f"{warning}: {mistake}", err=True)

@@ -18,9 +18,9 @@ from bot.cli.client.dry_run import Ask, DryRun, OfflineGitHub, asking, says
 from bot.cli.client.ledger import Opened, app_of, opened_or_empty
 from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.given import webhook_secrets
-from bot.config.plain_text import NotText, decoded, read_text
-from bot.config.policy import policy_hash
+from bot.config.given import parse_webhook_secrets
+from bot.config.plain_text import NotTextError, decode_text, read_text
+from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings, read_settings
 from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import AppAuth, load_private_key
@@ -81,16 +81,16 @@ def _payload(path: str) -> bytes:
     """In UTF-8, as GitHub sends it, whatever the file was saved in."""
     try:
         if path == "-":
-            return decoded(sys.stdin.buffer.read()).encode()
+            return decode_text(sys.stdin.buffer.read()).encode()
         return read_text(Path(path), MOST_PAYLOAD_BYTES).encode()
-    except NotText as error:
+    except NotTextError as error:
         raise UserMistake(f"--payload: {path}: {error}") from None
     except OSError as error:
         raise click.BadParameter(f"{path}: {error.strerror}", param_hint="--payload") from None
 
 
 def _hand_over(environment: Environment, options: Options, delivery: str, body: bytes) -> int:
-    secret = next(iter(webhook_secrets(environment)), None)
+    secret = next(iter(parse_webhook_secrets(environment)), None)
     if secret is None:
         raise Misconfigured(
             "ECOS_WEBHOOK_SECRET is not set: the payload cannot be signed. Set it, or add --dry-run"
@@ -125,7 +125,7 @@ def _rehearse(environment: Environment, options: Options, delivery: DeliveryId, 
         if not isinstance(ask, OfflineGitHub):
             rehearsal.survey(meaning.inbound)
         decided = rehearsal.decide(cause, meaning.inbound, meaning.texts)
-        audience = Audience(rehearsal.state, rehearsal.text, settings.pages)
+        audience = Audience(rehearsal.state, rehearsal.text, settings.item_link_base_url)
         lines = (*_lines(meaning.inbound, decided, audience, ask), *notes)
         show_result(_document(decided, audience, notes, ask), lines)
     return 0
@@ -177,7 +177,7 @@ def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> DryRun:
     state = found.state.create_branch()
     if settings.policy is not None:
         state.policy = settings.policy
-        state.policy_hash = policy_hash(settings.policy)
+        state.policy_hash = compute_policy_hash(settings.policy)
     app = app_of(state) if isinstance(ask, OfflineGitHub) else state.app
     return DryRun(
         state=state,

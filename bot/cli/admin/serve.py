@@ -14,13 +14,13 @@ from bot.app import Adapters, Bot
 from bot.cli.client.service import as_whom
 from bot.cli.client.supervised import end_with_parent, supervised
 from bot.cli.terminal import pass_settings
-from bot.config.dashboard import addresses
-from bot.config.folder import make_folder
+from bot.config.dashboard import format_dashboard_addresses
+from bot.config.folder import make_data_folder
 from bot.config.group import GroupFile
 from bot.config.pbft import PbftFile, read_member_file
-from bot.config.policy import doubts
-from bot.config.settings import Settings, misspelt, read_settings
-from bot.config.user_token import refuse_redirect, user_auth
+from bot.config.policy import find_policy_warnings
+from bot.config.settings import Settings, find_misspelt_variables, read_settings
+from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.errors import BrokenInvariant, Misconfigured, Outage
 from bot.github.app_auth import load_private_key
 from bot.running import Running, run_replica
@@ -59,7 +59,7 @@ def serve_command(
     is finished first, within ten seconds; everything else is in the log and continues at the next start.
     """
     file = None if group is None else read_member_file(Path(group))
-    if isinstance(file, PbftFile) and file.executes:
+    if isinstance(file, PbftFile) and file.is_executor:
         raise Misconfigured(
             f"{group} is the executor's: start it with `ecos executor --group {group}`"
         )
@@ -79,20 +79,20 @@ def serve(
 def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile | None) -> Settings:
     """Read a bot's settings and the user's token, and log what looks wrong. Raises Misconfigured."""
     pbft = file if isinstance(file, PbftFile) else None
-    settings = read_settings(environment, load_private_key, make_folder, pbft=pbft)
+    settings = read_settings(environment, load_private_key, make_data_folder, pbft=pbft)
     if settings.poll and file is not None:
         raise Misconfigured("A group needs webhooks: leave out --poll, and unset ECOS_POLL")
     if not settings.app_id:
         terminal = click.get_current_context().obj
-        refuse_redirect(settings, terminal.environment)
+        refuse_token_redirect(settings, terminal.environment)
         hide = terminal.redaction.add
-        settings = replace(settings, user=user_auth(settings.github_host, environment, hide))
+        settings = replace(settings, user=build_user_auth(settings.github_host, environment, hide))
     if isinstance(file, GroupFile):
         settings = replace(settings, group=file)
-    for name, advice in misspelt(environment):
+    for name, advice in find_misspelt_variables(environment):
         log.warning(name, doubt=advice)
     if settings.policy:
-        for doubt in doubts(settings.policy):
+        for doubt in find_policy_warnings(settings.policy):
             log.warning("ECOS_ECOSYSTEM", doubt=doubt)
     return settings
 
@@ -100,10 +100,10 @@ def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile 
 async def _serve(settings: Settings, shared: Shared | None) -> None:
     stop = create_stop_event()
     async with start_bot(settings, shared) as replica:
-        click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")
+        click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger_path})")
         if settings.dashboard and (url := replica.dashboard):
             key = "" if shared else replica.dashboard_key  # then this output goes into a file
-            click.echo(f"Dashboard: {addresses(settings.dashboard, url, key)}")
+            click.echo(f"Dashboard: {format_dashboard_addresses(settings.dashboard, url, key)}")
         introducing = asyncio.create_task(_introduce(replica.bot))
         try:
             await wait_until(stop, replica)

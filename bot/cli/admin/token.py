@@ -6,7 +6,7 @@ from bot.api.arguments import Named, TokenRow
 from bot.cli.operations import subcommand
 from bot.cli.output.formatting import show
 from bot.cli.output.markdown import show_table
-from bot.config.messaging import TOPIC
+from bot.config.messaging import EVENTS_TOPIC
 from bot.frozen import replace
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import ADD_TOKEN, LIST_TOKENS, REVOKE_TOKEN
@@ -52,4 +52,4 @@ def _allows(row: TokenRow) -> str:
     if row.queues:
         return f"takes jobs for {' and '.join(row.queues)}"
     what = "all events" if row.everything else f"what {row.user or row.repository} may see"
-    return f"reads {what}" + (f", also as {TOPIC}:{row.name} in Redis" if row.stream else "")
+    return f"reads {what}" + (f", also as {EVENTS_TOPIC}:{row.name} in Redis" if row.stream else "")

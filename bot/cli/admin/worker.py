@@ -17,8 +17,8 @@ from bot.cli.client import remote
 from bot.cli.output.formatting import show
 from bot.cli.terminal import pass_settings
 from bot.config.crews import read_crew_settings
-from bot.config.messaging import CREWS, IMPORTS
-from bot.config.variables import texts_of
+from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
+from bot.config.variables import read_variables_with_defaults
 from bot.crews.missing import explain_missing_crewai
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured, Outage
@@ -45,7 +45,7 @@ def worker_command(environment: Mapping[str, str], slots: int) -> None:
 
     It needs ECOS_URL, and ECOS_TOKEN from `ecos token add NAME --work crews`; not the App's key. See docs/machines.md.
     """
-    if not texts_of(environment)["ECOS_TOKEN"]:
+    if not read_variables_with_defaults(environment)["ECOS_TOKEN"]:
         raise Misconfigured(
             "ECOS_TOKEN is not set: `ecos token add NAME --work crews` on the bot's machine makes one"
         )
@@ -61,14 +61,14 @@ async def _work(environment: Mapping[str, str], slots: int) -> None:
         client = await stack.enter_async_context(aclosing(remote.client(environment)))
         tell = lru_cache(1)(show)  # a line that repeats the last one is left out
         queues = await _queues(client, tell)
-        performers = {IMPORTS: pages.performer(_github)}
-        if CREWS in queues:
-            settings = read_crew_settings(texts_of(environment), environment)
+        performers = {IMPORTS_QUEUE: pages.performer(_github)}
+        if CREWS_QUEUE in queues:
+            settings = read_crew_settings(read_variables_with_defaults(environment), environment)
             if not settings.python.exists():
                 raise Misconfigured(explain_missing_crewai(settings.python))
             pool = CrewPool(replace(settings, at_once=slots, background=False))
             stack.push_async_callback(pool.close)
-            performers[CREWS] = crews.performer(pool, settings.model)
+            performers[CREWS_QUEUE] = crews.performer(pool, settings.model)
         host = re.sub(r"[^A-Za-z0-9.-]", "", socket.gethostname()).strip(".-")[:40] or "worker"
         tell(f"ecos worker takes jobs for {' and '.join(queues)}")
         try:

@@ -17,8 +17,8 @@ from bot.cli.agents.client_settings import SCHEMAS, server_entry
 from bot.cli.client import local_bot
 from bot.cli.output.formatting import show, show_result
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.messaging import read_remote
-from bot.config.variables import texts_of
+from bot.config.messaging import read_remote_settings
+from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.files import replace_file
 from bot.system.small_files import read_small_file
@@ -128,7 +128,9 @@ def setup_command(environment: Mapping[str, str], client: str) -> None:
 
 def _url(environment: Mapping[str, str]) -> str:
     try:
-        url = read_remote(texts_of(environment)).url or local_bot.address(environment)
+        url = read_remote_settings(
+            read_variables_with_defaults(environment)
+        ).url or local_bot.address(environment)
     except Outage:
         raise Misconfigured(
             "ECOS_URL is not set: give the bot's address, such as http://127.0.0.1:8000"

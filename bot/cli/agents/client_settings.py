@@ -3,9 +3,9 @@
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from bot.config.messaging import LONGEST_REQUEST
+from bot.config.messaging import MAX_REQUEST_SECONDS
 
-TIMEOUT = LONGEST_REQUEST + 60
+TIMEOUT = MAX_REQUEST_SECONDS + 60
 """Seconds that a client gives a call, since ``next`` may wait for minutes."""
 SCHEMAS = {
     "kilo": "https://app.kilo.ai/config.json",

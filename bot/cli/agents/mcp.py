@@ -17,8 +17,8 @@ from bot.api.operation import Params, Result, Tool, select_for_runs
 from bot.api.rpc.server import SMALL
 from bot.cli.client import remote
 from bot.cli.terminal import pass_environment
-from bot.config.messaging import TOOL_DEADLINE, read_remote
-from bot.config.variables import texts_of
+from bot.config.messaging import MIN_TOOL_DEADLINE, read_remote_settings
+from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured, UserMistake
 from bot.messaging import jsonrpc
 from bot.operations import TOOLS
@@ -31,7 +31,9 @@ def mcp_command(environment: Mapping[str, str]) -> None:
 
     It needs an agent's token in ECOS_TOKEN. ECOS_URL or ECOS_DATA_DIR names another bot than your installation's.
     """
-    if not read_remote(texts_of(environment)).token:  # else the terminal's own would be used
+    if not read_remote_settings(
+        read_variables_with_defaults(environment)
+    ).token:  # else the terminal's own would be used
         raise Misconfigured(
             "ECOS_TOKEN is not set: `ecos agent add` on the bot's machine makes one"
         )
@@ -72,5 +74,5 @@ async def _forward(
     if len(jsonrpc.packed(arguments, zipped=False)[0]) > SMALL:
         raise UserMistake(TOO_LARGE)
     async with aclosing(remote.client(environment)) as bot:
-        bot.seconds = max(bot.seconds, TOOL_DEADLINE / 1000)
+        bot.seconds = max(bot.seconds, MIN_TOOL_DEADLINE / 1000)
         return await bot.call(tool, remote.mask_in_run(arguments, environment))

@@ -20,10 +20,10 @@ from bot.cli.client.checkout import complete_item
 from bot.cli.client.supervised import end_with_parent
 from bot.cli.output.formatting import one_line, show, show_result
 from bot.cli.terminal import Terminal, json_option, pass_settings
-from bot.config.messaging import read_remote
+from bot.config.messaging import read_remote_settings
 from bot.config.settings import read_settings
-from bot.config.user_token import refuse_redirect, user_auth
-from bot.config.variables import texts_of
+from bot.config.user_token import build_user_auth, refuse_token_redirect
+from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
@@ -156,11 +156,11 @@ async def _parts(
 ) -> AsyncIterator[RunnerParts]:
     """Raises Outage if no bot runs, and Misconfigured without a token for GitHub."""
     terminal: Terminal = click.get_current_context().obj
-    deadline = read_remote(texts_of(environment)).deadline
+    deadline = read_remote_settings(read_variables_with_defaults(environment)).deadline
     bot = BotConnection(partial(remote.address, environment), deadline)
     settings = read_settings({**environment, "ECOS_ECOSYSTEM": ""}, complete=False)
-    refuse_redirect(settings, terminal.environment)
-    auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
+    refuse_token_redirect(settings, terminal.environment)
+    auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     api = settings.github_api_url
     folder = folder_of(environment, options.folder)
     if not options.dry_run:
@@ -218,7 +218,7 @@ async def _build_request(parts: RunnerParts, options: Options, runner: str) -> r
 
 
 def _has_agent_token(environment: Mapping[str, str]) -> bool:
-    return bool(texts_of(environment)["ECOS_TOKEN"])
+    return bool(read_variables_with_defaults(environment)["ECOS_TOKEN"])
 
 
 async def _run(environment: Mapping[str, str], options: Options, profile: Profile) -> int:

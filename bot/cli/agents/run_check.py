@@ -11,7 +11,7 @@ import click
 from bot.cli.output.formatting import show, show_result
 from bot.cli.terminal import Terminal, json_option, pass_settings
 from bot.config.settings import read_settings
-from bot.config.user_token import refuse_redirect, user_auth
+from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.errors import Misconfigured
 from bot.record.plain import to_plain
 from bot.runner.agents.profiles import Profile, load_profile
@@ -78,9 +78,11 @@ async def _check_token(
 ) -> ProfileFinding:
     terminal: Terminal = click.get_current_context().obj
     settings = read_settings(environment, complete=False)
-    refuse_redirect(settings, terminal.environment)
+    refuse_token_redirect(settings, terminal.environment)
     try:
-        auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
+        auth = build_user_auth(
+            settings.github_host, environment, terminal.redaction.add, "`ecos run`"
+        )
     except Misconfigured as error:
         return ProfileFinding("push", "failed", str(error))
     async with RunnerGitHub(settings.github_api_url, auth) as github:

@@ -27,7 +27,7 @@ from bot.cli.output.formatting import (
 )
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.variables import GITHUB_API, texts_of
+from bot.config.variables import GITHUB_API, read_variables_with_defaults
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, SET
@@ -87,7 +87,7 @@ def folder_of(environment: Mapping[str, str], given: Path | None) -> Folder:
     """Each GitHub has its own, since the ids of repositories repeat."""
     if given is not None:
         return Folder(given.absolute())
-    api = texts_of(environment)["ECOS_GITHUB_API_URL"].rstrip("/")
+    api = read_variables_with_defaults(environment)["ECOS_GITHUB_API_URL"].rstrip("/")
     host = "" if api == GITHUB_API else re.sub(r"[^\w.]+", "-", f"-{urlsplit(api).netloc}")
     try:
         return Folder(get_state_folder(environment) / "ecos" / f"run{host}")

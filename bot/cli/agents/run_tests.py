@@ -10,7 +10,7 @@ import click
 from bot.cli.output.formatting import columns, show
 from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
-from bot.config.user_token import refuse_redirect, user_auth
+from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.errors import UserMistake
 from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
 from bot.runner.agents.usual_tests import accept_tests, propose_tests
@@ -73,8 +73,10 @@ async def _list_files(
     from bot.runner.pulls import PullRequestClient  # noqa: PLC0415
 
     settings = read_settings(environment, complete=False)
-    refuse_redirect(settings, terminal.environment)
-    auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run tests`")
+    refuse_token_redirect(settings, terminal.environment)
+    auth = build_user_auth(
+        settings.github_host, environment, terminal.redaction.add, "`ecos run tests`"
+    )
     async with RunnerGitHub(settings.github_api_url, auth) as github:
         pulls = PullRequestClient(github, settings.github_api_url, lambda: auth.token.value)
         return await asyncio.gather(*map(pulls.list_root_files, repositories))

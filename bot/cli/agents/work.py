@@ -18,7 +18,7 @@ from bot.cli.operations import answer, arguments, parameters
 from bot.cli.output.formatting import marked, minute, one_line, show, wants_json, warn_if_stale
 from bot.cli.output.markdown import on_terminal, show_table
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.variables import texts_of
+from bot.config.variables import read_variables_with_defaults
 from bot.errors import Outage
 from bot.features.claims import operations as claims
 from bot.features.claims.tools.arguments import Ready
@@ -78,7 +78,9 @@ def _show(environment: Mapping[str, str], tool: Operation[Any, Any], result: Res
 
 def _is_operator(environment: Mapping[str, str]) -> bool:
     """Whether this is the person at the data folder's terminal; an agent has a token."""
-    return not any(texts_of(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN"))
+    return not any(
+        read_variables_with_defaults(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN")
+    )
 
 
 def _asked(environment: Mapping[str, str], tool: Operation[Any, Result], asked: object) -> Result:

@@ -18,14 +18,14 @@ from bot.cli.client.service import bot_report
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.group.roster import Roster
 from bot.cluster.group.status import UP, GroupStatus
-from bot.config.crews import KEY_FILE, read_crew_settings
-from bot.config.folder import bus_in, ledger_to_read, local_group_in
-from bot.config.group import AUTHORITY, GroupFile, host_and_port
-from bot.config.messaging import LOOPBACK, local_queues, read_remote
-from bot.config.pbft import EXECUTOR_NAME, PREFIX, PbftFile, read_member_file
+from bot.config.crews import KEY_FILE_VARIABLE, read_crew_settings
+from bot.config.folder import find_ledger_to_read, get_bus_path, get_local_group_path
+from bot.config.group import AUTHORITY_NAME, GroupFile, parse_host_and_port
+from bot.config.messaging import LOOPBACK_HOSTS, parse_local_queues, read_remote_settings
+from bot.config.pbft import EXECUTOR_NAME, PBFT_GROUP_PREFIX, PbftFile, read_member_file
 from bot.config.policy import read_policy
-from bot.config.settings import misspelt
-from bot.config.variables import data_dir, texts_of
+from bot.config.settings import find_misspelt_variables
+from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.sessions import operations
 from bot.log.history import Reading
@@ -43,7 +43,7 @@ from bot.system.small_files import MAX_SMALL_FILE_BYTES, read_small_file
 
 _Files = Mapping[Path, GroupFile | PbftFile]
 _UNUSED = dict.fromkeys(
-    (KEY_FILE, "ECOS_LLM_RECORD", "ECOS_LLM_REPLAY", "ECOS_URL", "ECOS_TOKEN"), ""
+    (KEY_FILE_VARIABLE, "ECOS_LLM_RECORD", "ECOS_LLM_REPLAY", "ECOS_URL", "ECOS_TOKEN"), ""
 )
 
 
@@ -63,8 +63,8 @@ class Described:
 def describe(environment: Mapping[str, str], folder: Path | None, parties: int | None) -> Described:
     """``folder``: with the files of a group. Raises Misconfigured."""
     environment = {**environment, **_UNUSED}
-    text = texts_of(environment)
-    data = data_dir(environment)
+    text = read_variables_with_defaults(environment)
+    data = get_data_dir(environment)
     report = bot_report(environment)
     policy = text["ECOS_ECOSYSTEM"]
     with opened_or_empty(environment) as found:
@@ -75,7 +75,11 @@ def describe(environment: Mapping[str, str], folder: Path | None, parties: int |
         tokens = _tokens(found.history, data)
     files = _named_files(folder, roster) if folder else _usual_files(data, roster, ledger=ledger)
     in_redis = text["ECOS_REDIS_URL"] or report.get("messaging", {}).get("bus") == "Redis"
-    unread = None if in_redis else unread_in(bus_in(ledger_to_read(data).parent), wall_clock())
+    unread = (
+        None
+        if in_redis
+        else unread_in(get_bus_path(find_ledger_to_read(data).parent), wall_clock())
+    )
     running = report.get("running", True)
     idle = _idle(environment) if running else None
     setup = Setup(
@@ -83,14 +87,14 @@ def describe(environment: Mapping[str, str], folder: Path | None, parties: int |
         ledger=ledger,
         group=_group(files, roster, report),
         parties=parties,
-        request_deadline=read_remote(text).deadline,
+        request_deadline=read_remote_settings(text).deadline,
         crews=read_crew_settings(text, environment),
         tokens=tokens,
-        queues=Queues(local_queues(text["ECOS_LOCAL_QUEUES"]), idle, unread),
+        queues=Queues(parse_local_queues(text["ECOS_LOCAL_QUEUES"]), idle, unread),
         deciders={},
     )
     read = ["the settings", policy, *{str(one.parent) for one in files}]
-    read += [str(ledger_to_read(data))] if ledger else []
+    read += [str(find_ledger_to_read(data))] if ledger else []
     if running:
         read.append("the running bot")
         setup = replace(setup, deciders=dict(_deciders(environment, setup)))
@@ -105,17 +109,17 @@ def _has_settings(environment: Mapping[str, str]) -> bool:
 
 
 def _doubts(environment: Mapping[str, str], *, ledger: bool) -> Iterator[Finding]:
-    text = texts_of(environment)
+    text = read_variables_with_defaults(environment)
     if ledger and not text["ECOS_APP_ID"] and not is_demo(environment):
         reason = "ECOS_APP_ID is not set, so the bot may have other settings than this terminal."
         yield unchecked(
             "settings", reason, "Run this with the bot's variables. It needs no secret."
         )
     if not ledger:
-        yield unchecked("ledger", f"There is no ledger in {data_dir(environment)}.")
+        yield unchecked("ledger", f"There is no ledger in {get_data_dir(environment)}.")
     if not ledger and not text["ECOS_ECOSYSTEM"]:
         yield unchecked("policy", "No ecosystem.yml was read.", "Name it in ECOS_ECOSYSTEM.")
-    for name, advice in misspelt(environment):
+    for name, advice in find_misspelt_variables(environment):
         yield unchecked(name, f"{name} {advice}", "Correct its name.")
 
 
@@ -142,7 +146,7 @@ def _files_in(folder: Path) -> _Files:
         return {
             path: read_member_file(path)
             for path in sorted(folder.glob("*.yml"))
-            if path.stem != AUTHORITY
+            if path.stem != AUTHORITY_NAME
             if _is_member_file(path)
         }
     except OSError as error:
@@ -177,7 +181,7 @@ def _usual_files(data: Path, roster: Roster | None, *, ledger: bool) -> _Files:
     if ledger and roster is None:
         return {}
     own = [data] if roster else []  # it has the file of one member only
-    for folder in (LocalGroup(local_group_in(data)).files.path, Path("ecos-group"), *own):
+    for folder in (LocalGroup(get_local_group_path(data)).files.path, Path("ecos-group"), *own):
         files = _files_in(folder).values()
         if files and (roster is None or all(one.group == roster.group for one in files)):
             return _named_files(folder, roster)
@@ -187,11 +191,11 @@ def _usual_files(data: Path, roster: Roster | None, *, ledger: bool) -> _Files:
 def _group(files: _Files, roster: Roster | None, report: Mapping[str, Any]) -> Group | None:
     """The ledger knows the members better than the files: those of a removed member stay."""
     pbft = next((one for one in files.values() if isinstance(one, PbftFile)), None)
-    if pbft or (roster and roster.group.startswith(PREFIX)):
+    if pbft or (roster and roster.group.startswith(PBFT_GROUP_PREFIX)):
         return _pbft_group(pbft, report if roster else {})
     hosts = {path.stem: one.listen[0] for path, one in files.items()}
     if roster and roster.seats:
-        hosts = {name: host_and_port(one.address)[0] for name, one in roster.seats.items()}
+        hosts = {name: parse_host_and_port(one.address)[0] for name, one in roster.seats.items()}
     etcd = next((one.etcd for one in files.values() if isinstance(one, GroupFile)), None)
     engine: str | None = None
     if etcd:
@@ -214,7 +218,7 @@ def _pbft_group(file: PbftFile | None, report: Mapping[str, Any]) -> Group:
     """Each file lists all members, as does each running member."""
     status = from_plain(GroupStatus, report["group"]) if "group" in report else None
     members = status.members if status else file.members if file else ()
-    hosts = {one.name: _machine(host_and_port(one.address)[0].lower()) for one in members}
+    hosts = {one.name: _machine(parse_host_and_port(one.address)[0].lower()) for one in members}
     executor = hosts.pop(EXECUTOR_NAME, None)
     group = Group(hosts, "pbft", executor=executor)
     if status is None:
@@ -226,7 +230,7 @@ def _pbft_group(file: PbftFile | None, report: Mapping[str, Any]) -> Group:
 def _machine(host: str) -> str | None:
     if host in ("0.0.0.0", "::"):  # noqa: S104 it is only read
         return None
-    return "localhost" if host in LOOPBACK or host.startswith("127.") else host
+    return "localhost" if host in LOOPBACK_HOSTS or host.startswith("127.") else host
 
 
 def _deciders(

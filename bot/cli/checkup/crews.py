@@ -8,7 +8,7 @@ from pathlib import Path
 from bot.cli.checkup.finding import Finding, Status, ok, skip, warn
 from bot.cli.checkup.model import asked
 from bot.config.crews import read_crew_settings
-from bot.config.variables import texts_of
+from bot.config.variables import read_variables_with_defaults
 from bot.crews.missing import explain_missing_crewai, write_install_command
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model
 from bot.errors import Misconfigured
@@ -31,7 +31,7 @@ def crews(environment: Mapping[str, str], state: State | None, now: Instant) -> 
     ``state``: ``None`` if the ledger could not be read.
     """
     try:
-        crew_settings = read_crew_settings(texts_of(environment), environment)
+        crew_settings = read_crew_settings(read_variables_with_defaults(environment), environment)
     except Misconfigured as wrong:
         yield warn("crews", f"not checked: {wrong}")
         return

@@ -26,9 +26,9 @@ from bot.cli.client.loopback import speak
 from bot.cli.client.service import bot_report, has_token, served, unserved
 from bot.cli.output.formatting import counted, show_result
 from bot.cli.terminal import Terminal, json_option
-from bot.config.folder import ledger_in, settings_in
+from bot.config.folder import get_ledger_path, get_settings_path
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
-from bot.config.variables import data_dir
+from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import describe_missing_feature
 from bot.log.history import Reading
@@ -84,7 +84,7 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
     found = list(_findings(environment, fault, member))
     if isinstance(own, PbftFile) and not pbft_member(environment):  # it has never run here
         found = [one for one in found if one.about not in _NEED_A_START]
-        found += first_start(own, Path(str(file)), ledger_in(data_dir(environment)))
+        found += first_start(own, Path(str(file)), get_ledger_path(get_data_dir(environment)))
     passed = all(finding.verdict is not Status.WRONG for finding in found)
     hide = terminal.redaction
     rows = [{"level": row.verdict, "check": row.about, "message": hide(row.words)} for row in found]
@@ -202,7 +202,7 @@ def _needs_no_app(environment: Mapping[str, str]) -> bool:
 
 
 def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
-    if settings_in(data_dir(environment)).exists():
+    if get_settings_path(get_data_dir(environment)).exists():
         start = "start it with `ecos up`, or with `ecos serve --poll`"
         yield skip("service", f"ecos is set up, and has not run yet: {start}")
     else:

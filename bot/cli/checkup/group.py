@@ -51,7 +51,7 @@ def first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Finding]:
         yield wrong("group", str(error))
     else:
         command = (
-            f"ecos {'executor' if file.executes else 'serve'} --group {shlex.quote(str(path))}"
+            f"ecos {'executor' if file.is_executor else 'serve'} --group {shlex.quote(str(path))}"
         )
         yield skip(
             "group", f"the files fit: start it with `{command}`, then run this again to ask GitHub"

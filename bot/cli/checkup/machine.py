@@ -9,10 +9,15 @@ from pathlib import Path
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
 from bot.cli.client.loopback import ready
 from bot.cli.output.formatting import counted
-from bot.config.crews import KEY_FILE
-from bot.config.folder import ledger_to_read, private_files
-from bot.config.settings import misspelt, read_settings
-from bot.config.variables import KEY, KEY_PATH, VARIABLES, data_dir
+from bot.config.crews import KEY_FILE_VARIABLE
+from bot.config.folder import find_ledger_to_read, list_private_files
+from bot.config.settings import find_misspelt_variables, read_settings
+from bot.config.variables import (
+    PRIVATE_KEY_PATH_VARIABLE,
+    PRIVATE_KEY_VARIABLE,
+    VARIABLES,
+    get_data_dir,
+)
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_private_key
 from bot.log.reader import LedgerReader
@@ -29,7 +34,7 @@ MB = 1_000_000
 FULL = 10 * MB
 LOW = 500 * MB
 """With less free space the next writes fail; with less than the second, they soon may."""
-_SOUND = {"ECOS_APP_ID": "1", KEY: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
+_SOUND = {"ECOS_APP_ID": "1", PRIVATE_KEY_VARIABLE: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 """Valid settings, to test one variable at a time."""
 
 
@@ -45,22 +50,32 @@ def settings(
     ``keyless``: for a PBFT replica. ``unused``: the variables that the bot does without.
     """
     say = warn if running else wrong
-    for name in (row.name for row in VARIABLES if row.name not in (KEY_PATH, *unused)):
+    for name in (
+        row.name for row in VARIABLES if row.name not in (PRIVATE_KEY_PATH_VARIABLE, *unused)
+    ):
         if name.startswith(("ECOS_DASHBOARD_", "ECOS_CLIENT_")):
             continue  # see dashboard.py
-        given = (KEY, KEY_PATH) if name == KEY else (name,)
+        given = (
+            (PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
+            if name == PRIVATE_KEY_VARIABLE
+            else (name,)
+        )
         has = [one for one in given if environment.get(one, "").strip()]
         fault = _fault(environment, given)
-        if keyless and name == KEY:
+        if keyless and name == PRIVATE_KEY_VARIABLE:
             only = "only the executor may have the App's key"
-            yield wrong(has[0], f"{only}: unset it here") if has else ok(KEY, f"not set: {only}")
+            yield (
+                wrong(has[0], f"{only}: unset it here")
+                if has
+                else ok(PRIVATE_KEY_VARIABLE, f"not set: {only}")
+            )
         elif fault is None:
             yield ok(name, "set" if has else "default")
         else:
             elsewhere = " (on this terminal; the running bot has its own)" if running else ""
             about, _, words = fault.partition(" ")
             yield say(about.removesuffix(":"), f"{words}{elsewhere}")
-    yield from (warn(name, advice) for name, advice in misspelt(environment))
+    yield from (warn(name, advice) for name, advice in find_misspelt_variables(environment))
 
 
 def _fault(environment: Mapping[str, str], given: tuple[str, ...]) -> str | None:
@@ -68,7 +83,7 @@ def _fault(environment: Mapping[str, str], given: tuple[str, ...]) -> str | None
     tried = {name: environment[name] for name in given if name in environment}
     try:
         read = read_settings(sound | tried)
-        if KEY in given:
+        if PRIVATE_KEY_VARIABLE in given:
             load_private_key(read.private_key, read.key_variable)
     except Misconfigured as wrong_:
         return str(wrong_)
@@ -116,7 +131,7 @@ def ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
 
 def disk(environment: Mapping[str, str]) -> Finding:
     """The free space where the ledger is, or will be. A backup needs as much as the ledger takes."""
-    path = ledger_to_read(data_dir(environment)).absolute()
+    path = find_ledger_to_read(get_data_dir(environment)).absolute()
     there = next(filter(os.path.exists, (path, *path.parents)))
     try:
         free = shutil.disk_usage(there).free
@@ -132,10 +147,12 @@ def disk(environment: Mapping[str, str]) -> Finding:
 
 def files(environment: Mapping[str, str]) -> Iterator[Finding]:
     """Files that other users may read, with the command that prevents it."""
-    named = [environment.get(name, "").strip() for name in (KEY_PATH, KEY_FILE)]
+    named = [
+        environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE)
+    ]
     keys = [Path(path) for path in named if os.path.isfile(path)]  # noqa: PTH113 false for a key given as its path
     try:
-        ledger = private_files(data_dir(environment))
+        ledger = list_private_files(get_data_dir(environment))
         exposed = [*filter(is_exposed, ledger)]
         found = (
             [_readable(", ".join(map(str, exposed)), format_restrict_command(*exposed))]

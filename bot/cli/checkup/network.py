@@ -8,7 +8,7 @@ import httpx
 
 from bot.cli.checkup.finding import Finding, wrong
 from bot.config.settings import Settings, read_settings
-from bot.config.user_token import user_auth
+from bot.config.user_token import build_user_auth
 from bot.errors import Misconfigured
 from bot.system.network.clients import create_client
 from bot.system.network.failures import ConnectionBlocked
@@ -51,7 +51,7 @@ def find_obstacle(client: httpx.AsyncClient, api: str) -> str | None:
 
 def _has_token(settings: Settings, environment: Mapping[str, str]) -> bool:
     try:
-        user_auth(settings.github_host, environment)
+        build_user_auth(settings.github_host, environment)
     except Misconfigured:
         return False
     return True

@@ -7,7 +7,13 @@ from pathlib import Path
 from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.registration import Registered
-from bot.config.policy import check_change, doubts, losses, policy_hash, read_policy
+from bot.config.policy import (
+    compute_policy_hash,
+    describe_policy_deletions,
+    find_policy_warnings,
+    read_policy,
+    refuse_emptied_policy,
+)
 from bot.errors import Misconfigured
 from bot.log.history import Reading
 from bot.state.imports import is_token_installation
@@ -26,11 +32,11 @@ def policy(
     try:
         now = read_policy(Path(file)) if file else None
         if now is not None:
-            check_change(state.policy, now)
+            refuse_emptied_policy(state.policy, now)
     except Misconfigured as error:
         kept = ", and goes on with the last good one" if running else ""
         yield wrong("policy", f"ecos will not start with this file{kept}: {error}")
-    if now is not None and policy_hash(now) != state.policy_hash:
+    if now is not None and compute_policy_hash(now) != state.policy_hash:
         current = now
         if grouped:
             yield warn("policy", "this file is not in force: restart most members with it")
@@ -39,14 +45,15 @@ def policy(
                 "policy", "this file is not in force yet: if that lasts, restart ecos with it"
             )
         yield from (
-            warn("policy", f"at the next start, {loss}") for loss in losses(state.policy, now)
+            warn("policy", f"at the next start, {loss}")
+            for loss in describe_policy_deletions(state.policy, now)
         )
     if not file and state.policy_hash:
         yield ok(
             "policy", "ECOS_ECOSYSTEM is not set: ecos goes on with the last policy that it had"
         )
     if now is not None or state.policy_hash:
-        yield from (warn("policy", doubt) for doubt in doubts(current))
+        yield from (warn("policy", doubt) for doubt in find_policy_warnings(current))
     elif not current.owners:
         owner = state.first_owner or "the owner of the first installation"
         yield ok("policy", f"none: ecos serves {owner}, and no issue gets a roll-up")
@@ -69,7 +76,7 @@ def check_privacy(state: State, history: Reading, file: str) -> Iterator[Finding
     written = None
     with suppress(Misconfigured):  # `check_policy` reports an invalid file.
         written = read_policy(Path(file)) if file else None
-    if written is not None and policy_hash(written) == state.policy_hash:
+    if written is not None and compute_policy_hash(written) == state.policy_hash:
         written = None  # Use the policy in force, which has followed renamed repositories.
     for warning in list_privacy_warnings(state, history.text, written):
         yield warn("privacy", warning)

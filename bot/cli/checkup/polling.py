@@ -11,11 +11,15 @@ from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.cli.checkup.registration import Ask, answered, clock, rate
 from bot.cli.client.ledger import opened_ledger
 from bot.cli.client.service import as_whom, has_token, how_far
-from bot.config.given import SECRET
+from bot.config.given import WEBHOOK_SECRET_VARIABLE
 from bot.config.settings import read_settings
-from bot.config.user_token import refuse_redirect, user_auth
-from bot.config.values import yes_or_no
-from bot.config.variables import KEY, KEY_PATH, texts_of
+from bot.config.user_token import build_user_auth, refuse_token_redirect
+from bot.config.values import parse_yes_or_no
+from bot.config.variables import (
+    PRIVATE_KEY_PATH_VARIABLE,
+    PRIVATE_KEY_VARIABLE,
+    read_variables_with_defaults,
+)
 from bot.errors import Misconfigured, Outage
 from bot.features.polling.worker import POLLING_PROGRESS_KEY
 from bot.github.port import TOKEN_REFUSED_PHRASE
@@ -39,17 +43,22 @@ class Way:
     @property
     def unused(self) -> tuple[str, ...]:
         """The variables that it does not need."""
-        return (SECRET,) * self.polls + ("ECOS_APP_ID", KEY) * self.token
+        return (WEBHOOK_SECRET_VARIABLE,) * self.polls + (
+            "ECOS_APP_ID",
+            PRIVATE_KEY_VARIABLE,
+        ) * self.token
 
 
 def way_of(environment: Mapping[str, str], report: Mapping[str, Any]) -> Way:
     """That of the running bot; else as the settings say, or as it last ran. This terminal may lack ``--poll``."""
     if report.get("running"):
         return Way("polling" in report, has_token(State(), report))
-    text = texts_of(environment)
-    app = any(text[name] for name in ("ECOS_APP_ID", KEY, KEY_PATH))
+    text = read_variables_with_defaults(environment)
+    app = any(
+        text[name] for name in ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
+    )
     with suppress(Misconfigured, Outage):  # other checks say what is wrong
-        if yes_or_no("ECOS_POLL", text["ECOS_POLL"]):
+        if parse_yes_or_no("ECOS_POLL", text["ECOS_POLL"]):
             return Way(polls=True, token=not app)
         with opened_ledger(environment) as history:
             state = recover_state(history)
@@ -118,7 +127,7 @@ def token_to_start(environment: Mapping[str, str]) -> Iterator[Finding]:
     with suppress(Misconfigured):  # the settings have their own lines
         settings = read_settings(environment, complete=False)
         try:
-            refuse_redirect(settings, click.get_current_context().obj.environment)
-            yield ok("token", f"from {user_auth(settings.github_host, environment).source}")
+            refuse_token_redirect(settings, click.get_current_context().obj.environment)
+            yield ok("token", f"from {build_user_auth(settings.github_host, environment).source}")
         except Misconfigured as error:
             yield wrong("token", str(error))

@@ -8,10 +8,10 @@ from typing import Any
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
 from bot.cli.client.ledger import opened_ledger
 from bot.cli.client.service import bot_report
-from bot.config.folder import ledger_to_read
-from bot.config.messaging import redis_url
-from bot.config.programs import refuse_tracked
-from bot.config.variables import data_dir, texts_of
+from bot.config.folder import find_ledger_to_read
+from bot.config.messaging import parse_redis_url
+from bot.config.programs import refuse_git_tracked_folder
+from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage
 from bot.log.file_guard import LedgerLost, refuse_lost
 from bot.log.history import Reading
@@ -29,11 +29,13 @@ def runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
     yield from tasks(report)
     yield from clock(report)
     with suppress(Misconfigured, Outage):  # the check of the ledger says why it cannot be read
-        refuse_tracked(data_dir(environment))
+        refuse_git_tracked_folder(get_data_dir(environment))
         try:
-            refuse_lost(ledger_to_read(data_dir(environment)))
+            refuse_lost(find_ledger_to_read(get_data_dir(environment)))
         except LedgerLost as lost:
-            if ledger_to_read(data_dir(environment)).exists():  # else the ledger's check says it
+            if find_ledger_to_read(
+                get_data_dir(environment)
+            ).exists():  # else the ledger's check says it
                 yield wrong("ledger", str(lost))
         with opened_ledger(environment) as history:
             yield from future(history, report.get("clock", {}).get("now") or wall_clock())
@@ -97,10 +99,10 @@ def before_start(environment: Mapping[str, str]) -> Iterator[Finding]:
     async def connect(url: str | None) -> None:
         await (await open_bus(url, folder)).close()
 
-    folder = data_dir(environment)
+    folder = get_data_dir(environment)
     url = None
     with suppress(Misconfigured):
-        url = redis_url(texts_of(environment)["ECOS_REDIS_URL"])
+        url = parse_redis_url(read_variables_with_defaults(environment)["ECOS_REDIS_URL"])
     try:
         tokens_of_file(folder)
         if url is not None:

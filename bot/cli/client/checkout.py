@@ -3,7 +3,7 @@
 import re
 from collections.abc import Mapping
 
-from bot.config.saved import with_saved
+from bot.config.saved import merge_settings_file
 from bot.errors import Misconfigured
 
 ITEM_PARAMETERS = ("item", "plan", "issue", "subject", "blocker", "pull", "pull_request")
@@ -30,5 +30,5 @@ def find_github_host(environment: Mapping[str, str]) -> str:
     """Find the host of the configured GitHub's pages. Raises Misconfigured."""
     from bot.config.settings import read_settings  # noqa: PLC0415
 
-    api = with_saved(environment).get("ECOS_GITHUB_API_URL", "")
+    api = merge_settings_file(environment).get("ECOS_GITHUB_API_URL", "")
     return read_settings({"ECOS_GITHUB_API_URL": api}, complete=False).github_host

@@ -9,11 +9,11 @@ import apsw
 
 from bot.cli.index import FIRST_STEPS
 from bot.cli.output.formatting import bare, show
-from bot.config.folder import ledger_to_read
-from bot.config.pbft import pbft_name
-from bot.config.programs import refuse_tracked
-from bot.config.settings import pages_url
-from bot.config.variables import data_dir
+from bot.config.folder import find_ledger_to_read
+from bot.config.pbft import extract_pbft_member_name
+from bot.config.programs import refuse_git_tracked_folder
+from bot.config.settings import build_github_web_url
+from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.drafts.plan_files.scanned import add_filed_issues
 from bot.log.file_guard import refuse_lost
@@ -47,7 +47,7 @@ class Opened:
 
     @property
     def pages(self) -> str:
-        return pages_url(app_of(self.state).host, self.api_url)
+        return build_github_web_url(app_of(self.state).host, self.api_url)
 
     def audience(self) -> Audience:
         """The terminal: its users may read everything."""
@@ -74,7 +74,7 @@ class Opened:
 @contextmanager
 def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
     """The ledger in the data folder. Raises Misconfigured if there is none."""
-    path = ledger_to_read(data_dir(environment))
+    path = find_ledger_to_read(get_data_dir(environment))
     if not _exists(path):
         refuse_lost(path)
         raise Misconfigured(
@@ -82,7 +82,7 @@ def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
             if environment.get("ECOS_DATA_DIR")
             else f"ecos has no data in this folder: {FIRST_STEPS}. For a bot's folder elsewhere, set ECOS_DATA_DIR."
         )
-    refuse_tracked(data_dir(environment))
+    refuse_git_tracked_folder(get_data_dir(environment))
     with LedgerReader(path) as history:
         try:
             refuse_newer_ledger(history.newest_fold(), history.newest("decided"))
@@ -93,11 +93,11 @@ def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
 
 def pbft_member(environment: Mapping[str, str]) -> str | None:
     """The name of the PBFT member that owns the ledger in the data folder, if one does."""
-    path = ledger_to_read(data_dir(environment))
+    path = find_ledger_to_read(get_data_dir(environment))
     with suppress(Misconfigured, Outage, apsw.Error):
         if _exists(path):
             with LedgerReader(path) as history:
-                return pbft_name(history.meta("group"))
+                return extract_pbft_member_name(history.meta("group"))
     return None
 
 
@@ -112,7 +112,7 @@ def is_served_as_user(environment: Mapping[str, str]) -> bool:
 
 
 def _last_app(environment: Mapping[str, str]) -> AppSeen | None:
-    if not _exists(ledger_to_read(data_dir(environment))):
+    if not _exists(find_ledger_to_read(get_data_dir(environment))):
         return None
     with opened_ledger(environment) as history:
         newest = history.newest("decided")
@@ -160,7 +160,7 @@ def _beginning(history: Reading) -> str:
 @contextmanager
 def opened_or_empty(environment: Mapping[str, str]) -> Iterator[Opened]:
     """What ecos knows now; an empty state if it never ran."""
-    if _exists(ledger_to_read(data_dir(environment))):
+    if _exists(find_ledger_to_read(get_data_dir(environment))):
         with opened(environment) as found:
             yield found
     else:

@@ -6,9 +6,15 @@ from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
 
 from bot.cli.index import FIRST_STEPS
-from bot.config.folder import address_in, ledger_to_read, local_group_in, settings_in, token_in
+from bot.config.folder import (
+    find_ledger_to_read,
+    get_bot_address_path,
+    get_local_group_path,
+    get_operator_token_path,
+    get_settings_path,
+)
 from bot.config.installation import find_installation
-from bot.config.variables import DATA_DIR, data_dir
+from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir
 from bot.errors import Misconfigured, Outage
 
 _ANY = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
@@ -16,37 +22,42 @@ _ANY = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may li
 
 def address(environment: Mapping[str, str]) -> str:
     """Where the bot of the data folder listens. Raises Outage if it does not run."""
-    parts = urlsplit(_read(address_in(data_dir(environment)), environment).strip())
+    parts = urlsplit(_read(get_bot_address_path(get_data_dir(environment)), environment).strip())
     host = _ANY.get(parts.hostname or "")
     return urlunsplit(parts._replace(netloc=f"{host}:{parts.port}")) if host else parts.geturl()
 
 
 def token(environment: Mapping[str, str]) -> str:
     """The terminal's token for the bot of the data folder. Raises Outage if it never ran."""
-    return _read(token_in(data_dir(environment)), environment).strip()
+    return _read(get_operator_token_path(get_data_dir(environment)), environment).strip()
 
 
 def _advice(environment: Mapping[str, str]) -> str:
     from bot.cli.client.ledger import is_scanned, pbft_member  # noqa: PLC0415 only this error needs the ledger
     from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
 
-    folder = data_dir(environment)
+    folder = get_data_dir(environment)
     installation = find_installation(environment)
     if installation == folder.resolve():
         return "start it with `ecos up`, or with `ecos serve`"
-    if local_group_in(folder).exists():
+    if get_local_group_path(folder).exists():
         return "start it with `ecos orchestrate`"
     if name := pbft_member({"ECOS_DATA_DIR": str(folder)}):
         command = "executor" if name == EXECUTOR_NAME else "serve"
         return f"start it with `ecos {command} --group {name}.yml`"
-    if installation and not (settings_in(folder).exists() or token_in(folder).exists()):
+    if installation and not (
+        get_settings_path(folder).exists() or get_operator_token_path(folder).exists()
+    ):
         return (
             f"your installation is in {installation}: set ECOS_DATA_DIR to that, "
-            f"or run this without ECOS_DATA_DIR in a folder that has no {DATA_DIR}"
+            f"or run this without ECOS_DATA_DIR in a folder that has no {DEFAULT_DATA_DIR}"
         )
-    if ledger_to_read(folder).exists():
+    if find_ledger_to_read(folder).exists():
         with suppress(Misconfigured):
-            if is_scanned({"ECOS_DATA_DIR": str(folder)}) and not settings_in(folder).exists():
+            if (
+                is_scanned({"ECOS_DATA_DIR": str(folder)})
+                and not get_settings_path(folder).exists()
+            ):
                 return "a scan only reads. Start the bot with `ecos up`, and then run this again"
         return "start it with `ecos serve`"
     return (

@@ -13,9 +13,9 @@ from bot.api.rpc.caller import Address
 from bot.api.rpc.local import LocalCaller
 from bot.cli.client import local_bot
 from bot.cli.client.worktree import worktree_name
-from bot.config.installation import with_installation
-from bot.config.messaging import read_remote
-from bot.config.variables import texts_of
+from bot.config.installation import add_installation_to_environment
+from bot.config.messaging import read_remote_settings
+from bot.config.variables import read_variables_with_defaults
 from bot.errors import EcosError, Misconfigured, UserMistake
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 def address(environment: Mapping[str, str]) -> Address:
     """``ECOS_URL`` and ``ECOS_TOKEN``; without them the bot of the data folder, and the terminal's own token."""
-    given = read_remote(texts_of(environment))
+    given = read_remote_settings(read_variables_with_defaults(environment))
     if given.url and not given.token:
         raise Misconfigured(
             "ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one"
@@ -32,14 +32,16 @@ def address(environment: Mapping[str, str]) -> Address:
     if not given.token:
         return Address(local_bot.address(environment), local_bot.token(environment))
     # With a token, the user's installation gives its address and nothing else.
-    url = given.url or local_bot.address(with_installation({**environment, "ECOS_TOKEN": ""}))
+    url = given.url or local_bot.address(
+        add_installation_to_environment({**environment, "ECOS_TOKEN": ""})
+    )
     return Address(url, given.token, worktree_name())
 
 
 def client(environment: Mapping[str, str]) -> "Client":
     from bot.api.rpc.client import Client  # noqa: PLC0415
 
-    given = read_remote(texts_of(environment))
+    given = read_remote_settings(read_variables_with_defaults(environment))
     if not given.url:
         _refuse_replica(environment)
     return Client(address(environment), given.deadline)
@@ -82,7 +84,7 @@ def request(
         async with aclosing(client(environment)) as bot:
             return await bot.call(operation, params)
 
-    given = read_remote(texts_of(environment))
+    given = read_remote_settings(read_variables_with_defaults(environment))
     if given.url:
         return asyncio.run(elsewhere())
     try:
@@ -98,7 +100,7 @@ def as_operator(
     environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
 ) -> Result:
     """To the bot of the data folder."""
-    if texts_of(environment)["ECOS_TOKEN"]:
+    if read_variables_with_defaults(environment)["ECOS_TOKEN"]:
         raise Misconfigured(
             "ECOS_TOKEN is set, and this is for the operator: use a terminal without it"
         )

@@ -13,8 +13,14 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from bot.config.folder import key_in, ledger_in, local_group_in, settings_in, token_in
-from bot.config.variables import DATA_DIR
+from bot.config.folder import (
+    get_app_key_path,
+    get_ledger_path,
+    get_local_group_path,
+    get_operator_token_path,
+    get_settings_path,
+)
+from bot.config.variables import DEFAULT_DATA_DIR
 from bot.errors import Outage
 from bot.system.files import remove_file
 from bot.system.locks import FileLock
@@ -36,9 +42,17 @@ NEVER = frozenset(
 """They run an ecos of their own or real agents, destroy or save data, or write files that outlast the demo."""
 OF_A_SCAN = frozenset(("status", "ready", "brief", "graph", "plan", "why", "context"))
 """They stay with a scan that is newer than the demo: its user has just been told to run them."""
-_HERE = Path(DATA_DIR)
-_OF_A_SERVER = [place(_HERE).name for place in (settings_in, key_in, token_in, local_group_in)]
-_LEDGER = ledger_in(_HERE).name
+_HERE = Path(DEFAULT_DATA_DIR)
+_OF_A_SERVER = [
+    place(_HERE).name
+    for place in (
+        get_settings_path,
+        get_app_key_path,
+        get_operator_token_path,
+        get_local_group_path,
+    )
+]
+_LEDGER = get_ledger_path(_HERE).name
 _READY = b"\n"
 """Ends the file once the story is loaded."""
 

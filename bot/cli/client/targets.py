@@ -7,8 +7,8 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from bot.cli.output.formatting import bare
-from bot.config.programs import output_of
-from bot.config.values import quoted
+from bot.config.programs import read_program_output
+from bot.config.values import quote_for_error
 from bot.errors import Misconfigured
 from bot.vocabulary import RepoName
 
@@ -50,7 +50,9 @@ def target_of(words: str, host: str) -> Target:
         _check_host(address["host"] or address["ssh"] or address["bare"], host, over_ssh=over_ssh)
     found = _PATH.fullmatch(address["path"]) if address else _NAME.fullmatch(words)
     if found is None:
-        typed = "That address" if address or ":" in words else quoted(words)  # it may hold a token
+        typed = (
+            "That address" if address or ":" in words else quote_for_error(words)
+        )  # it may hold a token
         raise Misconfigured(f"{typed} names no owner, repository or issue: {FORMS}")
     return Target(found["owner"], found["repo"], int(found["number"] or 0) or None)
 
@@ -61,7 +63,7 @@ def of_checkout(host: str, folder: Path = Path()) -> Target:
     Raises Misconfigured.
     """
     git = ("git", "-C", str(folder))
-    lines = output_of(*git, "config", "--get-regexp", r"^remote\..*\.url$") or ""
+    lines = read_program_output(*git, "config", "--get-regexp", r"^remote\..*\.url$") or ""
     remotes = dict(line.partition(" ")[::2] for line in lines.splitlines())
     usual = (remotes.get(f"remote.{name}.url") for name in ("upstream", "origin"))
     url = next(filter(None, (*usual, *remotes.values())), "")

@@ -24,11 +24,16 @@ from bot.cli.scan.repositories import Found
 from bot.cli.scan.running import Reader, problem_of, scan_environment
 from bot.cli.scan.session import Session
 from bot.cli.terminal import Terminal, json_option
-from bot.config.folder import settings_in
+from bot.config.folder import get_settings_path
 from bot.config.installation import remember_installation
-from bot.config.policy import losses, pattern_of, read_policy, topic_of
+from bot.config.policy import (
+    describe_policy_deletions,
+    parse_repository_pattern,
+    parse_topic,
+    read_policy,
+)
 from bot.config.settings import read_settings
-from bot.config.user_token import SIGN_IN
+from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import Misconfigured, UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.record.policy import RepositorySelection, is_selected
@@ -100,7 +105,7 @@ def set_up(terminal: Terminal, options: Options) -> Outcome:
     warnings = _losses(file, answers)
     files.write(file, answers, reader.settings)
     remember_installation(terminal.environment, reader.settings.data_dir)
-    paths = {"file": file, "settings_file": settings_in(reader.settings.data_dir)}
+    paths = {"file": file, "settings_file": get_settings_path(reader.settings.data_dir)}
     result = (
         _result(answers, session, plans, writes)
         | paths
@@ -112,9 +117,9 @@ def set_up(terminal: Terminal, options: Options) -> Outcome:
 def _read_selection(options: Options) -> RepositorySelection:
     """Raises Misconfigured."""
     return RepositorySelection(
-        tuple(map(pattern_of, options.name)),
-        tuple(map(topic_of, options.topic)),
-        tuple(map(pattern_of, options.exclude)),
+        tuple(map(parse_repository_pattern, options.name)),
+        tuple(map(parse_topic, options.topic)),
+        tuple(map(parse_repository_pattern, options.exclude)),
         options.forks,
         options.archived,
     )
@@ -141,14 +146,18 @@ def _login(reader: Reader, options: Options) -> str:
     if reader.settings.app_id:
         raise Misconfigured("ECOS_APP_ID is set, and `ecos init` is for your own token: unset it")
     if not reader.source:
-        raise Misconfigured(f"ecos needs your token for {reader.settings.github_host}: {SIGN_IN}")
+        raise Misconfigured(
+            f"ecos needs your token for {reader.settings.github_host}: {SIGN_IN_ADVICE}"
+        )
     if options.asks and not has_terminal():
         raise Misconfigured(
             "There is no terminal to ask on: add --yes to take what ecos proposes, "
             "and --owner or --master to choose"
         )
     if (login := reader.login()) is None:
-        raise Misconfigured(f"The token from {reader.source} is no user's: {SIGN_IN} to yours")
+        raise Misconfigured(
+            f"The token from {reader.source} is no user's: {SIGN_IN_ADVICE} to yours"
+        )
     return login
 
 
@@ -217,7 +226,7 @@ def _why_left_out(repository: Found) -> str:
 def _losses(file: Path, answers: Answers) -> list[str]:
     """What ecos takes back on GitHub, since the file that is replaced asked for it."""
     with suppress(Misconfigured):
-        return [*losses(read_policy(file), answers.policy())]
+        return [*describe_policy_deletions(read_policy(file), answers.policy())]
     return []
 
 

@@ -10,9 +10,9 @@ from pathlib import Path
 import yaml
 
 from bot.config.document import parse_document
-from bot.config.folder import make_folder, settings_in
-from bot.config.policy import policy_in
-from bot.config.saved import renewed_text
+from bot.config.folder import get_settings_path, make_data_folder
+from bot.config.policy import parse_policy
+from bot.config.saved import render_updated_settings_file
 from bot.config.settings import Settings
 from bot.config.variables import GITHUB_API
 from bot.errors import Misconfigured
@@ -98,7 +98,7 @@ class Answers:
 
     def policy(self) -> Policy:
         """As a server will read it."""
-        return policy_in(parse_document(self.text(), NAME))
+        return parse_policy(parse_document(self.text(), NAME))
 
 
 def _selection(selection: RepositorySelection) -> Iterator[str]:
@@ -134,14 +134,14 @@ def check_place(file: Path, *, replace: bool) -> None:
 
 def save_settings(folder: Path, saved: Mapping[str, str]) -> None:
     """Change these lines of the settings file. Raises Misconfigured."""
-    renewed = Path(f"{settings_in(folder)}.{os.getpid()}.new")
+    renewed = Path(f"{get_settings_path(folder)}.{os.getpid()}.new")
     try:
-        write_private_file(renewed, renewed_text(folder, saved))
-        replace_file(renewed, settings_in(folder))
+        write_private_file(renewed, render_updated_settings_file(folder, saved))
+        replace_file(renewed, get_settings_path(folder))
     except OSError as error:
         remove_file(renewed)
         raise Misconfigured(
-            f"{settings_in(folder)} cannot be written ({error.strerror}): mend this, and try again"
+            f"{get_settings_path(folder)} cannot be written ({error.strerror}): mend this, and try again"
         ) from None
 
 
@@ -158,9 +158,9 @@ def write(file: Path, answers: Answers, settings: Settings) -> None:
     saved = {"ECOS_ECOSYSTEM": _name_from(folder, file), "ECOS_POLL": "yes"}
     if settings.github_api_url != GITHUB_API:
         saved["ECOS_GITHUB_API_URL"] = settings.github_api_url
-    make_folder(folder)
-    text = renewed_text(folder, saved)
-    renewed = Path(f"{settings_in(folder)}.{os.getpid()}.new")
+    make_data_folder(folder)
+    text = render_updated_settings_file(folder, saved)
+    renewed = Path(f"{get_settings_path(folder)}.{os.getpid()}.new")
     try:
         with ExitStack() as undo:
             with fresh.open("x", encoding="utf-8") as opened:
@@ -169,7 +169,7 @@ def write(file: Path, answers: Answers, settings: Settings) -> None:
             undo.callback(remove_file, renewed)
             write_private_file(renewed, text)
             replace_file(fresh, file)
-            replace_file(renewed, settings_in(folder))
+            replace_file(renewed, get_settings_path(folder))
     except OSError as error:
         raise Misconfigured(
             f"{error.filename or file} cannot be written ({error.strerror}): mend this, and run `ecos init --replace`"

@@ -32,7 +32,7 @@ from bot.cli.lab.stories import (
 from bot.cli.output.formatting import wants_json
 from bot.cli.terminal import json_option
 from bot.config.crews import read_crew_settings
-from bot.config.variables import texts_of
+from bot.config.variables import read_variables_with_defaults
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.lab.audit.projection import Projection
@@ -178,7 +178,7 @@ def demo_command(**chosen: Any) -> int:
 def _crews() -> CrewSettings | None:
     """The user's model, if the environment names one. The demo reads no settings file. Raises Misconfigured."""
     environment = click.get_current_context().obj.environment
-    given = texts_of(environment)
+    given = read_variables_with_defaults(environment)
     if given["ECOS_LLM"] == EXTRACTIVE:
         return None
     crews = read_crew_settings(given, environment)

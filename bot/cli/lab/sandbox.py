@@ -19,8 +19,8 @@ from immutables import Map
 from bot.cli.lab import sandbox_folder as files
 from bot.cli.lab.stories import AUDITED, read_story, story_path, wrong_story
 from bot.cli.output.formatting import show
-from bot.config.folder import key_in, ledger_in, local_group_in
-from bot.config.values import http_address, key_file
+from bot.config.folder import get_app_key_path, get_ledger_path, get_local_group_path
+from bot.config.values import read_key_file, validate_http_url
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.demo.dashboard import port_beside
 from bot.lab.runs.git_server import serve_git
@@ -85,7 +85,7 @@ def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
         git=git,
     )
     if options.webhook is not None:
-        http_address("--webhook", options.webhook, "http://127.0.0.1:8000/webhooks")
+        validate_http_url("--webhook", options.webhook, "http://127.0.0.1:8000/webhooks")
     path = story_path(story)
     try:
         parsed = read_story(path)
@@ -134,14 +134,14 @@ def _store(story: Story, options: Options) -> Store:
     files.open_folder(options.data)
     secret = files.secret(options.data)
     if options.secret is not None:
-        secret = key_file("--secret-file", options.secret, "the webhook secret").strip()
+        secret = read_key_file("--secret-file", options.secret, "the webhook secret").strip()
     if not secret:
         raise Misconfigured("--secret-file is empty: write the webhook secret into it")
     try:
         public = public_half(files.key(options.data))
     except ValueError:
         raise Misconfigured(
-            f"--data: {key_in(options.data)} is no private key: delete it"
+            f"--data: {get_app_key_path(options.data)} is no private key: delete it"
         ) from None
     store = seed(replace(story, starts=wall_clock()), Identity(files.APP_ID, public, secret))
     persons = (owner for owner in story.ecosystem.owners if not owner.organization)
@@ -163,9 +163,9 @@ def _instructions(box: shell.Sandbox, options: Options) -> Iterator[str]:
     people = _people(store, repo)
     for role, user in people:
         yield f"          {files.token_in(options.data, user.login).name:<16} {role.name.lower()}"
-    if options.app and ledger_in(options.data).exists():
-        yield f"Delete {ledger_in(options.data)}* before `ecos serve`: it is about an earlier start."
-    if options.app and (group := local_group_in(options.data)).exists():
+    if options.app and get_ledger_path(options.data).exists():
+        yield f"Delete {get_ledger_path(options.data)}* before `ecos serve`: it is about an earlier start."
+    if options.app and (group := get_local_group_path(options.data)).exists():
         yield f"Delete {group} before `ecos orchestrate`: it is about an earlier start."
     if people:
         token = files.token_in(options.data, people[0][1].login).absolute()
@@ -181,7 +181,7 @@ def _of_the_app(store: Store, options: Options) -> Iterator[str]:
     serve = format_command_line("serve", ECOS_DATA_DIR=str(options.data))
     yield f"Dashboard {where}, with {serve}"
     yield "Papers    stand-ins for arXiv and Crossref, with a few papers"
-    yield f"App       {files.APP_ID}, private key: {key_in(options.data)}"
+    yield f"App       {files.APP_ID}, private key: {get_app_key_path(options.data)}"
     for one in sorted(store.installations.values(), key=lambda one: one.id):
         yield f"          installation {one.id} on {store.users[one.account].login}"
     hook = f"to {options.webhook}" if options.webhook else "to nowhere (--webhook URL)"

@@ -11,10 +11,10 @@ from urllib.parse import quote, urlsplit
 
 import yaml
 
-from bot.config.folder import key_in, private_files, settings_in
+from bot.config.folder import get_app_key_path, get_settings_path, list_private_files
 from bot.config.plain_text import read_text
-from bot.config.research import stand_ins_at
-from bot.config.saved import saved_text
+from bot.config.research import build_sandbox_research_settings
+from bot.config.saved import render_settings_file
 from bot.errors import Misconfigured
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stories.seed import new_key
@@ -28,7 +28,7 @@ def open_folder(folder: Path) -> None:
     """Make the folder. Raises Misconfigured if it cannot be used, or belongs to another App."""
     try:
         make_private_folder(folder)
-        theirs = private_files(folder) or key_in(folder).exists()
+        theirs = list_private_files(folder) or get_app_key_path(folder).exists()
         taken = theirs and not secret_in(folder).exists()
     except OSError as error:
         raise Misconfigured(
@@ -60,7 +60,7 @@ def _usable(path: Path) -> Iterator[None]:
 
 
 def key(folder: Path) -> str:
-    return kept(key_in(folder), new_key)
+    return kept(get_app_key_path(folder), new_key)
 
 
 def secret_in(folder: Path) -> Path:
@@ -88,10 +88,10 @@ def write_settings(
     """What ``ecos serve`` needs for the sandbox, and to listen at ``webhook``. ``policy`` is as the story has it."""
     api = store.links.api
     app = store.app
-    papers = stand_ins_at(api.removesuffix("/api"))
+    papers = build_sandbox_research_settings(api.removesuffix("/api"))
     settings = {
         "ECOS_APP_ID": str(APP_ID),
-        "ECOS_PRIVATE_KEY_PATH": key_in(folder).name,
+        "ECOS_PRIVATE_KEY_PATH": get_app_key_path(folder).name,
         "ECOS_WEBHOOK_SECRET": app.webhook_secret,
         "ECOS_GITHUB_API_URL": api,
         "ECOS_ARXIV_URL": papers.arxiv,
@@ -110,6 +110,6 @@ def write_settings(
             write_private_file(
                 file, yaml.serialize(policy, Dumper=yaml.SafeDumper, allow_unicode=True)
             )
-    path = settings_in(folder)
+    path = get_settings_path(folder)
     with _usable(path):
-        write_private_file(path, saved_text(settings))
+        write_private_file(path, render_settings_file(settings))

@@ -6,8 +6,8 @@ from errno import EEXIST
 from pathlib import Path
 
 from bot.cli.new_app.exchange import RegisteredApp
-from bot.config.folder import key_in, make_folder, settings_in
-from bot.config.saved import read_saved, renewed_text
+from bot.config.folder import get_app_key_path, get_settings_path, make_data_folder
+from bot.config.saved import read_settings_file, render_updated_settings_file
 from bot.errors import Misconfigured
 from bot.system.files import remove_file, replace_file
 from bot.system.private_files import create_private_file
@@ -15,18 +15,18 @@ from bot.system.private_files import create_private_file
 
 def present(folder: Path) -> list[Path]:
     """The files of an earlier App. Raises Misconfigured if it could write none."""
-    make_folder(folder)
+    make_data_folder(folder)
     if not os.access(folder, os.W_OK | os.X_OK):
         raise Misconfigured(
             f"ECOS_DATA_DIR: this user may not write into {folder}: name another folder"
         )
-    key = [key_in(folder)] if os.path.lexists(key_in(folder)) else []
-    return [*key, settings_in(folder)] if _app_in(folder) else key
+    key = [get_app_key_path(folder)] if os.path.lexists(get_app_key_path(folder)) else []
+    return [*key, get_settings_path(folder)] if _app_in(folder) else key
 
 
 def _app_in(folder: Path) -> str:
     """The number of the App in the settings file. `ecos init` writes a file without one."""
-    return read_saved(folder).get("ECOS_APP_ID", "")
+    return read_settings_file(folder).get("ECOS_APP_ID", "")
 
 
 def write(folder: Path, made: RegisteredApp, more: Mapping[str, str], *, replace: bool) -> None:
@@ -37,17 +37,20 @@ def write(folder: Path, made: RegisteredApp, more: Mapping[str, str], *, replace
     """
     settings = {
         "ECOS_APP_ID": str(made.number),
-        "ECOS_PRIVATE_KEY_PATH": key_in(folder).name,
+        "ECOS_PRIVATE_KEY_PATH": get_app_key_path(folder).name,
         "ECOS_WEBHOOK_SECRET": made.webhook_secret,
         **more,
     }
     if made.client_secret:
         settings |= {"ECOS_CLIENT_ID": made.client_id, "ECOS_CLIENT_SECRET": made.client_secret}
-    key = key_in(folder)
-    texts = {key: made.key, settings_in(folder): renewed_text(folder, settings)}
+    key = get_app_key_path(folder)
+    texts = {
+        key: made.key,
+        get_settings_path(folder): render_updated_settings_file(folder, settings),
+    }
     foreign = {
         key: key.exists() and key.read_bytes() != made.key.encode(),
-        settings_in(folder): _app_in(folder) not in ("", str(made.number)),
+        get_settings_path(folder): _app_in(folder) not in ("", str(made.number)),
     }
     for path in texts:
         if not replace and foreign[path]:

@@ -10,8 +10,8 @@ from urllib.parse import quote, urlsplit
 import yaml
 
 from bot.cli.new_app.account import Account
-from bot.config.dashboard import CALLBACK, USUAL_PORT
-from bot.config.values import http_address
+from bot.config.dashboard import SIGN_IN_CALLBACK_PATH, SUGGESTED_DASHBOARD_PORT
+from bot.config.values import validate_http_url
 from bot.errors import Misconfigured
 
 LONGEST_NAME = 34
@@ -36,7 +36,7 @@ class NewApp:
     public: bool
     owners: tuple[str, ...] = ()
     """Whom ecos will serve, as far as that is known."""
-    dashboard: str = f"http://127.0.0.1:{USUAL_PORT}"
+    dashboard: str = f"http://127.0.0.1:{SUGGESTED_DASHBOARD_PORT}"
     kind: Account = Account.UNKNOWN
     """What GitHub says of ``org``, or without one of the first of ``owners``."""
 
@@ -99,7 +99,7 @@ class NewApp:
             "url": f"{self.pages}/{quote(self.org, safe='')}",
             "public": self.public,
             "redirect_url": back,
-            "callback_urls": [self.dashboard + CALLBACK],
+            "callback_urls": [self.dashboard + SIGN_IN_CALLBACK_PATH],
             "hook_attributes": {"url": self.hook or NO_HOOK, "active": bool(self.hook)},
         }
 
@@ -115,7 +115,7 @@ def sign_in_limit(owner: str, *, personal: bool) -> str:
 
 def api_at(address: str) -> str:
     """The API of the GitHub at ``address``, which may be that of its pages or of its API. Raises Misconfigured."""
-    parts = urlsplit(http_address("--github", address, "https://github.example.com"))
+    parts = urlsplit(validate_http_url("--github", address, "https://github.example.com"))
     host = (parts.hostname or "").removeprefix("api.").removeprefix("www.")
     cloud = host == "github.com" or host.endswith(".ghe.com")
     path = parts.path.strip("/")
@@ -131,7 +131,7 @@ def api_at(address: str) -> str:
 
 def hook_at(address: str, github: str) -> str:
     """The webhook address of an ecos that is reached at ``address``. Raises Misconfigured if ``github`` cannot."""
-    whole = http_address("--url", address, "https://ecos.example.org").rstrip("/")
+    whole = validate_http_url("--url", address, "https://ecos.example.org").rstrip("/")
     if _is_here(whole) and not _is_here(github):
         raise Misconfigured(
             f"--url: {urlsplit(github).netloc} cannot reach {whole}: give the address at which the internet "

@@ -27,20 +27,20 @@ from bot.cli.new_app.site import Site
 from bot.cli.output.formatting import show, show_result
 from bot.cli.terminal import Terminal, json_option
 from bot.config import dashboard
-from bot.config.folder import key_in, settings_in
-from bot.config.saved import read_saved
+from bot.config.folder import get_app_key_path, get_settings_path
+from bot.config.saved import read_settings_file
 from bot.config.settings import Settings, read_settings
-from bot.config.variables import KEY, KEY_PATH, data_dir
+from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.terminal import WINDOWS, format_command_line, format_unset_variables, has_terminal
 
 PORT = 8027
-CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)
+CLIENT = (dashboard.CLIENT_ID_VARIABLE, dashboard.CLIENT_SECRET_VARIABLE)
 POLL = "ECOS_POLL"
 OF_THE_APP = (
     "ECOS_APP_ID",
-    KEY,
-    KEY_PATH,
+    PRIVATE_KEY_VARIABLE,
+    PRIVATE_KEY_PATH_VARIABLE,
     "ECOS_WEBHOOK_SECRET",
     "ECOS_GITHUB_API_URL",
     POLL,
@@ -154,13 +154,13 @@ def _kind_of_owner(new: NewApp) -> Account:
 
 def _dashboard(options: Options, environment: Mapping[str, str]) -> tuple[str, dict[str, str]]:
     """Its address, to which GitHub leads users back, and the settings that turn it on."""
-    port = environment.get(dashboard.PORT) or dashboard.USUAL_PORT
+    port = environment.get(dashboard.PORT_VARIABLE) or dashboard.SUGGESTED_DASHBOARD_PORT
     if not options.dashboard:
-        url = environment.get(dashboard.URL) or f"http://127.0.0.1:{port}"
-        return dashboard.public_url(dashboard.URL, url), {}
-    url = dashboard.public_url("--dashboard", options.dashboard)
+        url = environment.get(dashboard.URL_VARIABLE) or f"http://127.0.0.1:{port}"
+        return dashboard.parse_public_url(dashboard.URL_VARIABLE, url), {}
+    url = dashboard.parse_public_url("--dashboard", options.dashboard)
     direct = url.startswith("http:") and urlsplit(url).port
-    return url, {dashboard.URL: url, dashboard.PORT: str(direct or port)}
+    return url, {dashboard.URL_VARIABLE: url, dashboard.PORT_VARIABLE: str(direct or port)}
 
 
 async def _register(
@@ -194,7 +194,7 @@ async def _register(
 def _further(new: NewApp, environment: Mapping[str, str]) -> Mapping[str, str]:
     """Settings that do not come with the App. The policy's path is relative in the data folder, which may move."""
     text = environment.get("ECOS_ECOSYSTEM", "").strip()
-    folder = data_dir(environment).absolute()
+    folder = get_data_dir(environment).absolute()
     policy = Path(text).absolute()
     policy = policy.relative_to(folder) if policy.is_relative_to(folder) else policy
     named = {"ECOS_ECOSYSTEM": str(policy)} if text else {}
@@ -301,16 +301,16 @@ def _tell_next(
     if first:
         steps.append(
             f"Remove {' and '.join(first)} from the environment (`{format_unset_variables(first)}`): "
-            f"what it sets comes before {settings_in(folder)}"
+            f"what it sets comes before {get_settings_path(folder)}"
         )
     steps.append(f"Install it on your repositories: {made.install}")
     if settings.policy is None:
         steps.append(
             "Write an ecosystem.yml with your owners and master issues (docs/running.md), and add the line "
-            f"ECOS_ECOSYSTEM=/its/path to {settings_in(folder)}"
+            f"ECOS_ECOSYSTEM=/its/path to {get_settings_path(folder)}"
         )
     if new.hook and not made.webhook_secret:
-        steps.append(f"Set a webhook secret on {made.page}, and in {settings_in(folder)}")
+        steps.append(f"Set a webhook secret on {made.page}, and in {get_settings_path(folder)}")
     kept = {"ECOS_DATA_DIR": str(folder)} if exported.get("ECOS_DATA_DIR") else {}
     serve, doctor = (format_command_line(command, **kept) for command in ("serve", "doctor"))
     start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
@@ -322,18 +322,18 @@ def _tell_next(
     ]
     show(
         f"\n{made.name} is registered for {made.owner}. Only you can read these files:\n"
-        f"    {key_in(folder)}   its private key\n    {settings_in(folder)}  the settings\n\nNext:"
+        f"    {get_app_key_path(folder)}   its private key\n    {get_settings_path(folder)}  the settings\n\nNext:"
     )
     app = {"app_id": made.number, "name": made.name, "owner": made.owner, "install": made.install}
-    paths = {"key_file": key_in(folder), "settings_file": settings_in(folder)}
+    paths = {"key_file": get_app_key_path(folder), "settings_file": get_settings_path(folder)}
     numbered = (f" {number}. {step}" for number, step in enumerate(steps, start=1))
     show_result({**app, **paths, "next": steps}, numbered)
 
 
 def _exported_otherwise(exported: Mapping[str, str], folder: Path) -> list[str]:
     """The variables of this App that the environment sets, and not as the settings file does."""
-    saved = read_saved(folder)
+    saved = read_settings_file(folder)
     given = {name: exported.get(name, "").strip() for name in OF_THE_APP}
-    if given[KEY_PATH]:
-        given[KEY_PATH] = str(Path(given[KEY_PATH]).absolute())
+    if given[PRIVATE_KEY_PATH_VARIABLE]:
+        given[PRIVATE_KEY_PATH_VARIABLE] = str(Path(given[PRIVATE_KEY_PATH_VARIABLE]).absolute())
     return [name for name, value in given.items() if value and value != saved.get(name)]

@@ -17,8 +17,8 @@ from bot.cli.client import local_bot
 from bot.cli.client.supervised import STOP_S
 from bot.cluster.group.local import LOOPBACK, LocalGroup
 from bot.cluster.group.status import UP, GroupStatus
-from bot.config.folder import address_in, local_group_in
-from bot.config.variables import data_dir
+from bot.config.folder import get_bot_address_path, get_local_group_path
+from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage
 from bot.record.plain import from_plain
 from bot.system.child_process import ChildProcess
@@ -131,8 +131,8 @@ class Child(Kept):
         say: Callable[[str], None],
         command: str = "serve",
     ) -> None:
-        data = data_dir(environment)
-        local = LocalGroup(local_group_in(data))
+        data = get_data_dir(environment)
+        local = LocalGroup(get_local_group_path(data))
         self.status: GroupStatus | None = None
         self._folder = local.folder(name)
         self._file = local.files.file(name)
@@ -161,7 +161,7 @@ class Child(Kept):
 
     async def _start(self) -> ChildProcess:
         self._folder.mkdir(mode=0o700, exist_ok=True)
-        address_in(self._folder).unlink(missing_ok=True)
+        get_bot_address_path(self._folder).unlink(missing_ok=True)
         shared = self._shared
         given = (shared.listening, shared.dashboard) if shared else ()
         sockets = [one.fileno() for one in given if one]
@@ -203,7 +203,7 @@ class RunnerChild(Kept):
         self, profile: str, environment: Mapping[str, str], say: Callable[[str], None]
     ) -> None:
         kept = {k: v for k, v in environment.items() if k not in ("ECOS_URL", "ECOS_TOKEN")}
-        log = logs_in(data_dir(environment)) / "runners" / f"{profile}.log"
+        log = logs_in(get_data_dir(environment)) / "runners" / f"{profile}.log"
         super().__init__(f"the runner of {profile}", kept, log, say)
         self._profile = profile
 

@@ -31,11 +31,21 @@ from bot.cli.terminal import Terminal
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted.founding import check_replicas
-from bot.config.dashboard import HOST, PORT, addresses, key_for
-from bot.config.folder import address_in, local_group_in, make_folder, operator_token
-from bot.config.group import EtcdAddress, member_name
+from bot.config.dashboard import (
+    HOST_VARIABLE,
+    PORT_VARIABLE,
+    derive_dashboard_key,
+    format_dashboard_addresses,
+)
+from bot.config.folder import (
+    get_bot_address_path,
+    get_local_group_path,
+    make_data_folder,
+    renew_operator_token,
+)
+from bot.config.group import EtcdAddress, parse_member_name
 from bot.config.settings import read_settings
-from bot.config.variables import KEY, KEY_PATH, data_dir
+from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_private_key
 from bot.runner.agents.profiles import list_user_profile_names
@@ -94,7 +104,7 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     if more or fewer:
         if len(more + fewer) > 1 or any(one is not None for one in options.values()):
             raise click.UsageError("--add and --remove take one name, and no other option.")
-        _change(terminal.environment, member_name(*more, *fewer), adds=bool(more))
+        _change(terminal.environment, parse_member_name(*more, *fewer), adds=bool(more))
         return
     algorithm = algorithm_of(options)
     names = _names(options["agents"])
@@ -125,7 +135,10 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
 
 def _demo(environment: Mapping[str, str]) -> Demo | None:
     """Who has set a part of an App is told what else it needs."""
-    if any(environment.get(name, "").strip() for name in ("ECOS_APP_ID", KEY, KEY_PATH)):
+    if any(
+        environment.get(name, "").strip()
+        for name in ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
+    ):
         return None
     return demo_beside(environment)
 
@@ -146,10 +159,14 @@ def _run(
             stack.enter_context(folder.locked(data))
         listening = stack.enter_context(listen(settings.host, settings.port))
         own = settings.dashboard
-        pages = stack.enter_context(listen(own.host, own.port, f"{HOST}, {PORT}")) if own else None
+        pages = (
+            stack.enter_context(listen(own.host, own.port, f"{HOST_VARIABLE}, {PORT_VARIABLE}"))
+            if own
+            else None
+        )
         for finding in before_start(environment):
             raise Misconfigured(finding.words)
-        local = LocalGroup(local_group_in(data))
+        local = LocalGroup(get_local_group_path(data))
         if local.path.exists():
             wanted = _continued(data, wanted)
             how = "continued"
@@ -158,16 +175,16 @@ def _run(
                 check_replicas(wanted.names)
             folder.check_new(wanted.names, wanted.sync, wanted.etcd)
             if not existed:
-                make_folder(data)
+                make_data_folder(data)
                 stack.enter_context(folder.locked(data))
             entries = folder.make(data, wanted.names, wanted.etcd, pbft=wanted.pbft)
             how = f"new, with the {entries} entries of the ledger" if entries else "new"
         _show_group(local, wanted, how)
         show(f"Webhooks  {url_of(listening)}/webhooks")
-        shared = Shared(listening, operator_token(data), pages)
+        shared = Shared(listening, renew_operator_token(data), pages)
         if own and pages:
             show(
-                f"Dashboard {addresses(own, own.url or url_of(pages), key_for(own, shared.token))}"
+                f"Dashboard {format_dashboard_addresses(own, own.url or url_of(pages), derive_dashboard_key(own, shared.token))}"
             )
         show(f"Logs      {logs_in(data)}/NAME.log")
         if running := [name for name in wanted.names or local.names() if name in profiles]:
@@ -176,7 +193,7 @@ def _run(
             github.box.webhook_url = f"{url_of(listening)}/webhooks"
             show(github.advice())
         show("Ctrl-C stops all members.\n")
-        stack.callback(address_in(data).unlink, missing_ok=True)
+        stack.callback(get_bot_address_path(data).unlink, missing_ok=True)
         if wanted.pbft:
             runner.run(PbftSupervisor(environment, shared, wanted.names).run(profiles))
         else:
@@ -206,8 +223,8 @@ def _show_group(local: LocalGroup, wanted: _Wanted, how: str) -> None:
 
 def _change(environment: Mapping[str, str], name: str, *, adds: bool) -> None:
     """Only the log is changed here; the supervisor starts and stops processes to match it."""
-    data = data_dir(environment)
-    local = LocalGroup(local_group_in(data))
+    data = get_data_dir(environment)
+    local = LocalGroup(get_local_group_path(data))
     group.refuse_pbft(environment)
     if _demo(environment):
         raise Misconfigured(
@@ -233,7 +250,7 @@ def _names(text: str | None) -> list[str]:
     parts = [] if text is None else text.split(",")
     if not all(map(str.strip, parts)):
         raise Misconfigured("--agents has an empty name: write them like wazaa,fluence,kiva")
-    names = [*map(member_name, parts)]
+    names = [*map(parse_member_name, parts)]
     for name in names:
         if names.count(name) > 1:
             raise Misconfigured(f"--agents has {name} twice: give each agent its own name")

@@ -16,17 +16,17 @@ from bot.cluster.group.changes import ETCD_MEMBERS, RAFT_MEMBERS
 from bot.cluster.group.local import LocalGroup, local_seats
 from bot.cluster.group.ownership import refuse_alone
 from bot.config.folder import (
-    bus_in,
-    events_in,
-    ledger_in,
-    local_group_in,
-    make_folder,
-    refuse_emptied,
-    sessions_in,
-    tokens_in,
+    get_bus_path,
+    get_events_path,
+    get_ledger_path,
+    get_local_group_path,
+    get_sessions_path,
+    get_token_hashes_path,
+    make_data_folder,
+    refuse_moved_or_emptied_ledger,
 )
-from bot.config.group import EtcdAddress, host_and_port, read_group_file
-from bot.config.pbft import EXECUTOR_NAME, FIXED, PbftFile, read_member_file
+from bot.config.group import EtcdAddress, parse_host_and_port, read_group_file
+from bot.config.pbft import EXECUTOR_NAME, FIXED_MEMBERS_MESSAGE, PbftFile, read_member_file
 from bot.errors import Misconfigured, Outage
 from bot.system.files import sync_to_disk as sync_file
 from bot.system.locks import lock_open_file
@@ -67,10 +67,10 @@ def check_new(names: Sequence[str], sync: str | None, etcd: EtcdAddress | None) 
 
 def old_pbft(data: Path, algorithm: str | None) -> PbftFile | None:
     """The file of a member, if the group in ``data`` uses PBFT."""
-    local = LocalGroup(local_group_in(data))
-    if ledger_in(data).exists():
+    local = LocalGroup(get_local_group_path(data))
+    if get_ledger_path(data).exists():
         raise Misconfigured(
-            f"{data} has a ledger and a group: move {ledger_in(data)} away to continue the group, "
+            f"{data} has a ledger and a group: move {get_ledger_path(data)} away to continue the group, "
             f"or {local.path} to make a new one from that ledger"
         )
     paths = filter(Path.exists, map(local.files.file, local.names()))
@@ -90,10 +90,14 @@ def check_pbft(data: Path, file: PbftFile, names: Sequence[str], sync: str | Non
     if sync == "etcd":
         raise Misconfigured(NO_ETCD)
     if names and {*names} != {*replicas}:
-        raise Misconfigured(f"the replicas in {data} are {', '.join(replicas)}, and {FIXED}")
-    files = LocalGroup(local_group_in(data)).files.path
+        raise Misconfigured(
+            f"the replicas in {data} are {', '.join(replicas)}, and {FIXED_MEMBERS_MESSAGE}"
+        )
+    files = LocalGroup(get_local_group_path(data)).files.path
     for one in file.members:
-        _check_port(one.name, host_and_port(one.address), f"change it in all of {files}/*.yml")
+        _check_port(
+            one.name, parse_host_and_port(one.address), f"change it in all of {files}/*.yml"
+        )
     return replicas
 
 
@@ -101,7 +105,7 @@ def check_old(
     data: Path, names: Sequence[str], sync: str | None, asked: EtcdAddress | None
 ) -> EtcdAddress | None:
     """Returns the group's etcd."""
-    local = LocalGroup(local_group_in(data))
+    local = LocalGroup(get_local_group_path(data))
     paths = {name: local.files.file(name) for name in local.names()}
     files = {name: read_group_file(path) for name, path in paths.items() if path.exists()}
     if not files:
@@ -132,10 +136,10 @@ def check_old(
 def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bool = False) -> int:
     """The group appears whole or not at all; only then is a ledger in ``data`` deleted. Returns its length."""
     names = [EXECUTOR_NAME, *names] if pbft else names
-    ledger = ledger_in(data)
+    ledger = get_ledger_path(data)
     entries = 0
-    new = LocalGroup(local_group_in(data).with_suffix(".new"))
-    refuse_emptied(data)
+    new = LocalGroup(get_local_group_path(data).with_suffix(".new"))
+    refuse_moved_or_emptied_ledger(data)
     with ExitStack() as stack:
         if ledger.exists():
             history = stack.enter_context(closing(open_ledger(ledger)))  # keeps `ecos serve` out
@@ -144,8 +148,13 @@ def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bo
         shutil.rmtree(new.path, ignore_errors=True)
         stack.callback(shutil.rmtree, new.path, ignore_errors=True)
         for path in (new.path, *map(new.folder, names)):
-            make_folder(path)
-        beside = _files(events_in(data), bus_in(data), sessions_in(data), tokens_in(data))
+            make_data_folder(path)
+        beside = _files(
+            get_events_path(data),
+            get_bus_path(data),
+            get_sessions_path(data),
+            get_token_hashes_path(data),
+        )
         for path in beside:
             shutil.copy(path, new.folder(names[0]))
         first = new.folder(names[0])
@@ -155,11 +164,11 @@ def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bo
             init(first, new.files, seats, etcd, old)
         elif init_pbft(first, new.files, seats, old):
             for name in names[1:]:
-                shutil.copy(ledger_in(new.files.path), new.folder(name))
-            ledger_in(new.files.path).unlink()
+                shutil.copy(get_ledger_path(new.files.path), new.folder(name))
+            get_ledger_path(new.files.path).unlink()
         new.lead(names[0])
         _sync(*new.path.rglob("*"), new.path)
-        new.path.rename(local_group_in(data))
+        new.path.rename(get_local_group_path(data))
         _sync(data)
     for path in (*beside, *_files(ledger)):  # else erased texts would stay in them
         path.unlink()

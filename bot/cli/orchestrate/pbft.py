@@ -7,14 +7,14 @@ from bot.api.shared_socket import Shared
 from bot.cli.orchestrate.child import Child
 from bot.cli.orchestrate.supervisor import LEADERLESS_S, TOO_FEW, Supervisor
 from bot.cluster.group.status import summary
-from bot.config.crews import PASSED_ON
+from bot.config.crews import INHERITED_VARIABLES
 from bot.config.pbft import EXECUTOR_NAME
 from bot.consensus.pbft.committee import quorum
 from bot.errors import Misconfigured
 
 _FOR_REPLICAS = (
     *("ECOS_APP_ID", "ECOS_WEBHOOK_SECRET", "ECOS_GITHUB_API_URL", "ECOS_DATA_DIR"),
-    *("HOME", "TMPDIR", "TZ", "LD_LIBRARY_PATH", *PASSED_ON),
+    *("HOME", "TMPDIR", "TZ", "LD_LIBRARY_PATH", *INHERITED_VARIABLES),
 )
 
 

@@ -12,7 +12,7 @@ from tempfile import TemporaryDirectory
 from bot.cli.client.running_demo import Demo
 from bot.cli.lab import sandbox_folder as files
 from bot.cli.lab.stories import read_story
-from bot.config.saved import with_saved
+from bot.config.saved import merge_settings_file
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.stories.seed import Identity, public_half, seed
 from bot.lab.sandbox.world import World
@@ -59,6 +59,6 @@ def simulated(
                 if variable in _KEPT or not variable.startswith("ECOS_")
             }
             own = {"ECOS_DATA_DIR": name, "ECOS_PORT": "0", "ECOS_DASHBOARD_OPEN": "public"}
-            yield Simulated(with_saved(given | own), box)
+            yield Simulated(merge_settings_file(given | own), box)
         finally:
             runner.run(stack.aclose())

@@ -17,8 +17,8 @@ from bot.cli.orchestrate.folder import most
 from bot.cli.output.formatting import show
 from bot.cluster.group.local import LocalGroup, local_seats
 from bot.cluster.group.status import UP, GroupStatus
-from bot.config.folder import address_in, local_group_in
-from bot.config.variables import data_dir
+from bot.config.folder import get_bot_address_path, get_local_group_path
+from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.private_files import write_private_file
 from bot.system.signals import add_stop_signal_handler
@@ -47,8 +47,8 @@ class Supervisor:
         self._shared = shared
         self._wanted = wanted
         self._etcd = etcd
-        self._data = data_dir(environment)
-        self._local = LocalGroup(local_group_in(self._data))
+        self._data = get_data_dir(environment)
+        self._local = LocalGroup(get_local_group_path(self._data))
         self._children: dict[str, Child] = {}
         self._keeping: dict[str, asyncio.Task[None]] = {}
         self._profiles: dict[str, str] = {}
@@ -215,9 +215,9 @@ class Supervisor:
             with suppress(Outage):  # it has just stopped
                 address = local_bot.address(child.environment)
         if address != self._address:
-            new = address_in(self._local.path)
+            new = get_bot_address_path(self._local.path)
             write_private_file(new, f"{address}\n")
-            new.replace(address_in(self._data))
+            new.replace(get_bot_address_path(self._data))
             self._address = address
 
     def _untold(self, child: Child) -> bool:

@@ -12,7 +12,7 @@ from typing import Any
 import click
 from immutables import Map
 
-from bot.config.plain_text import unquoted
+from bot.config.plain_text import strip_quotes
 from bot.system.clock import wall_clock
 from bot.text.address import is_hidden_character
 from bot.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
@@ -27,7 +27,7 @@ _MARKUP = re.compile(
 
 def bare(reference: str) -> str:
     """``reference`` without what a sentence has around it."""
-    return unquoted(reference).strip(_AROUND)
+    return strip_quotes(reference).strip(_AROUND)
 
 
 def read_time(text: str) -> Instant:

@@ -4,10 +4,14 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from bot.config.crews import KEY_FILE, model_secrets
-from bot.config.given import webhook_secrets
-from bot.config.values import is_path
-from bot.config.variables import KEY, KEY_PATH, USER_TOKENS
+from bot.config.crews import KEY_FILE_VARIABLE, collect_model_secrets
+from bot.config.given import parse_webhook_secrets
+from bot.config.values import is_plausible_path
+from bot.config.variables import (
+    PRIVATE_KEY_PATH_VARIABLE,
+    PRIVATE_KEY_VARIABLE,
+    USER_TOKEN_VARIABLES,
+)
 from bot.crews.settings import HIDDEN
 from bot.text.secrets import SecretScanner
 
@@ -62,8 +66,13 @@ class Redaction:
 
 def secrets_of(environment: Mapping[str, str]) -> tuple[str, ...]:
     """The secret settings, including a key that was given in place of its path."""
-    paths = (environment.get(name, "").strip() for name in (KEY_PATH, KEY_FILE))
-    misplaced = (path for path in paths if not is_path(path))
-    webhook = webhook_secrets(environment)
-    keys = (environment.get(name, "").strip() for name in (KEY, "ECOS_CLIENT_SECRET", *USER_TOKENS))
-    return (*webhook, *keys, *misplaced, *model_secrets(environment))
+    paths = (
+        environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE)
+    )
+    misplaced = (path for path in paths if not is_plausible_path(path))
+    webhook = parse_webhook_secrets(environment)
+    keys = (
+        environment.get(name, "").strip()
+        for name in (PRIVATE_KEY_VARIABLE, "ECOS_CLIENT_SECRET", *USER_TOKEN_VARIABLES)
+    )
+    return (*webhook, *keys, *misplaced, *collect_model_secrets(environment))

@@ -12,9 +12,9 @@ from bot.cli.output.formatting import bare, show_result, unmarked
 from bot.cli.plans.thread_reader import ThreadReader
 from bot.cli.plans.workflow import annotate, pull_of, summarize
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.policy import policy_hash
+from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings, read_settings
-from bot.config.user_token import refuse_redirect, token_for
+from bot.config.user_token import find_user_token, refuse_token_redirect
 from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import BearerToken, parse_configured_token
 from bot.github.client import HttpGitHub
@@ -101,8 +101,8 @@ def _token(settings: Settings, environment: Environment) -> BearerToken:
     given = environment.get("GITHUB_TOKEN", "")
     if given.strip():
         return parse_configured_token(given, "GITHUB_TOKEN")
-    refuse_redirect(settings, click.get_current_context().obj.environment)
-    return token_for(settings.github_host, environment)[0] or parse_configured_token(
+    refuse_token_redirect(settings, click.get_current_context().obj.environment)
+    return find_user_token(settings.github_host, environment)[0] or parse_configured_token(
         given, "GITHUB_TOKEN"
     )
 
@@ -156,7 +156,7 @@ def _checked(
     """The checks that the App would write, were it installed; and what may be missing in them."""
     policy = settings.policy or Policy()
     policy = replace(policy, adopted=(*policy.adopted, ref.repo.owner))
-    state = State(policy=policy, policy_hash=policy_hash(policy))
+    state = State(policy=policy, policy_hash=compute_policy_hash(policy))
     app = AppSeen("ecos", UserId(0), settings.github_host)
     rehearsal = DryRun(
         state=state,
@@ -179,7 +179,7 @@ def _checked(
             f"{ref} is an issue, and only pull requests have checks: name a pull request"
         )
     threads.dependencies(item.id)
-    audience = Audience(rehearsal.state, rehearsal.text, settings.pages, home)
+    audience = Audience(rehearsal.state, rehearsal.text, settings.item_link_base_url, home)
     runs = [*_wanted(item.id, home, audience)]
     notes = [f"{path} has mistakes, so nothing in it counts: correct it" for path in wrong]
     return runs, [*notes, *([UNREAD] if any(run.annotations for run in runs) else [])]

@@ -19,7 +19,7 @@ from bot.cli.plans.draft_progress import DraftProgress
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.parser import parse_terminal_command
-from bot.config.messaging import CREWS
+from bot.config.messaging import CREWS_QUEUE
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.inbounds import CrewReported
 from bot.features.drafts.messages import DraftingConfirmed
@@ -182,7 +182,7 @@ def _awaited(
         ready(environment)  # raises if the bot has ended
         if needs_worker:
             jobs = as_operator(own, LIST_JOBS, Nothing())
-            states = {job.state for job in jobs if job.queue == CREWS}
+            states = {job.state for job in jobs if job.queue == CREWS_QUEUE}
             needs_worker = JobState.RUNNING not in states
             idle = idle + POLL if states else 0
         if needs_worker and idle > UNTAKEN:

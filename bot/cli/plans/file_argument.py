@@ -6,7 +6,7 @@ from pathlib import Path
 from urllib.parse import unquote
 
 from bot.cli.client.targets import of_checkout, target_of
-from bot.config.plain_text import NotText, read_text, unquoted
+from bot.config.plain_text import NotTextError, read_text, strip_quotes
 from bot.errors import Misconfigured, UserMistake
 from bot.features.drafts.plan_files.arguments import FileNamed
 from bot.features.drafts.plan_files.plan_text import build_plan_text
@@ -25,7 +25,7 @@ _TEXT_FILE = re.compile(r"\.(?:md|markdown|txt)\Z", re.IGNORECASE)
 
 def names_file(argument: str) -> bool:
     """Tell whether ``argument`` is meant as a file, and not as an item or an option."""
-    argument = unquoted(argument)
+    argument = strip_quotes(argument)
     if _ADDRESS.fullmatch(argument) or _TEXT_FILE.search(argument):
         return True
     if _ITEM.fullmatch(argument):
@@ -35,7 +35,7 @@ def names_file(argument: str) -> bool:
 
 def name_file(argument: str, repository: str | None, host: str) -> FileNamed:
     """``host``: that of the configured GitHub. Raises UserMistake or Misconfigured."""
-    argument = unquoted(argument)
+    argument = strip_quotes(argument)
     if address := _ADDRESS.fullmatch(argument):
         home = str(target_of(address["repository"], host).name)
         return FileNamed(unquote(address["path"]), home, has_ref=True, repository=repository)
@@ -61,7 +61,7 @@ def _read_local(argument: str, repository: str | None, host: str) -> FileNamed:
         raise FileRefused(
             argument, FileRefusalReason.NOT_FOUND, error.strerror or "it cannot be read"
         ) from None
-    except NotText as error:
+    except NotTextError as error:
         raise FileRefused(argument, FileRefusalReason.NO_TEXT, str(error)) from None
     # The folder's name may become the plan's title, so leave out the home folder: its name is the user's login.
     folder = "" if file.parent == Path.home().resolve() else file.parent.name

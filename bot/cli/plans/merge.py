@@ -9,7 +9,7 @@ import click
 from bot.cli.client.remote import as_operator
 from bot.cli.output.formatting import bare, counted, one_line, show, show_result, wants_json
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.installation import is_in_run
+from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
 from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import (
@@ -50,7 +50,7 @@ def merge_command(
     The request holds for the listed commits, for one day. The bot must be running, and goes on after Ctrl+C.
     The exit code is 1 unless all of them were merged.
     """
-    if is_in_run(environment):
+    if is_in_agent_run(environment):
         raise UserMistake("only a person can ask for a merge: leave your changes, and exit")
     item = bare(item)
     if cancel:

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
 from bot.cli.client.dry_run import DryRun, at_once
-from bot.config.repository_file import config_file
+from bot.config.repository_file import build_config_file_record
 from bot.github import listing, reader
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.listing import FetchedComment
@@ -110,7 +110,9 @@ class ThreadReader:
     def _file(self, home: RepositorySnapshot, kind: FileKind) -> ConfigFile:
         call = build_contents_call(_installation(home), home.name, CONFIG_FILE_PATHS[kind])
         data = read_contents(self._ask(call))
-        return ConfigFile() if data is None else config_file(data, kind, home.name, None)
+        return (
+            ConfigFile() if data is None else build_config_file_record(data, kind, home.name, None)
+        )
 
     def thread(self, home: RepositorySnapshot, number: int) -> ItemSnapshot | None:
         """The item and its comments, those of bots excepted; ``None`` if GitHub does not show it."""

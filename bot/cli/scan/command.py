@@ -25,11 +25,11 @@ from bot.cli.scan.screen import (
 )
 from bot.cli.scan.session import Session
 from bot.cli.terminal import Terminal, json_option
-from bot.config.dashboard import PORT
+from bot.config.dashboard import PORT_VARIABLE
 from bot.config.installation import find_installation, is_installation_overruled
 from bot.config.settings import read_settings
-from bot.config.values import whole_number
-from bot.config.variables import DATA_DIR, data_dir, texts_of
+from bot.config.values import parse_whole_number
+from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Policy, is_selected
@@ -57,7 +57,16 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
     """
     environment = scan_environment(terminal)
     settings = read_settings(environment, complete=False)
-    port = whole_number(PORT, texts_of(environment)[PORT] or "0", 0, 65_535) if web else 0
+    port = (
+        parse_whole_number(
+            PORT_VARIABLE,
+            read_variables_with_defaults(environment)[PORT_VARIABLE] or "0",
+            0,
+            65_535,
+        )
+        if web
+        else 0
+    )
     host = settings.github_host
     wanted = [target_of(one, host) for one in targets] or [of_checkout(host)]
     reader = Reader.of(terminal, settings)
@@ -80,9 +89,9 @@ def _warn_of_hidden_installation(environment: Mapping[str, str]) -> None:
     if environment.get("ECOS_DATA_DIR", "").strip():
         return
     installation = find_installation(environment)
-    if installation not in (None, data_dir(environment).resolve()):
+    if installation not in (None, get_data_dir(environment).resolve()):
         show_note(
-            f"Commands in this folder read this scan, and not your bot in {installation}, until you delete {DATA_DIR}.",
+            f"Commands in this folder read this scan, and not your bot in {installation}, until you delete {DEFAULT_DATA_DIR}.",
             err=True,
         )
 

@@ -8,7 +8,7 @@ import re
 from dataclasses import replace
 from urllib.parse import urlsplit
 
-from bot.config.user_token import SIGN_IN
+from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import BrokenInvariant, Outage
 from bot.github.limits import MINUTE, RateLimits, is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
@@ -112,7 +112,7 @@ class ReadOnly:
             if self.source:
                 raise RateLimited(f"GitHub's rate limit is used up: {again}")
             raise RateLimited(
-                f"GitHub's rate limit without a token is used up: {SIGN_IN}, or {again}"
+                f"GitHub's rate limit without a token is used up: {SIGN_IN_ADVICE}, or {again}"
             )
         # Halve the budget only once for requests that were under way together.
         if now >= self.resume:
@@ -125,7 +125,7 @@ class ReadOnly:
                 "The answer is not from GitHub's API: check ECOS_GITHUB_API_URL (it ends in /api/v3 for a server)"
             )
         if answer.status == 401 and not self.source:
-            raise Interrupted(f"{self._host} shows nothing without a token: {SIGN_IN}")
+            raise Interrupted(f"{self._host} shows nothing without a token: {SIGN_IN_ADVICE}")
         if answer.status == 401:
             remedy = "run `gh auth login`" if self.source == "gh" else "replace it, or unset it"
             raise Interrupted(

@@ -7,16 +7,16 @@ from pathlib import Path
 
 from bot.cli.scan.github import Interrupted, ReadOnly
 from bot.config.folder import (
-    key_in,
-    ledger_in,
-    local_group_in,
-    make_folder,
-    refuse_emptied,
-    replica_id,
-    settings_in,
+    get_app_key_path,
+    get_ledger_path,
+    get_local_group_path,
+    get_settings_path,
+    load_or_create_replica_id,
+    make_data_folder,
+    refuse_moved_or_emptied_ledger,
 )
-from bot.config.programs import refuse_tracked
-from bot.config.saved import read_saved
+from bot.config.programs import refuse_git_tracked_folder
+from bot.config.saved import read_settings_file
 from bot.errors import Misconfigured
 from bot.github.limits import RateLimits as Allowance
 from bot.github.pacer import Pacer
@@ -100,9 +100,9 @@ class _Ending:
 
 def check_folder(folder: Path) -> None:
     """Raise Misconfigured unless a scan may use ``folder``, as far as its files show."""
-    refuse_tracked(folder)
-    has_app = any(place(folder).exists() for place in (key_in, local_group_in))
-    if has_app or read_saved(folder).get("ECOS_APP_ID"):
+    refuse_git_tracked_folder(folder)
+    has_app = any(place(folder).exists() for place in (get_app_key_path, get_local_group_path))
+    if has_app or read_settings_file(folder).get("ECOS_APP_ID"):
         raise _of_an_app(folder)
 
 
@@ -127,7 +127,7 @@ async def scanning(
             )
         clock = CheckedClock(wall_clock, monotonic_clock_ms, lambda: ledger.head().recorded_at)
         clock.observe_date_header(github.date)
-        log = Solo(ledger, replica_id(folder), clock)
+        log = Solo(ledger, load_or_create_replica_id(folder), clock)
         stack.push_async_callback(log.close)
         ports = Ports(clock, ledger, log, _Ending(github, lambda: context), warn=lambda _: None)
         context: Context = Context(ports, Pacer(UNPACED), "", LIMITS)
@@ -151,13 +151,18 @@ async def scanning(
 
 
 def _opened(folder: Path) -> Ledger:
-    make_folder(folder)
-    refuse_emptied(folder)
+    make_data_folder(folder)
+    refuse_moved_or_emptied_ledger(folder)
     if not (ignored := folder / ".gitignore").exists():
-        names = (ignored.name, f"{ledger_in(folder).name}*", "replica.id", settings_in(folder).name)
+        names = (
+            ignored.name,
+            f"{get_ledger_path(folder).name}*",
+            "replica.id",
+            get_settings_path(folder).name,
+        )
         own = "".join(f"/{name}\n" for name in names)  # other files stay visible
         write_private_file(ignored, own if any(folder.iterdir()) else "*\n")
-    return Ledger(ledger_in(folder), DEDUPLICATED_KINDS, erases=codec.list_erased_texts)
+    return Ledger(get_ledger_path(folder), DEDUPLICATED_KINDS, erases=codec.list_erased_texts)
 
 
 def _of_an_app(folder: Path) -> Misconfigured:

@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 
 from bot.cli.client.targets import Target
 from bot.cli.scan.github import ReadOnly, message_of
-from bot.config.user_token import SIGN_IN
+from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import UserMistake
 from bot.github import reader
 from bot.github.objects import Owner, Repository, parse_shape, to_instant
@@ -133,7 +133,7 @@ class Repositories:
     def _remedy(self, answer: GitHubAnswer) -> str:
         scopes = answer.headers.get("x-oauth-scopes")
         if not self._github.source:
-            return SIGN_IN
+            return SIGN_IN_ADVICE
         if scopes is not None and "repo" not in scopes.replace(",", " ").split():
             return "the token needs the scope `repo` (`gh auth refresh --scopes repo`)"
         return "give the token access to it"

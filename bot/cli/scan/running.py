@@ -18,10 +18,10 @@ from bot.cli.scan.repositories import Found, Repositories
 from bot.cli.scan.screen import progress_bar
 from bot.cli.scan.session import Session
 from bot.cli.terminal import Terminal
-from bot.config.folder import settings_in
+from bot.config.folder import get_settings_path
 from bot.config.settings import Settings
-from bot.config.user_token import token_for
-from bot.config.variables import data_dir, texts_of
+from bot.config.user_token import find_user_token
+from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.github.app_auth import ANONYMOUS, BearerToken
 from bot.github.client import HttpGitHub
@@ -48,7 +48,7 @@ class Reader:
 
     @classmethod
     def of(cls, terminal: Terminal, settings: Settings) -> "Reader":
-        token, source = token_for(settings.github_host, terminal.environment)
+        token, source = find_user_token(settings.github_host, terminal.environment)
         terminal.redaction.add([token.value] if token else [])
         return cls(settings, token or ANONYMOUS, source)
 
@@ -116,12 +116,15 @@ class Reader:
 
 def scan_environment(terminal: Terminal) -> Mapping[str, str]:
     """The environment with the settings file, which must not say where the token goes. Raises Misconfigured."""
-    folder = data_dir(terminal.environment)
+    folder = get_data_dir(terminal.environment)
     check_folder(folder)
     environment = terminal.settings()
-    if texts_of(environment)[API] != texts_of(terminal.environment)[API]:
+    if (
+        read_variables_with_defaults(environment)[API]
+        != read_variables_with_defaults(terminal.environment)[API]
+    ):
         raise Misconfigured(
-            f"{settings_in(folder)} names another GitHub, and no file may say where a scan sends your token: "
+            f"{get_settings_path(folder)} names another GitHub, and no file may say where a scan sends your token: "
             f"set {API} as it is there, or name another folder in ECOS_DATA_DIR"
         )
     return environment

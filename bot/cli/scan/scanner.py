@@ -9,7 +9,7 @@ from itertools import permutations
 
 from bot.cli.scan.github import ReadOnly
 from bot.cli.scan.repositories import Found, Repositories
-from bot.config.repository_file import config_file
+from bot.config.repository_file import build_config_file_record
 from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
 from bot.features.plan_finder.listing import is_file_list_current, update_file_list
 from bot.github.files.contents import build_contents_call, read_contents
@@ -195,7 +195,7 @@ class Scanner:
             except NotOffered:
                 return
             known = self.state.files.get(place)
-            file = None if data is None else config_file(data, place.kind, name, known)
+            file = None if data is None else build_config_file_record(data, place.kind, name, known)
             if file != known:
                 await self.context.propose(FilesRead(((place, file),)), "configuration files")
 

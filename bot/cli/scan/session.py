@@ -13,7 +13,7 @@ from bot.cli.scan.readers import learn_readers
 from bot.cli.scan.replica import scanning
 from bot.cli.scan.repositories import Found, Repositories
 from bot.cli.scan.scanner import REPOSITORIES, Scanner
-from bot.config.policy import policy_hash
+from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
 from bot.errors import UserMistake
 from bot.orchestrator.inputs import upstream
@@ -103,9 +103,9 @@ class Session:
 
     async def _read(self, scanner: Scanner, found: dict[Target, list[Found]]) -> None:
         policy = self.settings.policy
-        if policy is not None and policy_hash(policy) != scanner.state.policy_hash:
+        if policy is not None and compute_policy_hash(policy) != scanner.state.policy_hash:
             await scanner.context.propose(
-                PolicyAdopted(policy_hash(policy), policy), policy_hash(policy)
+                PolicyAdopted(compute_policy_hash(policy), policy), compute_policy_hash(policy)
             )
         await scanner.catch_up()
         owners = [target.owner for target in found if target.repo is None]

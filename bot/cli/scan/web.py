@@ -10,7 +10,7 @@ from typing import Any, cast
 from bot.api.server import Server, listen, url_of
 from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import show
-from bot.config.dashboard import PORT, DashboardSettings, Open
+from bot.config.dashboard import PORT_VARIABLE, AnonymousAccess, DashboardSettings
 from bot.dashboard.page import Parts
 from bot.dashboard.pages import (
     agents,
@@ -58,7 +58,7 @@ async def serve(found: Opened, port: int, path: str) -> None:
     """Open ``path`` in the browser, and answer until Ctrl-C. Raises Misconfigured."""
     absent: Any = None
     parts = _Stored(absent, absent, absent, found.pages, found=found)
-    settings = DashboardSettings(port, LOOPBACK, open=Open.EVERYTHING)
+    settings = DashboardSettings(port, LOOPBACK, open=AnonymousAccess.EVERYTHING)
     dashboard = Dashboard(settings, parts, secrets.token_bytes(32))
     dashboard.pages = (
         *home.PAGES,
@@ -73,7 +73,7 @@ async def serve(found: Opened, port: int, path: str) -> None:
         *(replace(one, menu=None) for one in (agents.PAGES[0], *runs.PAGES)),
     )
     server = Server(dashboard)
-    with listen(LOOPBACK, port, PORT) as listening:
+    with listen(LOOPBACK, port, PORT_VARIABLE) as listening:
         answering = asyncio.create_task(server.serve(sockets=[listening]))
         address = url_of(listening) + path
         show(f"\nDashboard: {address} (Ctrl-C ends it)", err=True)

@@ -5,9 +5,9 @@ from collections.abc import Mapping
 from threading import Thread
 
 from bot.cli.output.formatting import show
-from bot.config.folder import address_in, dashboard_address_in
-from bot.config.programs import refuse_tracked
-from bot.config.variables import data_dir
+from bot.config.folder import get_bot_address_path, get_dashboard_address_path
+from bot.config.programs import refuse_git_tracked_folder
+from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 
 BROWSER_SECONDS = 5
@@ -29,19 +29,19 @@ def open_running(environment: Mapping[str, str], *, in_browser: bool) -> bool:
 
     Raises UserMistake and Misconfigured.
     """
-    folder = data_dir(environment)
-    refuse_tracked(folder)
-    if not (address_in(folder).exists() and _is_answering(environment)):
+    folder = get_data_dir(environment)
+    refuse_git_tracked_folder(folder)
+    if not (get_bot_address_path(folder).exists() and _is_answering(environment)):
         return False
     try:
-        address = dashboard_address_in(folder).read_text("utf-8").strip()
+        address = get_dashboard_address_path(folder).read_text("utf-8").strip()
     except FileNotFoundError:
         raise UserMistake(
             f"ecos runs already in {folder}, but not from `ecos up`: stop it, and run `ecos up` again"
         ) from None
     if not address.startswith(("http://", "https://")):  # Windows would start a program.
         raise Misconfigured(
-            f"{dashboard_address_in(folder)} has no address of a dashboard: stop ecos, and delete it"
+            f"{get_dashboard_address_path(folder)} has no address of a dashboard: stop ecos, and delete it"
         )
     show("ecos runs already.")
     if opening := show_dashboard(address, in_browser=in_browser):

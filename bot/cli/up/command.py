@@ -10,7 +10,7 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.browser import open_running
 from bot.cli.up.place import choose_data_folder, is_hidden_by_scan, is_set_up
 from bot.config.installation import remember_installation
-from bot.config.variables import DATA_DIR
+from bot.config.variables import DEFAULT_DATA_DIR
 
 
 @click.command("up", params=list_options())
@@ -34,7 +34,9 @@ def up_command(
     options = Options(**chosen, command="up")
     folder = choose_data_folder(terminal.environment)
     if is_hidden_by_scan(folder, terminal.environment):
-        show(f"Other commands in this folder still read the old scan in {DATA_DIR}: delete it.")
+        show(
+            f"Other commands in this folder still read the old scan in {DEFAULT_DATA_DIR}: delete it."
+        )
     terminal.environment = {**terminal.environment, "ECOS_DATA_DIR": str(folder)}
     if open_running(terminal.environment, in_browser=not no_browser):
         if agent or model or options.replace:

@@ -4,8 +4,13 @@ from collections.abc import Mapping
 
 import httpx
 
-from bot.config.crews import KEY_FILE, KEY_VARIABLE, READS_CODE, read_crew_settings
-from bot.config.variables import texts_of
+from bot.config.crews import (
+    KEY_FILE_VARIABLE,
+    KEY_VARIABLE,
+    READS_CODE_VARIABLE,
+    read_crew_settings,
+)
+from bot.config.variables import read_variables_with_defaults
 from bot.crews.llm.providers import route
 from bot.crews.settings import EXTRACTIVE, Model
 from bot.errors import Misconfigured
@@ -45,10 +50,10 @@ def read_model(answer: str, environment: Mapping[str, str]) -> dict[str, str]:
         "ECOS_LLM": f"openai/{name}",
         "ECOS_LLM_BASE_URL": address,
         KEY_VARIABLE: variable,
-        KEY_FILE: "",
+        KEY_FILE_VARIABLE: "",
     }
     changed = {**environment, **settings}
-    read_crew_settings(texts_of(changed), changed)
+    read_crew_settings(read_variables_with_defaults(changed), changed)
     return settings
 
 
@@ -59,15 +64,15 @@ def decide_on_code(
     with it. A user who has turned it off keeps that.
     """
     address = model["ECOS_LLM_BASE_URL"]
-    if environment.get(READS_CODE, "").strip().casefold() == "false":
+    if environment.get(READS_CODE_VARIABLE, "").strip().casefold() == "false":
         if not address:
             return {}, None
-        return {}, f"The model gets no code or comments, since {READS_CODE} is false."
+        return {}, f"The model gets no code or comments, since {READS_CODE_VARIABLE} is false."
     if not address:
-        return {READS_CODE: ""}, None  # a later model must not inherit it
-    return {READS_CODE: "true"}, (
+        return {READS_CODE_VARIABLE: ""}, None  # a later model must not inherit it
+    return {READS_CODE_VARIABLE: "true"}, (
         f"To split a plan, ecos will send its comments and code of your repositories, private ones too, to {address}. "
-        f"To prevent that, set {READS_CODE}=false."
+        f"To prevent that, set {READS_CODE_VARIABLE}=false."
     )
 
 

@@ -4,10 +4,10 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from bot.config.folder import ledger_in, settings_in, token_in
-from bot.config.installation import default_data_folder, find_installation, is_in_run
-from bot.config.programs import refuse_tracked
-from bot.config.variables import DATA_DIR, data_dir, texts_of
+from bot.config.folder import get_ledger_path, get_operator_token_path, get_settings_path
+from bot.config.installation import find_installation, get_default_data_folder, is_in_agent_run
+from bot.config.programs import refuse_git_tracked_folder
+from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.system.files import is_link, remove_file
 from bot.system.private_files import has_trusted_owner, make_private_folder, was_made_private
@@ -16,28 +16,28 @@ from bot.system.private_files import has_trusted_owner, make_private_folder, was
 def choose_data_folder(environment: Mapping[str, str]) -> Path:
     """Return the named folder, that of a bot here, the user's installation, or a new one. Raises Misconfigured."""
     _refuse_others(environment)
-    here = Path(DATA_DIR).absolute()
+    here = Path(DEFAULT_DATA_DIR).absolute()
     if environment.get("ECOS_DATA_DIR", "").strip():
-        return data_dir(environment).absolute()
-    if settings_in(here).exists() or _was_made_by_user(token_in(here)):
+        return get_data_dir(environment).absolute()
+    if get_settings_path(here).exists() or _was_made_by_user(get_operator_token_path(here)):
         return here
     if installation := find_installation(environment):
         return installation
-    folder = default_data_folder(environment)
-    if _was_made_by_user(ledger_in(here)) and not ledger_in(folder).exists():
+    folder = get_default_data_folder(environment)
+    if _was_made_by_user(get_ledger_path(here)) and not get_ledger_path(folder).exists():
         return _move_scan(here, folder)
     return folder
 
 
 def is_hidden_by_scan(folder: Path, environment: Mapping[str, str]) -> bool:
     """Whether other commands would use a scan in the current folder, and not ``folder``."""
-    usual = data_dir(environment).absolute()
-    return usual != folder and ledger_in(usual).exists()
+    usual = get_data_dir(environment).absolute()
+    return usual != folder and get_ledger_path(usual).exists()
 
 
 def is_set_up(settings: Mapping[str, str]) -> bool:
     """Whether there is a policy or an App, as after ``ecos init`` or ``ecos setup``."""
-    texts = texts_of(settings)
+    texts = read_variables_with_defaults(settings)
     return bool(texts["ECOS_ECOSYSTEM"] or texts["ECOS_APP_ID"])
 
 
@@ -51,7 +51,7 @@ def _was_made_by_user(file: Path) -> bool:
 
 def _refuse_others(environment: Mapping[str, str]) -> None:
     """Raise Misconfigured for all but the operator: ``ecos up`` prints the address that signs the operator in."""
-    if is_in_run(environment):
+    if is_in_agent_run(environment):
         raise Misconfigured(
             "`ecos up` is for the operator, and not for a program that ecos started"
         )
@@ -67,7 +67,7 @@ def _move_scan(scan: Path, folder: Path) -> Path:
 
     If it stayed, commands in this folder would go on showing the old scan.
     """
-    refuse_tracked(scan)
+    refuse_git_tracked_folder(scan)
     with suppress(OSError):  # such as on another drive
         has_more = any(path.is_dir() for path in scan.iterdir())
         if has_trusted_owner(scan) and not is_link(scan) and not has_more:

@@ -15,8 +15,8 @@ from bot.cli.output.questions import ask
 from bot.cli.terminal import Terminal
 from bot.cli.up.model import EXAMPLE, NONE, decide_on_code, read_model
 from bot.cli.up.place import is_set_up
-from bot.config.folder import make_folder
-from bot.config.variables import data_dir, texts_of
+from bot.config.folder import make_data_folder
+from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.system.terminal import has_terminal, substitute_program_name
 
 AGENT = "ECOS_AGENT"
@@ -44,7 +44,7 @@ def prepare(
     elif options.yes:
         name = NONE
     else:
-        name = texts_of(terminal.settings())[AGENT] or NONE
+        name = read_variables_with_defaults(terminal.settings())[AGENT] or NONE
     return None if name == NONE else name
 
 
@@ -62,9 +62,9 @@ def _read_given(
 def _set_up(terminal: Terminal, options: Options) -> None:
     from bot.cli.init.command import set_up  # noqa: PLC0415
 
-    folder = data_dir(terminal.environment)
+    folder = get_data_dir(terminal.environment)
     if options.file is None and not terminal.settings().get("ECOS_ECOSYSTEM"):
-        make_folder(folder)
+        make_data_folder(folder)
         options = replace(options, file=folder / NAME)
     elif options.file is None:
         options = replace(options, file=Path(terminal.settings()["ECOS_ECOSYSTEM"]))
@@ -96,7 +96,7 @@ def _save_model(terminal: Terminal, model: Mapping[str, str]) -> None:
 def _save(terminal: Terminal, saved: Mapping[str, str]) -> None:
     """Save these settings. For this start, they also come before those of the environment."""
     if saved:
-        make_folder(data_dir(terminal.environment))
-        save_settings(data_dir(terminal.environment), saved)
+        make_data_folder(get_data_dir(terminal.environment))
+        save_settings(get_data_dir(terminal.environment), saved)
         kept = {name: text for name, text in terminal.environment.items() if name not in saved}
         terminal.environment = kept

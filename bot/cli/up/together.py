@@ -12,7 +12,7 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_dashboard
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, tell
-from bot.config.folder import dashboard_address_in
+from bot.config.folder import get_dashboard_address_path
 from bot.config.settings import Settings
 from bot.crews.missing import check_crewai
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -44,7 +44,7 @@ async def _run(
     terminal: Terminal, settings: Settings, agent: str | None, *, in_browser: bool
 ) -> None:
     stop = create_stop_event()
-    address_file = dashboard_address_in(settings.data_dir)
+    address_file = get_dashboard_address_path(settings.data_dir)
     async with start_bot(settings) as replica:
         address = _format_sign_in(replica)
         write_private_file(address_file, f"{address}\n")

@@ -41,7 +41,7 @@ async def upload(history: History, address: EtcdAddress) -> None:
     """
     gateway, head, position = Gateway(address), history.head(), Position()
     keys = gateway.keys
-    taken = Misconfigured(f"etcd has another log under {address.prefix}: found a new group")
+    taken = Misconfigured(f"etcd has another log under {address.key_prefix}: found a new group")
     try:
         for batch in _batches(history, head.hash.hex()[:16]):
             await batch.stage(gateway, UPLOAD_TIMEOUT)
@@ -63,7 +63,7 @@ async def upload(history: History, address: EtcdAddress) -> None:
         if layout.decode(stored.value, Founded) != founded:
             raise taken
     except Outage as error:
-        undo = f"`etcdctl del --prefix {address.prefix}` deletes what was copied"
+        undo = f"`etcdctl del --prefix {address.key_prefix}` deletes what was copied"
         raise Outage(f"{error}; {undo}") from error
     finally:
         await gateway.close()

@@ -68,8 +68,8 @@ class Gateway:
     def __init__(self, address: EtcdAddress) -> None:
         """Raises Misconfigured."""
         _check_endpoints(address)
-        self.keys = Keys(address.prefix)
-        self.prefix = address.prefix
+        self.keys = Keys(address.key_prefix)
+        self.prefix = address.key_prefix
         self._endpoints = address.endpoints
         self._turn = 0
         self._moved = asyncio.Event()

@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection
 from contextlib import suppress
 
 from bot.cluster.group.member import ROUND, Member
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging.peers import Identity
 from bot.record.group import GroupChanged, Seat
@@ -84,7 +84,7 @@ class Changes:
         with suppress(KeyError):
             return self._roster.seats[name.lower()]
         names = ", ".join(self._roster.seats)
-        raise UserMistake(f"there is no member {quoted(name)}; the members are {names}")
+        raise UserMistake(f"there is no member {quote_for_error(name)}; the members are {names}")
 
 
 async def _soon(done: Callable[[], bool]) -> bool:

@@ -14,7 +14,7 @@ from bot.cluster.group.ownership import assign, new_replica
 from bot.cluster.group.roster import KEY
 from bot.cluster.group.versions import own_version
 from bot.cluster.mesh.certificates import Authority, Credentials
-from bot.config.group import AUTHORITY, EtcdAddress, read_group_file
+from bot.config.group import AUTHORITY_NAME, EtcdAddress, read_group_file
 from bot.config.plain_text import read_text
 from bot.frozen import replace as changed
 from bot.log.history import Change, History, Slot
@@ -45,9 +45,9 @@ class GroupFolder:
         """Write all files of a new group. Returns the entry that founds it, which belongs at index ``at``."""
         group = f"group-{token_hex(6)}"
         shared = {"group": group, "founder": founder, "founded": at}
-        write_private_file(self.certificate(AUTHORITY), Authority.new(group).pem)
+        write_private_file(self.certificate(AUTHORITY_NAME), Authority.new(group).pem)
         write_private_file(
-            self.file(AUTHORITY), yaml.safe_dump(shared | _keys(etcd), sort_keys=False)
+            self.file(AUTHORITY_NAME), yaml.safe_dump(shared | _keys(etcd), sort_keys=False)
         )
         issued = tuple(map(self.issue, seats))
         return GroupChanged(group, issued, ((issued[0].serial, founder),), agreed=own_version())
@@ -56,10 +56,10 @@ class GroupFolder:
         """Write the files of ``seat``, and return it with its serial."""
         certificate = self.certificate(seat.name)
         write_private_file(
-            certificate, Authority.read(self.certificate(AUTHORITY)).issue(seat.name)
+            certificate, Authority.read(self.certificate(AUTHORITY_NAME)).issue(seat.name)
         )
         own = yaml.safe_dump({"certificate": certificate.name, "listen": seat.address})
-        write_private_file(self.file(seat.name), own + read_text(self.file(AUTHORITY)))
+        write_private_file(self.file(seat.name), own + read_text(self.file(AUTHORITY_NAME)))
         return changed(seat, serial=Credentials.read(certificate).serial)
 
     def discard(self, *names: str) -> None:
@@ -88,7 +88,7 @@ async def found(
             await upload(history, address)
         assign(history, first.group, seats[0].name, founder)
     except BaseException:
-        folder.discard(AUTHORITY, *(seat.name for seat in seats))
+        folder.discard(AUTHORITY_NAME, *(seat.name for seat in seats))
         raise
 
 

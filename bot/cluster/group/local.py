@@ -8,7 +8,7 @@ from pathlib import Path
 from secrets import randbelow
 
 from bot.cluster.group.founding import GroupFolder
-from bot.config.folder import LEADER
+from bot.config.folder import LEADER_LINK_NAME
 from bot.errors import Misconfigured
 from bot.record.group import Seat
 
@@ -37,10 +37,10 @@ class LocalGroup:
 
     def lead(self, name: str) -> None:
         """From now on, the terminal reads the ledger of this member."""
-        new = self.path / f"{LEADER}.new"
+        new = self.path / f"{LEADER_LINK_NAME}.new"
         new.unlink(missing_ok=True)
         new.symlink_to(self.folder(name).relative_to(self.path))
-        new.replace(self.path / LEADER)
+        new.replace(self.path / LEADER_LINK_NAME)
 
 
 def local_seats(names: Iterable[str], taken: Iterable[str] = ()) -> list[Seat]:

@@ -4,7 +4,7 @@ import asyncio
 from contextlib import suppress
 
 from bot.cluster.group.member import ROUND, Member
-from bot.config.policy import check_change
+from bot.config.policy import refuse_emptied_policy
 from bot.errors import Outage
 from bot.record.policy import Policy
 from bot.replica import Replica
@@ -13,7 +13,7 @@ from bot.replica import Replica
 async def prepare(member: Member, replica: Replica, policy: Policy | None) -> None:
     """Before the member acts. The first policy needs no majority. Raises Misconfigured if the file was emptied."""
     if policy is not None:
-        check_change(replica.state.policy, policy)
+        refuse_emptied_policy(replica.state.policy, policy)
         if not replica.state.policy_hash or _has_majority(member):
             await replica.adopt_policy(policy)
 

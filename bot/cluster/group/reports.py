@@ -2,7 +2,7 @@
 
 from hashlib import sha256
 
-from bot.config.policy import policy_hash
+from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
 from bot.frozen import dataclass
 from bot.messaging.peers import Identity, Peers
@@ -25,7 +25,7 @@ class Setup:
     @classmethod
     def of(cls, settings: Settings) -> "Setup":
         secrets = (codec.dump((settings.app_id, one)) for one in settings.webhook_secrets)
-        policy = policy_hash(settings.policy) if settings.policy else ""
+        policy = compute_policy_hash(settings.policy) if settings.policy else ""
         return cls(policy, frozenset(sha256(one).hexdigest() for one in secrets))
 
 

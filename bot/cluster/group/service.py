@@ -47,7 +47,7 @@ class GroupService:
         now: Callable[[], Instant],
     ) -> None:
         credentials = Credentials.read(file.certificate)
-        me = enrolled(history, file.group, credentials.name, settings.ledger)
+        me = enrolled(history, file.group, credentials.name, settings.ledger_path)
         roster, version = Roster(file.group, history), own_version()
         refuse_older(version, roster)
         self.listening = listen_for_members(*file.listen, settings)

@@ -10,8 +10,14 @@ from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.ownership import assign, enrolled
 from bot.cluster.mesh.certificates import Authority, Credentials
 from bot.cluster.pbft.requests import replica_of
-from bot.config.folder import ledger_in
-from bot.config.pbft import EXECUTOR_NAME, Party, PbftFile, group_name, read_member_file
+from bot.config.folder import get_ledger_path
+from bot.config.pbft import (
+    EXECUTOR_NAME,
+    PbftFile,
+    PbftMember,
+    compute_group_name,
+    read_member_file,
+)
 from bot.consensus.pbft.committee import EXECUTOR, LARGEST, SMALLEST
 from bot.consensus.pbft.ed25519 import KEY_BYTES, public_key
 from bot.errors import Misconfigured
@@ -43,13 +49,13 @@ def found(
     try:
         if last := history.tip().index:
             history.write(Change(commit_to=last))
-            copy_to(ledger_in(folder.path))
+            copy_to(get_ledger_path(folder.path))
         write_files(folder, seats, history.head())
         group = read_member_file(folder.file(EXECUTOR_NAME)).group
         assign(history, group, EXECUTOR_NAME, replica_of(EXECUTOR))
     except BaseException:
         folder.discard(*(seat.name for seat in seats))
-        ledger_in(folder.path).unlink(missing_ok=True)
+        get_ledger_path(folder.path).unlink(missing_ok=True)
         raise
 
 
@@ -60,9 +66,10 @@ def write_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head) -> No
     """
     keys = [secrets.token_bytes(KEY_BYTES) for _ in seats]
     members = [
-        Party(one.name, one.address, public_key(key)) for one, key in zip(seats, keys, strict=True)
+        PbftMember(one.name, one.address, public_key(key))
+        for one, key in zip(seats, keys, strict=True)
     ]
-    group = group_name(members, founded.index, founded.hash)
+    group = compute_group_name(members, founded.index, founded.hash)
     authority = Authority.new(group)
     listed = [
         {"name": one.name, "address": one.address, "public_key": one.public_key.hex()}

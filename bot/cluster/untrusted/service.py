@@ -85,7 +85,7 @@ class PbftService:
     ) -> None:
         self._file, self._now, self._times = file, now, times
         credentials = credentials_of(file)
-        enrol(history, file, settings.ledger)
+        enrol(history, file, settings.ledger_path)
         self.listening = listen_for_members(*file.listen, settings)
         members = {NodeId(nth): one for nth, one in enumerate(file.members)}
         ids = {one.name: replica_of(node) for node, one in members.items()}
@@ -96,17 +96,17 @@ class PbftService:
         self.engine = Pbft(history, committee, self.mesh, now, times.pace)
         self.engine.check_with(self._check)
         self.starting, self.size = True, len(members)
-        self.duty = LeaderDuty.EXECUTE if file.executes else LeaderDuty.DECIDE
+        self.duty = LeaderDuty.EXECUTE if file.is_executor else LeaderDuty.DECIDE
         self._progress = Progress()
         self._connected = asyncio.Event()
         self._relay = Relay(self.mesh, self._progress)
-        self.relay = None if file.executes else self._relay.as_app
+        self.relay = None if file.is_executor else self._relay.as_app
         self._reports, self._checkpoints = Reports(self.mesh), Checkpoints(in_thread)
         self._setup, self._version = Setup.of(settings), own_version()
 
     def log(self, agreement: Log) -> Log:
         """The log that this member's ``Replica`` may append to."""
-        return agreement if self._file.executes else _DecisionsOnly(agreement)
+        return agreement if self._file.is_executor else _DecisionsOnly(agreement)
 
     def connect(
         self, replica: Replica, agreement: Log, github: GitHub, endpoint: WebhookEndpoint
@@ -116,7 +116,7 @@ class PbftService:
         self._replica = replica
         self._review = Review(replica, github, endpoint, self._relay, self._times)
         self._sweeper = Sweeper(replica, github, own, self._now, self._times)
-        if self._file.executes:
+        if self._file.is_executor:
             Gateway(self.mesh, replica, github, self._progress, self._sweeper.deliveries.find)
         self._progress.note(replica.state.applied)
         self._connected.set()
@@ -184,7 +184,7 @@ class PbftService:
         warned = ""
         while self.starting:
             try:
-                await (claim() if self._file.executes else self.catch_up())
+                await (claim() if self._file.is_executor else self.catch_up())
                 self.starting = False
             except Outage as outage:
                 if warned != str(outage):
@@ -192,7 +192,7 @@ class PbftService:
                     log.warning("waiting for the group: see `ecos group status`", why=warned)
                 await asyncio.sleep(ROUND)
         log.info("caught up with the group", entry=self._progress.applied)
-        if self._file.executes:
+        if self._file.is_executor:
             # not earlier: a replica needs the policy in the log to check a delivery
             await self._sweeper.run()
         else:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
-from bot.config.repository_file import FileRead, read_file
+from bot.config.repository_file import ParsedConfigFile, parse_config_file
 from bot.frozen import dataclass
 from bot.github.files.contents import build_contents_call, decode_file_contents
 from bot.github.objects import Shape, parse_shape
@@ -164,7 +164,7 @@ async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | RetryLater |
     """
     plan = task.plan
     assert isinstance(plan, ConfigCheckPlan), "without a commit nothing is checked"
-    files_by_path: dict[str, FileRead] = {}
+    files_by_path: dict[str, ParsedConfigFile] = {}
     for kind, overriding_aliases in plan.taken.items():
         call = build_contents_call(
             task.installation, task.repo, CONFIG_FILE_PATHS[kind], plan.commit
@@ -175,7 +175,7 @@ async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | RetryLater |
         if not isinstance(response, Success):
             return response
         if response.body is not None:
-            files_by_path[CONFIG_FILE_PATHS[kind]] = read_file(
+            files_by_path[CONFIG_FILE_PATHS[kind]] = parse_config_file(
                 response.body, kind, task.repo, overriding_aliases
             )
     if not files_by_path:
@@ -204,7 +204,9 @@ def _parse_file_names(body: Any) -> list[str]:
     return [file.filename for file in parse_shape(body, list[_ChangedFile], "files")]
 
 
-def _build_check_run(files_by_path: dict[str, FileRead], plan: ConfigCheckPlan) -> CheckRun | None:
+def _build_check_run(
+    files_by_path: dict[str, ParsedConfigFile], plan: ConfigCheckPlan
+) -> CheckRun | None:
     """Return the check run that reports the mistakes and doubts in these files, or None if there are no files."""
     if not files_by_path:
         return None

@@ -5,7 +5,7 @@ The files are read at the start of a leader's term, whenever one may have change
 
 from collections.abc import Iterable, Iterator
 
-from bot.config.repository_file import config_file
+from bot.config.repository_file import build_config_file_record
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github.files.contents import build_contents_call, read_contents
@@ -153,7 +153,7 @@ class ConfigFileWatcher(FeatureWorker):
             await self._context.send(call, background=place.kind is not FileKind.OWNER)
         )
         if data is not None:
-            return config_file(data, place.kind, address.name, stored_file)
+            return build_config_file_record(data, place.kind, address.name, stored_file)
         if stored_file and await may_be_out_of_reach(
             self._context.send, address.installation, address.name
         ):

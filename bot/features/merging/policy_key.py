@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from bot.config.plain_text import NotText, decoded
+from bot.config.plain_text import NotTextError, decode_text
 from bot.config.policy import read_policy
 from bot.errors import Misconfigured
 
@@ -15,7 +15,7 @@ def turn_on_merging(file: Path) -> None:
     manual_hint = f"add `merge: true` to {file} yourself"
     try:
         original_bytes = file.read_bytes()
-        text, count = _MERGE_SETTING.subn("merge: true", decoded(original_bytes))
+        text, count = _MERGE_SETTING.subn("merge: true", decode_text(original_bytes))
         if not count:
             text = f"{text.rstrip()}\nmerge: true\n"
         file.write_text(text, "utf-8", newline="\r\n" if b"\r" in original_bytes else "\n")
@@ -24,7 +24,7 @@ def turn_on_merging(file: Path) -> None:
         except Misconfigured:
             file.write_bytes(original_bytes)
             raise Misconfigured(f"the policy cannot take another line: {manual_hint}") from None
-    except NotText:
+    except NotTextError:
         raise Misconfigured(f"the policy is no plain text: {manual_hint}") from None
     except OSError as error:
         raise Misconfigured(

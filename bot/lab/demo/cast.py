@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any, TypeVar
 
 from bot.api.arguments import JsonObject, Named
-from bot.config.folder import token_in
+from bot.config.folder import get_operator_token_path
 from bot.errors import Outage, UserMistake
 from bot.features.claims.operations import ADD_AGENT, REVOKE_AGENT
 from bot.features.claims.tools.arguments import AgentRow
@@ -108,7 +108,7 @@ class Cast:
     async def _token(self, agent: str) -> str:
         if find_agent_by_name(agent, self.stage.run.bot.state) is None:
             raise UserMistake(f"{agent} is no agent: add it to `agents` of the story's policy")
-        token = token_in(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
+        token = get_operator_token_path(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
         operator = self.stage.client(token)
         with suppress(UserMistake):
             return (await operator.call(ADD_AGENT, AgentRow(agent))).token

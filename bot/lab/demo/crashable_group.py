@@ -15,7 +15,13 @@ from bot.cluster.group.founding import opening
 from bot.cluster.group.local import LOOPBACK, LocalGroup, local_seats
 from bot.cluster.group.ownership import assign, new_replica
 from bot.cluster.group.status import GroupStatus
-from bot.config.folder import address_in, ledger_in, local_group_in, make_folder, operator_token
+from bot.config.folder import (
+    get_bot_address_path,
+    get_ledger_path,
+    get_local_group_path,
+    make_data_folder,
+    renew_operator_token,
+)
 from bot.config.group import read_group_file
 from bot.config.settings import Settings
 from bot.github.port import Call, GitHub, Outcome
@@ -45,7 +51,7 @@ class CrashableGroup:
         self.armed = False
         self._timeouts, self._adapters, self._box = timeouts, adapters, box
         self._names = NAMES[:size]
-        self._local = LocalGroup(local_group_in(settings.data_dir))
+        self._local = LocalGroup(get_local_group_path(settings.data_dir))
         self._last = self._names[0]
         self._hurried = asyncio.Event()
         self._ending = False
@@ -76,9 +82,9 @@ class CrashableGroup:
         """Returns when all vote. Call :meth:`end` even if it fails."""
         local, data = self._local, self.settings.data_dir
         self._found(self._names[0])
-        shared = Shared(self._stack.enter_context(listen(LOOPBACK, 0)), operator_token(data))
-        write_private_file(address_in(data), f"{url_of(shared.listening)}\n")
-        self._stack.callback(address_in(data).unlink)
+        shared = Shared(self._stack.enter_context(listen(LOOPBACK, 0)), renew_operator_token(data))
+        write_private_file(get_bot_address_path(data), f"{url_of(shared.listening)}\n")
+        self._stack.callback(get_bot_address_path(data).unlink)
         for name in self._names:
             file = read_group_file(local.files.file(name))
             own = replace(self.settings, data_dir=local.folder(name), group=file)
@@ -152,9 +158,9 @@ class CrashableGroup:
         """At the time of the story: the time in a log never goes back."""
         local, founder = self._local, new_replica()
         for path in (local.path, local.files.path, local.folder(name)):
-            make_folder(path)
+            make_data_folder(path)
         first = local.files.fill(local_seats(self._names), founder, at=2)
-        with closing(open_ledger(ledger_in(local.folder(name)))) as ledger:
+        with closing(open_ledger(get_ledger_path(local.folder(name)))) as ledger:
             ledger.write(opening(ledger, first, first.group, self._adapters.now()))
             assign(ledger, first.group, name, founder)
         local.lead(name)

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from bot.api.server import listen
 from bot.app import Adapters
-from bot.config.dashboard import DashboardSettings, Open
+from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.settings import Settings
 from bot.errors import Misconfigured
 from bot.lab.sandbox.model.store import Store
@@ -26,7 +26,13 @@ def with_dashboard(
         listening = listen(settings.host, 0)
     app = store.app
     own = DashboardSettings(
-        0, settings.host, "", app.client_id, app.client_secret, admins(store), Open.PUBLIC
+        0,
+        settings.host,
+        "",
+        app.client_id,
+        app.client_secret,
+        admins(store),
+        AnonymousAccess.PUBLIC,
     )
     return replace(settings, dashboard=own), replace(
         adapters, dashboard=stack.enter_context(listening)

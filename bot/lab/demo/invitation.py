@@ -4,7 +4,7 @@ import re
 from itertools import chain
 from pathlib import Path
 
-from bot.config.folder import address_in
+from bot.config.folder import get_bot_address_path
 from bot.config.pbft import EXECUTOR_NAME
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.lab.sandbox.model.records import Issue
@@ -62,7 +62,7 @@ def team_invitation(page: str, folder: Path, token: str) -> str:
         f"Look at  {page}  (the comment of ecos shows who works on what)\n"
         "Join     as the agent guest, in another terminal:\n"
         f"         {settings} {ecos} next\n"
-        f"         (for MCP: ECOS_URL={address_in(folder).read_text('utf-8').strip()})\n"
+        f"         (for MCP: ECOS_URL={get_bot_address_path(folder).read_text('utf-8').strip()})\n"
         f"Then     {ecos} context ITEM, and {ecos} done ITEM --token NUMBER\n"
         'Or be    visitor, below the comment box of an issue, and press "Assign yourself"\n'
         "Ctrl-C ends it."

@@ -13,7 +13,7 @@ from bot.app import Adapters, Timeouts
 from bot.cluster.group.local import LocalGroup, local_seats
 from bot.cluster.group.status import UP, GroupStatus
 from bot.cluster.untrusted.founding import write_files
-from bot.config.folder import ledger_in, make_folder
+from bot.config.folder import get_ledger_path, make_data_folder
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.settings import Settings
 from bot.errors import BrokenInvariant
@@ -72,7 +72,7 @@ class PbftGroup:
         """Returns when all work. Call :meth:`end` even if it fails."""
         local = self._local
         for path in (local.path, local.files.path):
-            make_folder(path)
+            make_data_folder(path)
         write_files(local.files, local_seats((EXECUTOR_NAME, *NAMES)), Head())
         self._clock.share(local.path / "clock")
         await asyncio.gather(*(self._start(name, "honest") for name in NAMES))
@@ -105,7 +105,7 @@ class PbftGroup:
         """A sentence for each honest replica whose log is not the executor's, and for a wrong accusation."""
         found, own = [], self.run.bot.ledger
         for name in NAMES.replace(LIAR, ""):
-            with LedgerReader(ledger_in(self._local.folder(name))) as theirs:
+            with LedgerReader(get_ledger_path(self._local.folder(name))) as theirs:
                 if [*theirs.read()] != [*own.read()]:
                     found.append(f"the log of replica {name} differs from the executor's")
         if (liars := self._liars()) != [LIAR]:

@@ -19,10 +19,10 @@ import click
 from bot import app
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import Client
-from bot.config.crews import crew_python
-from bot.config.folder import ledger_to_read
-from bot.config.policy import policy_in
-from bot.config.research import stand_ins_at
+from bot.config.crews import find_crew_python
+from bot.config.folder import find_ledger_to_read
+from bot.config.policy import parse_policy
+from bot.config.research import build_sandbox_research_settings
 from bot.config.settings import Settings
 from bot.crews.settings import CrewSettings
 from bot.features.claims.expiry import find_next_deadline
@@ -232,8 +232,8 @@ async def demo_run(
             host="127.0.0.1",
             port=0,
             policy=policy,
-            crews=variant.crews or CrewSettings(crew_python()),
-            research=stand_ins_at(box.url),
+            crews=variant.crews or CrewSettings(find_crew_python()),
+            research=build_sandbox_research_settings(box.url),
         )
         polled = Polled.begin(world, variant.poll) if variant.poll else None
         settings = polled.configured(settings) if polled else settings
@@ -277,13 +277,13 @@ def journal_of(folder: Path) -> Path:
 
 
 def ledger_of(folder: Path) -> Path:
-    return ledger_to_read(folder)
+    return find_ledger_to_read(folder)
 
 
 def policy_of(story: Story) -> Policy:
     """The story's policy; without one, a policy with its owners. Raises Misconfigured."""
     if story.policy is not None:
-        return policy_in(story.policy)
+        return parse_policy(story.policy)
     owners = tuple(owner.login for owner in story.ecosystem.owners)
     return Policy(owners, adopted=owners)
 

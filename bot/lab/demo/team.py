@@ -7,7 +7,7 @@ import asyncio
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from bot.config.folder import token_in
+from bot.config.folder import get_operator_token_path
 from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.arguments import AgentRow
@@ -36,7 +36,9 @@ class Team(Players):
         for act in opening:
             self.stage.perform(act)
             await self.stage.rest()
-        operator = token_in(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
+        operator = (
+            get_operator_token_path(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
+        )
         for name in (*AGENTS, "guest"):
             self.tokens[name] = (
                 await self.stage.client(operator).call(ADD_AGENT, AgentRow(name))

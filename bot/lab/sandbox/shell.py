@@ -27,7 +27,7 @@ from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 
-from bot.config.research import STAND_INS
+from bot.config.research import STAND_INS_PATH
 from bot.lab.sandbox import control, log_storage
 from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.model.records import Links
@@ -258,7 +258,7 @@ def _application(sandbox: Sandbox) -> Starlette:
         Route("/_sandbox/hook", sandbox.set_hook, methods=["PUT"]),
         Route("/_sandbox/idle", sandbox.tell_idle),
         Mount("/_sandbox", app=_Plain(sandbox, control.respond, "/_sandbox")),
-        Mount(STAND_INS, app=_Plain(sandbox, sandbox.stand_in, STAND_INS)),
+        Mount(STAND_INS_PATH, app=_Plain(sandbox, sandbox.stand_in, STAND_INS_PATH)),
         Route(log_storage.PATH, _Plain(sandbox, sandbox.serve_log, "")),
         Route("/break", _Plain(sandbox, sandbox.breaking, "")),
         *(Route(path, _Plain(sandbox, registering.respond, "")) for path in registering.PATHS),

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from importlib.util import find_spec
 from pathlib import Path
 
-from bot.config.folder import bus_in
+from bot.config.folder import get_bus_path
 from bot.errors import Misconfigured, Outage
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.sqlite import SqliteBus
@@ -17,7 +17,7 @@ async def open_bus(
 ) -> Bus:
     """Raises Misconfigured for what waiting does not repair. A Redis that is down is reported when it is used."""
     if redis_url is None:
-        return SqliteBus(bus_in(folder), now)
+        return SqliteBus(get_bus_path(folder), now)
     if find_spec("redis") is None:
         raise Misconfigured(
             "ECOS_REDIS_URL is set, but the package redis is missing: install requirements/base.txt"

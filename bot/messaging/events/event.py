@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Mapping
 
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.frozen import dataclass
 from bot.state.events import EVENT_SOURCES, Scalar
@@ -49,5 +49,7 @@ def types_named(names: Iterable[str]) -> frozenset[str]:
     types = frozenset(name.removeprefix(PREFIX) for name in names)
     if unknown := types.difference(all_types()):
         known = ", ".join(all_types())
-        raise UserMistake(f"{quoted(min(unknown))} is no type of event: choose from {known}")
+        raise UserMistake(
+            f"{quote_for_error(min(unknown))} is no type of event: choose from {known}"
+        )
     return types

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.messaging.events.event import PREFIX, Event
 from bot.record import codec
@@ -112,5 +112,5 @@ FORMATS = {
 
 def format_named(name: str) -> Format:
     if name not in FORMATS:
-        raise UserMistake(f"{quoted(name)} is no format: choose from {', '.join(FORMATS)}")
+        raise UserMistake(f"{quote_for_error(name)} is no format: choose from {', '.join(FORMATS)}")
     return FORMATS[name]

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from sys import maxsize
 
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.log.history import START
 from bot.messaging.access import Access
@@ -25,7 +25,7 @@ class UnknownCursor(UserMistake):
 
     def __init__(self, cursor: str) -> None:
         super().__init__(
-            f"this log does not contain {quoted(cursor)}; if ecos was restored from a backup, "
+            f"this log does not contain {quote_for_error(cursor)}; if ecos was restored from a backup, "
             f"read again after {BEGINNING} and skip the ids that you know"
         )
 
@@ -86,7 +86,7 @@ class Reader:
         if not (cursor == BEGINNING or (numbered and self.grant.everything)):
             more = ", an index of the log" if self.grant.everything else ""
             raise UserMistake(
-                f"{quoted(cursor)} is no cursor: give the id of an event{more}, {BEGINNING} or {NOW}"
+                f"{quote_for_error(cursor)} is no cursor: give the id of an event{more}, {BEGINNING} or {NOW}"
             )
         if int(index) > self.feed.state().applied:
             raise UnknownCursor(cursor)

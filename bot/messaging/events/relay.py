@@ -6,7 +6,7 @@ from time import monotonic
 
 import structlog
 
-from bot.config.messaging import TOPIC
+from bot.config.messaging import EVENTS_TOPIC
 from bot.errors import Outage
 from bot.messaging.bus.port import Bus, Message
 from bot.messaging.events.formats import CLOUD_EVENTS
@@ -21,7 +21,7 @@ TRIM = 3_600.0
 
 
 def topic_of(grant: Grant) -> str:
-    return TOPIC if grant == OPERATOR else f"{TOPIC}:{grant.name}"
+    return EVENTS_TOPIC if grant == OPERATOR else f"{EVENTS_TOPIC}:{grant.name}"
 
 
 class Relay:

@@ -6,7 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot import __version__
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import EcosError, Outage, UserMistake
 from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.group import LOOK, Group
@@ -110,7 +110,7 @@ class Board:
         for row in await self._jobs(Nothing()):
             if row.id == job:
                 return row
-        raise UserMistake(f"there is no job {quoted(job)}; `ecos jobs` lists them")
+        raise UserMistake(f"there is no job {quote_for_error(job)}; `ecos jobs` lists them")
 
 
 @dataclass(frozen=True, slots=True)

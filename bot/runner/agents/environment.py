@@ -7,7 +7,7 @@ import os
 import sysconfig
 from collections.abc import Iterable, Mapping
 
-from bot.config.installation import IN_RUN
+from bot.config.installation import IN_AGENT_RUN_VARIABLE
 from bot.config.variables import CREDENTIAL_NAME, is_credential
 from bot.errors import Misconfigured
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, USER_VARIABLES
@@ -20,7 +20,7 @@ _CERTIFICATE_VARIABLES = (
     "REQUESTS_CA_BUNDLE",
 )
 FIXED_VARIABLES = {
-    IN_RUN: "1",
+    IN_AGENT_RUN_VARIABLE: "1",
     "TERM": "dumb",
     "NO_COLOR": "1",
     "PYTHONUNBUFFERED": "1",  # output is the sign of life

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from pathlib import Path
 
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import Misconfigured
 from bot.runner.agents import environment
 from bot.runner.agents.profiles import (
@@ -157,7 +157,7 @@ class LaunchJob:
             name, [str(self.workspace)] if is_relative_program(name) else folders
         )
         if program is None and is_relative_program(name):
-            raise ProgramNotInWorkspace(f"the repository has no program {quoted(name)}")
+            raise ProgramNotInWorkspace(f"the repository has no program {quote_for_error(name)}")
         if program is None:
             raise CannotStart(
                 f"the profile {self.profile.name} needs the program {name}, which was not found or is not "
@@ -165,7 +165,7 @@ class LaunchJob:
             )
         if unsafe_word := find_unsafe_batch_argument((program, *command[1:])):
             raise CannotStart(
-                f"{program} is a batch file, and cmd.exe would interpret {quoted(unsafe_word)}: remove & | < > ^ % ! "
+                f"{program} is a batch file, and cmd.exe would interpret {quote_for_error(unsafe_word)}: remove & | < > ^ % ! "
                 "and quotes from it, or name the program that the batch file starts"
             )
         return program, *command[1:]

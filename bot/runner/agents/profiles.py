@@ -12,9 +12,15 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
-from bot.config.document import Entry, Mistake, Mistakes, lost_number, read_document
-from bot.config.profiles import profile_in
-from bot.config.values import quoted
+from bot.config.document import (
+    ConfigMistake,
+    ConfigMistakes,
+    Entry,
+    find_number_read_as_comment,
+    read_document,
+)
+from bot.config.profiles import parse_profile
+from bot.config.values import quote_for_error
 from bot.config.variables import is_credential
 from bot.errors import Misconfigured
 from bot.features.claims.runs.arguments import MAX_NAMED_SIBLINGS
@@ -202,7 +208,7 @@ def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -
             file or locate_user_profiles(environment) or "a file that you name with --profiles"
         )
         raise Misconfigured(
-            f"there is no profile {quoted(name)}: take one of {', '.join(sorted(profiles))}, or add it to {location}"
+            f"there is no profile {quote_for_error(name)}: take one of {', '.join(sorted(profiles))}, or add it to {location}"
         )
     return profiles[name]
 
@@ -210,43 +216,45 @@ def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -
 def _read_profiles_file(file: Path, shipped: Mapping[str, Profile]) -> dict[str, Profile]:
     """Return the ``shipped`` profiles together with those of ``file``. All mistakes in the file are raised at once."""
     profiles = dict(shipped)
-    mistakes = list[Mistake]()
-    for name, entry in read_document(file).named("claude: {test: [pytest, -q]}"):
+    mistakes = list[ConfigMistake]()
+    for name, entry in read_document(file).iter_mapping("claude: {test: [pytest, -q]}"):
         with _collect_mistake(mistakes):
             profile = _parse_profile(name, entry, profiles, mistakes)
             profiles[name] = replace(profile, folder=file.absolute().parent)
     if mistakes:
-        raise Mistakes(mistakes)
+        raise ConfigMistakes(mistakes)
     return profiles
 
 
 @contextmanager
-def _collect_mistake(mistakes: list[Mistake]) -> Iterator[None]:
+def _collect_mistake(mistakes: list[ConfigMistake]) -> Iterator[None]:
     """Catch a Mistake that the block raises, and append it to ``mistakes``."""
     try:
         yield
-    except Mistake as mistake:
+    except ConfigMistake as mistake:
         mistakes.append(mistake)
 
 
 def _parse_profile(
-    name: str, entry: Entry, earlier_profiles: Mapping[str, Profile], mistakes: list[Mistake]
+    name: str, entry: Entry, earlier_profiles: Mapping[str, Profile], mistakes: list[ConfigMistake]
 ) -> Profile:
     """Parse one profile, on top of the earlier profile that it extends or whose name it has.
 
     A mistake in a single key is appended to ``mistakes``. A mistake in the profile as a whole is raised.
     """
     if name in _PARSERS_BY_KEY and not isinstance(entry.value, dict):
-        raise entry.misplaced("put this below a profile's name, such as claude:, and indent it")
+        raise entry.build_key_mistake(
+            "put this below a profile's name, such as claude:, and indent it"
+        )
     if not AGENT_NAME_PATTERN.fullmatch(name):
-        raise entry.misplaced(
+        raise entry.build_key_mistake(
             "a profile's name has at most 39 lower-case letters, digits and '-', begins with a letter, "
             "and is neither terminal nor stop: choose another"
         )
-    settings = dict(entry.named("{command: [my-agent, --yes]}"))
+    settings = dict(entry.iter_mapping("{command: [my-agent, --yes]}"))
     earlier_mistake_count = len(mistakes)
     parent_name = (
-        settings.pop("extends").one_of(earlier_profiles) if "extends" in settings else name
+        settings.pop("extends").parse_choice(earlier_profiles) if "extends" in settings else name
     )
     profile = replace(earlier_profiles.get(parent_name, Profile(name)), name=name)
     for key, value in settings.items():
@@ -260,11 +268,11 @@ def _parse_profile(
                 parsed_value = {**getattr(profile, key), **parsed_value}
             profile = replace(profile, **{key: parsed_value})
     if not profile.command and len(mistakes) == earlier_mistake_count:
-        raise entry.misplaced(
+        raise entry.build_key_mistake(
             "say what to start, such as command: [my-agent, --yes], or extends: claude"
         )
     if profile.wrapper and profile.bubblewrap:
-        raise entry.misplaced("a profile has either wrapper or bubblewrap: remove one")
+        raise entry.build_key_mistake("a profile has either wrapper or bubblewrap: remove one")
     return profile
 
 
@@ -277,7 +285,7 @@ def _validate_key(key: str, entry: Entry, valid_keys: tuple[str, ...]) -> str:
             if close_matches
             else f"known are {', '.join(valid_keys)}"
         )
-        raise entry.misplaced(f"unknown key; {hint}")
+        raise entry.build_key_mistake(f"unknown key; {hint}")
     return key
 
 
@@ -286,22 +294,22 @@ def _parse_argument(entry: Entry) -> str:
     text = entry.value
     if isinstance(text, dict) and [*text.values()] == [None]:
         text = f"{{{next(iter(text))}}}"  # a placeholder without quotes
-    elif text is None or (entry.node and lost_number(entry.node)):
-        raise entry.mistake('is missing or incomplete: quote it; "" is an empty text')
+    elif text is None or (entry.node and find_number_read_as_comment(entry.node)):
+        raise entry.build_mistake('is missing or incomplete: quote it; "" is an empty text')
     elif not isinstance(text, str) or "\0" in text:
-        raise entry.mistake("an argument is a text without NUL: quote it")
+        raise entry.build_mistake("an argument is a text without NUL: quote it")
     elif text and getattr(entry.node, "style", "") is None:
-        text = entry.text()
+        text = entry.parse_name()
     for name in PLACEHOLDER_PATTERN.findall(text):
         if name in _FORBIDDEN_PLACEHOLDERS:
-            raise entry.mistake(
+            raise entry.build_mistake(
                 f"no text of an issue goes into a command: remove {{{name}}}, and read the prompt from "
                 "standard input or {prompt_file}"
             )
         if name not in PLACEHOLDER_NAMES and (
             close_matches := get_close_matches(name, PLACEHOLDER_NAMES, 1, 0.85)
         ):
-            raise entry.mistake(
+            raise entry.build_mistake(
                 f"{{{name}}} is no placeholder; did you mean {{{close_matches[0]}}}?"
             )
     return str(text)
@@ -309,17 +317,17 @@ def _parse_argument(entry: Entry) -> str:
 
 def _parse_arguments(entry: Entry) -> Command:
     if isinstance(entry.value, str) and entry.value:
-        raise entry.mistake(
+        raise entry.build_mistake(
             'ecos uses no shell: write a list with one item for each argument, such as [pytest, -k, "not slow"]'
         )
-    return tuple(map(_parse_argument, entry.rows("[pytest, -q]")))
+    return tuple(map(_parse_argument, entry.iter_list("[pytest, -q]")))
 
 
 def _parse_command(entry: Entry) -> Command:
     """Parse a program and its arguments. The arguments may have several lines, but the program's name may not."""
     command = _parse_arguments(entry)
     if command:
-        next(entry.rows("")).refuse_garbled_name()
+        next(entry.iter_list("")).refuse_garbled_name()
     return command
 
 
@@ -327,8 +335,8 @@ def _parse_non_repository_command(entry: Entry) -> Command:
     """Parse a command whose program must not be a file of the repository, such as the agent or its wrapper."""
     command = _parse_command(entry)
     if command and is_relative_program(command[0]):
-        raise entry.mistake(
-            f"{quoted(command[0])} would be a file of the repository: write a whole path, or begin it with "
+        raise entry.build_mistake(
+            f"{quote_for_error(command[0])} would be a file of the repository: write a whole path, or begin it with "
             "{profiles}/ for the folder of this file"
         )
     return command
@@ -345,18 +353,20 @@ def _parse_commands(entry: Entry) -> tuple[Command, ...]:
     has_several = isinstance(entry.value, list) and any(
         isinstance(element, list) for element in entry.value
     )
-    return tuple(filter(None, map(_parse_command, entry.rows("") if has_several else (entry,))))
+    return tuple(
+        filter(None, map(_parse_command, entry.iter_list("") if has_several else (entry,)))
+    )
 
 
 def _parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
     """Parse the set-up, tests and siblings that are given for single repositories or for patterns of names."""
     steps_by_repository = {}
-    for name, steps in entry.named("acme/web: {test: [npm, test]}"):
+    for name, steps in entry.iter_mapping("acme/web: {test: [npm, test]}"):
         if not re.fullmatch(r"[\w*?-]+/[\w.*?-]+", name) or name.casefold() in steps_by_repository:
-            raise steps.misplaced(
+            raise steps.build_key_mistake(
                 'name each repository once, with its owner, such as acme/web or "acme/web-*"'
             )
-        settings = steps.named("{test: [npm, test]}")
+        settings = steps.iter_mapping("{test: [npm, test]}")
         steps_by_repository[name.casefold()] = RepositorySteps(
             **{
                 key: _PARSERS_BY_KEY[_validate_key(key, value, _REPOSITORY_KEYS)](value)
@@ -367,26 +377,28 @@ def _parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
 
 
 def _parse_siblings(entry: Entry) -> tuple[str, ...]:
-    rows = list(entry.rows("[acme/api]"))
+    rows = list(entry.iter_list("[acme/api]"))
     if len(rows) > MAX_NAMED_SIBLINGS:
-        raise entry.mistake(f"name at most {MAX_NAMED_SIBLINGS} repositories")
+        raise entry.build_mistake(f"name at most {MAX_NAMED_SIBLINGS} repositories")
     for row in rows:
-        if not re.fullmatch(r"[\w-]{1,50}/[\w.-]{1,100}", row.text()):
-            raise row.mistake("name a repository with its owner, such as acme/api")
-    return tuple(row.text() for row in rows)
+        if not re.fullmatch(r"[\w-]{1,50}/[\w.-]{1,100}", row.parse_name()):
+            raise row.build_mistake("name a repository with its owner, such as acme/api")
+    return tuple(row.parse_name() for row in rows)
 
 
 def _parse_limits(entry: Entry) -> dict[str, float]:
     limits = {}
-    for key, value in entry.named("{attempts: 3, dollars: 5}"):
+    for key, value in entry.iter_mapping("{attempts: 3, dollars: 5}"):
         is_money = "dollars" in _validate_key(key, value, LIMIT_NAMES)
         text = str(value.value)
         pattern = r"[0-9]{1,6}(\.[0-9]{1,2})?" if is_money else "[0-9]{1,6}"
         if not re.fullmatch(pattern, text) or not float(text):
             example = "5 or 2.50" if is_money else "3"
-            raise value.mistake(f"write a number above 0, such as {example}, or remove the line")
+            raise value.build_mistake(
+                f"write a number above 0, such as {example}, or remove the line"
+            )
         if key == "slots" and int(text) > MAX_SLOTS:
-            raise value.mistake(f"a runner has at most {MAX_SLOTS} slots")
+            raise value.build_mistake(f"a runner has at most {MAX_SLOTS} slots")
         limits[key] = float(text) if is_money else int(text)
     return limits
 
@@ -395,22 +407,24 @@ def _parse_duration_seconds(entry: Entry) -> float:
     match = re.fullmatch(r"([0-9]{1,6}(?:\.[0-9]+)?) ?(s|m|min|h)", str(entry.value).lower())
     seconds = float(match[1]) * _SECONDS_PER_UNIT[match[2][0]] if match else 0
     if not 0 < seconds <= _MAX_DURATION_SECONDS:
-        raise entry.mistake("write a time such as 30s, 10m or 2h, at most 24h")
+        raise entry.build_mistake("write a time such as 30s, 10m or 2h, at most 24h")
     return seconds
 
 
 def _validate_variable_name(name: str, entry: Entry, value: str = "") -> str:
     """Return ``name`` if it is a valid name of an environment variable and is no credential for GitHub or ecos."""
     if not re.fullmatch(r"[A-Za-z_][\w()]*", name, re.ASCII):
-        raise entry.misplaced("write only the variable's name, such as OPENAI_API_KEY")
+        raise entry.build_key_mistake("write only the variable's name, such as OPENAI_API_KEY")
     if is_credential(name, value):
-        raise entry.misplaced(f"an agent gets no credential for GitHub or ecos: remove {name}")
+        raise entry.build_key_mistake(
+            f"an agent gets no credential for GitHub or ecos: remove {name}"
+        )
     return name
 
 
 def _parse_environment(entry: Entry) -> dict[str, str]:
     variables = {}
-    for name, value_entry in entry.named("{CI: 'true'}"):
+    for name, value_entry in entry.iter_mapping("{CI: 'true'}"):
         value = _parse_argument(value_entry)
         variables[_validate_variable_name(name, value_entry, value)] = value
     return variables
@@ -419,53 +433,55 @@ def _parse_environment(entry: Entry) -> dict[str, str]:
 def _parse_bubblewrap(entry: Entry) -> SharedPaths | None:
     """Parse the ``bubblewrap`` key, which is a flag or the paths to share. Return ``None`` if it is turned off."""
     if isinstance(entry.value, str):
-        return SharedPaths() if entry.flag() else None
+        return SharedPaths() if entry.parse_boolean() else None
     paths_by_access = {}
-    for key, paths in entry.named("{read: [~/.local/bin], write: [~/.claude]}"):
+    for key, paths in entry.iter_mapping("{read: [~/.local/bin], write: [~/.claude]}"):
         paths_by_access[_validate_key(key, paths, ("read", "write"))] = tuple(
-            map(_parse_absolute_path, paths.rows("[~/.npm]"))
+            map(_parse_absolute_path, paths.iter_list("[~/.npm]"))
         )
     return SharedPaths(**paths_by_access)
 
 
 def _parse_absolute_path(entry: Entry) -> str:
     if not (path := _parse_argument(entry)).startswith(("/", "~/", "{")):
-        raise entry.mistake("write a whole path, or one that begins with ~/")
+        raise entry.build_mistake("write a whole path, or one that begins with ~/")
     return path
 
 
 def _parse_exit_code(entry: Entry) -> int:
     if not re.fullmatch("[0-9]{1,10}", str(entry.value)):
-        raise entry.mistake("write an exit code, such as 1")
+        raise entry.build_mistake("write an exit code, such as 1")
     return int(str(entry.value))
 
 
 def _parse_path_pattern(entry: Entry) -> str:
     """Parse a pattern for paths as git writes them. A folder with a final slash stands for everything in it."""
-    pattern = entry.text().replace("\\", "/").removeprefix("./")
+    pattern = entry.parse_name().replace("\\", "/").removeprefix("./")
     if not pattern or re.match("~?/|[A-Za-z]:/", pattern) or ".." in pattern.split("/"):
-        raise entry.mistake("write a path from the repository's root, such as tests/keys/*.pem")
+        raise entry.build_mistake(
+            "write a path from the repository's root, such as tests/keys/*.pem"
+        )
     return f"{pattern}*" if pattern.endswith("/") else pattern
 
 
 _PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "command": _parse_non_repository_command,
     "arguments": _parse_arguments,
-    "acp": Entry.flag,
-    "output": lambda entry: entry.one_of(READERS_BY_FORMAT),
-    "success_codes": lambda entry: tuple(map(_parse_exit_code, entry.rows("[1, 2]"))),
-    "allow": lambda entry: tuple(map(_parse_path_pattern, entry.rows("[tests/keys/*.pem]"))),
+    "acp": Entry.parse_boolean,
+    "output": lambda entry: entry.parse_choice(READERS_BY_FORMAT),
+    "success_codes": lambda entry: tuple(map(_parse_exit_code, entry.iter_list("[1, 2]"))),
+    "allow": lambda entry: tuple(map(_parse_path_pattern, entry.iter_list("[tests/keys/*.pem]"))),
     "setup": _parse_commands,
     "test": _parse_commands,
-    "tests_first": Entry.flag,
+    "tests_first": Entry.parse_boolean,
     "siblings": _parse_siblings,
     "repositories": _parse_repositories,
-    "skills": lambda entry: profile_in("", {"skills": entry}).skills,
+    "skills": lambda entry: parse_profile("", {"skills": entry}).skills,
     "limits": _parse_limits,
     "silence": _parse_duration_seconds,
     "timeout": _parse_duration_seconds,
     "variables": lambda entry: [
-        _validate_variable_name(row.text(), row) for row in entry.rows("[NPM_TOKEN]")
+        _validate_variable_name(row.parse_name(), row) for row in entry.iter_list("[NPM_TOKEN]")
     ],
     "environment": _parse_environment,
     "bubblewrap": _parse_bubblewrap,

@@ -6,7 +6,7 @@ from pathlib import Path
 import apsw
 
 from bot.cli.orchestrate.folder import make
-from bot.config.folder import own_writes_in, sessions_in
+from bot.config.folder import get_own_writes_path, get_sessions_path
 from bot.features.sessions.yjs.store import EditStore
 from bot.github.own.journal import SCHEMA, Journal
 from bot.messaging.database import Database
@@ -56,26 +56,26 @@ def test_a_damaged_ledger_is_copied_and_told(ecos: Ecos, folder: Path, tmp_path:
 
 
 def test_sessions_go_into_a_group_and_its_backup(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
-    with closing(EditStore(sessions_in(folder))) as store:
+    with closing(EditStore(get_sessions_path(folder))) as store:
         store.append_edits("0a", "a", [b"words"])
     make(folder, ["a"], None)
     backup, new = str(tmp_path / "backup"), tmp_path / "new"
     assert "backup.sessions" in ecos("backup", backup).out
     init = ("group", "init", "a=127.0.0.1:7000", "--from", backup, "--folder", f"{new}-group")
     new.mkdir()
-    sessions_in(new).touch()
+    get_sessions_path(new).touch()
     assert "sessions.db* away" in ecos(*init, ECOS_DATA_DIR=str(new)).err
-    sessions_in(new).unlink()
+    get_sessions_path(new).unlink()
     assert ecos(*init, ECOS_DATA_DIR=str(new)).code == 0
 
-    assert not sessions_in(folder).exists()
+    assert not get_sessions_path(folder).exists()
     assert Path(f"{backup}.sessions").stat().st_mode & 0o077 == 0
-    with closing(EditStore(sessions_in(new))) as store:
+    with closing(EditStore(get_sessions_path(new))) as store:
         assert store.read_edits("0a", "a", 0, 100) == [b"words"]
 
 
 def test_damaged_sessions_do_not_cost_the_ledger(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
-    sessions_in(folder).write_text("no database")
+    get_sessions_path(folder).write_text("no database")
     told = ecos("backup", str(tmp_path / "backup"))
 
     assert told.code == 1
@@ -86,7 +86,7 @@ def test_damaged_sessions_do_not_cost_the_ledger(ecos: Ecos, folder: Path, tmp_p
 def test_all_that_a_restore_needs_is_saved_privately(
     ecos: Ecos, folder: Path, tmp_path: Path
 ) -> None:
-    with closing(Database(own_writes_in(folder), SCHEMA)) as database:
+    with closing(Database(get_own_writes_path(folder), SCHEMA)) as database:
         Journal(database.run, b"the key")
         (tmp_path / "policy.yml").write_text("owners: [gerivdb]\n")
         write_private_file(folder / "ecos.env", f"ECOS_ECOSYSTEM={tmp_path / 'policy.yml'}\n")

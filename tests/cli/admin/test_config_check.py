@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
-from bot.config.repository_file import read_file
+from bot.config.repository_file import parse_config_file
 from bot.record.policy import FileKind
 from tests.config.variants import REFUSED, SAME, Save
 
@@ -127,6 +127,6 @@ def test_a_name_that_yaml_takes_for_a_comment_needs_quotes(
 
 
 def test_a_character_may_be_escaped_as_in_json() -> None:
-    read = read_file(rb'blocked_label: "\ud83d\ude00"', FileKind.REPOSITORY)
+    read = parse_config_file(rb'blocked_label: "\ud83d\ude00"', FileKind.REPOSITORY)
 
     assert (read.mistakes, read.settings.blocked_label) == ((), "\U0001f600")

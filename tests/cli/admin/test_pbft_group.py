@@ -14,7 +14,12 @@ from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.pbft import for_replicas
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.untrusted.founding import enrol
-from bot.config.folder import ledger_in, ledger_to_read, local_group_in, sessions_in
+from bot.config.folder import (
+    find_ledger_to_read,
+    get_ledger_path,
+    get_local_group_path,
+    get_sessions_path,
+)
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.variables import VARIABLES
 from bot.errors import Misconfigured
@@ -50,13 +55,13 @@ def member(path: Path | str) -> PbftFile:
 def start(file: PbftFile, data: Path) -> None:
     """As far as the ledger is concerned."""
     data.mkdir(exist_ok=True)
-    with closing(open_ledger(ledger_in(data))) as ledger:
+    with closing(open_ledger(get_ledger_path(data))) as ledger:
         enrol(ledger, file, ledger.path)
 
 
 def append(data: Path, *, commit: bool) -> None:
     data.mkdir(exist_ok=True)
-    with closing(open_ledger(ledger_in(data))) as ledger:
+    with closing(open_ledger(get_ledger_path(data))) as ledger:
         index, term = Index(ledger.tip().index + 1), Term(ledger.tip().term + 1)
         slot = Slot(index, term, TERM_STARTED, "a", b"", Instant(1))
         ledger.write(Change(slots=[slot], commit_to=index if commit else None))
@@ -173,13 +178,13 @@ def test_wazaa_knows_pbft(executor: str, options: str, expected: str, capsys: Ca
 
 
 def test_orchestrate_gives_the_ledger_to_all_and_the_rest_to_the_executor() -> None:
-    data, local = Path("data"), LocalGroup(local_group_in(Path("data")))
+    data, local = Path("data"), LocalGroup(get_local_group_path(Path("data")))
     append(data, commit=True)
-    sessions_in(data).touch()
+    get_sessions_path(data).touch()
     assert folder.make(data, [*"abcd"], None, pbft=True) == 1
-    assert [*data.rglob("sessions.db")] == [sessions_in(local.folder("executor"))]
+    assert [*data.rglob("sessions.db")] == [get_sessions_path(local.folder("executor"))]
     assert sorted(one.parent.name for one in data.rglob("ledger.sqlite")) == local.names()
-    with LedgerReader(ledger_to_read(data)) as ledger:
+    with LedgerReader(find_ledger_to_read(data)) as ledger:
         assert str(ledger.meta("group")).startswith("executor of ")
     for name in local.names():
         start(member(local.files.file(name)), local.folder(name))
@@ -211,6 +216,6 @@ def test_mistakes_of_orchestrate_get_one_sentence(tmp_path: Path, capsys: Captur
     assert "has --consensus-algorithm pbft" in said("--consensus-algorithm raft")
     with socket.create_server(member(data / "local-group/files/c.yml").listen):
         assert "reach c, is taken: free it, or change it" in said("--agents d,c,b,a")
-    shutil.rmtree(local_group_in(data))
+    shutil.rmtree(get_local_group_path(data))
     folder.make(data, ["executor"], None)
     assert "has --consensus-algorithm raft" in said(PBFT)

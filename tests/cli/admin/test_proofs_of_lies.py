@@ -16,7 +16,7 @@ from bot.cli.admin.group_init import init_pbft, seat_of
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.advice import after_lies
-from bot.config.folder import ledger_in
+from bot.config.folder import get_ledger_path
 from bot.config.settings import read_settings
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import Ed25519
@@ -36,7 +36,7 @@ def store_lie(data: Path, liar: Path) -> None:
     file = member(liar)
     own = Committee(file.group, len(file.members) - 1, file.me, Ed25519(file.key, {}))
     proof = Proof(*(own.vote(Phase.PREPARE, 0, 7, hash_of(one)) for one in (b"one", b"other")))
-    with closing(open_ledger(ledger_in(data))) as ledger:
+    with closing(open_ledger(get_ledger_path(data))) as ledger:
         ledger.write(Change(records=[(Kind.PROOF.value, file.me, encode(proof))]))
 
 

@@ -15,7 +15,7 @@ from bot.cli.checkup.finding import Finding, Status
 from bot.cli.checkup.machine import replica, settings
 from bot.cli.checkup.policy import policy
 from bot.config.document import Entry
-from bot.config.policy import policy_in
+from bot.config.policy import parse_policy
 from bot.github.grant import EFFECT_IF_MISSING, EVENTS, PERMISSIONS
 from bot.github.registration import (
     APP_PATH,
@@ -203,7 +203,7 @@ def test_deliveries_that_have_not_come_are_named_the_oldest_first() -> None:
 
 
 def test_what_the_policy_names_and_nobody_knows_is_listed() -> None:
-    said = policy_in(
+    said = parse_policy(
         Entry(
             {
                 "owners": ["gerivdb"],

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.checkup.runtime import clock, runtime, tasks
-from bot.config.folder import ledger_in
+from bot.config.folder import get_ledger_path
 from bot.log import snapshots
 from bot.log.history import Change
 from bot.log.ledger import Ledger
@@ -26,7 +26,7 @@ def lines(folder: Path) -> list[str]:
 
 def test_a_log_in_the_future_is_named_with_its_first_such_entry(tmp_path: Path) -> None:
     assert lines(tmp_path) == []
-    with closing(Ledger(ledger_in(tmp_path))) as ledger:
+    with closing(Ledger(get_ledger_path(tmp_path))) as ledger:
         fill(ledger, 1, 3)
         assert lines(tmp_path) == []
         ahead = [replace(one, stamped_at=Instant(wall_clock() + DAY)) for one in slots(4, 5)]
@@ -42,7 +42,7 @@ def test_a_log_in_the_future_is_named_with_its_first_such_entry(tmp_path: Path) 
 async def test_a_ledger_that_was_deleted_under_the_bot_is_named(
     command: str, tmp_path: Path
 ) -> None:
-    with closing(Ledger(ledger_in(tmp_path))) as ledger:
+    with closing(Ledger(get_ledger_path(tmp_path))) as ledger:
         ledger.path.unlink()
     _, out, err = await ecos({"ECOS_DATA_DIR": str(tmp_path)}, command)
 

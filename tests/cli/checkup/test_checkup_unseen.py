@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from bot.cli.checkup import deliveries, doctor, gates, machine
-from bot.config.folder import address_in, ledger_in, settings_in
+from bot.config.folder import get_bot_address_path, get_ledger_path, get_settings_path
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
@@ -53,7 +53,7 @@ def test_without_a_bot_nothing_about_github_passes(ecos: Ecos, tmp_path: Path) -
     assert not found & {"deliveries", "service", "owner gerivdb"}
 
 
-@pytest.mark.parametrize("place", [ledger_in, settings_in])
+@pytest.mark.parametrize("place", [get_ledger_path, get_settings_path])
 def test_what_depends_on_a_file_that_cannot_be_read_does_not_pass(
     ecos: Ecos, folder: Path, place: Any
 ) -> None:
@@ -76,8 +76,8 @@ def test_free_space_is_checked_even_before_the_folder_is_made(
 def test_too_little_space_for_a_backup_is_a_warning(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    ledger_in(tmp_path).touch()
-    os.truncate(ledger_in(tmp_path), 700 * machine.MB)  # sparse
+    get_ledger_path(tmp_path).touch()
+    os.truncate(get_ledger_path(tmp_path), 700 * machine.MB)  # sparse
     monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=600 * machine.MB))
 
     assert machine.disk({"ECOS_DATA_DIR": str(tmp_path)}).verdict == "warn"
@@ -92,7 +92,7 @@ def test_another_program_at_the_bots_address_is_no_running_bot(tmp_path: Path, b
             self.wfile.write(body)
 
     with HTTPServer(("127.0.0.1", 0), Other) as server:
-        address_in(tmp_path).write_text(f"http://127.0.0.1:{server.server_port}")
+        get_bot_address_path(tmp_path).write_text(f"http://127.0.0.1:{server.server_port}")
         threading.Thread(target=server.handle_request, daemon=True).start()
         (found,) = machine.replica({"ECOS_DATA_DIR": str(tmp_path)})
 
@@ -101,7 +101,7 @@ def test_another_program_at_the_bots_address_is_no_running_bot(tmp_path: Path, b
 
 @pytest.fixture
 def history(folder: Path) -> Iterator[LedgerReader]:
-    with LedgerReader(ledger_in(folder)) as reader:
+    with LedgerReader(get_ledger_path(folder)) as reader:
         yield reader
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
-from bot.config.folder import bus_in
+from bot.config.folder import get_bus_path
 from bot.lab.sandbox import acts
 from bot.messaging.bus.port import Message
 from bot.messaging.bus.sqlite import SqliteBus
@@ -112,7 +112,7 @@ async def test_queues(tmp_path: Path, capfd: Capture) -> None:
 
 
 async def test_readers(folder: Path, capfd: Capture, monkeypatch: pytest.MonkeyPatch) -> None:
-    ecos, bus = Shell({"ECOS_DATA_DIR": str(folder)}, capfd), SqliteBus(bus_in(folder))
+    ecos, bus = Shell({"ECOS_DATA_DIR": str(folder)}, capfd), SqliteBus(get_bus_path(folder))
     await bus.publish("topic", None, [Message("1", b"")])
     await bus.receive("topic", "gone", 0)
     await bus.confirm("topic", "alive", await bus.receive("topic", "alive", 0))

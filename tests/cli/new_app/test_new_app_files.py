@@ -8,7 +8,7 @@ import pytest
 
 from bot.cli.new_app import files
 from bot.cli.new_app.exchange import RegisteredApp
-from bot.config.saved import read_saved
+from bot.config.saved import read_settings_file
 
 OLD = RegisteredApp(
     7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret"
@@ -43,7 +43,7 @@ def test_a_full_disk_changes_nothing_and_the_next_try_succeeds(
 
     files.write(tmp_path, NEW, {}, replace=replaced)
     assert (tmp_path / "app.pem").read_text() == NEW.key
-    assert read_saved(tmp_path)["ECOS_APP_ID"] == "8"
+    assert read_settings_file(tmp_path)["ECOS_APP_ID"] == "8"
     assert {file.stat().st_mode & 0o777 for file in tmp_path.iterdir()} == {0o600}
 
 
@@ -51,7 +51,7 @@ def test_a_file_that_is_there_already_is_kept_if_it_is_the_same(tmp_path: Path) 
     """The first try ended between the two files."""
     (tmp_path / "app.pem").write_text(NEW.key)
     files.write(tmp_path, NEW, {}, replace=False)
-    assert read_saved(tmp_path)["ECOS_APP_ID"] == "8"
+    assert read_settings_file(tmp_path)["ECOS_APP_ID"] == "8"
 
     with pytest.raises(FileExistsError, match=r"app\.pem'"):
         files.write(tmp_path, OLD, {}, replace=False)

@@ -14,7 +14,7 @@ from bot.cli.new_app.account import Account, account_kind
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.manifest import NewApp, api_at, hook_at, why_public
 from bot.cli.new_app.site import BACK, Site
-from bot.config.saved import read_saved
+from bot.config.saved import read_settings_file
 from bot.errors import Misconfigured, Outage
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from tests.cli.living import sandbox
@@ -134,7 +134,7 @@ def test_what_is_there_is_replaced_only_if_asked(
     with (tmp_path / "ecos.env").open("a") as file:
         file.write("ECOS_PORT=9000\n")
     files.write(tmp_path, later, {}, replace=True)
-    kept = read_saved(tmp_path)
+    kept = read_settings_file(tmp_path)
     assert (kept["ECOS_APP_ID"], kept["ECOS_PORT"]) == ("8", "9000")
     assert (tmp_path / "app.pem").read_text() == "another key"
     assert len(list(tmp_path.iterdir())) == 2

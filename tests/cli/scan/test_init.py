@@ -15,7 +15,7 @@ import yaml
 
 from bot.config.installation import find_installation
 from bot.config.policy import read_policy
-from bot.config.saved import with_saved
+from bot.config.saved import merge_settings_file
 from bot.config.settings import read_settings
 from bot.lab.sandbox import acts
 from bot.record.policy import AgentRules, Policy, RepositorySelection
@@ -55,7 +55,7 @@ def test_the_proposals_make_a_safe_policy_that_the_server_finds(run: Shell, hub:
         selection=RepositorySelection(),
         agent_rules=AgentRules("agent-ready", True, True, True, 3, True, True),
     )
-    settings = read_settings(with_saved({}))
+    settings = read_settings(merge_settings_file({}))
     assert settings.policy is not None
     assert replace(settings.policy, checks=expected.checks) == expected
     assert (settings.poll, settings.policy.checks.default) == (True, "observe")
@@ -143,7 +143,10 @@ def test_a_file_of_a_checkout_is_neither_used_nor_replaced(run: Shell, hub: Hub)
     FILE.symlink_to("elsewhere")
 
     assert "ecosystem.yml exists already" in complaint(run(*OCTO), 2)
-    assert (hub.requests, read_settings(with_saved({}), complete=False).policy) == ([], None)
+    assert (hub.requests, read_settings(merge_settings_file({}), complete=False).policy) == (
+        [],
+        None,
+    )
 
     result = run.json(*OCTO, "--replace", "--name", "lib")
     assert "`adopted` lacks octo now" in result["warnings"][0]
@@ -198,7 +201,7 @@ def test_other_settings_stay_and_the_file_may_be_elsewhere(run: Shell, hub: Hub)
     run.json(*OCTO, "--name", "lib", "--file", "é é/mine.yml")
     again = run(*OCTO)
 
-    settings = read_settings(with_saved({}))
+    settings = read_settings(merge_settings_file({}))
     assert (settings.port, settings.policy) == (9000, read_policy(Path("é é/mine.yml")))
     assert "mine.yml exists already" in complaint(again, 2)
 

@@ -13,7 +13,7 @@ from immutables import Map
 from bot.app import Adapters
 from bot.config.installation import remember_installation
 from bot.config.settings import read_settings
-from bot.config.user_token import user_auth
+from bot.config.user_token import build_user_auth
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.github.limits import RateLimits
 from bot.github.port import Call, GitHub, Outcome
@@ -165,7 +165,7 @@ async def test_polling_decides_unknown_rights_before_it_writes_and_reads_no_old_
         "ECOS_POLL": "yes",
         "ECOS_PORT": "0",
     }
-    settings = replace(read_settings(given), user=user_auth("github.com", given), crews=None)
+    settings = replace(read_settings(given), user=build_user_auth("github.com", given), crews=None)
 
     calls: list[Call] = []
     adapters = Adapters(github=lambda github: Recording(github, calls))

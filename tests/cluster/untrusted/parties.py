@@ -49,7 +49,7 @@ class Parties:
         file = read_member_file(self.folder / f"{name}.yml")
         assert isinstance(file, PbftFile)
         own = {"ECOS_DATA_DIR": str(self.folder / name)}
-        own |= {} if file.executes else {"ECOS_PRIVATE_KEY": ""}
+        own |= {} if file.is_executor else {"ECOS_PRIVATE_KEY": ""}
         settings = replace(read_settings(self.life.environment | own, pbft=file), crews=None)
         stack = self._stacks[name] = AsyncExitStack()
         self.up[name] = await stack.enter_async_context(

@@ -14,7 +14,7 @@ import pytest
 
 from bot.cli.checkup.crews import crews
 from bot.config.crews import read_crew_settings
-from bot.config.variables import texts_of
+from bot.config.variables import read_variables_with_defaults
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import OWNER, USER, Lab, run_lab
 from bot.lab.sandbox import acts
@@ -95,7 +95,9 @@ async def answer(lab: Lab, plan: str, command: str) -> str:
 
 
 async def test_each_command_ends_within_its_budget(llama: dict[str, str], tmp_path: Path) -> None:
-    settings = replace(read_crew_settings(texts_of(llama), llama), background=False)
+    settings = replace(
+        read_crew_settings(read_variables_with_defaults(llama), llama), background=False
+    )
     async with run_lab(tmp_path, variant=Variant(crews=settings)) as lab:
         other, plan = lab.open("web", "Portal"), lab.open("api", "Invoices", PLAN)
         for master in (other, plan):

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.config.crews import read_crew_settings
-from bot.config.variables import texts_of
+from bot.config.variables import read_variables_with_defaults
 from bot.crews.llm.providers import route
 from bot.crews.settings import CrewSettings
 from bot.errors import Misconfigured
@@ -12,7 +12,7 @@ PROXY = "http://127.0.0.1:8080/v1"
 
 
 def settings(**given: str) -> CrewSettings:
-    return read_crew_settings(texts_of(given), given)
+    return read_crew_settings(read_variables_with_defaults(given), given)
 
 
 @pytest.mark.parametrize(

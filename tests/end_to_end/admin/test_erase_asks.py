@@ -113,7 +113,7 @@ async def test_the_address_of_a_comment_means_it_alone(
         life.box.touched()
         await settled(life, replica)
         review, at_line = (split_comment_id(CommentId(one))[1] for one in said)
-        page = f"{replica.bot.settings.pages}/gerivdb/WAZAA/pull/30"
+        page = f"{replica.bot.settings.item_link_base_url}/gerivdb/WAZAA/pull/30"
         told = {
             address: (await ecos(life.environment, "erase", page + address))[1]
             for address in (

@@ -11,7 +11,7 @@ from typing import Any
 import httpx
 import pytest
 
-from bot.config.saved import read_saved
+from bot.config.saved import read_settings_file
 from tests.end_to_end.admin.test_setup import on_github, told
 from tests.end_to_end.process import Served, begin, ecos, serving
 
@@ -160,7 +160,7 @@ async def test_the_folder_goes_on_into_an_app_without_a_webhook(tmp_path: Path) 
         await browser.get(await on_github(browser, page))
         out = (await process.communicate())[0].decode()
         assert (process.returncode, "ecos serve --poll" in out, "proxy" in out) == (0, True, False)
-        saved = read_saved(Path(".ecos"))
+        saved = read_settings_file(Path(".ecos"))
         assert saved["ECOS_POLL"] == "yes"
         assert saved["ECOS_ECOSYSTEM"].endswith("../ecosystem.yml")
         install = next(word for word in out.split() if word.endswith("/installations/new"))

@@ -19,7 +19,7 @@ from bot.app import open_ledger
 from bot.cli.main import main
 from bot.cli.orchestrate import child, folder
 from bot.cluster.group.local import LocalGroup
-from bot.config.folder import ledger_in, ledger_to_read, local_group_in
+from bot.config.folder import find_ledger_to_read, get_ledger_path, get_local_group_path
 from bot.config.group import read_group_file
 from bot.log.reader import LedgerReader
 from tests.cli.living import Life, environment, lived_in, sandbox, settled
@@ -104,13 +104,13 @@ async def test_a_ledger_becomes_a_group_that_outlives_its_leader(tmp_path: Path)
         async with lived_in(life) as alone:
             await settled(life, alone)
         data = life.settings().data_dir
-        with LedgerReader(ledger_in(data)) as ledger:
+        with LedgerReader(get_ledger_path(data)) as ledger:
             before = [*ledger.read()]
         words = "--consensus-algorithm raft --agents WAZAA,fluence,kiva --state-sync distributed"
         async with orchestrated(life, words) as run:
             await run.says("3/3 up")
             name, since = await run.hit_leader(SIGKILL)
-            assert name not in ledger_to_read(data).parts
+            assert name not in find_ledger_to_read(data).parts
             await run.answers()
             await run.says(f"{name} died of signal 9; restart in 0.5 s", since)
             await run.says(f"{name} is up", since)
@@ -119,7 +119,9 @@ async def test_a_ledger_becomes_a_group_that_outlives_its_leader(tmp_path: Path)
     assert not [*data.glob("*.sqlite*")]
     for name in run.pids:
         assert "caught up" in (data / "logs" / f"{name}.log").read_text()
-        with LedgerReader(ledger_in(LocalGroup(local_group_in(data)).folder(name))) as ledger:
+        with LedgerReader(
+            get_ledger_path(LocalGroup(get_local_group_path(data)).folder(name))
+        ) as ledger:
             assert [*ledger.read(limit=len(before))] == before
 
 
@@ -197,7 +199,7 @@ async def test_a_frozen_member_gets_no_requests_and_is_no_orphan(tmp_path: Path)
 
 @pytest.mark.long
 async def test_agents_change_while_it_runs_and_between_runs(tmp_path: Path) -> None:
-    local = LocalGroup(local_group_in(tmp_path / "data"))
+    local = LocalGroup(get_local_group_path(tmp_path / "data"))
     async with sandbox(tmp_path) as life:
         async with orchestrated(life, "--agents a,b") as run:
             await run.says("2/2 up")
@@ -310,7 +312,7 @@ def test_mistakes_get_one_sentence(tmp_path: Path, capsys: pytest.CaptureFixture
         assert "cannot listen" in said("--agents a", ECOS_PORT=port)
         assert "ECOS_APP_ID is not set" in said("--agents a", ECOS_APP_ID="")
         data.mkdir()
-        with closing(open_ledger(ledger_in(data))):
+        with closing(open_ledger(get_ledger_path(data))):
             assert "another ecos is writing" in said("--agents a")
         folder.make(data, ["a"], None)
         assert "has --state-sync distributed" in said(f"--etcd {url}")
@@ -319,8 +321,8 @@ def test_mistakes_get_one_sentence(tmp_path: Path, capsys: pytest.CaptureFixture
         assert "members/NAME" in refused(capsys, given, "events --group g")
         with folder.locked(data):
             assert "already runs" in said("")
-        file = read_group_file(LocalGroup(local_group_in(data)).files.file("a"))
+        file = read_group_file(LocalGroup(get_local_group_path(data)).files.file("a"))
         with socket.create_server(file.listen):
             assert "where the others reach a, is taken" in said("")
-        ledger_in(data).touch()
+        get_ledger_path(data).touch()
         assert "has a ledger and a group" in said("")

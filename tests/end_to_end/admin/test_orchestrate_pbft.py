@@ -8,8 +8,8 @@ from signal import SIGCONT, SIGINT, SIGKILL, SIGSTOP
 import pytest
 
 from bot.cluster.group.local import LocalGroup
-from bot.config.folder import local_group_in, settings_in, token_in
-from bot.config.saved import saved_text
+from bot.config.folder import get_local_group_path, get_operator_token_path, get_settings_path
+from bot.config.saved import render_settings_file
 from tests.cli.admin.test_proofs_of_lies import store_lie
 from tests.cli.living import lived_in, sandbox, settled
 from tests.end_to_end.admin.test_orchestrate import alive, orchestrated
@@ -25,18 +25,21 @@ def started_with(pid: int) -> str:
 
 async def test_a_ledger_becomes_a_group_that_outlives_each_process(tmp_path: Path) -> None:
     data = tmp_path / "data"
-    local = LocalGroup(local_group_in(data))
+    local = LocalGroup(get_local_group_path(data))
     async with sandbox(tmp_path) as life:
         async with lived_in(life) as alone:
             await settled(life, alone)
-        settings_in(data).touch(0o600)
-        settings_in(data).write_text(saved_text({"OPENAI_API_KEY": "of-the-model"}))
+        get_settings_path(data).touch(0o600)
+        get_settings_path(data).write_text(render_settings_file({"OPENAI_API_KEY": "of-the-model"}))
         async with orchestrated(life, NEW) as run:
             await run.says("5/5 up")
             await run.answers()
             for name, pid in run.pids.items():
                 given = started_with(pid)
-                token = token_in(local.folder(name)).read_text() == token_in(data).read_text()
+                token = (
+                    get_operator_token_path(local.folder(name)).read_text()
+                    == get_operator_token_path(data).read_text()
+                )
                 shared = "--shared" in given
                 has = {"PRIVATE_KEY" in given, "of-the-model" in given, token, shared}
                 assert has == {name == "executor"}

@@ -13,8 +13,8 @@ from urllib.parse import urljoin
 import httpx
 import pytest
 
-from bot.config.folder import make_folder, settings_in
-from bot.config.saved import read_saved
+from bot.config.folder import get_settings_path, make_data_folder
+from bot.config.saved import read_settings_file
 from bot.lab.sandbox.wire import Observer
 from bot.system.private_files import write_private_file
 from tests.cli.living import Life, sandbox
@@ -127,8 +127,8 @@ async def test_from_nothing_to_a_webhook_of_the_new_app(
 
 
 async def test_an_address_ends_the_polling_of_a_folder_without_an_app(tmp_path: Path) -> None:
-    make_folder(folder := tmp_path / "data")
-    write_private_file(settings_in(folder), "ECOS_POLL=yes\nECOS_PORT=9000\n")
+    make_data_folder(folder := tmp_path / "data")
+    write_private_file(get_settings_path(folder), "ECOS_POLL=yes\nECOS_PORT=9000\n")
     async with (
         sandbox(tmp_path) as life,
         httpx.AsyncClient(trust_env=False, timeout=None) as browser,
@@ -137,7 +137,7 @@ async def test_an_address_ends_the_polling_of_a_folder_without_an_app(tmp_path: 
         await browser.get(await on_github(browser, page, name="mine"))
         await process.communicate()
 
-    saved = read_saved(folder)
+    saved = read_settings_file(folder)
     assert (process.returncode, saved["ECOS_POLL"], saved["ECOS_PORT"]) == (0, "no", "9000")
 
 

@@ -7,7 +7,7 @@ import pytest
 
 from bot.api.arguments import Named
 from bot.cli.agents.crewai import _team
-from bot.config.policy import policy_hash
+from bot.config.policy import compute_policy_hash
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.teams.fit import validate_and_sort_input
 from bot.features.claims.teams.model import AssignTasks, FormTeam, ProfileChange, Task, TeamCriteria
@@ -160,7 +160,7 @@ def test_skills_leave_consents_and_the_hash_of_other_files_alone() -> None:
 
     assert harness.staff(ProfileChange("toms", capacity="0")).skills == (("docs", 5),)
     assert harness.call("toms", tools.Claim(CHORE, token=token))["ok"]
-    assert policy_hash(Policy(("a",))).startswith("198f410302484ed6")
+    assert compute_policy_hash(Policy(("a",))).startswith("198f410302484ed6")
 
 
 def test_an_upgrade_reads_the_labels(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -16,7 +16,7 @@ from structlog.testing import capture_logs
 from bot.app import Adapters
 from bot.cli.output.redaction import Redaction, secrets_of
 from bot.config.settings import read_settings
-from bot.config.user_token import user_auth
+from bot.config.user_token import build_user_auth
 from bot.dashboard.service import cookie_key
 from bot.github.app_auth import TOKEN_REREAD_INTERVAL
 from bot.github.client import HttpGitHub
@@ -123,7 +123,7 @@ async def test_the_client_picks_up_a_renewed_token_and_it_is_hidden_from_then_on
     ahead, hidden, who = [0], Redaction(()), Call(None, "GET", "/user")
     monkeypatch.setattr("bot.config.user_token.wall_clock", lambda: wall_clock() + ahead[0])
     async with laptop_in(tmp_path) as laptop:
-        auth = user_auth("github.example", {}, hidden.add)
+        auth = build_user_auth("github.example", {}, hidden.add)
         async with HttpGitHub(laptop.life.box.api_url, auth, timeout=CLIENT_TIMEOUT) as client:
             laptop.accept(SECOND)
             refused = await client.send(who)
@@ -168,7 +168,7 @@ async def test_a_wake_up_extends_claims_without_a_warning(tmp_path: Path, system
     async with laptop_in(tmp_path) as laptop:
         laptop.life.box.clock = now
         settings = read_settings(laptop.settings(*APP) | {"ECOS_POLL": "yes"})
-        settings = replace(settings, user=user_auth("x", {}), crews=None, local_queues=())
+        settings = replace(settings, user=build_user_auth("x", {}), crews=None, local_queues=())
         async with run_replica(settings, LONG_TIMEOUTS, clocks) as run:
             await settled(laptop.life, run)
             assert "You hold" in await laptop.run("claim", "FLUENCE#20")

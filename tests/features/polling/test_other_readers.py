@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.folder import own_writes_in, private_files
+from bot.config.folder import get_own_writes_path, list_private_files
 from bot.config.settings import read_settings
-from bot.config.user_token import user_auth
+from bot.config.user_token import build_user_auth
 from bot.github.own.seal import append_seal
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
@@ -74,7 +74,7 @@ async def test_nobody_takes_it_for_her_words(tmp_path: Path) -> None:
         hers = {"GITHUB_TOKEN": "ghp_anna", "ECOS_GITHUB_API_URL": life.box.api_url}
         unset = {"ECOS_APP_ID": "", "ECOS_PRIVATE_KEY": "", "ECOS_POLL": "yes"}
         settings = read_settings(life.environment | unset)
-        settings = replace(settings, user=user_auth(settings.github_host, hers))
+        settings = replace(settings, user=build_user_auth(settings.github_host, hers))
         async with run_replica(settings, QUICK) as replica:
             await settled_without_webhooks(replica)
             command = say(life, 2, "/ecos link #1 as implements\n/ecos link #3 as depends-on")
@@ -82,7 +82,7 @@ async def test_nobody_takes_it_for_her_words(tmp_path: Path) -> None:
                 replica, lambda: written(life, "ecos:links") and written(life, "ecos:reply")
             )
             await settled_without_webhooks(replica)
-        assert own_writes_in(settings.data_dir) in private_files(settings.data_dir)
+        assert get_own_writes_path(settings.data_dir) in list_private_files(settings.data_dir)
 
         life.world.act(acts.DeleteComment("anna", command), wall_clock())  # `check` would run it
         say(

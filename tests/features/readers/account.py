@@ -4,7 +4,7 @@ from typing import Any
 
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.config.document import Entry
-from bot.config.policy import policy_in
+from bot.config.policy import parse_policy
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
 from bot.record.policy import Policy
@@ -51,7 +51,7 @@ def build_policy(**changes: Any) -> Policy:
         "master_issues": [PLAN],
         "trust_same_readers": True,
     }
-    return policy_in(Entry(keys | changes, "private"))
+    return parse_policy(Entry(keys | changes, "private"))
 
 
 def set_access(harness: ReplicaHarness, login: str, repo: str, *, reads: bool = True) -> None:

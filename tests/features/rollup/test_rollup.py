@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.config.policy import policy_hash
+from bot.config.policy import compute_policy_hash
 from bot.features.rollup import layout as rollup
 from bot.features.rollup.layout import render_roll_up
 from bot.features.rollup.texts import TEXTS
@@ -397,7 +397,7 @@ def test_it_speaks_french_where_the_policy_says_so() -> None:
     assert "Network protocols · ouvert" in harness.shown("WAZAA#29")[0]
 
     harness.policy = policy()
-    harness.propose(PolicyAdopted(policy_hash(harness.policy), harness.policy), "policy")
+    harness.propose(PolicyAdopted(compute_policy_hash(harness.policy), harness.policy), "policy")
     harness.flow()
     assert "uses " in harness.shown("WAZAA#29")[0]
     assert "Network protocols · open" in harness.shown("WAZAA#29")[0]

@@ -10,7 +10,7 @@ from typing import Any
 import httpx
 import yaml
 
-from bot.config.folder import token_in
+from bot.config.folder import get_operator_token_path
 from bot.messaging.jsonrpc import UNAVAILABLE
 from bot.running import Running
 from tests.cli import living
@@ -41,7 +41,10 @@ class Served:
 
     async def post(self, who: str, at: str, method: str, params: object) -> Any:
         run, path = self.up[at], "mcp" if "/" in method else "rpc"
-        token = self.tokens.get(who) or token_in(run.bot.settings.data_dir).read_text().strip()
+        token = (
+            self.tokens.get(who)
+            or get_operator_token_path(run.bot.settings.data_dir).read_text().strip()
+        )
         headers = {
             "authorization": f"Bearer {token}",
             "accept": "application/json, text/event-stream",

@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 import pytest
 
-from bot.config.policy import policy_hash
+from bot.config.policy import compute_policy_hash
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status, WebhookRates
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
@@ -149,7 +149,7 @@ def test_a_decision_whose_grounds_moved_is_made_again() -> None:
     while not harness.state.waiting:
         harness.step()
     other = policy(blocked_label="waits")
-    harness.propose(PolicyAdopted(policy_hash(other), other), "policy")
+    harness.propose(PolicyAdopted(compute_policy_hash(other), other), "policy")
     harness.flow()
 
     outcomes = [
@@ -181,7 +181,7 @@ def test_another_policy_is_followed_everywhere_at_once(crashes: frozenset[int]) 
 
     harness.course = Course(crashes=frozenset(len(harness.effects) + nth - 60 for nth in crashes))
     harness.policy = policy(blocked_label="waits", master_issues=["gerivdb/WAZAA#30"])
-    harness.propose(PolicyAdopted(policy_hash(harness.policy), harness.policy), "policy")
+    harness.propose(PolicyAdopted(compute_policy_hash(harness.policy), harness.policy), "policy")
     harness.flow()
     assert harness.crashes == len(crashes)
     assert harness.labels("WAZAA#29") == harness.labels("WAZAA#30") == ["waits"]
@@ -189,7 +189,7 @@ def test_another_policy_is_followed_everywhere_at_once(crashes: frozenset[int]) 
     assert len(harness.shown("WAZAA#30")) == 1
 
     harness.policy = policy(blocked_label=None, master_issues=["gerivdb/WAZAA#30"])
-    harness.propose(PolicyAdopted(policy_hash(harness.policy), harness.policy), "policy")
+    harness.propose(PolicyAdopted(compute_policy_hash(harness.policy), harness.policy), "policy")
     harness.flow()
     assert harness.labels("WAZAA#29") == harness.labels("WAZAA#30") == []
     assert len(harness.shown("WAZAA#30")) == 1

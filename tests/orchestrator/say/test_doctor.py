@@ -3,7 +3,7 @@
 import pytest
 
 from bot.config.document import Entry
-from bot.config.policy import policy_hash, policy_in
+from bot.config.policy import compute_policy_hash, parse_policy
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
@@ -88,8 +88,8 @@ def test_a_file_with_mistakes_is_named_to_those_who_may_read_it(log: Writer) -> 
 
 
 def test_the_doctor_speaks_the_language_of_the_policy(log: Writer) -> None:
-    french = policy_in(Entry({"language": "fr"}, "test"))
-    log.write(PolicyAdopted(policy_hash(french), french), "policy")
+    french = parse_policy(Entry({"language": "fr"}, "test"))
+    log.write(PolicyAdopted(compute_policy_hash(french), french), "policy")
     stick(log, "1/here", HERE)
 
     told = said(log, Lacks(("issues: write",), ("sub_issues",)))

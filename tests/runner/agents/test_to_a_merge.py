@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.config.folder import ledger_in, token_in
+from bot.config.folder import get_ledger_path, get_operator_token_path
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab
 from tests.runner.agents.jobs import ACP_AGENT, need_bubblewrap
 from tests.runner.agents.scripted_model import PRICE, SUBMIT, needs_mini, scripted_model
@@ -74,7 +74,7 @@ async def test_a_wrapped_agent_can_commit_and_reach_ecos_but_not_its_data(tmp_pa
     async with run_lab(tmp_path) as lab:
         item = lab.open("api", "Add a table")
         lab.profiles["wrapped"] = {
-            "command": ["sh", "-c", script, str(ledger_in(tmp_path))],
+            "command": ["sh", "-c", script, str(get_ledger_path(tmp_path))],
             "test": ["git", "diff", "--exit-code"],
             "environment": {"PYTHONPATH": lab.environment()["PYTHONPATH"]},
             "bubblewrap": True,
@@ -82,7 +82,10 @@ async def test_a_wrapped_agent_can_commit_and_reach_ecos_but_not_its_data(tmp_pa
 
         await merge(lab, "wrapped", item)
 
-        assert (ledger_in(tmp_path).exists(), lab.files("api")["ledger.txt"]) == (True, "hidden\n")
+        assert (get_ledger_path(tmp_path).exists(), lab.files("api")["ledger.txt"]) == (
+            True,
+            "hidden\n",
+        )
         assert "Add a table" in lab.files("api")["context.txt"]
 
 
@@ -133,7 +136,7 @@ async def test_an_agent_that_prints_its_environment_shows_no_credential(tmp_path
         files = lab.files("api")
         environment = outside.read_text("utf-8")
         seen = dict(line.split("=", 1) for line in environment.splitlines())
-        operator = token_in(tmp_path).read_text("utf-8").strip()
+        operator = get_operator_token_path(tmp_path).read_text("utf-8").strip()
         shown = log + environment + files["git.txt"]
         assert [one for one in (TOKEN, operator, *others.values()) if one in shown] == []
         assert (log.count("\nPATH="), log.count("\nECOS_TOKEN=***\n")) == (3, 1)

@@ -15,7 +15,7 @@ import structlog
 from bot.api.server import listen, url_of
 from bot.api.shared_socket import Shared
 from bot.cluster.group.local import LOOPBACK, LocalGroup
-from bot.config.folder import address_in, local_group_in, operator_token
+from bot.config.folder import get_bot_address_path, get_local_group_path, renew_operator_token
 from bot.config.group import read_group_file
 from bot.config.settings import Settings
 from bot.lab.demo.crashable_group import CrashableGroup
@@ -52,7 +52,11 @@ class Processes:
 
     async def keep(self, name: str, settings: Settings) -> None:
         lab, shared = self.lab, self.listening.fileno()
-        file = LocalGroup(local_group_in(lab.folder)).files.file(name) if settings.group else None
+        file = (
+            LocalGroup(get_local_group_path(lab.folder)).files.file(name)
+            if settings.group
+            else None
+        )
         given = replace(settings, group=None, crews=None), file, shared, self.token
         while True:
             with (lab.folder / f"bot-{name}.log").open("ab") as log:
@@ -78,9 +82,9 @@ async def in_processes(lab: Lab) -> AsyncIterator[Processes]:
     await bot.end()
     with listen(LOOPBACK, 0) as listening:
         if len(members) > 1:
-            write_private_file(address_in(lab.folder), f"{url_of(listening)}\n")
+            write_private_file(get_bot_address_path(lab.folder), f"{url_of(listening)}\n")
             lab.stage.box.webhook_url = f"{url_of(listening)}/webhooks"
-        processes = Processes(lab, listening, operator_token(lab.folder))
+        processes = Processes(lab, listening, renew_operator_token(lab.folder))
         tasks = [asyncio.create_task(processes.keep(n, one.settings)) for n, one in members.items()]
         try:
             while processes.leader is None and not processes.faults:

@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 
 from bot.cli.client import remote
-from bot.config.user_token import user_auth
+from bot.config.user_token import build_user_auth
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab
@@ -79,7 +79,7 @@ async def open_slot(lab: Lab, profile: Profile) -> AsyncIterator[Slot]:
     api = lab.stage.box.api_url
     folder = Folder(lab.folder / "runner")
     bot = BotConnection(partial(remote.address, environment), Duration(60_000))
-    auth = user_auth("127.0.0.1", environment)
+    auth = build_user_auth("127.0.0.1", environment)
     async with aclosing(bot), RunnerGitHub(api, auth) as github:
         await bot.call(ENROLL, runs.Enroll(PROFILE))
         pulls = PullRequestClient(github, api, lambda: TOKEN)

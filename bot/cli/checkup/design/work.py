@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from bot.cli.checkup.design.model import START_THE_BOT, Finding, Level, Setup, unchecked
-from bot.config.crews import BUDGETS
-from bot.config.messaging import CREWS, IMPORTS, QUEUES
+from bot.config.crews import BUDGET_VARIABLES
+from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE, QUEUES
 from bot.crews.model_client import PAUSE
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.state.feature_tables.agents import list_all_agents
@@ -16,8 +16,8 @@ APPEND = 4
 MANY_ISSUES = 5
 UNREAD_DAYS = 7
 _WITHOUT_WORKER = {
-    CREWS: "Drafts that need a crew are not written.",
-    IMPORTS: "Imports are slower.",
+    CREWS_QUEUE: "Drafts that need a crew are not written.",
+    IMPORTS_QUEUE: "Imports are slower.",
 }
 
 
@@ -29,7 +29,7 @@ def deadlines(setup: Setup) -> Iterator[Finding]:
             "while the leader changes. The caller may get an error for something that is then done.",
             f"Set ECOS_REQUEST_DEADLINE to {APPEND + 1} or more.",
         )
-    if CREWS not in setup.queues.local:
+    if CREWS_QUEUE not in setup.queues.local:
         mend = "Run this with a worker's settings, too."
         yield unchecked("model", "Crews run on workers, which choose their own model.", mend)
     if setup.crews.model.name != EXTRACTIVE:
@@ -48,7 +48,7 @@ def _model_retries(crews: CrewSettings) -> Iterator[Finding]:
             f"{retries}, but the crew is stopped after {crews.deadline // 1000} s, before the last can begin.",
             f"Set ECOS_CREW_DEADLINE to {tries * each} or more.",
         )
-    for name, budget in zip(BUDGETS, (crews.run, crews.day), strict=True):
+    for name, budget in zip(BUDGET_VARIABLES, (crews.run, crews.day), strict=True):
         if budget.millis / 1000 <= calling or budget.calls < tries:
             yield Finding(
                 f"model-retries:{name}",
@@ -81,11 +81,11 @@ def single_points(setup: Setup) -> Iterator[Finding]:
             f"{holders[0]} has all {len(holders)} issues that are claimed or assigned. They are ready for nobody else.",
             "Release or reassign some. If several agents share this name, give each its own.",
         )
-    if CREWS not in setup.queues.local and len(tokens := setup.workers(CREWS)) == 1:
+    if CREWS_QUEUE not in setup.queues.local and len(tokens := setup.workers(CREWS_QUEUE)) == 1:
         yield Finding(
             f"one-token:{tokens[0]}",
             f"Only the token {tokens[0]} may run crews. They stop if it is revoked or its worker fails.",
-            f"Start a second worker with a token of its own, or add {CREWS} to ECOS_LOCAL_QUEUES.",
+            f"Start a second worker with a token of its own, or add {CREWS_QUEUE} to ECOS_LOCAL_QUEUES.",
         )
 
 
@@ -103,7 +103,7 @@ def queues(setup: Setup) -> Iterator[Finding]:
                 f"ECOS_LOCAL_QUEUES lacks {name}, and no token may take these jobs. "
                 + (_WITHOUT_WORKER[name] if alone else "Only a member with other settings can."),
                 f"Add {name} to ECOS_LOCAL_QUEUES, or run `ecos token add NAME --work {name}` and `ecos worker`.",
-                Level.WRONG if alone and name == CREWS else Level.WARN,
+                Level.WRONG if alone and name == CREWS_QUEUE else Level.WARN,
             )
     if found.idle is None:
         yield unchecked("jobs", "No running bot said which jobs wait.", START_THE_BOT)

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from bot.api.arguments import Named
 from bot.api.caller import Caller, caller_of
 from bot.api.calls import Calls
-from bot.config.profiles import capacity_of, skills_of, with_level
-from bot.config.values import quoted
+from bot.config.profiles import parse_capacity, parse_skills, split_skill_and_level
+from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.claims.teams.model import ProfileChange, RosterRow
 from bot.features.claims.teams.offers import OFFERS, ProfileSet, StaffingChanged
@@ -75,14 +75,16 @@ class Roster:
         if login not in self._users and LOGIN_PATTERN.fullmatch(login):
             self._users[login] = await self.access.user(login)
         if login not in self._users or self._users[login].bot:
-            raise UserMistake(f"{quoted(login)} is no person's login; `ecos agent add` adds bots")
+            raise UserMistake(
+                f"{quote_for_error(login)} is no person's login; `ecos agent add` adds bots"
+            )
         return self._users[login]
 
     def _parse_worker_name(self, text: str) -> str:
         name = text.strip().lower()
         if not name.startswith("@") and name not in build_roster(self.access.state()):
             raise UserMistake(
-                f"there is no agent {quoted(name)}: `ecos agent add` adds one; for a person, write @LOGIN"
+                f"there is no agent {quote_for_error(name)}: `ecos agent add` adds one; for a person, write @LOGIN"
             )
         return name
 
@@ -93,9 +95,11 @@ class Roster:
         old_profile = build_roster(self.access.state()).get(name)
         profile = old_profile or Profile(name)
         if change.skills is not None:
-            profile = replace(profile, skills=skills_of(map(with_level, change.skills)))
+            profile = replace(
+                profile, skills=parse_skills(map(split_skill_and_level, change.skills))
+            )
         if change.capacity is not None:
-            profile = replace(profile, capacity=capacity_of(change.capacity))
+            profile = replace(profile, capacity=parse_capacity(change.capacity))
         if profile != old_profile:
             await self.calls.decide(StaffingChanged(profiles=(ProfileSet(name, profile),)))
         return profile
@@ -105,7 +109,7 @@ class Roster:
         name = named.name.strip().lower()
         if name not in PROFILES.of(self.access.state()):
             raise UserMistake(
-                f"nothing was set on the terminal for {quoted(self._parse_worker_name(name))}: see `ecos team list`"
+                f"nothing was set on the terminal for {quote_for_error(self._parse_worker_name(name))}: see `ecos team list`"
             )
         await self.calls.decide(StaffingChanged(profiles=(ProfileSet(name, None),)))
         stays_on_roster = name in build_roster(self.access.state())

@@ -2,7 +2,7 @@
 
 import re
 
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.claims.rules import MAX_CLAIM_DURATION
 from bot.vocabulary import DAY, HOUR, Duration
@@ -18,6 +18,6 @@ def parse_claim_duration(text: str | None) -> Duration | None:
     duration = int(match[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[match[2]] if match else 0
     if not MINUTE <= duration <= MAX_CLAIM_DURATION:
         raise UserMistake(
-            f"{quoted(text)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
+            f"{quote_for_error(text)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
         )
     return Duration(duration)

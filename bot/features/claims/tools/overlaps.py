@@ -9,7 +9,7 @@ from itertools import islice, takewhile
 from bot.api.arguments import Outcome, Overlap
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.claims.paths import (
     CLAIMED_PATHS,
@@ -94,7 +94,7 @@ def _parse_path(path: str) -> tuple[str, ...]:
     is_outside_repository = not parts[0] or parts[0].endswith(":") or ".." in parts
     if is_outside_repository or not path.isprintable() or len(path) > MAX_PATH_CHARS:
         raise UserMistake(
-            f"nothing was done: {quoted(path)} is no path from the repository's root, such as src/cache.py"
+            f"nothing was done: {quote_for_error(path)} is no path from the repository's root, such as src/cache.py"
         )
     literal_parts = takewhile(lambda part: "*" not in part, parts)
     return tuple(part for part in literal_parts if part not in ("", "."))

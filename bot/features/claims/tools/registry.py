@@ -3,7 +3,7 @@
 from bot.api.arguments import Named
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.tools.arguments import Added, AgentRow
@@ -53,7 +53,7 @@ class AgentRegistry:
         state = self.access.state()
         if not AGENT_NAME_PATTERN.fullmatch(row.name):
             raise UserMistake(
-                f"{quoted(row.name)} is no name for an agent: use a to z, digits and '-', and not terminal or stop"
+                f"{quote_for_error(row.name)} is no name for an agent: use a to z, digits and '-', and not terminal or stop"
             )
         if not (row.repositories or row.user) or (row.user and row.bot):
             raise UserMistake(
@@ -62,7 +62,7 @@ class AgentRegistry:
         if row.bot and (
             not LOGIN_PATTERN.fullmatch(row.bot) or find_agent_by_bot_login(row.bot, state)
         ):
-            raise UserMistake(f"{quoted(row.bot)} is no login, or that of another agent")
+            raise UserMistake(f"{quote_for_error(row.bot)} is no login, or that of another agent")
         user = await self.access.user(row.user.removeprefix("@")) if row.user else None
         if user and user.bot:
             raise UserMistake(
@@ -86,7 +86,9 @@ class AgentRegistry:
         if Grant(name, agent=True) in self.tokens.grants():
             await self.tokens.revoke(name)
         elif find_agent_by_name(name, self.access.state()) is None:
-            raise UserMistake(f"there is no agent {quoted(name)}; `ecos agent list` shows them")
+            raise UserMistake(
+                f"there is no agent {quote_for_error(name)}; `ecos agent list` shows them"
+            )
         await self.calls.decide(AgentChanged(name, None))
         if find_agent_by_name(name, self.access.state()) is not None:
             return f"The token of {name} is revoked. Remove the agent from ecosystem.yml, too."

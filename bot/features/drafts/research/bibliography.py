@@ -64,7 +64,7 @@ async def build_bibliography(
         domain=domain,
         new=[*map(_format_paper, suggestions)],
         away=[service.value for service in search.failed_services],
-        stand_ins=library.settings.stand_ins,
+        stand_ins=library.settings.uses_stand_ins,
     )
     has_news = (
         any(check.verdict is not ReferenceVerdict.NOT_CHECKED for check in checks)

@@ -9,7 +9,7 @@ from bot.api.arguments import JsonObject, checked
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.fitting import fitted
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.messages import SessionRefused
@@ -327,7 +327,7 @@ def _find_referenced_sessions(caller: Caller, reference: str) -> list[tuple[Sess
     session = SESSIONS.of(caller.state).get(session_id := SessionId(reference.strip().lower()))
     if session is None or session.item.repo not in caller.sees:
         raise UserMistake(
-            f"{quoted(reference)} is no session that you can see: give its id, or its issue as REPO#12"
+            f"{quote_for_error(reference)} is no session that you can see: give its id, or its issue as REPO#12"
         )
     return [(session_id, session)]
 
@@ -348,7 +348,7 @@ def _resolve_session_at_time(
     candidates = _find_referenced_sessions(caller, reference)
     instant = parse_iso_time(time)
     if instant is None:
-        raise UserMistake(f"{quoted(time)} is no time: write 2025-11-05T20:00:00Z")
+        raise UserMistake(f"{quote_for_error(time)} is no time: write 2025-11-05T20:00:00Z")
     if session_at_time := find_last_opened_session(
         candidates, as_of := min(instant, caller.ports.now())
     ):
@@ -454,7 +454,7 @@ async def _validate_erasure(
     if target not in BULK_ERASURE_TARGETS:
         if not notes:
             raise UserMistake(
-                f"session {call.session} has no note {quoted(target)}: give a note's id"
+                f"session {call.session} has no note {quote_for_error(target)}: give a note's id"
             )
         logged = (
             logged_note for session in item_sessions.values() for logged_note in session.logged

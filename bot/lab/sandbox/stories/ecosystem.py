@@ -87,7 +87,7 @@ def read_ecosystem(one: Table) -> Ecosystem:
     one.allow(("app", "owners", "users", "repositories"), ())
     owners = tuple(_owner(login, table) for login, table in one.named("owners"))
     if not owners:
-        raise one["owners"].mistake("is empty: name one, to whom the App belongs")
+        raise one["owners"].build_mistake("is empty: name one, to whom the App belongs")
     return Ecosystem(
         one.text("app"),
         owners,
@@ -98,8 +98,8 @@ def read_ecosystem(one: Table) -> Ecosystem:
 
 def _owner(login: str, one: Table) -> SeedOwner:
     one.allow((), ("kind", "enterprise", "installed", "plan"))
-    free = "plan" in one and one["plan"].one_of(("paid", "free")) == "free"
-    person = "kind" in one and one["kind"].one_of(("organization", "user")) == "user"
+    free = "plan" in one and one["plan"].parse_choice(("paid", "free")) == "free"
+    person = "kind" in one and one["kind"].parse_choice(("organization", "user")) == "user"
     return SeedOwner(
         login, not person, one.maybe("enterprise"), one.flag("installed", default=True), free
     )
@@ -115,20 +115,20 @@ def _repository(name: str, one: Table) -> SeedRepository:
     one.allow(("visibility",), (*optional, "default-branch"))
     owner, slash, short = name.partition("/")
     if not slash or not owner or not short:
-        raise one.entry.mistake(f"{name} is not owner/name")
-    roles = one["roles"].named("anna: admin")
+        raise one.entry.build_mistake(f"{name} is not owner/name")
+    roles = one["roles"].iter_mapping("anna: admin")
     return SeedRepository(
         RepoName(owner, short),
-        one["visibility"].one_of(Visibility),
+        one["visibility"].parse_choice(Visibility),
         {
-            login: PERMISSIONS_BY_ROLE_NAME[role.one_of(PERMISSIONS_BY_ROLE_NAME)]
+            login: PERMISSIONS_BY_ROLE_NAME[role.parse_choice(PERMISSIONS_BY_ROLE_NAME)]
             for login, role in roles
         },
         tuple(item for table in one.tables("issues") for item in _items(table)),
         one.flag("installed", default=True),
         fork=one.flag("fork", default=False),
         archived=one.flag("archived", default=False),
-        topics=tuple(row.text() for row in one["topics"].rows("[backend]")),
+        topics=tuple(row.parse_name() for row in one["topics"].iter_list("[backend]")),
         description=one.maybe("description"),
         default_branch=one.maybe("default-branch") or MAIN,
     )
@@ -149,11 +149,11 @@ def _item(one: Table) -> SeedItem:
     body, pull = one.maybe("body") or "", one.flag("pull", default=False)
     for name in _OF_PULLS:
         if name in one and not pull:
-            raise one[name].mistake("needs `pull: true`")
+            raise one[name].build_mistake("needs `pull: true`")
     if "merged" in one and "closed" in one:
-        raise one["merged"].mistake("closes it too: leave out `closed`")
+        raise one["merged"].build_mistake("closes it too: leave out `closed`")
     if "completed" in one and (pull or "closed" not in one):
-        raise one["completed"].mistake("is for issues with `closed`")
+        raise one["completed"].build_mistake("is for issues with `closed`")
     opened = one.date("opened") if "opened" in one else None
     end = "merged" if "merged" in one else "closed"
     return SeedItem(
@@ -162,8 +162,8 @@ def _item(one: Table) -> SeedItem:
         one.maybe("base"), one.maybe("head"), one.flag("fork", default=False),
         merged="merged" in one,
         completed=one.flag("completed", default=True),
-        labels=tuple(row.text() for row in one["labels"].rows("[bug]")),
-        assignees=tuple(row.text() for row in one["assignees"].rows("[anna]")),
+        labels=tuple(row.parse_name() for row in one["labels"].iter_list("[bug]")),
+        assignees=tuple(row.parse_name() for row in one["assignees"].iter_list("[anna]")),
         comments=tuple(_comment(row, opened) for row in one.tables("comments")),
     )  # fmt: skip
 
@@ -176,5 +176,5 @@ def _comment(one: Table, opened: Instant | None) -> SeedComment:
 def _after(opened: Instant | None, one: Table, name: str) -> Instant:
     at = one.date(name)
     if opened is None or at < opened:
-        raise one[name].mistake("needs an earlier date under `opened`")
+        raise one[name].build_mistake("needs an earlier date under `opened`")
     return at

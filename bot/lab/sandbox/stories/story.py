@@ -12,8 +12,13 @@ from typing import Any
 
 import yaml
 
-from bot.config.document import A_COMMENT, Entry, lost_number, parse_document
-from bot.config.plain_text import NotText, read_text
+from bot.config.document import (
+    UNINTENDED_COMMENT_ADVICE,
+    Entry,
+    find_number_read_as_comment,
+    parse_document,
+)
+from bot.config.plain_text import NotTextError, read_text
 from bot.errors import Misconfigured
 from bot.lab.sandbox.model.check_records import CONCLUSIONS, JOB_ENDINGS, STATES
 from bot.lab.sandbox.model.records import CLOSED_AS, VERDICTS
@@ -179,7 +184,7 @@ def load_story(path: Path) -> Story:
     """Reads and checks a file. Raises OSError, and Misconfigured naming file and line."""
     try:
         return parse_story(read_text(path, MOST_BYTES), path.name)
-    except NotText as error:
+    except NotTextError as error:
         raise Misconfigured(f"{path.name}: {error}") from None
 
 
@@ -189,7 +194,7 @@ def parse_story(text: str, source: str) -> Story:
     top.allow(("name", "ecosystem", "acts", "expect"), ("policy",))
     acts = tuple(act for one in top.tables("acts") for act in _acts(one))
     if not acts:
-        raise top["acts"].mistake("a story needs at least one act")
+        raise top["acts"].build_mistake("a story needs at least one act")
     for before, after in pairwise(acts):
         if after.at < before.at:
             raise _mistake(source, after, "this act is earlier than the one before it")
@@ -206,7 +211,7 @@ def _acts(one: Table) -> Iterator[StoryAct]:
     ``queue`` may have a list: they are repetitions too.
     """
     if "queue" in one and isinstance(one["queue"].value, list):
-        pulls = list(one["queue"].rows('["WAZAA#12"]'))
+        pulls = list(one["queue"].iter_list('["WAZAA#12"]'))
         for pull in pulls:
             made = _act(replace(one, rows={**one.rows, "queue": pull}))
             yield replace(made, rests=pull is pulls[-1])
@@ -216,7 +221,7 @@ def _acts(one: Table) -> Iterator[StoryAct]:
         return
     seconds = one.whole("within") if "within" in one else 0
     if seconds < 0:
-        raise one["within"].mistake("must be a number of seconds, 0 or more")
+        raise one["within"].build_mistake("must be a number of seconds, 0 or more")
     rows = {key: row for key, row in one.rows.items() if key != "within"}
     acts = [_act(row) for _, row in each(replace(one, rows=rows), "repeat")]
     for nth, act in enumerate(acts, start=1):
@@ -228,15 +233,15 @@ def _act(one: Table) -> StoryAct:
     known = VERBS | AGENT_VERBS
     verbs = [key for key in one.rows if key in known]
     if len(verbs) != 1:
-        raise one.entry.mistake(f"an act has exactly one of {', '.join(known)}")
+        raise one.entry.build_mistake(f"an act has exactly one of {', '.join(known)}")
     verb = verbs[0]
     needed, optional = known[verb]
     one.allow(("at", "by", verb, *needed), (*optional, "as") if verb in VERBS else optional)
     fields = {name: _field(one, name) for name in (*needed, *optional) if name in one}
     if verb == "role":
-        fields["is"] = one["is"].one_of(PERMISSIONS_BY_ROLE_NAME)
+        fields["is"] = one["is"].parse_choice(PERMISSIONS_BY_ROLE_NAME)
     if verb == "visibility":
-        fields["to"] = one["to"].one_of(Visibility)
+        fields["to"] = one["to"].parse_choice(Visibility)
     return StoryAct(
         one.date("at"),
         one.text("by"),
@@ -255,13 +260,15 @@ def _field(one: Table, name: str) -> Any:
         case "number" | "count" | "at-most":
             return one.whole(name)
         case "repositories":
-            return [row.text() for row in one[name].rows("[WAZAA]")]
+            return [row.parse_name() for row in one[name].iter_list("[WAZAA]")]
         case "files":
-            return {path: _contents(row) for path, row in one[name].named("{README.md: a text}")}
+            return {
+                path: _contents(row) for path, row in one[name].iter_mapping("{README.md: a text}")
+            }
         case "notes":
             return [note for row in one.tables(name) for note in _notes(row)]
         case _ if name in _CHOICES:
-            return one[name].one_of(_CHOICES[name])
+            return one[name].parse_choice(_CHOICES[name])
         case _:
             return one.text(name)
 
@@ -274,20 +281,20 @@ def _notes(row: Table) -> list[tuple[str, str]]:
 def _contents(row: Entry) -> str | None:
     """The text of a file; an empty row removes the file."""
     if row.value is not None and not isinstance(row.value, str):
-        raise row.mistake("must be a text: write | before lines of YAML")
+        raise row.build_mistake("must be a text: write | before lines of YAML")
     return row.value
 
 
 def _expectation(one: Table) -> Expectation:
-    kind = one["kind"].one_of(KINDS)
+    kind = one["kind"].parse_choice(KINDS)
     needed, optional = KINDS[kind]
     one.allow(("kind", *needed), (*optional, "because", "needs"))
     fields = {name: _field(one, name) for name in one.rows if name != "kind"}
     if "relation" in one:
         known = NATIVE if kind.endswith("native") else tuple(map(str, Relation))
-        fields["relation"] = one["relation"].one_of(known)
+        fields["relation"] = one["relation"].parse_choice(known)
     if kind in ("check", "no-check") and "is" in one:
-        fields["is"] = one["is"].one_of((*CONCLUSIONS, "queued", "in_progress"))
+        fields["is"] = one["is"].parse_choice((*CONCLUSIONS, "queued", "in_progress"))
     return Expectation(kind, fields, one.entry.line)
 
 
@@ -309,9 +316,9 @@ def _mistake(source: str, where: StoryAct | Expectation, words: str) -> Misconfi
 
 def _lost_numbers(node: yaml.Node | None, source: str) -> Iterator[str]:
     """The places below ``node`` where YAML takes the number of an item for a comment."""
-    lost = lost_number(node) if node else None
+    lost = find_number_read_as_comment(node) if node else None
     if node and lost:
-        yield f"{source}, line {node.end_mark.line + 1}: {A_COMMENT.format(lost)}"
+        yield f"{source}, line {node.end_mark.line + 1}: {UNINTENDED_COMMENT_ADVICE.format(lost)}"
     for one in node.value if isinstance(node, yaml.CollectionNode) else ():
         for part in one if isinstance(one, tuple) else (one,):
             yield from _lost_numbers(part, source)

@@ -29,16 +29,20 @@ class Table:
     def allow(self, needed: Collection[str], optional: Collection[str]) -> None:
         for name in needed:
             if name not in self:
-                raise self.entry.mistake(f"{name} is missing")
+                raise self.entry.build_mistake(f"{name} is missing")
         for name, value in self.rows.items():
             if name not in needed and name not in optional:
-                raise value.mistake(f"is not known here; known: {', '.join((*needed, *optional))}")
+                raise value.build_mistake(
+                    f"is not known here; known: {', '.join((*needed, *optional))}"
+                )
 
     def text(self, name: str) -> str:
         """As written: texts of people may be empty, or have quotes around them."""
         value = self[name].value
         if not isinstance(value, str):
-            raise self[name].mistake("is empty: give a text" if value is None else "must be a text")
+            raise self[name].build_mistake(
+                "is empty: give a text" if value is None else "must be a text"
+            )
         return value
 
     def maybe(self, name: str) -> str | None:
@@ -48,17 +52,17 @@ class Table:
         try:
             return int(self.text(name))
         except ValueError:
-            raise self[name].mistake("must be a whole number") from None
+            raise self[name].build_mistake("must be a whole number") from None
 
     def flag(self, name: str, *, default: bool) -> bool:
-        return self[name].flag() if name in self else default
+        return self[name].parse_boolean() if name in self else default
 
     def date(self, name: str) -> Instant:
         """A date with or without zone; without one it is UTC."""
         try:
             found = _date(self.text(name))
         except ValueError:
-            raise self[name].mistake("must be a date such as 2026-03-02T09:00:00Z") from None
+            raise self[name].build_mistake("must be a date such as 2026-03-02T09:00:00Z") from None
         aware = found if found.tzinfo else found.replace(tzinfo=UTC)
         return Instant(int(aware.timestamp() * 1000))
 
@@ -67,19 +71,19 @@ class Table:
 
     def tables(self, name: str) -> Iterator["Table"]:
         """The rows of a list; none if the key is not there."""
-        for row in self[name].rows("[{key: value}]"):
+        for row in self[name].iter_list("[{key: value}]"):
             if row.value is None:
-                raise row.mistake("there is an empty row: remove it")
+                raise row.build_mistake("there is an empty row: remove it")
             yield table_of(row)
 
     def named(self, name: str) -> Iterator[tuple[str, "Table"]]:
         """The rows of a mapping; a row may be empty."""
-        for key, value in self[name].named("name: {key: value}"):
+        for key, value in self[name].iter_mapping("name: {key: value}"):
             yield key, table_of(value)
 
 
 def table_of(entry: Entry) -> Table:
-    return Table(entry, dict(entry.named("key: value")))
+    return Table(entry, dict(entry.iter_mapping("key: value")))
 
 
 def _date(text: str) -> datetime:
@@ -106,10 +110,10 @@ def each(one: Table, name: str) -> Iterator[tuple[int, Table]]:
     written = one.text(name)
     found = _RANGE.fullmatch(written)
     if found is None:
-        raise one[name].mistake("must be a range such as 100-180")
+        raise one[name].build_mistake("must be a range such as 100-180")
     first, last = int(found[1]), int(found[2])
     if not 0 < first <= last < first + MOST:
-        raise one[name].mistake(f"must go up, by less than {MOST}: {written} does not")
+        raise one[name].build_mistake(f"must go up, by less than {MOST}: {written} does not")
     rest = {key: row for key, row in one.rows.items() if key != name}
     for number in range(first, last + 1):
         rows = {key: replace(row, value=_filled(row.value, number)) for key, row in rest.items()}

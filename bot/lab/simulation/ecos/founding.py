@@ -7,7 +7,7 @@ from bot.cluster.group import founding
 from bot.cluster.group.ownership import assign
 from bot.cluster.group.roster import KEY
 from bot.cluster.raft.journal import replica_of
-from bot.config.policy import policy_hash
+from bot.config.policy import compute_policy_hash
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.simulation.ecos.census import FOUNDER, GROUP, version_of
 from bot.lab.simulation.ecos.github import APP_ID
@@ -25,7 +25,7 @@ from bot.webhooks.translate import Ignored, Texts, translate
 
 
 def ran_alone(host: Host[Program], policy: Policy) -> None:
-    adopted = PolicyAdopted(policy_hash(policy), policy)
+    adopted = PolicyAdopted(compute_policy_hash(policy), policy)
     _write(host, Proposal(TERM_STARTED, "alone", b""), codec.encode(adopted, adopted.hash))
     host.disk.write(Change(commit_to=host.disk.tip().index))
 

@@ -5,7 +5,7 @@ from functools import cache
 from operator import itemgetter
 from pathlib import Path
 
-from bot.config.policy import policy_in
+from bot.config.policy import parse_policy
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
@@ -64,7 +64,7 @@ def seeded_store() -> Store:
 def policy() -> Policy:
     written = load_story(_ECOSYSTEM).policy
     assert written is not None
-    return policy_in(written)
+    return parse_policy(written)
 
 
 class People:

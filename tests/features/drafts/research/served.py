@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
 
-from bot.config.research import stand_ins_at
+from bot.config.research import build_sandbox_research_settings
 from bot.features.drafts.research.shell import SECONDS_PER_DAY, PaperServices
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.papers.catalogue import Work
@@ -28,7 +28,11 @@ class Served:
 async def served(catalogue: Sequence[Work] | None = None) -> AsyncIterator[Served]:
     it, world = Served(), World(seeded_store())
     async with shell.running(world, None, None, lambda: Instant(int(it.now * 1000))) as box:
-        settings = replace(stand_ins_at(box.url), mailto="ops@example.org", timeout=SECONDS_PER_DAY)
+        settings = replace(
+            build_sandbox_research_settings(box.url),
+            mailto="ops@example.org",
+            timeout=SECONDS_PER_DAY,
+        )
         it.library = PaperLibrary(
             PaperServices(settings, lambda: it.now, it.sleep).query_papers, settings
         )

@@ -8,8 +8,12 @@ from itertools import chain, repeat
 import pytest
 from markdown_it import MarkdownIt
 
-from bot.config.research import ResearchSettings, read_research, stand_ins_at
-from bot.config.variables import texts_of
+from bot.config.research import (
+    ResearchSettings,
+    build_sandbox_research_settings,
+    read_research_settings,
+)
+from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.features.drafts.proposal_check import find_text_flaw
 from bot.features.drafts.research import shell
@@ -85,7 +89,10 @@ async def test_a_second_client_is_told_to_wait_and_waits() -> None:
 @pytest.mark.parametrize("service", PaperService)
 async def test_silence_ends(service: PaperService) -> None:
     with socket.create_server(("127.0.0.1", 0)) as deaf:
-        settings, it = stand_ins_at(f"http://127.0.0.1:{deaf.getsockname()[1]}"), Served()
+        settings, it = (
+            build_sandbox_research_settings(f"http://127.0.0.1:{deaf.getsockname()[1]}"),
+            Served(),
+        )
         services = shell.PaperServices(replace(settings, timeout=0.05), lambda: it.now, it.sleep)
         with pytest.raises(ServiceUnavailable):
             await services.query_papers(PaperQuery(service, title="x"))
@@ -164,7 +171,7 @@ async def test_words_stay_text_in_both_directions() -> None:
 
 def test_settings() -> None:
     real = ResearchSettings("https://export.arxiv.org/api/query", "https://api.crossref.org")
-    assert read_research(texts_of({})) == real
+    assert read_research_settings(read_variables_with_defaults({})) == real
     for name in ("ARXIV_URL", "CROSSREF_URL", "CROSSREF_MAILTO", "RESEARCH_PRIVATE"):
         with pytest.raises(Misconfigured, match=name):
-            read_research(texts_of({f"ECOS_{name}": "maybe"}))
+            read_research_settings(read_variables_with_defaults({f"ECOS_{name}": "maybe"}))

@@ -8,7 +8,7 @@ from functools import partial
 from bot.api.caller import Caller, caller_of
 from bot.api.calls import Calls
 from bot.api.staleness import LONG_WAIT
-from bot.config.values import quoted
+from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.runs import arguments as types
@@ -407,14 +407,16 @@ def _find_attempts_by_token(
 def _validate_profile_name(profile: str) -> str:
     if not AGENT_NAME_PATTERN.fullmatch(profile):
         raise UserMistake(
-            f"{quoted(profile)} is no name for a profile: use a to z, digits and '-', and not terminal or stop"
+            f"{quote_for_error(profile)} is no name for a profile: use a to z, digits and '-', and not terminal or stop"
         )
     return profile
 
 
 def _require_registered_profile(caller: Caller, profile: str) -> str:
     if find_agent_by_name(profile, caller.state) is None:
-        raise UserMistake(f"there is no agent {quoted(profile)}; `ecos run --agent NAME` adds one")
+        raise UserMistake(
+            f"there is no agent {quote_for_error(profile)}; `ecos run --agent NAME` adds one"
+        )
     return profile
 
 

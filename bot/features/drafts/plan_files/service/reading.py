@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Iterator
 
-from bot.config.plain_text import NotText, decoded
+from bot.config.plain_text import NotTextError, decode_text
 from bot.features.drafts.plan_files.master_issue import PlanFile
 from bot.features.drafts.plan_files.plan_text import build_plan_text
 from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
@@ -73,6 +73,6 @@ def _decode_file(path: str, data: bytes) -> str:
             path, FileRefusalReason.TOO_LARGE, f"it is larger than {MAX_CONTENT_BYTES:,} bytes"
         )
     try:
-        return decoded(data)
-    except NotText as error:
+        return decode_text(data)
+    except NotTextError as error:
         raise FileRefused(path, FileRefusalReason.NO_TEXT, str(error)) from None
