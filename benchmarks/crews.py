@@ -16,9 +16,9 @@ from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
 from bot.config.crews import find_crew_python
 from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
-from bot.crews.pipe import SWITCHES
+from bot.crews.pipe import FORCED_ENVIRONMENT
 from bot.crews.port import Job, Step
-from bot.crews.settings import UNBOUNDED, CrewSettings, Model
+from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
 from bot.record.draft import DraftEngine, DraftPurpose, ModelUsage
 from bot.vocabulary import (
@@ -86,7 +86,7 @@ async def house() -> AsyncIterator[CrewPool]:
     """Crews whose model is a server on loopback that answers at once."""
     path = (("PATH", os.environ.get("PATH", "")),)
     with Provider() as provider:
-        model, deadline = Model("openai/fake", provider.url), Duration(120_000)
+        model, deadline = ModelSettings("openai/fake", provider.url), Duration(120_000)
         crews = CrewPool(
             CrewSettings(find_crew_python(), model, deadline=deadline, environment=path)
         )
@@ -172,7 +172,7 @@ def _bare(size: Size) -> Measures:
     with tempfile.TemporaryDirectory() as home:
         told = subprocess.run(
             [find_crew_python(), script, str(size.drafts)],
-            env={**SWITCHES, "PATH": os.environ.get("PATH", ""), "HOME": home},
+            env={**FORCED_ENVIRONMENT, "PATH": os.environ.get("PATH", ""), "HOME": home},
             cwd=home,
             capture_output=True,
             check=True,

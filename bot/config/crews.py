@@ -19,8 +19,15 @@ from bot.config.values import (
     validate_http_url,
 )
 from bot.config.variables import is_credential
-from bot.crews.llm.providers import route
-from bot.crews.settings import EXTRACTIVE, SPLIT_RUN, UNBOUNDED, CrewSettings, Model, Price
+from bot.crews.llm.providers import resolve_model_route
+from bot.crews.settings import (
+    DEFAULT_SPLIT_BUDGET,
+    EXTRACTIVE,
+    UNBOUNDED,
+    CrewSettings,
+    ModelSettings,
+    Price,
+)
 from bot.errors import Misconfigured
 from bot.record.draft import ModelUsage
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, get_venv_python
@@ -65,7 +72,7 @@ def read_crew_settings(
         return errors.try_parse(parse_whole_number, name, variables[name], minimum, maximum)
 
     name = errors.try_parse(_validate_model_name, variables["ECOS_LLM"])
-    model = Model(
+    model = ModelSettings(
         name=name,
         base_url=errors.try_parse(_parse_base_url, variables["ECOS_LLM_BASE_URL"]),
         key=errors.try_parse(
@@ -89,18 +96,18 @@ def read_crew_settings(
         errors.add("ECOS_LLM_RECORD and ECOS_LLM_REPLAY are both set: keep one")
     errors.raise_if_any()
     model = replace(model, timeout=Duration(1000 * timeout))
-    route(model)
+    resolve_model_route(model)
     # A slow model needs one setting, not three: the limits of a run that are not set grow with the timeout.
-    slowdown = max(1, model.timeout / Model().timeout)
+    slowdown = max(1, model.timeout / ModelSettings().timeout)
     split_run = split_deadline = None
     if not environment.get(deadline_variable, "").strip():
         seconds = min(round(seconds * slowdown), MAX_CREW_RUN_SECONDS)
-        split_deadline = Duration(max(1000 * seconds, SPLIT_RUN.millis))
+        split_deadline = Duration(max(1000 * seconds, DEFAULT_SPLIT_BUDGET.millis))
     if not environment.get(BUDGET_VARIABLES[0], "").strip():
         run_budget = replace(run_budget, millis=round(run_budget.millis * slowdown))
-        split_millis = max(run_budget.millis, SPLIT_RUN.millis)
-        split_run = replace(SPLIT_RUN if reads_code else run_budget, millis=split_millis)
-    if model.unpriced and min(run_budget.micros, day_budget.micros) < UNBOUNDED:
+        split_millis = max(run_budget.millis, DEFAULT_SPLIT_BUDGET.millis)
+        split_run = replace(DEFAULT_SPLIT_BUDGET if reads_code else run_budget, millis=split_millis)
+    if model.is_unpriced and min(run_budget.micros, day_budget.micros) < UNBOUNDED:
         raise Misconfigured(
             "ECOS_LLM_PRICE is not set, so a budget in dollars cannot be checked: "
             "give dollars for a million tokens, as 2.50/10"
@@ -205,8 +212,8 @@ def collect_model_secrets(environment: Mapping[str, str]) -> set[str]:
         if os.path.isfile(path):  # noqa: PTH113 false for a key given as its path; and a pipe is read once
             keys.append(_extract_key(read_key_file(KEY_FILE_VARIABLE, path, "")))
     with suppress(ValueError):  # The address may be malformed.
-        keys.extend(Model(base_url=address).secrets())
-    return {secret for key in keys for secret in Model(key=key).secrets()}
+        keys.extend(ModelSettings(base_url=address).list_secrets())
+    return {secret for key in keys for secret in ModelSettings(key=key).list_secrets()}
 
 
 def _parse_price(text: str) -> Price | None:

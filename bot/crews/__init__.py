@@ -1,6 +1,6 @@
-"""Crews match a plan with its work, or split it into issues (``split/``). They are slow and run in their own processes.
+"""Crews of models match a plan with its work, or split it into issues (``split/``).
 
-A matching crew gets a brief and returns pairs (:mod:`bot.crews.brief`); :mod:`bot.crews.findings` computes what
-follows from them. A crew must never write to GitHub, nor hold a secret except the model's key.
-No answer is asked for twice.
+Crews are slow and run in their own processes. A matching crew gets a brief and returns pairs
+(:mod:`bot.crews.brief`); :mod:`bot.crews.findings` computes what follows from them. A crew must never write
+to GitHub, nor hold a secret except the model's key. No answer is asked for twice.
 """

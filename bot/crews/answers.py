@@ -1,7 +1,7 @@
-"""The answers of a crew's agents, and how they are passed from one agent to the next.
+"""Defines and validates the answers of a matching crew's agents, and passes them from one agent to the next.
 
-An answer is checked before it is used: it must be JSON of the right shape, about facts of the brief. Its text is never
-shown to people: only ids of facts leave a crew.
+An answer is checked before it is used: it must be JSON of the right shape, about facts of the brief. Its text
+is never shown to people: only ids of facts leave a crew.
 """
 
 import json
@@ -10,16 +10,16 @@ from dataclasses import asdict, dataclass, replace
 from enum import StrEnum
 
 from bot.crews.brief import Brief, Pair
-from bot.crews.llm.reading import answer_of
-from bot.crews.strict_json import MalformedJson, noun_of
+from bot.crews.llm.reading import parse_model_answer
+from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.vocabulary import FactId
 
-REASON_LENGTH = 300
-"""Maximum length of the reason for one refusal, in code points; the rest is cut off."""
+MAX_REASON_LENGTH = 300
+"""The maximum length of the reviewer's reason for one rejection, in code points. The rest is cut off."""
 
 
 class Part(StrEnum):
-    """What the two agents do, in this order."""
+    """The roles of the two agents of a matching crew, in the order in which they work."""
 
     MATCHING = "matching"
     REVIEW = "review"
@@ -27,7 +27,7 @@ class Part(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Match:
-    """``work`` implements this item of the theory."""
+    """The matcher's claim that the linked ``work`` implements the plan's item ``theory``."""
 
     theory: FactId
     work: tuple[FactId, ...]
@@ -35,19 +35,20 @@ class Match:
 
 @dataclass(frozen=True, slots=True)
 class Matching:
-    """The matcher's answer."""
+    """The matcher's answer, which lists the work that it found for each item of the plan."""
 
     pairs: tuple[Match, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class PairReview:
-    """The verdict on the work that was matched with one item. ``why``: what is wrong, for the matcher; may be empty."""
+    """The reviewer's verdict on the work that was matched with one item of the plan."""
 
     theory: FactId
     right: tuple[FactId, ...] = ()
     wrong: tuple[FactId, ...] = ()
     why: str = ""
+    """The explanation for the matcher of what is wrong. It may be empty."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,42 +58,53 @@ class Review:
     pairs: tuple[PairReview, ...]
 
 
-def matched(answer: str) -> frozenset[Pair]:
-    """The pairs of a matcher's answer. Raises :class:`MalformedJson`."""
+def parse_matched_pairs(answer: str) -> frozenset[Pair]:
+    """Return the pairs in a matcher's answer. Raises :class:`MalformedJson`."""
     return frozenset(
-        Pair(one.theory, work) for one in noun_of(Matching, answer).pairs for work in one.work
+        Pair(item_match.theory, work)
+        for item_match in parse_dataclass(Matching, answer).pairs
+        for work in item_match.work
     )
 
 
-def judged(answer: str) -> tuple[frozenset[Pair], frozenset[Pair]]:
-    """The pairs of a reviewer's answer: those that are right, and those that are wrong.
-    Raises :class:`MalformedJson`."""
-    verdicts = noun_of(Review, answer).pairs
-    right = frozenset(Pair(one.theory, work) for one in verdicts for work in one.right)
-    wrong = frozenset(Pair(one.theory, work) for one in verdicts for work in one.wrong)
+def parse_reviewed_pairs(answer: str) -> tuple[frozenset[Pair], frozenset[Pair]]:
+    """Return the pairs that a reviewer's answer accepts, and those that it rejects. Raises :class:`MalformedJson`."""
+    verdicts = parse_dataclass(Review, answer).pairs
+    right = frozenset(Pair(verdict.theory, work) for verdict in verdicts for work in verdict.right)
+    wrong = frozenset(Pair(verdict.theory, work) for verdict in verdicts for work in verdict.wrong)
     return right, wrong
 
 
-def checked(part: Part, text: str, brief: Brief, before: str | None) -> str:
-    """The answer in ``text``, in its normal form. Raises :class:`MalformedJson` with what the model has to correct.
+def normalize_answer(role: Part, text: str, brief: Brief, previous_answer: str | None) -> str:
+    """Validate the model's answer in ``text``, and return it as JSON in its normal form.
 
-    ``before``: the last answer, which a review is about. Text around the JSON is removed, and so are pairs that the
-    plan itself names, since they are known already.
+    ``previous_answer`` is the answer that a review is about. Text around the JSON is removed, and so are
+    pairs that the plan itself names, since they are known already. Raises :class:`MalformedJson` with what
+    the model has to correct.
     """
-    if part is Part.MATCHING:
-        found = answer_of(Matching, text)
-        _known(matched(spelt(found)), brief)
-        named = {item.id: item.refers for item in brief.theory}
+    if role is Part.MATCHING:
+        matching = parse_model_answer(Matching, text)
+        _require_known_facts(parse_matched_pairs(serialize_answer(matching)), brief)
+        referenced_work = {item.id: item.refers for item in brief.theory}
         pairs = (
-            Match(one.theory, tuple(work for work in one.work if work not in named[one.theory]))
-            for one in found.pairs
+            Match(
+                item_match.theory,
+                tuple(
+                    work
+                    for work in item_match.work
+                    if work not in referenced_work[item_match.theory]
+                ),
+            )
+            for item_match in matching.pairs
         )
-        return spelt(Matching(tuple(pair for pair in pairs if pair.work)))
-    verdicts = answer_of(Review, text).pairs
-    review = spelt(Review(tuple(replace(one, why=one.why[:REASON_LENGTH]) for one in verdicts)))
-    right, wrong = judged(review)
-    asked = matched(before or "")
-    if asked and not asked & (right | wrong):
+        return serialize_answer(Matching(tuple(pair for pair in pairs if pair.work)))
+    verdicts = parse_model_answer(Review, text).pairs
+    review = serialize_answer(
+        Review(tuple(replace(verdict, why=verdict.why[:MAX_REASON_LENGTH]) for verdict in verdicts))
+    )
+    right, wrong = parse_reviewed_pairs(review)
+    pairs_to_review = parse_matched_pairs(previous_answer or "")
+    if pairs_to_review and not pairs_to_review & (right | wrong):
         raise MalformedJson("$.pairs: expected a verdict on each pair of the matcher, found none")
     if right & wrong:
         raise MalformedJson(
@@ -101,32 +113,33 @@ def checked(part: Part, text: str, brief: Brief, before: str | None) -> str:
     return review
 
 
-def spelt(answer: Matching | Review) -> str:
-    """As JSON without ``<`` or ``>``, so that no text in it can end the block that contains it."""
-    written = json.dumps(asdict(answer), ensure_ascii=False, separators=(",", ":"))
-    return written.replace("<", "\\u003c").replace(">", "\\u003e")
+def serialize_answer(answer: Matching | Review) -> str:
+    """Return ``answer`` as JSON with ``<`` and ``>`` escaped, so that no text in it can end its block in a prompt."""
+    text = json.dumps(asdict(answer), ensure_ascii=False, separators=(",", ":"))
+    return text.replace("<", "\\u003c").replace(">", "\\u003e")
 
 
-def answer_block(name: str, answer: str) -> str:
-    """``answer``, as returned by :func:`checked`, for the prompt of the next agent."""
-    return f"<<<ANSWER {name}>>>\n{answer}\n<<<END OF ANSWER>>>"
+def render_answer_block(step_name: str, answer: str) -> str:
+    """Wrap an answer from :func:`normalize_answer` in delimiters, for the prompt of the next agent."""
+    return f"<<<ANSWER {step_name}>>>\n{answer}\n<<<END OF ANSWER>>>"
 
 
-def read_answers(prompt: str) -> dict[str, str]:
-    """The answers in ``prompt``, by the names of their steps; if a name occurs twice, the last one counts."""
-    found = re.findall(
+def extract_answer_blocks(prompt: str) -> dict[str, str]:
+    """Return the answers in ``prompt`` by the names of their steps. If a name occurs twice, the last one counts."""
+    blocks = re.findall(
         r"<<<ANSWER ([a-z0-9-]+)>>>\n([^<>]*)\n<<<END OF ANSWER>>>", prompt, re.ASCII
     )
-    return dict(found)
+    return dict(blocks)
 
 
-def _known(pairs: frozenset[Pair], brief: Brief) -> None:
-    theory = {fact.id for fact in brief.theory}
-    work = {fact.id for fact in brief.work}
+def _require_known_facts(pairs: frozenset[Pair], brief: Brief) -> None:
+    """Raise :class:`MalformedJson` if a pair names an id that ``brief`` does not contain."""
+    theory_ids = {fact.id for fact in brief.theory}
+    work_ids = {fact.id for fact in brief.work}
     for pair in sorted(pairs):
-        if pair.theory not in theory:
+        if pair.theory not in theory_ids:
             raise MalformedJson(
                 f"$.pairs: expected an id of the theory, found {pair.theory[:20]!r}"
             )
-        if pair.work not in work:
+        if pair.work not in work_ids:
             raise MalformedJson(f"$.pairs: expected ids of the work, found {pair.work[:20]!r}")

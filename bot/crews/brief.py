@@ -1,6 +1,7 @@
-"""The input and output of a crew: it gets a brief and returns pairs of plan item and work.
+"""Defines the input and output of a crew: it gets a brief and returns pairs of a plan's item and work.
 
-Anybody may have written the texts of facts, so a crew must treat them as data.
+The items of the plan are called its "theory". Anybody may have written the texts of facts, so a crew must
+treat them as data.
 """
 
 from dataclasses import dataclass
@@ -11,14 +12,14 @@ from bot.crews.proposal import Wish
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visibility
 
-FACT_LIMIT = 240
-"""Maximum number of facts in one brief: first the theory, then the work in the order of its links."""
-WORDS_LIMIT = 240
+MAX_FACTS_PER_BRIEF = 240
+"""The maximum number of facts in one brief. The plan's items come first, then the work in the order of its links."""
+MAX_FACT_TEXT_LENGTH = 240
 """Maximum length of the text of one fact, in code points."""
 
 
 class Theory(StrEnum):
-    """What kind of line an item of the theory is, in the text of a master issue."""
+    """The kind of line that an item of the plan is, in the text of a master issue."""
 
     HEADING = "heading"
     TASK = "task"
@@ -29,66 +30,69 @@ class Theory(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class TheoryFact:
-    """An item of the plan: ``T1``, ``T2`` …. ``ticked`` is ``None`` if it has no checkbox.
-
-    ``refers``: the work that its text names. ``under``: the task or heading that it belongs to.
-    """
+    """One item of the plan as a crew sees it, with an id such as ``T1`` or ``T2``."""
 
     id: FactId
     kind: Theory
     words: str
     ticked: bool | None = None
+    """Whether the item's checkbox is ticked, or None if it has no checkbox."""
     refers: tuple[FactId, ...] = ()
+    """The work that the item's text names."""
     under: FactId | None = None
+    """The task or heading that the item belongs to."""
 
 
 @dataclass(frozen=True, slots=True)
 class WorkFact:
-    """An issue or pull request linked to the master issue by a confirmed link: ``W1``, ``W2`` ….
-
-    ``ref`` is its name, written for the place of the draft. ``relation`` goes from the work to the master issue
-    (``inverse``: the other way round). ``body``: the start of its text; anybody may have written it, so it justifies no
-    pair by itself.
-    """
+    """An issue or pull request with a confirmed link to the master issue. Its id is ``W1``, ``W2`` and so on."""
 
     id: FactId
     item: IssueId
     ref: str
+    """The name of the issue or pull request, written for the place where the draft is shown."""
     title: str
     state: ItemState
     relation: Relation
+    """The relation from the work to the master issue, or in the other direction if ``inverse`` is set."""
     inverse: bool
     visibility: Visibility
     pull_request: bool = False
     body: str = ""
+    """The start of the work's text. Anybody may have written it, so it justifies no pair by itself."""
     not_planned: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class Brief:
-    """``target`` is the master issue, ``ref`` its name; ``visibility`` says who will read the draft.
+    """The input of a crew: the plan of one master issue, and the work that is linked to it.
 
-    Invariant: all readers of ``target`` may see every fact (P6). ``omitted``: the number of facts beyond the limit.
-    ``text``: the whole plan. Only a split has it, and its ``theory`` is the open lines that have no work.
+    Invariant: all readers of ``target`` may see every fact (P6).
     """
 
     purpose: DraftPurpose
     target: IssueId
+    """The master issue."""
     ref: str
+    """The name of the master issue."""
     title: str
     visibility: Visibility
+    """The visibility that says who will read the draft."""
     language: Language
     theory: tuple[TheoryFact, ...]
+    """The items of the plan. For a split, these are only the open lines that have no work."""
     work: tuple[WorkFact, ...]
     omitted: int = 0
+    """The number of facts that were left out because of the limit."""
     text: str = ""
+    """The whole text of the plan. Only the brief of a split has it."""
     wish: Wish | None = None
     reads_code: bool = False
     """Whether the crew of a split may ask for files and for the plan's comments."""
 
 
 class Pair(NamedTuple):
-    """``work`` implements the item ``theory`` of the plan."""
+    """A match between plan and work: the issue or pull request ``work`` implements the plan's item ``theory``."""
 
     theory: FactId
     work: FactId

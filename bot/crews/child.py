@@ -1,6 +1,7 @@
-"""The process of one run: it takes the steps that are due, reports each one, and ends. It is never reused.
+"""Runs in the process of one crew run: it takes the steps that are due, reports each one, and exits.
 
-The supervisor starts it. It has its own home folder, and knows no secret except the model's key.
+The supervisor starts this process and never reuses it. It has its own home folder, and knows no secret except
+the model's key.
 """
 
 import os
@@ -10,23 +11,23 @@ from functools import partial
 from pathlib import Path
 from typing import Protocol
 
-from bot.crews.course import due, unfinished
-from bot.crews.llm.errors import TooLong, fault_of
-from bot.crews.llm.providers import route
-from bot.crews.model_client import ModelClient, Streaming, one_line
+from bot.crews.course import has_steps_left, list_due_stages
+from bot.crews.llm.errors import PromptTooLong, classify_model_error
+from bot.crews.llm.providers import resolve_model_route
+from bot.crews.model_client import ModelClient, StreamingMode, summarize_error
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Question
-from bot.crews.run_budget import Exhausted, RunBudget
-from bot.crews.settings import Model
+from bot.crews.run_budget import BudgetExhausted, RunBudget
+from bot.crews.settings import ModelSettings
 from bot.crews.split import course as split
-from bot.crews.wire import Start, Stopped, read_model, read_order, run_line
+from bot.crews.wire import Start, Stopped, decode_model_settings, decode_order, encode_run_message
 from bot.record.draft import CrewFault, ModelUsage
 from bot.system.own_process import isolate_forked_process
 from bot.system.places import create_home_folder
 
 
 class Channel(Protocol):
-    """One end of a pipe of multiprocessing, whose class differs between systems."""
+    """One end of a ``multiprocessing`` pipe, whose concrete class differs between operating systems."""
 
     def send_bytes(self, line: bytes, /) -> None: ...
     def recv_bytes(self, limit: int | None = None, /) -> bytes: ...
@@ -34,72 +35,93 @@ class Channel(Protocol):
     def close(self) -> None: ...
 
 
-def live(order: bytes, model: bytes, home: Path, channel: Channel, parent: int) -> None:
-    """Run the job in the bot's ``order`` to its end, and write lines to ``channel``. Never returns."""
+def run_job_and_exit(
+    order_bytes: bytes, model_bytes: bytes, home_folder: Path, channel: Channel, parent_pid: int
+) -> None:
+    """Run the job in the bot's start order to its end, report to ``channel``, and exit the process. Never returns."""
     status = 1
     try:
-        isolate_forked_process(parent, channel.fileno())
-        os.environ.update(create_home_folder(home), CREWAI_STORAGE_DIR=str(home))
-        os.chdir(home)
-        tempfile.tempdir = str(home)
-        start = read_order(order)
+        isolate_forked_process(parent_pid, channel.fileno())
+        os.environ.update(create_home_folder(home_folder), CREWAI_STORAGE_DIR=str(home_folder))
+        os.chdir(home_folder)
+        tempfile.tempdir = str(home_folder)
+        start = decode_order(order_bytes)
         assert isinstance(start, Start)
-        channel.send_bytes(run_line(_worked(start.job, read_model(model), channel)))
+        channel.send_bytes(
+            encode_run_message(_run_job(start.job, decode_model_settings(model_bytes), channel))
+        )
         status = 0
     finally:
         os._exit(status)
 
 
-def _ask(channel: Channel, message: ModelUsage | Question) -> str:
-    """Return when the bot has stored the cost, or answered the question."""
-    channel.send_bytes(run_line(message))
+def _send_and_wait_for_reply(channel: Channel, message: ModelUsage | Question) -> str:
+    """Send a cost or a question to the bot, and return its reply once it has stored the cost or answered."""
+    channel.send_bytes(encode_run_message(message))
     return channel.recv_bytes().decode().rstrip("\n")
 
 
-def _book(channel: Channel, spent: ModelUsage) -> None:
-    _ask(channel, spent)
+def _book_cost(channel: Channel, spent: ModelUsage) -> None:
+    _send_and_wait_for_reply(channel, spent)
 
 
-def _fault(cause: Exception, *, of_call: bool) -> CrewFault:
-    if isinstance(cause, Exhausted):
+def _classify_failure(cause: Exception, *, is_model_failure: bool) -> CrewFault:
+    if isinstance(cause, BudgetExhausted):
         return CrewFault.UNPAID
-    return fault_of(cause) if of_call or isinstance(cause, TooLong) else CrewFault.UNANSWERED
+    return (
+        classify_model_error(cause)
+        if is_model_failure or isinstance(cause, PromptTooLong)
+        else CrewFault.UNANSWERED
+    )
 
 
-def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
+def _run_job(job: Job, model: ModelSettings, channel: Channel) -> Stopped:
+    """Take the remaining steps of ``job``, and return the final message, which says why the run stopped if it
+    failed.
+    """
     from bot.crews import crewai_runner  # noqa: PLC0415 the supervisor imports this file without CrewAI
     from bot.crews.split import flow  # noqa: PLC0415
 
     budget = RunBudget(job.allowance, model.price)
     client = ModelClient(model, budget, lambda: time.monotonic_ns() // 1_000_000, time.sleep)
-    client.book = partial(_book, channel)
-    if not route(model).compatible:
-        client.streaming = Streaming.OFF
+    client.book = partial(_book_cost, channel)
+    if not resolve_model_route(model).is_openai_compatible:
+        client.streaming = StreamingMode.OFF
     done = list(job.done)
 
-    def stepped(step: Step) -> None:
+    def report_step(step: Step) -> None:
         done.append(step)
-        channel.send_bytes(run_line(step))
+        channel.send_bytes(encode_run_message(step))
 
-    while unfinished(done, job.brief):
+    while has_steps_left(done, job.brief):
         try:
             if job.brief.text:
-                flow.work(job.brief, tuple(done), client, stepped, partial(_ask, channel))
+                flow.run_split_steps(
+                    job.brief,
+                    tuple(done),
+                    client,
+                    report_step,
+                    partial(_send_and_wait_for_reply, channel),
+                )
             else:
-                crewai_runner.work(job.brief, tuple(done), client, stepped)
+                crewai_runner.run_matching_steps(job.brief, tuple(done), client, report_step)
         except Exception as error:  # noqa: BLE001 CrewAI and providers raise errors of any type
             if client.spent.calls:  # No finished step will report what these calls really cost.
                 client.book(client.spent)
             cause = client.failure or error
-            fault = _fault(cause, of_call=client.failure is not None)
-            step = split.due(done) if job.brief.text else due(done)[0].name
+            fault = _classify_failure(cause, is_model_failure=client.failure is not None)
+            step = split.find_next_role(done) if job.brief.text else list_due_stages(done)[0].name
             return Stopped(f"{step}: {_describe_cause(cause, fault, model)}", fault)
     return Stopped()
 
 
-def _describe_cause(cause: Exception, fault: CrewFault, model: Model) -> str:
+def _describe_cause(cause: Exception, fault: CrewFault, model: ModelSettings) -> str:
     from bot.system.network.libraries import explain_library_failure  # noqa: PLC0415 slow to import
 
     is_unreachable = fault in (CrewFault.UNREACHABLE, CrewFault.TIMEOUT)
-    explanation = explain_library_failure(cause, route(model).address) if is_unreachable else None
-    return explanation or one_line(cause, model)
+    explanation = (
+        explain_library_failure(cause, resolve_model_route(model).address)
+        if is_unreachable
+        else None
+    )
+    return explanation or summarize_error(cause, model)

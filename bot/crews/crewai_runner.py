@@ -15,42 +15,49 @@ import yaml
 from crewai import Agent, Task
 from crewai.tasks import TaskOutput
 
-from bot.crews.answers import Matching, Part, Review, answer_block, checked
+from bot.crews.answers import Matching, Part, Review, normalize_answer, render_answer_block
 from bot.crews.brief import Brief
-from bot.crews.course import Stage, due
-from bot.crews.llm.errors import TooLong
-from bot.crews.llm.providers import route
-from bot.crews.metered import metered
+from bot.crews.course import Stage, list_due_stages
+from bot.crews.llm.errors import PromptTooLong
+from bot.crews.llm.providers import resolve_model_route
+from bot.crews.metered import build_metered_llm
 from bot.crews.model_client import ModelClient
-from bot.crews.parts import divided, joined, narrowed
+from bot.crews.parts import divide_brief, merge_answers, narrow_answer
 from bot.crews.port import Step
-from bot.crews.prompt_data import data_block
-from bot.crews.run_budget import Exhausted
-from bot.crews.settings import Model
+from bot.crews.prompt_data import render_data_block
+from bot.crews.run_budget import BudgetExhausted
+from bot.crews.settings import ModelSettings
 from bot.crews.strict_json import MalformedJson
 
-_WORDS = Path(__file__).parent / "prompts"
-_AGENTS: dict[str, dict[str, str]] = yaml.safe_load((_WORDS / "agents.yaml").read_text("utf-8"))
-_TASKS: dict[str, dict[str, str]] = yaml.safe_load((_WORDS / "tasks.yaml").read_text("utf-8"))
+_PROMPTS_FOLDER = Path(__file__).parent / "prompts"
+_AGENTS: dict[str, dict[str, str]] = yaml.safe_load(
+    (_PROMPTS_FOLDER / "agents.yaml").read_text("utf-8")
+)
+_TASKS: dict[str, dict[str, str]] = yaml.safe_load(
+    (_PROMPTS_FOLDER / "tasks.yaml").read_text("utf-8")
+)
 
-REPAIRS = 2
+MAX_ANSWER_RETRIES = 2
 """How often an agent may correct an invalid answer."""
-FRAME = 350
-"""Tokens of a prompt beside its task's description: the agent, the example, and CrewAI's own sentences."""
+PROMPT_OVERHEAD_TOKENS = 350
+"""The tokens that a prompt needs besides its task's description: the agent, the example, and CrewAI's own sentences."""
 
 
-def preload(model: Model) -> None:
-    """Import what a run needs, so that runs start faster. If a provider is not installed, its run reports that."""
-    provider = route(model).provider
-    _imports("crewai.skills.tool")
+def preload_modules(model: ModelSettings) -> None:
+    """Import the modules that a crew run needs, so that runs start faster.
+
+    If a provider is not installed, the run that needs it reports that.
+    """
+    provider = resolve_model_route(model).provider
+    _try_import("crewai.skills.tool")
     if not model.replay:
-        _imports("httpcore")
-        if provider == "openai" or not _imports(f"crewai.llms.providers.{provider}.completion"):
-            _imports("crewai.llms.providers.openai.completion")
-            _imports("openai.resources")
+        _try_import("httpcore")
+        if provider == "openai" or not _try_import(f"crewai.llms.providers.{provider}.completion"):
+            _try_import("crewai.llms.providers.openai.completion")
+            _try_import("openai.resources")
 
 
-def _imports(module: str) -> bool:
+def _try_import(module: str) -> bool:
     try:
         importlib.import_module(module)
     except ImportError:
@@ -58,76 +65,104 @@ def _imports(module: str) -> bool:
     return True
 
 
-def work(
-    brief: Brief, done: Sequence[Step], client: ModelClient, stepped: Callable[[Step], None]
+def run_matching_steps(
+    brief: Brief, done: Sequence[Step], client: ModelClient, on_step: Callable[[Step], None]
 ) -> None:
-    """Take the steps that are due after ``done``, and call ``stepped`` with each. Raises whatever CrewAI does."""
+    """Take the steps that are due after ``done``, and call ``on_step`` with each. Raises whatever CrewAI does."""
     steps = list(done)
-    while stages := due(steps):
-        answer = _Step(stages[0], steps[-1] if steps else None, client).answer(brief)
-        steps.append(Step(stages[0].name, answer, client.step()))
-        stepped(steps[-1])
+    while stages := list_due_stages(steps):
+        answer = _AgentStep(stages[0], steps[-1] if steps else None, client).get_answer(brief)
+        steps.append(Step(stages[0].name, answer, client.take_step_cost()))
+        on_step(steps[-1])
 
 
 @dataclass(frozen=True, slots=True)
-class _Step:
-    """An agent's step, after the other agent's step ``before``."""
+class _AgentStep:
+    """Carries out one step of the matcher or the reviewer."""
 
     stage: Stage
     before: Step | None
+    """The other agent's preceding step, or None if this is the first step."""
     client: ModelClient
 
-    def answer(self, brief: Brief) -> str:
-        """If the server finds a part too long after all, it is divided again."""
+    def get_answer(self, brief: Brief) -> str:
+        """Ask the agent about ``brief``, in chunks that fit the model's context, and return the merged answer.
+
+        If the server finds a chunk too long after all, that chunk is divided again.
+        """
         answers = list[str]()
-        waiting = self._parts(brief)
-        while waiting:
-            left = self.client.budget.left.calls
-            if len(waiting) > max(1, left):
+        pending_chunks = self._divide_into_chunks(brief)
+        while pending_chunks:
+            calls_left = self.client.budget.remaining.calls
+            if len(pending_chunks) > max(1, calls_left):
                 self.client.failure = None
-                raise Exhausted(
-                    f"the plan fits the model's context only in {len(waiting)} parts, and the budget has {left} calls "
+                raise BudgetExhausted(
+                    f"the plan fits the model's context only in {len(pending_chunks)} parts, and the budget has {calls_left} calls "
                     "left: raise ECOS_LLM_CONTEXT or ECOS_LLM_RUN_BUDGET"
                 )
-            part = waiting.pop(0)
+            chunk = pending_chunks.pop(0)
             try:
-                answers.append(narrowed(self.stage.part, self._asked(part), part))
+                answers.append(narrow_answer(self.stage.part, self._run_agent(chunk), chunk))
             except Exception:
-                smaller = self._parts(part, too_long=part)
-                if not isinstance(self.client.failure, TooLong) or smaller == [part]:
+                smaller_chunks = self._divide_into_chunks(chunk, too_long=chunk)
+                if not isinstance(self.client.failure, PromptTooLong) or smaller_chunks == [chunk]:
                     raise
-                waiting = [*smaller, *(one for rest in waiting for one in self._parts(rest))]
-        return joined(self.stage.part, answers, brief)
+                pending_chunks = [
+                    *smaller_chunks,
+                    *(
+                        smaller_chunk
+                        for pending_chunk in pending_chunks
+                        for smaller_chunk in self._divide_into_chunks(pending_chunk)
+                    ),
+                ]
+        return merge_answers(self.stage.part, answers, brief)
 
-    def _parts(self, brief: Brief, too_long: Brief | None = None) -> list[Brief]:
-        def fits(part: Brief) -> bool:
-            return part != too_long and self.client.fits(self._description(part), FRAME)
+    def _divide_into_chunks(self, brief: Brief, too_long: Brief | None = None) -> list[Brief]:
+        """Divide ``brief`` into chunks that fit the model's context. ``too_long`` is a chunk that is known
+        not to fit.
+        """
 
-        return divided(brief, self.stage.part, self.before.answer if self.before else None, fits)
+        def fits_context(chunk: Brief) -> bool:
+            return chunk != too_long and self.client.fits_in_context(
+                self._render_task_description(chunk), PROMPT_OVERHEAD_TOKENS
+            )
 
-    def _earlier(self, brief: Brief) -> str | None:
-        other = Part.MATCHING if self.stage.part is Part.REVIEW else Part.REVIEW
-        return narrowed(other, self.before.answer, brief) if self.before else None
+        return divide_brief(
+            brief, self.stage.part, self.before.answer if self.before else None, fits_context
+        )
 
-    def _description(self, brief: Brief) -> str:
-        """It includes the earlier answer, since CrewAI drops a task's context when an answer is refused."""
-        blocks = [_TASKS[self.stage.part]["description"], data_block(brief)]
+    def _narrow_previous_answer(self, brief: Brief) -> str | None:
+        """Return what the other agent's answer says about the facts of ``brief``, or None in the first step."""
+        other_role = Part.MATCHING if self.stage.part is Part.REVIEW else Part.REVIEW
+        return narrow_answer(other_role, self.before.answer, brief) if self.before else None
+
+    def _render_task_description(self, brief: Brief) -> str:
+        """Return the description of the agent's task, with the data of ``brief`` and the previous answer.
+
+        It includes the previous answer because CrewAI drops a task's context when an answer is refused.
+        """
+        blocks = [_TASKS[self.stage.part]["description"], render_data_block(brief)]
         if self.before:
-            blocks.append(answer_block(self.before.name, self._earlier(brief) or ""))
+            blocks.append(
+                render_answer_block(self.before.name, self._narrow_previous_answer(brief) or "")
+            )
         return "\n\n".join(blocks)
 
-    def _asked(self, brief: Brief) -> str:
-        part = self.stage.part
+    def _run_agent(self, brief: Brief) -> str:
+        """Run the agent on one chunk with CrewAI, and return its validated answer."""
+        role = self.stage.part
 
-        def guard(output: TaskOutput) -> tuple[bool, Any]:
+        def validate_output(output: TaskOutput) -> tuple[bool, Any]:
             try:
-                return True, checked(part, output.raw, brief, self._earlier(brief))
+                return True, normalize_answer(
+                    role, output.raw, brief, self._narrow_previous_answer(brief)
+                )
             except MalformedJson as error:
                 return False, str(error)
 
         agent = Agent(
-            **_AGENTS[part],
-            llm=metered(self.client, Matching if part is Part.MATCHING else Review),
+            **_AGENTS[role],
+            llm=build_metered_llm(self.client, Matching if role is Part.MATCHING else Review),
             max_iter=2,
             max_retry_limit=0,
             allow_delegation=False,
@@ -136,10 +171,10 @@ class _Step:
         )
         task = Task(
             name=self.stage.name,
-            description=self._description(brief),
-            expected_output=_TASKS[part]["expected_output"],
+            description=self._render_task_description(brief),
+            expected_output=_TASKS[role]["expected_output"],
             agent=agent,
-            guardrail=guard,
-            guardrail_max_retries=REPAIRS,
+            guardrail=validate_output,
+            guardrail_max_retries=MAX_ANSWER_RETRIES,
         )
         return str(task.execute_sync().raw)

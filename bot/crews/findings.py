@@ -1,4 +1,4 @@
-"""Compares plan and work, given a brief and the pairs that were found in it. Pure functions."""
+"""Compares a plan with its work, given a brief and the pairs that were found in it. All functions are pure."""
 
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
@@ -9,7 +9,7 @@ from bot.vocabulary import ItemState
 
 
 class Finding(StrEnum):
-    """The result for an item of the plan, from its checkbox and the work that was found for it."""
+    """The verdict on an item of the plan, based on its checkbox and the work that was found for it."""
 
     DONE = "done"
     """All of the work is closed."""
@@ -18,70 +18,89 @@ class Finding(StrEnum):
     MISSING = "missing"
     """No work was identified, whatever the box says."""
     CONTRADICTION = "contradiction"
-    """Ticked though work is open or all was dropped, or not ticked though all of the work is closed."""
+    """The item is ticked though work is open or all was dropped, or is not ticked though all of the work is closed."""
     DOUBT = "doubt"
-    """The same, but only if work that has similar words is really the item's."""
+    """The item is a contradiction only if the work that has similar words really belongs to it."""
     UNPLANNED = "unplanned"
     """Linked work for which no item of the plan was found."""
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """``works``: everything found for ``item``. If ``item`` is None, one piece of work that matches no item."""
+    """The finding for one item of the plan, or for one piece of work that matches no item."""
 
     finding: Finding
     item: TheoryFact | None
+    """The item of the plan, or None for unplanned work."""
     works: tuple[WorkFact, ...]
+    """All work that was found for ``item``. If ``item`` is None, this is the one piece of unplanned work."""
 
 
-def counts(work: WorkFact) -> bool:
-    """False for what was dropped, since it implements nothing."""
+def counts_as_work(work: WorkFact) -> bool:
+    """Return False if ``work`` was dropped (not planned, or closed without a merge), since it then implements
+    nothing.
+    """
     return not (work.not_planned or (work.pull_request and work.state is ItemState.CLOSED))
 
 
-def findings(brief: Brief, pairs: Iterable[Pair], *, guessed: bool = False) -> tuple[Found, ...]:
-    """One result for each item that plans something, in the plan's order, then the work that matches no item.
+def compute_findings(
+    brief: Brief, pairs: Iterable[Pair], *, guessed: bool = False
+) -> tuple[Found, ...]:
+    """Return a finding for each item that plans something, in the plan's order, then for the work that matches no item.
 
-    Work that an item names always belongs to it; ``pairs`` adds more. ``guessed``: they come from comparing words.
+    Work that an item names always belongs to it, and ``pairs`` adds more. Set ``guessed`` if the pairs come
+    from comparing words.
     """
-    paired = {*pairs, *(Pair(item.id, work) for item in brief.theory for work in item.refers)}
-    matched = {pair.work for pair in paired}
-    others = (work for work in brief.work if work.id not in matched and counts(work))
+    all_pairs = {*pairs, *(Pair(item.id, work) for item in brief.theory for work in item.refers)}
+    matched_work_ids = {pair.work for pair in all_pairs}
+    unplanned_work = (
+        work for work in brief.work if work.id not in matched_work_ids and counts_as_work(work)
+    )
     return (
-        *(_doubted(one) if guessed else one for one in _items(brief, paired)),
-        *(Found(Finding.UNPLANNED, None, (work,)) for work in others),
+        *(
+            _downgrade_unproven_contradiction(item_finding) if guessed else item_finding
+            for item_finding in _evaluate_plan_items(brief, all_pairs)
+        ),
+        *(Found(Finding.UNPLANNED, None, (work,)) for work in unplanned_work),
     )
 
 
-def _items(brief: Brief, pairs: Collection[Pair]) -> Iterator[Found]:
-    lines = {item.id for item in brief.theory if item.kind is Theory.REFERENCE}
-    planned = {pair.work for pair in pairs if pair.theory not in lines}
+def _evaluate_plan_items(brief: Brief, pairs: Collection[Pair]) -> Iterator[Found]:
+    """Yield a finding for each item of the plan that has work or is work to do.
+
+    A plain line that only names other items gets a finding only if some of its work belongs to no task or
+    heading.
+    """
+    reference_ids = {item.id for item in brief.theory if item.kind is Theory.REFERENCE}
+    planned_work_ids = {pair.work for pair in pairs if pair.theory not in reference_ids}
     for item in brief.theory:
         works = tuple(work for work in brief.work if Pair(item.id, work.id) in pairs)
-        unplanned = any(work.id not in planned for work in works)
-        if unplanned or (item.id not in lines and (works or _plans(item, brief))):
-            yield Found(_finding(item, works), item, works)
+        has_unplanned_work = any(work.id not in planned_work_ids for work in works)
+        if has_unplanned_work or (
+            item.id not in reference_ids and (works or _is_planned_work(item, brief))
+        ):
+            yield Found(_classify_item(item, works), item, works)
 
 
-def _doubted(found: Found) -> Found:
-    """Only work that the plan names proves a contradiction."""
-    item = found.item
-    if item is None or found.finding is not Finding.CONTRADICTION:
-        return found
-    named = [work for work in found.works if work.id in item.refers]
-    sure = _finding(item, named) is Finding.CONTRADICTION
-    return found if sure else Found(Finding.DOUBT, item, found.works)
+def _downgrade_unproven_contradiction(item_finding: Found) -> Found:
+    """Turn a contradiction into a doubt, unless the work that the plan itself names proves it."""
+    item = item_finding.item
+    if item is None or item_finding.finding is not Finding.CONTRADICTION:
+        return item_finding
+    named_work = [work for work in item_finding.works if work.id in item.refers]
+    is_proven = _classify_item(item, named_work) is Finding.CONTRADICTION
+    return item_finding if is_proven else Found(Finding.DOUBT, item, item_finding.works)
 
 
-def _plans(item: TheoryFact, brief: Brief) -> bool:
-    """Whether the item is work to do: it has no items below it, and is a task if the plan has tasks."""
+def _is_planned_work(item: TheoryFact, brief: Brief) -> bool:
+    """Return whether ``item`` is work to do: it has no items below it, and is a task if the plan has tasks."""
     if any(other.under == item.id for other in brief.theory):
         return False
-    return item.kind is Theory.TASK or all(one.kind is not Theory.TASK for one in brief.theory)
+    return item.kind is Theory.TASK or all(other.kind is not Theory.TASK for other in brief.theory)
 
 
-def _finding(item: TheoryFact, works: Collection[WorkFact]) -> Finding:
-    states = {work.state for work in works if counts(work)}
+def _classify_item(item: TheoryFact, works: Collection[WorkFact]) -> Finding:
+    states = {work.state for work in works if counts_as_work(work)}
     if not states:
         return Finding.CONTRADICTION if item.ticked and works else Finding.MISSING
     is_open = ItemState.OPEN in states

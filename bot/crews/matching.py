@@ -1,4 +1,4 @@
-"""Matches work with lines of a plan by comparing their words, without a model. Deterministic."""
+"""Matches work with lines of a plan by comparing their words. It uses no model and is deterministic."""
 
 import re
 from collections import defaultdict
@@ -10,76 +10,96 @@ from bot.record.draft import DraftEngine
 from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
 from bot.vocabulary import FactId, ItemState
 
-THRESHOLD = 0.17
-"""The lowest score of a pair."""
-NEAR_BEST = 0.8
-"""Further work for a line needs this share of the line's best score."""
-AGAINST_BOX = 0.5
-"""The lowest score of a pair that shares one word and contradicts the line's box. Most boxes are right."""
+MIN_PAIR_SCORE = 0.17
+"""The lowest similarity score that a pair may have."""
+MIN_SHARE_OF_BEST_SCORE = 0.8
+"""The share of a line's best score that further work needs to be matched with that line."""
+MIN_SCORE_AGAINST_CHECKBOX = 0.5
+"""The lowest score of a pair that shares only one word and contradicts the line's checkbox.
+
+It is high because most checkboxes are right.
+"""
 
 _VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)+")
 
 
-def alike(brief: Brief) -> tuple[Pair, ...]:
-    """The pairs with similar words, in the order of the work.
+def match_by_similar_words(brief: Brief) -> tuple[Pair, ...]:
+    """Return the pairs of a plan's line and work that have similar words, in the order of the work.
 
-    Work gets its best line; of equal ones the first task. It also gets each line whose best work it is, if its
-    title has several of that line's words. Lines that only name items are not compared, nor is work that a task or a
-    heading names.
+    Each piece of work gets its best line, and among equal ones the first task. It also gets each task whose
+    best work it is, if its title has several of that line's words. Lines that only name items are not
+    compared, nor is work that a task or a heading names.
     """
-    candidates = [*_candidates(brief)]
-    tasks = {line.id for line in brief.theory if line.kind is Theory.TASK}
-    best = defaultdict[FactId, float](float)
+    candidates = [*_find_candidate_pairs(brief)]
+    task_ids = {line.id for line in brief.theory if line.kind is Theory.TASK}
+    best_score_by_line = defaultdict[FactId, float](float)
     for pair, score, _ in candidates:
-        best[pair.theory] = max(best[pair.theory], score)
-    first = {pair.work: pair for pair, _, _ in reversed(candidates)}
+        best_score_by_line[pair.theory] = max(best_score_by_line[pair.theory], score)
+    best_pair_by_work = {pair.work: pair for pair, _, _ in reversed(candidates)}
     return tuple(
         pair
-        for pair, score, in_title in candidates
-        if (pair == first[pair.work] and score >= NEAR_BEST * best[pair.theory])
-        or (in_title > 1 and score == best[pair.theory] and pair.theory in tasks)
+        for pair, score, words_in_title in candidates
+        if (
+            pair == best_pair_by_work[pair.work]
+            and score >= MIN_SHARE_OF_BEST_SCORE * best_score_by_line[pair.theory]
+        )
+        or (
+            words_in_title > 1
+            and score == best_score_by_line[pair.theory]
+            and pair.theory in task_ids
+        )
     )
 
 
-def _candidates(brief: Brief) -> Iterator[tuple[Pair, float, int]]:
-    """Each possible pair, its score, and how many of the line's words the title has. Each work's best is first."""
+def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[Pair, float, int]]:
+    """Yield each possible pair, its score, and how many of the line's words the work's title has.
+
+    The best pair of each piece of work comes first.
+    """
     lines = [
-        one for kind in (Theory.TASK, Theory.HEADING) for one in brief.theory if one.kind is kind
+        fact for kind in (Theory.TASK, Theory.HEADING) for fact in brief.theory if fact.kind is kind
     ]
-    named = {work for line in lines for work in line.refers}
-    texts: dict[TheoryFact | WorkFact, TermCounts] = {
+    named_work_ids = {work for line in lines for work in line.refers}
+    terms_by_fact: dict[TheoryFact | WorkFact, TermCounts] = {
         line: count_terms(line.words) for line in lines
     }
-    texts |= {work: count_terms(work.title, work.body) for work in brief.work}
-    index = TfidfIndex(texts.items())
+    terms_by_fact |= {work: count_terms(work.title, work.body) for work in brief.work}
+    index = TfidfIndex(terms_by_fact.items())
     for work in brief.work:
-        if work.id in named:
+        if work.id in named_work_ids:
             continue
-        for line, score in index.search(texts[work]):
-            if score < THRESHOLD:
+        for line, score in index.search(terms_by_fact[work]):
+            if score < MIN_PAIR_SCORE:
                 break
-            if isinstance(line, TheoryFact) and not _other_version(line, work):
-                shared = len(texts[line].keys() & texts[work].keys())
-                against = line.ticked is (work.state is ItemState.OPEN)
-                if shared > 1 or not against or score >= AGAINST_BOX:
+            if isinstance(line, TheoryFact) and not _has_different_version(line, work):
+                shared_word_count = len(terms_by_fact[line].keys() & terms_by_fact[work].keys())
+                contradicts_checkbox = line.ticked is (work.state is ItemState.OPEN)
+                if (
+                    shared_word_count > 1
+                    or not contradicts_checkbox
+                    or score >= MIN_SCORE_AGAINST_CHECKBOX
+                ):
                     yield (
                         Pair(line.id, work.id),
                         score,
-                        len(texts[line].keys() & count_terms(work.title)),
+                        len(terms_by_fact[line].keys() & count_terms(work.title)),
                     )
 
 
-def _other_version(line: TheoryFact, work: WorkFact) -> bool:
-    """True for ``Upgrade to 3.13`` and ``Upgrade to 3.12``: numbers are no keys."""
-    ours, theirs = ({*_VERSION.findall(text)} for text in (line.words, work.title))
-    return bool(ours and theirs) and ours.isdisjoint(theirs)
+def _has_different_version(line: TheoryFact, work: WorkFact) -> bool:
+    """Return whether the line and the work name different versions, as ``Upgrade to 3.13`` and ``Upgrade to 3.12`` do.
+
+    This needs a check of its own, since numbers are not search terms.
+    """
+    line_versions, work_versions = ({*_VERSION.findall(text)} for text in (line.words, work.title))
+    return bool(line_versions and work_versions) and line_versions.isdisjoint(work_versions)
 
 
 class WordMatcher:
     """Implements :class:`bot.crews.port.Crews` without a process or a model, for when no crew is set up."""
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        return Finished(alike(job.brief), DraftEngine.TEMPLATE)
+        return Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE)
 
     async def close(self) -> None:
         pass

@@ -13,24 +13,29 @@ from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.system.places import get_venv_python
 from bot.system.terminal import WINDOWS, shell_join
 
-LIBRARIES = ("crewai>=1.15.30,<1.16", "scipy>=1.15,<2")
-"""The extra ``crew`` of ``pyproject.toml``. No command may name ``ecos[crew]`` alone: an index has another ecos."""
-TIMEOUT = 30
-"""Seconds for an interpreter to start."""
-_FIND = "import importlib.util, sys; sys.exit(importlib.util.find_spec('crewai') is None)"
+CREW_REQUIREMENTS = ("crewai>=1.15.30,<1.16", "scipy>=1.15,<2")
+"""The requirements of the extra ``crew`` in ``pyproject.toml``.
+
+No install command may name ``ecos[crew]`` alone, since a package index has another project called ecos.
+"""
+INTERPRETER_TIMEOUT_SECONDS = 30
+"""How long the crews' interpreter may take to start."""
+_FIND_CREWAI_SCRIPT = (
+    "import importlib.util, sys; sys.exit(importlib.util.find_spec('crewai') is None)"
+)
 
 
 def check_crewai(settings: CrewSettings | None) -> str | None:
-    """Return a line with the remedy if a model is set and CrewAI is missing. It does not import CrewAI."""
+    """Return a line with the remedy if a model is set and CrewAI is missing, and else None. CrewAI is not imported."""
     if settings is None or settings.model.name == EXTRACTIVE:
         return None
     try:
         subprocess.run(  # noqa: S603 the interpreter that the settings name
-            [settings.python, "-I", "-c", _FIND],
+            [settings.python, "-I", "-c", _FIND_CREWAI_SCRIPT],
             env=dict(settings.environment),
             stdin=subprocess.DEVNULL,
             capture_output=True,
-            timeout=TIMEOUT,
+            timeout=INTERPRETER_TIMEOUT_SECONDS,
             check=True,
         )
     except subprocess.TimeoutExpired:
@@ -42,32 +47,30 @@ def check_crewai(settings: CrewSettings | None) -> str | None:
 
 def explain_missing_crewai(python: Path) -> str:
     """Say in one line how to get CrewAI. ``python`` is the interpreter in which crews were to run."""
-    own = Path(sys.executable)
-    if python in (own, get_venv_python(Path(f"{sys.prefix}-crew"))):
-        return (
-            f"CrewAI is missing: stop ecos, run `{write_install_command(own)}`, and start it again"
-        )
+    own_python = Path(sys.executable)
+    if python in (own_python, get_venv_python(Path(f"{sys.prefix}-crew"))):
+        return f"CrewAI is missing: stop ecos, run `{build_install_command(own_python)}`, and start it again"
     with suppress(OSError):
         if python.is_file():
-            return f"CrewAI is missing in ECOS_CREW_PYTHON: run `{write_install_command(python)}`"
+            return f"CrewAI is missing in ECOS_CREW_PYTHON: run `{build_install_command(python)}`"
     return (
         "CrewAI is missing, and ECOS_CREW_PYTHON names no interpreter: unset it, stop ecos, "
-        f"run `{write_install_command(own)}`, and start it again"
+        f"run `{build_install_command(own_python)}`, and start it again"
     )
 
 
-def write_install_command(python: Path) -> str:
-    """Write the command that adds CrewAI to the environment of ``python``, for the tool that made it."""
+def build_install_command(python: Path) -> str:
+    """Return the command that adds CrewAI to the environment of ``python``, using the tool that created it."""
     folder = python.parent.parent
     if (folder / "pipx_metadata.json").exists():
-        return shell_join(("pipx", "inject", folder.name, *LIBRARIES))
+        return shell_join(("pipx", "inject", folder.name, *CREW_REQUIREMENTS))
     is_own_tool = folder == Path(sys.prefix) and (folder / "uv-receipt.toml").exists()
-    if is_own_tool and (source := _find_source()):
+    if is_own_tool and (source := _find_install_source()):
         version = f"{sys.version_info.major}.{sys.version_info.minor}"
         return shell_join(("uv", "tool", "install", "--python", version, f"ecos[crew] @ {source}"))
     if _is_made_by_uv(folder):  # it has no pip
-        return shell_join(("uv", "pip", "install", "--python", str(python), *LIBRARIES))
-    command = shell_join((str(python), "-m", "pip", "install", *LIBRARIES))
+        return shell_join(("uv", "pip", "install", "--python", str(python), *CREW_REQUIREMENTS))
+    command = shell_join((str(python), "-m", "pip", "install", *CREW_REQUIREMENTS))
     return f"& {command}" if WINDOWS and command.startswith("'") else command
 
 
@@ -79,7 +82,7 @@ def _is_made_by_uv(folder: Path) -> bool:
     return any(line.partition("=")[0].strip() == "uv" for line in lines)
 
 
-def _find_source() -> str | None:
+def _find_install_source() -> str | None:
     """Return the address that ecos was installed from, unless that was a file or folder which is gone."""
     try:
         origin = json.loads(distribution("ecos").read_text("direct_url.json") or "")

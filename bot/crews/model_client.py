@@ -1,7 +1,7 @@
 """Asks a model one question: checks the budget, retries if that may help, and records or replays the answer.
 
-Retries belong here, where the budget counts them; those of providers are off. What a server refuses is left out of the
-run's further requests.
+Retries belong here, where the budget counts them, so the providers' own retries are off. An option that a
+server refuses is left out of the crew run's further requests.
 """
 
 import json
@@ -13,48 +13,57 @@ from pathlib import Path
 from typing import Any
 
 from bot.crews.llm import errors
-from bot.crews.llm.errors import Busy, CallFailed, Refusal, TooLong
-from bot.crews.llm.reading import without_thoughts
-from bot.crews.run_budget import Exhausted, RunBudget
-from bot.crews.settings import Model
-from bot.crews.tape import Answered, Missing, Tape
+from bot.crews.llm.errors import ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart
+from bot.crews.llm.reading import strip_reasoning
+from bot.crews.run_budget import BudgetExhausted, RunBudget
+from bot.crews.settings import ModelSettings
+from bot.crews.tape import AnswerTape, ModelAnswer, RecordingMissing
 from bot.record.draft import ModelUsage
 
-Message = Mapping[str, Any]
-"""``role`` and ``content``, and for tools ``tool_calls`` or ``tool_call_id``."""
+ChatMessage = Mapping[str, Any]
+"""One message of a chat. It has ``role`` and ``content``, and for tools ``tool_calls`` or ``tool_call_id``."""
 
-BYTES_A_TOKEN = 3
-"""Tokenizers make one token of 3 to 5 bytes of English, code or JSON; a lower number reserves more tokens."""
-PAUSE = 0.5
-"""Seconds before the second attempt, unless the server asks for more; doubled before each further one."""
-BOOKED_FOR = 30_000
-"""Milliseconds after which the time of a call that is still being answered is booked again."""
+BYTES_PER_TOKEN = 3
+"""The assumed size of a token, for estimates.
 
-_REASONING = re.compile(
+Tokenizers make one token of 3 to 5 bytes of English, code or JSON. A lower number reserves more tokens.
+"""
+INITIAL_BACKOFF_SECONDS = 0.5
+"""The wait before the second attempt, unless the server asks for more. It doubles before each further attempt."""
+REBOOK_INTERVAL_MS = 30_000
+"""The interval at which the time of a call that is still being answered is booked again."""
+
+_REASONING_MODEL_NAME = re.compile(
     r"(?:.*/)?(?:o[0-9]|gpt-(?:[5-9]|[1-9][0-9](?!-turbo)))[^/]*", re.IGNORECASE
 )
-"""Names of models that accept neither ``temperature`` nor ``max_tokens``."""
-_INVALID = re.compile(r"Task failed guardrail validation .*? Last error: (.*)")
-"""How CrewAI says that an agent did not correct its answer."""
+"""Matches the names of models that accept neither ``temperature`` nor ``max_tokens``."""
+_GUARDRAIL_FAILURE = re.compile(r"Task failed guardrail validation .*? Last error: (.*)")
+"""Matches the error with which CrewAI reports that an agent did not correct its answer."""
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
-    """``tools`` and ``schema`` are in OpenAI's format."""
+class ModelQuestion:
+    """The messages to send to a model, with optional tools and a JSON schema, both in OpenAI's format."""
 
-    messages: Sequence[Message]
+    messages: Sequence[ChatMessage]
     tools: Sequence[Mapping[str, Any]] = ()
     schema: Mapping[str, Any] | None = None
 
     @property
     def prompt(self) -> str:
-        """All that takes room in the context."""
-        said = [(one["role"], one["content"], *one.get("tool_calls", ())) for one in self.messages]
-        return json.dumps([*said, *self.tools])
+        """The messages and tools as one JSON text, which is everything that takes room in the model's context."""
+        contents = [
+            (message["role"], message["content"], *message.get("tool_calls", ()))
+            for message in self.messages
+        ]
+        return json.dumps([*contents, *self.tools])
 
 
-class Streaming(Enum):
-    """How an answer is asked for. Some servers stream, but refuse the option that asks for the usage."""
+class StreamingMode(Enum):
+    """Whether an answer is requested as a stream, and with a report of the tokens used.
+
+    Some servers stream, but refuse the option that asks for the usage.
+    """
 
     WITH_USAGE = auto()
     WITHOUT_USAGE = auto()
@@ -63,93 +72,109 @@ class Streaming(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """One call. ``timeout``: milliseconds of silence. ``strict_parameters``: the server refuses ``max_tokens``.
+    """One call to a model: the question, and the parameters with which it is sent."""
 
-    ``go_on``: to be called while the answer arrives; false once the budget has no more time for it.
-    """
-
-    question: Question
+    question: ModelQuestion
     answer_tokens: int
     timeout: int
+    """How many milliseconds the model may be silent."""
     temperature: int | None
     strict_parameters: bool
-    streaming: Streaming
+    """Whether the server refuses ``max_tokens``."""
+    streaming: StreamingMode
     go_on: Callable[[], bool] = lambda: True
+    """A callback to call while the answer arrives. It returns false once the budget has no more time for the call."""
 
 
-Ask = Callable[[Request], Answered]
-"""A count of tokens is 0 if the provider does not say it."""
+CallModel = Callable[[Request], ModelAnswer]
+"""A function that sends one request to a model. A token count in its answer is 0 if the provider reports none."""
 
 
 class Unanswered(Exception):
-    """There is no answer; ``ModelClient.failure`` says why.
+    """Raised to CrewAI if the model gave no answer. ``ModelClient.failure`` holds the reason.
 
-    The message does not: CrewAI searches it, and asks again where it finds words such as "rate limit".
+    The message leaves the reason out, because CrewAI searches it and asks again if it finds words such as
+    "rate limit".
     """
 
 
-class _Refused(CallFailed):
-    """A refusal that changes the next prompt, so it is recorded like an answer."""
+class _RecordedRefusal(ModelCallFailed):
+    """Raised for a server's refusal that changes the next prompt, and is therefore recorded like an answer."""
 
-    def __init__(self, answered: Answered) -> None:
-        super().__init__(answered.text)
-        self.refusal = Refusal(answered.refused)
+    def __init__(self, model_answer: ModelAnswer) -> None:
+        super().__init__(model_answer.text)
+        self.refusal = RefusedPart(model_answer.refused)
 
 
 @dataclass(slots=True)
 class ModelClient:
-    """Shared by all questions of one run. ``clock``: monotonic milliseconds; ``sleep``: takes seconds."""
+    """Asks a model within a budget, with retries. All questions of one crew run share one client."""
 
-    model: Model
+    model: ModelSettings
     budget: RunBudget
     clock: Callable[[], int]
+    """Returns the monotonic time in milliseconds."""
     sleep: Callable[[float], None]
+    """Waits for the given number of seconds."""
     book: Callable[[ModelUsage], None] = lambda _: None
-    """Called before each call, with ``spent`` and the most that this call can cost; again while it lasts."""
+    """The callback that stores costs in advance.
+
+    It is called before each call to the model, and again while the call lasts, with ``spent`` plus the most
+    that this call can cost.
+    """
     spent: ModelUsage = ModelUsage()
-    """Since the last call of :meth:`step`."""
+    """What has been spent since the last call of :meth:`take_step_cost`."""
     failure: Exception | None = None
-    """Why the last question had no answer; CrewAI's own errors are less clear."""
+    """The reason why the last question had no answer. CrewAI's own errors are less clear."""
     takes_tools: bool = True
-    streaming: Streaming = Streaming.WITH_USAGE
+    streaming: StreamingMode = StreamingMode.WITH_USAGE
     reasons: bool = field(init=False)
-    """The model reasons before it answers: it is asked without a temperature, and may use more tokens and time."""
+    """Whether the model reasons before it answers. It then gets no temperature, and may use more tokens and time."""
     context: int = field(init=False)
-    """In tokens: the setting, or less once the server has refused a prompt."""
+    """The size of the model's context in tokens. It is the setting, or less once the server has refused a prompt."""
     _strict_parameters: bool = field(init=False)
     _takes_schema: bool = field(init=False, default=True)
-    _record: Tape | None = field(init=False)
-    _replay: Tape | None = field(init=False)
+    _record: AnswerTape | None = field(init=False)
+    _replay: AnswerTape | None = field(init=False)
 
     def __post_init__(self) -> None:
-        self.reasons = self._strict_parameters = bool(_REASONING.fullmatch(self.model.name))
+        self.reasons = self._strict_parameters = bool(
+            _REASONING_MODEL_NAME.fullmatch(self.model.name)
+        )
         self.context = self.model.context
-        self._record = Tape(Path(self.model.record)) if self.model.record else None
-        self._replay = Tape(Path(self.model.replay)) if self.model.replay else None
+        self._record = AnswerTape(Path(self.model.record)) if self.model.record else None
+        self._replay = AnswerTape(Path(self.model.replay)) if self.model.replay else None
 
-    def step(self) -> ModelUsage:
+    def take_step_cost(self) -> ModelUsage:
+        """Return what has been spent since the last step, and reset that counter."""
         spent = self.spent
         self.spent = ModelUsage()
         return spent
 
-    def fits(self, text: str, beside: int = 0) -> bool:
-        """Whether a prompt of ``text`` and ``beside`` more tokens leaves room in the context for an answer."""
-        return self._fits(_tokens(json.dumps(text)) + beside)
+    def fits_in_context(self, text: str, extra_tokens: int = 0) -> bool:
+        """Return whether a prompt of ``text`` plus ``extra_tokens`` leaves room in the context for an answer."""
+        return self._has_room_for_answer(_estimate_tokens(json.dumps(text)) + extra_tokens)
 
-    def can_afford(self, prompts: Sequence[str], beside: int = 0) -> bool:
-        """Tell whether the budget covers a call for each of ``prompts``, with ``beside`` more tokens and an answer."""
-        more = beside + self.model.longest_answer(reasons=self.reasons)
-        tokens = sum(_tokens(json.dumps(prompt)) + more for prompt in prompts)
-        return len(prompts) <= self.budget.left.calls and tokens <= self.budget.left.tokens
+    def can_afford(self, prompts: Sequence[str], extra_tokens: int = 0) -> bool:
+        """Return whether the budget covers a call for each of ``prompts``, each with ``extra_tokens`` and an answer."""
+        tokens_per_call = extra_tokens + self.model.get_max_answer_tokens(reasons=self.reasons)
+        tokens = sum(_estimate_tokens(json.dumps(prompt)) + tokens_per_call for prompt in prompts)
+        return (
+            len(prompts) <= self.budget.remaining.calls and tokens <= self.budget.remaining.tokens
+        )
 
-    def _fits(self, tokens: int) -> bool:
-        least = min(self.model.longest_answer(reasons=self.reasons), self.context // 4)
-        return tokens + least <= self.context
+    def _has_room_for_answer(self, prompt_tokens: int) -> bool:
+        min_answer_tokens = min(
+            self.model.get_max_answer_tokens(reasons=self.reasons), self.context // 4
+        )
+        return prompt_tokens + min_answer_tokens <= self.context
 
-    def answer(self, question: Question, ask: Ask) -> Answered:
-        """The model's answer, without its thoughts. Raises :class:`Unanswered`."""
-        outcome = self._tried(question, ask)
-        if isinstance(outcome, Answered):
+    def get_answer(self, question: ModelQuestion, call_model: CallModel) -> ModelAnswer:
+        """Ask ``question``, with retries, and return the model's answer without its reasoning. Raises
+        :class:`Unanswered`.
+        """
+        outcome = self._ask_with_retries(question, call_model)
+        if isinstance(outcome, ModelAnswer):
             self.failure = None
             return outcome
         # Raised here and not in an except block, since CrewAI follows an error to its cause.
@@ -159,173 +184,248 @@ class ModelClient:
             raise Unanswered("the model does not support tools")
         raise Unanswered("the model gave no answer")
 
-    def _tried(self, question: Question, ask: Ask) -> Answered | Exception:
+    def _ask_with_retries(
+        self, question: ModelQuestion, call_model: CallModel
+    ) -> ModelAnswer | Exception:
+        """Ask until a complete answer arrives or no retry can help, and return that answer or the error."""
         attempt = 1
-        tokens = _tokens(question.prompt)
-        while self._fits(tokens):
-            request = self._request(question, tokens)
-            outcome = self._once(request, ask)
-            if isinstance(outcome, Answered):
-                outcome = replace(outcome, text=without_thoughts(outcome.text))
-                if not (flaw := _incomplete(outcome, request)):
+        prompt_tokens = _estimate_tokens(question.prompt)
+        while self._has_room_for_answer(prompt_tokens):
+            request = self._build_request(question, prompt_tokens)
+            outcome = self._ask_once(request, call_model)
+            if isinstance(outcome, ModelAnswer):
+                outcome = replace(outcome, text=strip_reasoning(outcome.text))
+                if not (incomplete_error := _detect_incomplete_answer(outcome, request)):
                     return outcome
-                if self._makes_room(request, outcome, tokens):
+                if self._adapt_to_incomplete_answer(request, outcome, prompt_tokens):
                     continue
-                return flaw
-            if self._adapts(request, outcome, tokens):
+                return incomplete_error
+            if self._adapt_to_refusal(request, outcome, prompt_tokens):
                 continue
-            if attempt == self.model.attempts or not errors.may_pass(outcome):
+            if attempt == self.model.attempts or not errors.is_retryable(outcome):
                 return outcome
-            if late := self._wait(outcome, attempt):
-                return late
+            if wait_error := self._wait_before_retry(outcome, attempt):
+                return wait_error
             attempt += 1
-            if attempt == self.model.attempts and errors.status_of(outcome) == 500:
+            if attempt == self.model.attempts and errors.find_http_status(outcome) == 500:
                 # A gateway may hide why its model failed.
                 self._takes_schema = False
-                self.streaming = Streaming.OFF
-        return TooLong(
-            f"a prompt of about {tokens} tokens leaves no room for an answer in a context of {self.context}: "
+                self.streaming = StreamingMode.OFF
+        return PromptTooLong(
+            f"a prompt of about {prompt_tokens} tokens leaves no room for an answer in a context of {self.context}: "
             "give the model a larger context, and set ECOS_LLM_CONTEXT to it"
         )
 
-    def _request(self, question: Question, tokens: int) -> Request:
-        longest = min(self.model.longest_answer(reasons=self.reasons), self.context - tokens)
+    def _build_request(self, question: ModelQuestion, prompt_tokens: int) -> Request:
+        max_answer_tokens = min(
+            self.model.get_max_answer_tokens(reasons=self.reasons), self.context - prompt_tokens
+        )
         return Request(
             question=question if self._takes_schema else replace(question, schema=None),
-            answer_tokens=longest,
-            timeout=self.budget.longest(self.model.longest_silence(reasons=self.reasons)).millis,
+            answer_tokens=max_answer_tokens,
+            timeout=self.budget.cap_time(
+                self.model.get_max_silence_millis(reasons=self.reasons)
+            ).millis,
             temperature=None if self.reasons else 0,
             strict_parameters=self._strict_parameters,
             streaming=self.streaming,
         )
 
-    def _makes_room(self, request: Request, answered: Answered, tokens: int) -> bool:
-        """After an empty or cut answer: whether another request may get a whole one."""
-        if answered.answer_tokens < request.answer_tokens and request.question.schema:
+    def _adapt_to_incomplete_answer(
+        self, request: Request, model_answer: ModelAnswer, prompt_tokens: int
+    ) -> bool:
+        """Adjust the parameters after an empty or truncated answer, and return whether a retry may get a
+        complete one.
+        """
+        if model_answer.answer_tokens < request.answer_tokens and request.question.schema:
             self._takes_schema = False  # Some servers apply the schema to the model's reasoning.
             return True
         self.reasons = True
-        return self._request(request.question, tokens).answer_tokens > request.answer_tokens
+        return (
+            self._build_request(request.question, prompt_tokens).answer_tokens
+            > request.answer_tokens
+        )
 
-    def _adapts(self, request: Request, error: Exception, tokens: int) -> bool:
-        """Note what the server refused. True if another request for the same question may do."""
-        refusal = error.refusal if isinstance(error, _Refused) else errors.refusal_in(error)
-        if refusal is Refusal.LENGTH:
-            asked = tokens + request.answer_tokens
-            named = errors.context_in(error)
-            self.context = named if named and named < asked else asked // 2
-        elif _refuses_stream(request, error):
-            asks_usage = request.streaming is Streaming.WITH_USAGE
-            self.streaming = Streaming.WITHOUT_USAGE if asks_usage else Streaming.OFF
-        elif refusal is Refusal.PARAMETERS and not self._strict_parameters:
+    def _adapt_to_refusal(self, request: Request, error: Exception, prompt_tokens: int) -> bool:
+        """Adjust the parameters to what the server refused, and return whether a retry of the same question
+        may succeed.
+        """
+        refusal = (
+            error.refusal
+            if isinstance(error, _RecordedRefusal)
+            else errors.detect_refused_part(error)
+        )
+        if refusal is RefusedPart.LENGTH:
+            requested_tokens = prompt_tokens + request.answer_tokens
+            reported_context = errors.extract_context_size(error)
+            self.context = (
+                reported_context
+                if reported_context and reported_context < requested_tokens
+                else requested_tokens // 2
+            )
+        elif _is_streaming_refusal(request, error):
+            asks_usage = request.streaming is StreamingMode.WITH_USAGE
+            self.streaming = StreamingMode.WITHOUT_USAGE if asks_usage else StreamingMode.OFF
+        elif refusal is RefusedPart.PARAMETERS and not self._strict_parameters:
             self.reasons = self._strict_parameters = True
-        elif refusal is Refusal.TOOLS and request.question.tools:
+        elif refusal is RefusedPart.TOOLS and request.question.tools:
             self.takes_tools = False
             return False
-        elif request.question.schema and (refusal or errors.status_of(error) in (400, 422)):
+        elif request.question.schema and (refusal or errors.find_http_status(error) in (400, 422)):
             self._takes_schema = False
-        elif request.streaming is not Streaming.OFF and errors.status_of(error) in (400, 422, 501):
-            self.streaming = Streaming.OFF
+        elif request.streaming is not StreamingMode.OFF and errors.find_http_status(error) in (
+            400,
+            422,
+            501,
+        ):
+            self.streaming = StreamingMode.OFF
         else:
             return False
         return True
 
-    def _wait(self, error: Exception, attempt: int) -> Exception | None:
-        """Waiting counts as time of the model. Returns an error if the budget has less than the server asks for."""
-        asked = errors.retry_after(error)
-        left = self.budget.left.millis
-        if asked and 1000 * asked >= left:
-            return Busy(
-                f"the provider asks to wait {asked:.0f} s, and the budget has {left // 1000} s left"
+    def _wait_before_retry(self, error: Exception, attempt: int) -> Exception | None:
+        """Sleep before the next attempt, and charge that time to the budget.
+
+        If the server asks for a longer wait than the budget has left, this returns an error instead.
+        """
+        requested_seconds = errors.parse_retry_after(error)
+        millis_left = self.budget.remaining.millis
+        if requested_seconds and 1000 * requested_seconds >= millis_left:
+            return ProviderBusy(
+                f"the provider asks to wait {requested_seconds:.0f} s, and the budget has {millis_left // 1000} s left"
             )
         start = self.clock()
-        self.sleep(min(max(asked, PAUSE * 2 ** (attempt - 1)), left / 1000))
-        self.spent += self.budget.settle(ModelUsage(), ModelUsage(millis=self.clock() - start))
+        self.sleep(
+            min(
+                max(requested_seconds, INITIAL_BACKOFF_SECONDS * 2 ** (attempt - 1)),
+                millis_left / 1000,
+            )
+        )
+        self.spent += self.budget.settle_reservation(
+            ModelUsage(), ModelUsage(millis=self.clock() - start)
+        )
         return None
 
-    def _once(self, request: Request, ask: Ask) -> Answered | Exception:
+    def _ask_once(self, request: Request, call_model: CallModel) -> ModelAnswer | Exception:
+        """Make one call to the model within the budget, and return its answer or its error."""
         prompt = request.question.prompt
         try:
-            reserved = self.budget.reserve(_tokens(prompt), request.answer_tokens)
-        except Exhausted as error:
+            reserved = self.budget.reserve(_estimate_tokens(prompt), request.answer_tokens)
+        except BudgetExhausted as error:
             return error
         self.book(self.spent + reserved + ModelUsage(millis=request.timeout))
         start = self.clock()
-        request = replace(request, go_on=self._watch_time(reserved, request.timeout, start))
+        request = replace(request, go_on=self._build_time_check(reserved, request.timeout, start))
         try:
-            answered = self._asked(request, prompt, ask, start)
+            model_answer = self._replay_or_fetch_answer(request, prompt, call_model, start)
         except Exception as error:  # noqa: BLE001 providers raise errors of any type
-            lost = ModelUsage(millis=self.clock() - start)
-            self.budget.settle(ModelUsage(), lost)
-            self.spent += reserved + lost
+            lost_time = ModelUsage(millis=self.clock() - start)
+            self.budget.settle_reservation(ModelUsage(), lost_time)
+            self.spent += reserved + lost_time
             return error
-        used = self.budget.used(answered.prompt_tokens, answered.answer_tokens, answered.millis)
-        self.spent += self.budget.settle(reserved, used)
-        return answered
+        used = self.budget.compute_usage(
+            model_answer.prompt_tokens, model_answer.answer_tokens, model_answer.millis
+        )
+        self.spent += self.budget.settle_reservation(reserved, used)
+        return model_answer
 
-    def _watch_time(self, reserved: ModelUsage, timeout: int, start: int) -> Callable[[], bool]:
-        """Return the ``go_on`` of a call that began at ``start``. It keeps the booked time ahead of the call."""
+    def _build_time_check(
+        self, reserved: ModelUsage, timeout: int, start: int
+    ) -> Callable[[], bool]:
+        """Return the ``go_on`` callback for a call that began at ``start``. It keeps the booked time ahead of
+        the call.
+        """
         booked_at = start
 
-        def go_on() -> bool:
+        def check_time_left() -> bool:
             nonlocal booked_at
             now = self.clock()
-            if now - booked_at >= BOOKED_FOR:
+            if now - booked_at >= REBOOK_INTERVAL_MS:
                 booked_at = now
-                self.book(self.spent + reserved + self.budget.longest(now - start + timeout))
-            return now - start < self.budget.left.millis
+                self.book(self.spent + reserved + self.budget.cap_time(now - start + timeout))
+            return now - start < self.budget.remaining.millis
 
-        return go_on
+        return check_time_left
 
-    def _asked(self, request: Request, prompt: str, ask: Ask, start: int) -> Answered:
+    def _replay_or_fetch_answer(
+        self, request: Request, prompt: str, call_model: CallModel, start: int
+    ) -> ModelAnswer:
+        """Return the recorded answer in replay mode. Otherwise ask the model, and record its answer if
+        recording is on.
+        """
         if self._replay:
-            answered = self._replay.replay(self._replay.name(self.model.name, prompt))
+            model_answer = self._replay.replay(self._replay.allocate_name(self.model.name, prompt))
         else:
-            answered = replace(self._received(request, prompt, ask), millis=self.clock() - start)
+            model_answer = replace(
+                self._fetch_answer(request, prompt, call_model), millis=self.clock() - start
+            )
             if self._record:
-                self._record.record(self._record.name(self.model.name, prompt), answered)
-        if answered.refused:
-            raise _Refused(answered)
-        return answered
+                self._record.record(
+                    self._record.allocate_name(self.model.name, prompt), model_answer
+                )
+        if model_answer.refused:
+            raise _RecordedRefusal(model_answer)
+        return model_answer
 
-    def _received(self, request: Request, prompt: str, ask: Ask) -> Answered:
-        clean = self.model.without_secrets
+    def _fetch_answer(self, request: Request, prompt: str, call_model: CallModel) -> ModelAnswer:
+        """Call the model, and return its answer with secrets removed and missing token counts estimated.
+
+        A refusal of the prompt's length or of tools is returned as an answer, so that it can be recorded.
+        """
+        redact = self.model.redact_secrets
         try:
-            reply = ask(request)
+            reply = call_model(request)
         except Exception as error:
-            refusal = errors.refusal_in(error)
-            refuses_tools = refusal is Refusal.TOOLS and not _refuses_stream(request, error)
-            if refusal is Refusal.LENGTH or (refuses_tools and request.question.tools):
-                return Answered(one_line(error, self.model), refused=str(refusal))
+            refusal = errors.detect_refused_part(error)
+            refuses_tools = refusal is RefusedPart.TOOLS and not _is_streaming_refusal(
+                request, error
+            )
+            if refusal is RefusedPart.LENGTH or (refuses_tools and request.question.tools):
+                return ModelAnswer(summarize_error(error, self.model), refused=str(refusal))
             raise
-        calls = [(clean(call), clean(name), clean(given)) for call, name, given in reply.calls]
-        estimate = min(_tokens(f"{reply.text}{calls}"), request.answer_tokens - 1)
-        tokens = reply.prompt_tokens or _tokens(prompt), reply.answer_tokens or estimate
-        return Answered(clean(reply.text), *tokens, calls=calls)
+        calls = [
+            (redact(call_id), redact(name), redact(arguments))
+            for call_id, name, arguments in reply.calls
+        ]
+        estimate = min(_estimate_tokens(f"{reply.text}{calls}"), request.answer_tokens - 1)
+        tokens = reply.prompt_tokens or _estimate_tokens(prompt), reply.answer_tokens or estimate
+        return ModelAnswer(redact(reply.text), *tokens, calls=calls)
 
 
-def _refuses_stream(request: Request, error: Exception) -> bool:
-    return request.streaming is not Streaming.OFF and errors.blames_stream(error)
+def _is_streaming_refusal(request: Request, error: Exception) -> bool:
+    return request.streaming is not StreamingMode.OFF and errors.is_streaming_refused(error)
 
 
-def _incomplete(answered: Answered, request: Request) -> CallFailed | None:
-    if answered.answer_tokens >= request.answer_tokens:
-        return CallFailed(
+def _detect_incomplete_answer(
+    model_answer: ModelAnswer, request: Request
+) -> ModelCallFailed | None:
+    """Return an error if the answer was cut off or is empty, and None otherwise."""
+    if model_answer.answer_tokens >= request.answer_tokens:
+        return ModelCallFailed(
             f"the answer was cut off after {request.answer_tokens} tokens: "
             "use another model, or raise ECOS_LLM_ANSWER_TOKENS and ECOS_LLM_CONTEXT"
         )
-    return None if answered.text or answered.calls else CallFailed("the answer was empty")
+    return (
+        None if model_answer.text or model_answer.calls else ModelCallFailed("the answer was empty")
+    )
 
 
-def _tokens(text: str) -> int:
-    return len(text.encode()) // BYTES_A_TOKEN
+def _estimate_tokens(text: str) -> int:
+    return len(text.encode()) // BYTES_PER_TOKEN
 
 
-def one_line(error: BaseException, model: Model) -> str:
-    """``Type: message`` on one short line, without the secrets of ``model``."""
-    if isinstance(error, Exhausted | Missing | CallFailed):
+def summarize_error(error: BaseException, model: ModelSettings) -> str:
+    """Describe ``error`` as ``Type: message`` on one short line, without the secrets of ``model``.
+
+    The errors that ecos words itself are returned as they are.
+    """
+    if isinstance(error, BudgetExhausted | RecordingMissing | ModelCallFailed):
         return str(error)
-    words = " ".join(model.without_secrets(str(error)).split())
-    invalid = _INVALID.match(words)
-    line = f"no valid answer: {invalid[1]}" if invalid else f"{type(error).__name__}: {words}"
+    message = " ".join(model.redact_secrets(str(error)).split())
+    guardrail_match = _GUARDRAIL_FAILURE.match(message)
+    line = (
+        f"no valid answer: {guardrail_match[1]}"
+        if guardrail_match
+        else f"{type(error).__name__}: {message}"
+    )
     return line[:300]

@@ -1,80 +1,112 @@
-"""Divides a step whose data do not fit the model's context into parts, and joins the answers. Pure functions.
+"""Divides a brief that does not fit the model's context into chunks, and merges the answers. All functions are pure.
 
-The parts of a matching together contain every combination of a line and a piece of work. A review that does not fit
-gets only the facts of the pairs that it judges.
+The chunks of a matching together contain every combination of a line and a piece of work. A review that does
+not fit gets only the facts of the pairs that it judges.
 """
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
-from bot.crews.answers import Match, Matching, Part, Review, judged, matched, spelt
+from bot.crews.answers import (
+    Match,
+    Matching,
+    Part,
+    Review,
+    parse_matched_pairs,
+    parse_reviewed_pairs,
+    serialize_answer,
+)
 from bot.crews.brief import Brief, Pair
-from bot.crews.strict_json import noun_of
+from bot.crews.strict_json import parse_dataclass
 
 
-def divided(
-    brief: Brief, part: Part, before: str | None, fits: Callable[[Brief], bool]
+def divide_brief(
+    brief: Brief, role: Part, previous_answer: str | None, fits: Callable[[Brief], bool]
 ) -> list[Brief]:
-    """What an agent is asked about, after the answer ``before``. One line with one piece of work is never divided."""
-    if before is not None:
-        pending_pairs = matched(before) if part is Part.REVIEW else judged(before)[1]
-        pairs = _inside(pending_pairs, brief)
+    """Return the chunks of ``brief`` that an agent is asked about after ``previous_answer``.
+
+    The brief is halved until ``fits`` accepts each chunk. One line with one piece of work is never divided.
+    """
+    if previous_answer is not None:
+        pending_pairs = (
+            parse_matched_pairs(previous_answer)
+            if role is Part.REVIEW
+            else parse_reviewed_pairs(previous_answer)[1]
+        )
+        pairs = _filter_pairs_in_brief(pending_pairs, brief)
         if not pairs:
             return []
-        if part is Part.REVIEW and not fits(brief):
-            ids = {fact for pair in pairs for fact in pair}
-            theory = tuple(fact for fact in brief.theory if fact.id in ids)
-            brief = replace(brief, theory=theory, work=tuple(w for w in brief.work if w.id in ids))
-    lines = len(brief.theory)
-    work = len(brief.work)
-    if max(lines, work) <= 1 or fits(brief):
+        if role is Part.REVIEW and not fits(brief):
+            fact_ids = {fact for pair in pairs for fact in pair}
+            theory = tuple(fact for fact in brief.theory if fact.id in fact_ids)
+            brief = replace(
+                brief, theory=theory, work=tuple(fact for fact in brief.work if fact.id in fact_ids)
+            )
+    line_count = len(brief.theory)
+    work_count = len(brief.work)
+    if max(line_count, work_count) <= 1 or fits(brief):
         return [brief]
-    if lines > 1 and (work <= 1 or lines > 2 * work):  # work takes about twice the room of a line
+    if line_count > 1 and (
+        work_count <= 1 or line_count > 2 * work_count
+    ):  # work takes about twice the room of a line
         halves = [
             replace(brief, theory=half)
-            for half in (brief.theory[: lines // 2], brief.theory[lines // 2 :])
+            for half in (brief.theory[: line_count // 2], brief.theory[line_count // 2 :])
         ]
     else:
         halves = [
-            replace(brief, work=half) for half in (brief.work[: work // 2], brief.work[work // 2 :])
+            replace(brief, work=half)
+            for half in (brief.work[: work_count // 2], brief.work[work_count // 2 :])
         ]
-    return [one for half in halves for one in divided(half, part, before, fits)]
+    return [chunk for half in halves for chunk in divide_brief(half, role, previous_answer, fits)]
 
 
-def narrowed(part: Part, answer: str, brief: Brief) -> str:
-    """What ``answer`` says about the facts of ``brief``."""
-    if part is Part.MATCHING:
-        return _matching(_inside(matched(answer), brief), brief)
-    lines = {fact.id for fact in brief.theory}
-    work = {fact.id for fact in brief.work}
+def narrow_answer(role: Part, answer: str, brief: Brief) -> str:
+    """Return ``answer`` reduced to what it says about the facts of ``brief``."""
+    if role is Part.MATCHING:
+        return _serialize_matching(
+            _filter_pairs_in_brief(parse_matched_pairs(answer), brief), brief
+        )
+    line_ids = {fact.id for fact in brief.theory}
+    work_ids = {fact.id for fact in brief.work}
     verdicts = (
         replace(
-            one,
-            right=tuple(fact for fact in one.right if fact in work),
-            wrong=tuple(fact for fact in one.wrong if fact in work),
+            verdict,
+            right=tuple(work_id for work_id in verdict.right if work_id in work_ids),
+            wrong=tuple(work_id for work_id in verdict.wrong if work_id in work_ids),
         )
-        for one in noun_of(Review, answer).pairs
-        if one.theory in lines
+        for verdict in parse_dataclass(Review, answer).pairs
+        if verdict.theory in line_ids
     )
-    return spelt(Review(tuple(one for one in verdicts if one.right or one.wrong)))
+    return serialize_answer(
+        Review(tuple(verdict for verdict in verdicts if verdict.right or verdict.wrong))
+    )
 
 
-def joined(part: Part, answers: Sequence[str], brief: Brief) -> str:
-    """One answer about ``brief`` from those about its parts, each narrowed to its part."""
-    if part is Part.MATCHING:
-        return _matching(frozenset().union(*map(matched, answers)), brief)
-    return spelt(Review(tuple(one for answer in answers for one in noun_of(Review, answer).pairs)))
+def merge_answers(role: Part, answers: Sequence[str], brief: Brief) -> str:
+    """Merge the answers about the chunks of ``brief`` into one. Each must already be narrowed to its chunk."""
+    if role is Part.MATCHING:
+        return _serialize_matching(frozenset().union(*map(parse_matched_pairs, answers)), brief)
+    return serialize_answer(
+        Review(
+            tuple(
+                verdict for answer in answers for verdict in parse_dataclass(Review, answer).pairs
+            )
+        )
+    )
 
 
-def _inside(pairs: Iterable[Pair], brief: Brief) -> frozenset[Pair]:
-    lines = {fact.id for fact in brief.theory}
-    work = {fact.id for fact in brief.work}
-    return frozenset(pair for pair in pairs if pair.theory in lines and pair.work in work)
+def _filter_pairs_in_brief(pairs: Iterable[Pair], brief: Brief) -> frozenset[Pair]:
+    line_ids = {fact.id for fact in brief.theory}
+    work_ids = {fact.id for fact in brief.work}
+    return frozenset(pair for pair in pairs if pair.theory in line_ids and pair.work in work_ids)
 
 
-def _matching(pairs: frozenset[Pair], brief: Brief) -> str:
+def _serialize_matching(pairs: frozenset[Pair], brief: Brief) -> str:
     matches = (
         Match(line.id, tuple(work.id for work in brief.work if (line.id, work.id) in pairs))
         for line in brief.theory
     )
-    return spelt(Matching(tuple(one for one in matches if one.work)))
+    return serialize_answer(
+        Matching(tuple(line_match for line_match in matches if line_match.work))
+    )

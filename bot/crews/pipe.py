@@ -16,28 +16,28 @@ from bot.crews.missing import check_crewai, explain_missing_crewai
 from bot.crews.port import Job
 from bot.crews.settings import CrewSettings
 from bot.crews.wire import (
-    FOREGROUND,
-    LINE_LIMIT,
+    FOREGROUND_OPTION,
+    MAX_LINE_BYTES,
     Broken,
+    CrewRunId,
     Ended,
     Kill,
     Line,
     MalformedLine,
     Ready,
     Reply,
-    Run,
     Start,
-    model_line,
-    order_line,
-    read_news,
+    decode_supervisor_message,
+    encode_model_settings,
+    encode_order,
 )
 from bot.system.child_process import ChildProcess
 from bot.system.places import create_home_folder
 
-GRACE = 60.0
-"""Seconds for the supervisor to end a run that it was told to kill. After that it is killed with all its runs."""
+KILL_GRACE_SECONDS = 60.0
+"""How long the supervisor may take to end a run that it was told to kill. After that it is killed with all its runs."""
 
-SWITCHES = {
+FORCED_ENVIRONMENT = {
     "CREWAI_DISABLE_TELEMETRY": "true",
     "CREWAI_DISABLE_TRACKING": "true",
     "CREWAI_DISABLE_VERSION_CHECK": "true",
@@ -47,149 +47,166 @@ SWITCHES = {
     "PYTHONUTF8": "1",
     "TOKENIZERS_PARALLELISM": "false",
 }
-"""Turns off telemetry and messages of CrewAI and its libraries, whatever else is set."""
+"""The variables that turn off the telemetry and messages of CrewAI and its libraries, whatever else is set."""
 
 
-class Gone(Exception):
-    """The supervisor has ended, or never started. The message is one line for people."""
+class SupervisorGone(Exception):
+    """Raised if the crews' supervisor has ended or never started. The message is one line for people."""
 
 
-class Absent(Gone):
-    """There is no interpreter to start a supervisor with."""
+class SupervisorNotInstalled(SupervisorGone):
+    """Raised if there is no interpreter with CrewAI in which to start a supervisor."""
 
 
-class Pipe:
-    """One supervisor, from its start to its end. Create it within a running loop."""
+class SupervisorConnection:
+    """Starts one supervisor process and talks to it until it ends. Create it within a running event loop."""
 
     def __init__(self, crew_settings: CrewSettings) -> None:
         self._settings = crew_settings
         self._folder = Path(tempfile.mkdtemp(prefix="ecos-crews-"))
-        self._runs: dict[Run, asyncio.Queue[Line | Ended | Gone]] = {}
-        self._last = 0
+        self._queue_by_run: dict[CrewRunId, asyncio.Queue[Line | Ended | SupervisorGone]] = {}
+        self._last_run_number = 0
         self._process: ChildProcess | None = None
         self._ready: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        self._life = asyncio.create_task(self._live())
-        self.gone: Gone | None = None
+        self._lifecycle_task = asyncio.create_task(self._run_supervisor())
+        self.gone: SupervisorGone | None = None
+        """The error that says why the supervisor is gone, or None while it is starting or running."""
 
-    async def ready(self) -> None:
-        """Return when CrewAI is imported. Raises :class:`Gone`, or at once any other error that prevents the start."""
-        await asyncio.wait({self._ready, self._life}, return_when=asyncio.FIRST_COMPLETED)
+    async def wait_until_ready(self) -> None:
+        """Wait until the supervisor has imported CrewAI.
+
+        Raises :class:`SupervisorGone`, or at once any other error that prevents the start.
+        """
+        await asyncio.wait({self._ready, self._lifecycle_task}, return_when=asyncio.FIRST_COMPLETED)
         if not self._ready.done():
-            self._life.result()
+            self._lifecycle_task.result()
         self._ready.result()
 
-    async def begin(self, job: Job) -> Run:
-        """Start ``job`` in its own process. Raises :class:`Gone`."""
+    async def start_run(self, job: Job) -> CrewRunId:
+        """Start ``job`` in its own process, and return the number of its run. Raises :class:`SupervisorGone`."""
         if self.gone:
             raise self.gone
-        self._last += 1
-        run = Run(self._last)
-        self._runs[run] = asyncio.Queue()
-        self._write(order_line(Start(run, job)))
+        self._last_run_number += 1
+        run = CrewRunId(self._last_run_number)
+        self._queue_by_run[run] = asyncio.Queue()
+        self._write(encode_order(Start(run, job)))
         return run
 
-    async def heard(self, run: Run) -> Line | Ended:
-        """The next message about ``run``. Raises :class:`Gone`."""
-        news = await self._runs[run].get()
-        if isinstance(news, Gone):
-            raise news
-        if isinstance(news, Ended):
-            del self._runs[run]
-        return news
+    async def receive_message(self, run: CrewRunId) -> Line | Ended:
+        """Wait for the supervisor's next message about ``run``, and return it. Raises :class:`SupervisorGone`."""
+        message = await self._queue_by_run[run].get()
+        if isinstance(message, SupervisorGone):
+            raise message
+        if isinstance(message, Ended):
+            del self._queue_by_run[run]
+        return message
 
-    def reply(self, run: Run, answer: str = "") -> None:
-        """Let ``run`` go on after a booking or a question."""
-        self._write(order_line(Reply(run, answer)))
+    def send_reply(self, run: CrewRunId, answer: str = "") -> None:
+        """Reply to a booking or a question of ``run``, so that it can continue."""
+        self._write(encode_order(Reply(run, answer)))
 
-    async def bury(self, run: Run) -> None:
-        """Kill ``run`` and return when its process is gone; if that takes too long, kill the supervisor too."""
-        self._write(order_line(Kill(run)))
+    async def kill_run(self, run: CrewRunId) -> None:
+        """Kill ``run`` and wait until its process is gone. If that takes too long, kill the supervisor too."""
+        self._write(encode_order(Kill(run)))
         try:
-            async with asyncio.timeout(GRACE):
-                while run in self._runs and not self.gone:
-                    await self.heard(run)
-        except Gone:
+            async with asyncio.timeout(KILL_GRACE_SECONDS):
+                while run in self._queue_by_run and not self.gone:
+                    await self.receive_message(run)
+        except SupervisorGone:
             pass  # The supervisor's runs have ended with it.
         except TimeoutError:
             await self.close()
 
     async def close(self) -> None:
         """Kill the supervisor and all processes that it started, and delete its folder."""
-        self._die(Gone("the crews were closed"))
-        await self._life
+        self._abort(SupervisorGone("the crews were closed"))
+        await self._lifecycle_task
 
-    async def _live(self) -> None:
+    async def _run_supervisor(self) -> None:
+        """Start the supervisor, pass on its messages until it ends, and then delete its folder."""
         try:
-            self._process = await self._spawned()
+            self._process = await self._spawn_supervisor()
         except OSError as error:
             python = self._settings.python
             is_missing = isinstance(error, FileNotFoundError)
             cannot_start = f"no interpreter for crews at {python}: {error.strerror}"
-            self._die(Absent(explain_missing_crewai(python) if is_missing else cannot_start))
+            self._abort(
+                SupervisorNotInstalled(
+                    explain_missing_crewai(python) if is_missing else cannot_start
+                )
+            )
         else:
             if not self.gone:  # else it was closed during the start
-                self._write(model_line(self._settings.model))
-                why = await self._listen(self._process)
-                self._die(await self._explain_end(why))
+                self._write(encode_model_settings(self._settings.model))
+                reason = await self._dispatch_messages(self._process)
+                self._abort(await self._explain_end(reason))
             await self._process.stop()
         shutil.rmtree(self._folder, ignore_errors=True)
 
-    async def _explain_end(self, why: str) -> Gone:
+    async def _explain_end(self, reason: str) -> SupervisorGone:
         """Return the error for a supervisor that has ended. If it never got ready, CrewAI may be missing."""
         remedy = None
         if not self._ready.done():
             remedy = await asyncio.to_thread(check_crewai, self._settings)
-        return Absent(remedy) if remedy else Gone(why)
+        return SupervisorNotInstalled(remedy) if remedy else SupervisorGone(reason)
 
-    async def _spawned(self) -> ChildProcess:
+    async def _spawn_supervisor(self) -> ChildProcess:
         package = self._folder / "lib/bot"
         for folder in (package, self._folder / "work"):
             folder.mkdir(parents=True)
         # Not a link to the package: Windows lets only administrators make those.
-        real = str(Path(bot.__file__).parent.absolute())
-        (package / "__init__.py").write_text(f"__path__ = [{real!a}]\n", "ascii")
-        home = self._folder / "home"
-        options = () if self._settings.background else (FOREGROUND,)
+        real_package_path = str(Path(bot.__file__).parent.absolute())
+        (package / "__init__.py").write_text(f"__path__ = [{real_package_path!a}]\n", "ascii")
+        home_folder = self._folder / "home"
+        options = () if self._settings.background else (FOREGROUND_OPTION,)
         environment = {
             **dict(self._settings.environment),
-            **SWITCHES,
+            **FORCED_ENVIRONMENT,
             "PYTHONPATH": str(self._folder / "lib"),
-            "CREWAI_STORAGE_DIR": str(home),
-            **create_home_folder(home),
+            "CREWAI_STORAGE_DIR": str(home_folder),
+            **create_home_folder(home_folder),
         }
         command = self._settings.python, "-P", "-m", "bot.crews.supervisor", *options
         return await ChildProcess(
-            command, environment, self._folder / "work", errors=DEVNULL, line_limit=2 * LINE_LIMIT
+            command,
+            environment,
+            self._folder / "work",
+            errors=DEVNULL,
+            line_limit=2 * MAX_LINE_BYTES,
         ).start()
 
     def _write(self, line: bytes) -> None:
         if self._process is not None and not self.gone:
             self._process.write(line)
 
-    async def _listen(self, process: ChildProcess) -> str:
-        """Pass on the supervisor's messages until it ends or sends something invalid; returns the reason."""
-        why = "the crews' supervisor ended"
+    async def _dispatch_messages(self, process: ChildProcess) -> str:
+        """Pass the supervisor's messages to their runs until it ends or sends something invalid, and return
+        the reason.
+        """
+        end_reason = "the crews' supervisor ended"
         try:
             while line := await process.stdout.readline():
-                match read_news(line):
+                match decode_supervisor_message(line):
                     case Ready():
                         if not self._ready.done():
                             self._ready.set_result(None)
                     case Broken(reason):
-                        why = f"no crew can work with {self._settings.python}: {reason}"
-                    case Line() | Ended() as news:
-                        if news.run in self._runs:  # else it has ended already
-                            self._runs[news.run].put_nowait(news)
+                        end_reason = f"no crew can work with {self._settings.python}: {reason}"
+                    case Line() | Ended() as message:
+                        if message.run in self._queue_by_run:  # else it has ended already
+                            self._queue_by_run[message.run].put_nowait(message)
         except MalformedLine as error:
-            why = str(error)
+            end_reason = str(error)
         except ValueError:
-            why = "the crews' supervisor wrote a line that does not end"
-        return why
+            end_reason = "the crews' supervisor wrote a line that does not end"
+        return end_reason
 
-    def _die(self, gone: Gone) -> None:
-        """Tell everything that waits that the supervisor is gone, and kill it."""
-        self.gone = self.gone or gone
-        for queue in self._runs.values():
+    def _abort(self, error: SupervisorGone) -> None:
+        """Fail everything that waits for the supervisor with ``error``, or with an earlier one, and kill the
+        supervisor.
+        """
+        self.gone = self.gone or error
+        for queue in self._queue_by_run.values():
             queue.put_nowait(self.gone)
         if not self._ready.done():
             self._ready.set_exception(self.gone)

@@ -1,4 +1,4 @@
-"""The interface of crews: takes a job, reports its steps, and returns pairs.
+"""Defines the interface of crews, which take a job, report its steps, and return pairs.
 
 Every job returns pairs: if a crew fails, they are found by comparing words, and the result says why.
 """
@@ -15,79 +15,83 @@ from bot.vocabulary import DraftId
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """The answer of one agent. ``name`` is the agent's, with ``-2`` in the second round."""
+    """One finished step of a crew run: an agent's answer and what it cost."""
 
     name: str
+    """The name of the agent, with ``-2`` appended in the second round."""
     answer: str
     spent: ModelUsage = ModelUsage()
 
 
 @dataclass(frozen=True, slots=True)
 class Reservation:
-    """For a job that waits in a queue. ``release`` lets other drafts use its allowance meanwhile.
-
-    ``renew`` returns a new allowance; ``None`` if the brief was erased, or may not be shown any more.
-    """
+    """The callbacks with which a job gives up its share of the budget while it waits in a queue, and gets it back."""
 
     release: Callable[[], object]
+    """Lets other drafts use the job's allowance while the job waits."""
     renew: Callable[[], ModelUsage | None]
+    """Returns a new allowance, or None if the brief was erased or may not be shown any more."""
 
 
-async def _unrecorded(spent: ModelUsage) -> None:
-    """For a run that no budget of a day covers."""
+async def _skip_booking(spent: ModelUsage) -> None:
+    """Do nothing. This is the default of ``Job.book``, for a crew run that no daily budget covers."""
 
 
-async def _unanswered(question: Question) -> str:
-    """For a run whose agents have no tools."""
+async def _answer_null(question: Question) -> str:
+    """Return JSON's null. This is the default of ``Job.ask``, for a crew run whose agents have no tools."""
     return "null"
 
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """``done``: the steps that were taken before, oldest first; they are not repeated.
-
-    ``allowance``: what all further steps of this run may spend together. ``automatic``: nobody waits for it.
-    ``book``: stores what the run has spent since its last step, with the most that its next call can cost. That call is
-    made only after this has returned. ``ask``: answers the tools of a split.
-    """
+    """The request to a crew to work on one draft."""
 
     draft: DraftId
     brief: Brief
     done: tuple[Step, ...] = ()
+    """The steps that were taken before, oldest first. They are not repeated."""
     allowance: ModelUsage = ModelUsage()
+    """What all further steps of this crew run may spend together."""
     automatic: bool = False
+    """Whether the job was started automatically, so that nobody waits for it."""
     reservation: Reservation | None = field(default=None, compare=False, repr=False)
     book: Callable[[ModelUsage], Awaitable[None]] = field(
-        default=_unrecorded, compare=False, repr=False
+        default=_skip_booking, compare=False, repr=False
     )
+    """Stores what the run has spent since its last step, plus the most that its next call to the model can cost.
+
+    That call is made only after this callback has returned.
+    """
     ask: Callable[[Question], Awaitable[str]] = field(
-        default=_unanswered, compare=False, repr=False
+        default=_answer_null, compare=False, repr=False
     )
+    """Answers the questions that the tools of a split ask."""
 
 
 @dataclass(frozen=True, slots=True)
 class Finished:
-    """``fault``: why no crew found the pairs; ``None`` if one did, or if none was needed.
-
-    ``trouble``: what went wrong, in one line for the operator; it may quote texts of anybody. ``proposal``: the
-    planner's last one in a split, not verified; ``None`` if it made none. ``model``: the name of the model that
-    was asked; empty if none was, or if it is not known.
-    """
+    """The result of a crew's job: the pairs or the proposal, and what went wrong if anything did."""
 
     pairs: tuple[Pair, ...]
     engine: DraftEngine
     trouble: str | None = None
+    """What went wrong, in one line for the operator. It may quote texts that anybody wrote."""
     fault: CrewFault | None = None
+    """The reason why no crew found the pairs. It is None if a crew did, or if none was needed."""
     proposal: Proposal | None = None
+    """The planner's last proposal in a split, not yet verified. It is None if the planner made none."""
     model: str = ""
+    """The name of the model that was asked. It is empty if none was, or if the name is not known."""
 
 
 class Crews(Protocol):
-    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        """Draft ``job``; ``stepped`` is called with each new step as soon as it is taken, in order.
+    """The interface of anything that runs the jobs of crews."""
 
-        Errors of a model, a provider or a crew's process are not raised. If the call is cancelled, the run's process is
-        killed.
+    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
+        """Run ``job`` and return its result. ``stepped`` is called with each new step as soon as it is taken, in order.
+
+        Errors of a model, a provider or a crew's process are not raised. If the call is cancelled, the run's
+        process is killed.
         """
         ...
 

@@ -1,6 +1,7 @@
-"""What the crew of a split proposes, and what it asks the bot. Its input is a :class:`bot.crews.brief.Brief`.
+"""Defines what the crew of a split proposes, and what it may ask the bot.
 
-Every text of a proposal is a model's, so it may contain anything until it is verified.
+The crew's input is a :class:`bot.crews.brief.Brief`. A model wrote every text of a proposal, so it may
+contain anything until it is verified.
 """
 
 from dataclasses import dataclass, replace
@@ -8,30 +9,34 @@ from enum import StrEnum
 
 from bot.vocabulary import FactId
 
-MOST_ISSUES = 15
-MOST_DEPENDENCIES = 50
-TITLE_LIMIT = 120
-BODY_LIMIT = 2_000
-QUOTE_LIMIT = 240
-"""Limits of one proposal. Lengths are in code points; the last also applies to the reason for leaving a line out."""
+MAX_PROPOSED_ISSUES = 15
+MAX_PROPOSED_DEPENDENCIES = 50
+MAX_PROPOSED_TITLE_LENGTH = 120
+"""The maximum length of a proposed issue's title, in code points."""
+MAX_PROPOSED_BODY_LENGTH = 2_000
+"""The maximum length of a proposed issue's body, in code points."""
+MAX_QUOTE_LENGTH = 240
+"""The maximum length of a quote from the plan, and of the reason for leaving a line out, in code points."""
 
 
 @dataclass(frozen=True, slots=True)
 class ProposedIssue:
-    """``key`` names it within the proposal. ``repository``: as the readers of the plan would type it.
-
-    ``body``: Markdown, with the acceptance criteria. ``needs``: keys of other proposed issues, and existing items such
-    as ``api#12``. ``quote``: the words of the plan that it serves. ``lines``: the open lines that it covers.
-    """
+    """One new issue that the planner proposes."""
 
     key: str
+    """The name of the issue within the proposal."""
     repository: str
+    """The issue's repository, as the readers of the plan would type it."""
     title: str
     body: str
+    """The issue's text in Markdown, with the acceptance criteria."""
     skills: tuple[str, ...]
     needs: tuple[str, ...]
+    """What the issue depends on: keys of other proposed issues, and existing items such as ``api#12``."""
     quote: str
+    """The words of the plan that the issue serves."""
     lines: tuple[FactId, ...]
+    """The open lines of the plan that the issue covers."""
 
 
 class Verdict(StrEnum):
@@ -46,21 +51,22 @@ class Verdict(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class LeftOut:
-    """A part of the plan for which no issue is proposed. ``why`` is empty if nobody gave a reason.
-
-    ``line``: the id of an open line, or words of the plan's prose. ``files``: those that show that it is done, each
-    as ``repository:path``.
-    """
+    """A part of the plan for which no issue is proposed."""
 
     line: str
+    """The id of an open line, or words from the plan's prose."""
     why: str
+    """The reason for leaving the part out. It is empty if nobody gave one."""
     verdict: Verdict = Verdict.OTHER
     files: tuple[str, ...] = ()
+    """The files that show that the part is done, each as ``repository:path``."""
 
 
 @dataclass(frozen=True, slots=True)
 class ProposedDependency:
-    """The existing issue ``item``, such as ``api#12``, should wait for the existing issues ``needs``."""
+    """A proposal that the existing issue ``item``, such as ``api#12``, should wait for the existing issues
+    ``needs``.
+    """
 
     item: str
     needs: tuple[str, ...]
@@ -69,69 +75,83 @@ class ProposedDependency:
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
-    """``lines_read``: how many of the open lines the planner got, if the plan did not fit its context. ecos sets it."""
+    """The planner's split of a plan: new issues, parts that are left out, and dependencies between existing issues."""
 
     issues: tuple[ProposedIssue, ...]
     left_out: tuple[LeftOut, ...]
     lines_read: int | None = None
+    """How many of the open lines the planner got, if the plan did not fit its context. Ecos sets this, not
+    the model.
+    """
     dependencies: tuple[ProposedDependency, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """What the planner changes in a proposal.
-
-    ``changed``: whole issues, new or under the key that they have. ``removed``: keys of issues, and lines that are
-    no longer left out. ``left_out``: the entries that are new or differ. ``dependencies``: each replaces those of its
-    item.
-    """
+    """The changes that the planner makes to an earlier proposal."""
 
     changed: tuple[ProposedIssue, ...]
+    """Whole issues that are new, or that replace the issue with the same key."""
     removed: tuple[str, ...] = ()
+    """The keys of issues to remove, and the lines that are no longer left out."""
     left_out: tuple[LeftOut, ...] = ()
+    """The left-out parts that are new or have changed."""
     dependencies: tuple[ProposedDependency, ...] = ()
+    """New dependencies, each of which replaces the earlier ones of its item."""
 
 
 def apply_revision(proposal: Proposal, revision: Revision) -> Proposal:
-    """Return the whole proposal after the revision. What needed a removed issue needs what that one needed."""
+    """Return the whole proposal after ``revision``. An issue that needed a removed issue inherits that
+    issue's needs.
+    """
     issues = {issue.key: issue for issue in proposal.issues}
     changed = {issue.key: issue for issue in revision.changed}
     issues.update(changed)
     for key in revision.removed:
         if key in issues and key not in changed:
             removed = issues.pop(key)
-            issues = {name: _bypass(issue, removed) for name, issue in issues.items()}
-    outdated = {*revision.removed, *(entry.line for entry in revision.left_out)}
-    outdated.update(line for issue in revision.changed for line in issue.lines)
-    kept = (entry for entry in proposal.left_out if entry.line not in outdated)
-    replaced = {dependency.item for dependency in revision.dependencies}
-    earlier = (entry for entry in proposal.dependencies if entry.item not in replaced)
-    dependencies = tuple(entry for entry in (*earlier, *revision.dependencies) if entry.needs)
-    return Proposal(tuple(issues.values()), (*kept, *revision.left_out), dependencies=dependencies)
+            issues = {
+                name: _inherit_needs_of_removed(issue, removed) for name, issue in issues.items()
+            }
+    outdated_lines = {*revision.removed, *(entry.line for entry in revision.left_out)}
+    outdated_lines.update(line for issue in revision.changed for line in issue.lines)
+    still_left_out = (entry for entry in proposal.left_out if entry.line not in outdated_lines)
+    replaced_items = {dependency.item for dependency in revision.dependencies}
+    earlier_dependencies = (
+        entry for entry in proposal.dependencies if entry.item not in replaced_items
+    )
+    dependencies = tuple(
+        entry for entry in (*earlier_dependencies, *revision.dependencies) if entry.needs
+    )
+    return Proposal(
+        tuple(issues.values()), (*still_left_out, *revision.left_out), dependencies=dependencies
+    )
 
 
-def _bypass(issue: ProposedIssue, removed: ProposedIssue) -> ProposedIssue:
+def _inherit_needs_of_removed(issue: ProposedIssue, removed: ProposedIssue) -> ProposedIssue:
+    """Return ``issue`` with its dependency on ``removed``, if it has one, replaced by the dependencies of
+    ``removed``.
+    """
     if removed.key not in issue.needs:
         return issue
     needs = dict.fromkeys((*issue.needs, *removed.needs))
-    kept = (name for name in needs if name not in (removed.key, issue.key))
-    return replace(issue, needs=tuple(kept))
+    remaining_needs = (name for name in needs if name not in (removed.key, issue.key))
+    return replace(issue, needs=tuple(remaining_needs))
 
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """What a person wrote after ``/ecos split``.
-
-    ``earlier``: the open proposal with people's edits, if there is one. ``unticked``: the keys that it has unticked.
-    """
+    """The instructions that a person wrote after ``/ecos split``, with the proposal that they refer to."""
 
     words: str
     earlier: Proposal | None
+    """The open proposal with people's edits, if there is one."""
     unticked: tuple[str, ...]
+    """The keys of the issues that are unticked in the open proposal."""
 
 
 class Lookup(StrEnum):
-    """What a crew can ask the bot. The last two are no tools of an agent."""
+    """The kinds of questions that a crew can ask the bot. All but the last two are tools of an agent."""
 
     SEARCH = "search_items"
     ITEM = "read_item"
@@ -145,23 +165,27 @@ class Lookup(StrEnum):
 
 
 CODE_LOOKUPS = (Lookup.FILES, Lookup.CODE, Lookup.FILE)
-"""The tools that need the operator's consent."""
+"""The tools that read a repository's files, which need the operator's consent."""
 
 
 @dataclass(frozen=True, slots=True)
 class FileQuestion:
-    """The arguments of a tool for files. ``path``: a file or a folder; empty for the whole repository."""
+    """The arguments of a tool that lists, searches or reads files."""
 
     repository: str
     path: str
+    """A file or a folder. It is empty for the whole repository."""
     words: str
 
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """``argument``: words to search for, the name of an item or repository, or the room for comments in code points;
-    or else a proposal or a :class:`FileQuestion` as JSON.
-    """
+    """A question that the crew of a split asks the bot: the kind of lookup and its argument."""
 
     lookup: Lookup
     argument: str
+    """The argument of the lookup, whose meaning depends on its kind.
+
+    It is words to search for, the name of an item or repository, the room for comments in code points, or
+    else a proposal or a :class:`FileQuestion` as JSON.
+    """

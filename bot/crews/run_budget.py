@@ -1,6 +1,7 @@
-"""The budget of one run: the maximum cost of a call is reserved before it, and the real cost is booked after it.
+"""Tracks the budget of one crew run: a call's maximum cost is reserved before it, and its real cost booked after it.
 
-It fails closed: a call without an answer stays paid, and no call is made that the budget does not cover.
+The budget fails closed: a call without an answer stays paid, and no call is made that the budget does not
+cover.
 """
 
 from collections.abc import Sequence
@@ -8,63 +9,76 @@ from collections.abc import Sequence
 from bot.crews.settings import UNBOUNDED, Price
 from bot.record.draft import ModelUsage
 
-AMPLE = UNBOUNDED // 2
+NO_LIMIT_THRESHOLD_MICROS = UNBOUNDED // 2
 """If more money than this is left, no limit was set, however much has been spent."""
 
 
-class Exhausted(Exception):
-    """The next call is not made. The message is one line for people."""
+class BudgetExhausted(Exception):
+    """Raised if the budget does not cover the next call, which is then not made. The message is one line for people."""
 
 
 class RunBudget:
+    """Counts the calls, tokens, time and money that one crew run has spent, against its allowance."""
+
     def __init__(self, allowance: ModelUsage, price: Price | None) -> None:
         self._allowance = allowance
         self._price = price
         self.spent = ModelUsage()
 
     def reserve(self, prompt_tokens: int, answer_tokens: int) -> ModelUsage:
-        """The maximum cost of one call; it counts as spent from now on. Raises :class:`Exhausted`."""
-        if self._price is None and self._allowance.micros < AMPLE:
-            raise Exhausted("there is a budget of money, but nobody said what the model costs")
-        asked = self._cost(prompt_tokens, answer_tokens)
-        for what, left, needed in self._left(asked):
+        """Count the maximum cost of one call as spent, and return it. Raises :class:`BudgetExhausted`."""
+        if self._price is None and self._allowance.micros < NO_LIMIT_THRESHOLD_MICROS:
+            raise BudgetExhausted(
+                "there is a budget of money, but nobody said what the model costs"
+            )
+        cost = self._compute_call_cost(prompt_tokens, answer_tokens)
+        for resource, left, needed in self._list_remaining_and_needed(cost):
             if needed > left:
-                raise Exhausted(f"the budget of {what} is used up: {left} left, {needed} needed")
-        self.spent += asked
-        return asked
+                raise BudgetExhausted(
+                    f"the budget of {resource} is used up: {left} left, {needed} needed"
+                )
+        self.spent += cost
+        return cost
 
-    def settle(self, reserved: ModelUsage, used: ModelUsage) -> ModelUsage:
+    def settle_reservation(self, reserved: ModelUsage, used: ModelUsage) -> ModelUsage:
         """Replace what was ``reserved`` for a call by what it ``used``, and return the latter."""
         self.spent = ModelUsage(
-            *(s - r + u for s, r, u in zip(*map(_tuple, (self.spent, reserved, used)), strict=True))
+            *(
+                spent_amount - reserved_amount + used_amount
+                for spent_amount, reserved_amount, used_amount in zip(
+                    *map(_list_amounts, (self.spent, reserved, used)), strict=True
+                )
+            )
         )
         return used
 
     @property
-    def left(self) -> ModelUsage:
+    def remaining(self) -> ModelUsage:
         return self._allowance.subtract(self.spent)
 
-    def longest(self, millis: int) -> ModelUsage:
-        """The time of a call that may take so long, as far as time is left."""
-        return ModelUsage(millis=millis).cap_at(self.left)
+    def cap_time(self, millis: int) -> ModelUsage:
+        """Return ``millis`` as a cost, reduced to the time that is left in the budget."""
+        return ModelUsage(millis=millis).cap_at(self.remaining)
 
-    def used(self, prompt_tokens: int, answer_tokens: int, millis: int) -> ModelUsage:
-        return self._cost(prompt_tokens, answer_tokens) + ModelUsage(millis=millis)
+    def compute_usage(self, prompt_tokens: int, answer_tokens: int, millis: int) -> ModelUsage:
+        """Return the cost of one finished call, including its time."""
+        return self._compute_call_cost(prompt_tokens, answer_tokens) + ModelUsage(millis=millis)
 
-    def _cost(self, prompt_tokens: int, answer_tokens: int) -> ModelUsage:
-        micros = self._price.of(prompt_tokens, answer_tokens) if self._price else 0
+    def _compute_call_cost(self, prompt_tokens: int, answer_tokens: int) -> ModelUsage:
+        micros = self._price.compute_cost(prompt_tokens, answer_tokens) if self._price else 0
         return ModelUsage(1, prompt_tokens + answer_tokens, 0, micros)
 
-    def _left(self, asked: ModelUsage) -> Sequence[tuple[str, int, int]]:
-        left = self._allowance
+    def _list_remaining_and_needed(self, cost: ModelUsage) -> Sequence[tuple[str, int, int]]:
+        """Return for each resource its name, how much of it is left, and how much a call of this ``cost`` needs."""
+        allowance = self._allowance
         spent = self.spent
         return (
-            ("calls", left.calls - spent.calls, asked.calls),
-            ("tokens", left.tokens - spent.tokens, asked.tokens),
-            ("milliseconds", left.millis - spent.millis, 1),
-            ("millionths of a dollar", left.micros - spent.micros, asked.micros),
+            ("calls", allowance.calls - spent.calls, cost.calls),
+            ("tokens", allowance.tokens - spent.tokens, cost.tokens),
+            ("milliseconds", allowance.millis - spent.millis, 1),
+            ("millionths of a dollar", allowance.micros - spent.micros, cost.micros),
         )
 
 
-def _tuple(spent: ModelUsage) -> tuple[int, int, int, int]:
+def _list_amounts(spent: ModelUsage) -> tuple[int, int, int, int]:
     return (spent.calls, spent.tokens, spent.millis, spent.micros)

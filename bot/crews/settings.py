@@ -1,4 +1,4 @@
-"""Settings of crews: the model, its limits and costs, and the processes."""
+"""Defines the settings of crews: the model, its limits and costs, and the processes."""
 
 import re
 from base64 import b64encode
@@ -10,116 +10,135 @@ from bot.record.draft import ModelUsage
 from bot.vocabulary import Duration
 
 EXTRACTIVE = "extractive"
-"""Means no model: no crew runs, and words are compared."""
+"""The model name that stands for no model: no crew runs, and pairs are found by comparing words."""
 UNBOUNDED = 2**53 - 1
-"""Means that an allowance has no limit."""
-RUN = ModelUsage(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
-DAY = ModelUsage(calls=480, tokens=4_000_000, millis=7_200_000, micros=UNBOUNDED)
-"""Default limits for the use of a model: in one run, and in all runs of a day."""
-SPLIT_RUN = ModelUsage(calls=48, tokens=1_000_000, millis=1_800_000, micros=UNBOUNDED)
-"""The default limits of a split that reads code. One that does not gets only the time.
+"""The amount that stands for "no limit" in an allowance."""
+DEFAULT_RUN_BUDGET = ModelUsage(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
+"""The default limits for the use of a model in one crew run."""
+DEFAULT_DAY_BUDGET = ModelUsage(calls=480, tokens=4_000_000, millis=7_200_000, micros=UNBOUNDED)
+"""The default limits for the use of a model in all crew runs of a day."""
+DEFAULT_SPLIT_BUDGET = ModelUsage(calls=48, tokens=1_000_000, millis=1_800_000, micros=UNBOUNDED)
+"""The default limits of a split that reads code. A split that reads no code gets only this time limit.
 
-They have room for a planner that calls twenty tools one by one, each time sending all that it has read, and then
-writes four whole answers at 20 tokens a second.
+The limits have room for a planner that calls twenty tools one by one, each time sending all that it has read,
+and then writes four whole answers at 20 tokens a second.
 """
-HIDDEN = "(removed)"
-"""Replaces a secret in a text."""
-_NO_SECRET = re.compile(r"[a-zA-Z]{0,11}|[0-9]{0,11}|.{0,3}")
-"""Keys that people set for a server that needs none, such as ``none`` or ``test``; they occur in many texts."""
-_LOGIN = re.compile(r"(?<=://)[^\s/@]+(?=@)")
-"""The user name and the password in an address, such as a proxy's."""
+SECRET_PLACEHOLDER = "(removed)"
+"""The text that replaces a secret."""
+_DUMMY_KEY = re.compile(r"[a-zA-Z]{0,11}|[0-9]{0,11}|.{0,3}")
+"""Matches keys that people set for a server that needs none, such as ``none`` or ``test``.
+
+They are not treated as secrets, since they occur in many texts.
+"""
+_URL_CREDENTIALS = re.compile(r"(?<=://)[^\s/@]+(?=@)")
+"""Matches the user name and the password in an address, such as a proxy's."""
 
 
 @dataclass(frozen=True, slots=True)
 class Price:
-    """Millionths of a dollar per million tokens, of the prompt and of the answer."""
+    """The price of a model's prompt tokens and answer tokens, in millionths of a dollar per million tokens."""
 
     prompt: int
     answer: int
 
-    def of(self, prompt_tokens: int, answer_tokens: int) -> int:
-        """In millionths of a dollar, rounded up."""
+    def compute_cost(self, prompt_tokens: int, answer_tokens: int) -> int:
+        """Return the cost of one model call in millionths of a dollar, rounded up."""
         return -(-(prompt_tokens * self.prompt + answer_tokens * self.answer) // 1_000_000)
 
 
 @dataclass(frozen=True, slots=True)
-class Model:
-    """``name``: ``extractive``, or ``provider/name`` as in CrewAI. ``price`` is None if the cost is not known.
-
-    ``base_url`` may contain a user name and a password, which are then sent instead of the key; ``address`` is without
-    them. ``timeout``: the longest silence in a call. ``context``: the most tokens of prompt and answer together.
-    ``answer_tokens``: the maximum length of an answer. ``attempts``: how often a call is tried if it fails for a
-    temporary reason. ``record``: the folder in which every answer is stored; ``replay``: the folder from which all
-    answers are taken. The files in both contain people's texts.
-    """
+class ModelSettings:
+    """The language model that crews use, with its address, key, price and limits."""
 
     name: str = EXTRACTIVE
+    """Either ``extractive``, or ``provider/name`` as in CrewAI."""
     base_url: str | None = field(default=None, repr=False)
+    """The model's address. It may contain a user name and a password, which are then sent instead of the key."""
     key: str | None = field(default=None, repr=False)
     price: Price | None = None
+    """The model's price, or None if it is not known."""
     timeout: Duration = Duration(60_000)
+    """The longest time that the model may be silent in a call."""
     context: int = 128_000
+    """The maximum number of tokens of prompt and answer together."""
     answer_tokens: int = 4_000
+    """The maximum length of an answer."""
     attempts: int = 3
+    """How often a call is tried if it fails for a temporary reason."""
     record: str | None = None
+    """The folder in which every answer is stored. Its files contain people's texts."""
     replay: str | None = None
+    """The folder from which all answers are taken. Its files contain people's texts."""
 
-    def longest_answer(self, *, reasons: bool) -> int:
-        """In tokens. A model that reasons first spends most of them on that."""
+    def get_max_answer_tokens(self, *, reasons: bool) -> int:
+        """Return the maximum length of an answer in tokens.
+
+        A model that reasons gets four times as many, since it spends most of them on reasoning.
+        """
         return 4 * self.answer_tokens if reasons else self.answer_tokens
 
-    def longest_silence(self, *, reasons: bool) -> int:
-        """In milliseconds. Some servers send nothing while their model reasons."""
+    def get_max_silence_millis(self, *, reasons: bool) -> int:
+        """Return how many milliseconds the model may be silent.
+
+        A model that reasons gets twice as long, since some servers send nothing while it does.
+        """
         return 2 * self.timeout if reasons else self.timeout
 
     @property
-    def unpriced(self) -> bool:
-        """Whether a budget in dollars cannot be checked."""
+    def is_unpriced(self) -> bool:
+        """Whether a model is set but its price is not, so that a budget in dollars cannot be checked."""
         return self.name != EXTRACTIVE and self.price is None
 
     @property
-    def address(self) -> str:
+    def url_without_credentials(self) -> str:
+        """The ``base_url`` without its user name and password."""
         parts = urlsplit(self.base_url or "")
         return parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl()
 
-    def without_secrets(self, text: str) -> str:
-        """``text`` without the key and the password, which a provider may quote in errors and answers."""
-        for secret in sorted(self.secrets(), key=len, reverse=True):
-            text = text.replace(secret, HIDDEN)
-        return _LOGIN.sub(HIDDEN, text)
+    def redact_secrets(self, text: str) -> str:
+        """Return ``text`` without the key and the password, which a provider may quote in errors and answers."""
+        for secret in sorted(self.list_secrets(), key=len, reverse=True):
+            text = text.replace(secret, SECRET_PLACEHOLDER)
+        return _URL_CREDENTIALS.sub(SECRET_PLACEHOLDER, text)
 
-    def secrets(self) -> set[str]:
-        """The key and the password, in every form in which they are sent."""
+    def list_secrets(self) -> set[str]:
+        """Return the key and the password, in every form in which they are sent."""
         login = urlsplit(self.base_url or "").netloc.rpartition("@")[0]
         user, _, password = login.partition(":")
-        sent = b64encode(f"{unquote(user)}:{unquote(password)}".encode()).decode()
-        given = {self.key or "", password, unquote(password), sent if login else ""}
-        return {secret for secret in given if not _NO_SECRET.fullmatch(secret)}
+        basic_auth = b64encode(f"{unquote(user)}:{unquote(password)}".encode()).decode()
+        candidates = {self.key or "", password, unquote(password), basic_auth if login else ""}
+        return {secret for secret in candidates if not _DUMMY_KEY.fullmatch(secret)}
 
 
 @dataclass(frozen=True, slots=True)
 class CrewSettings:
-    """``python``: the interpreter that has CrewAI. ``deadline``: of one run. ``start``: time limit to import CrewAI.
-
-    ``run`` and ``day``: limits for the use of the model, in one run and in all runs of a day. The caller keeps track of
-    the day's; what is left of it goes into :attr:`bot.crews.port.Job.allowance`. ``idle``: how long CrewAI stays loaded
-    after the last run: it takes about 190 MB, and seconds to start. ``background``: crews run only on idle cores.
-    ``environment``: the only variables of the bot's environment that crews get.
-    """
+    """The settings for running crews: their interpreter, model, budgets and time limits."""
 
     python: Path
-    model: Model = Model()
-    run: ModelUsage = RUN
-    day: ModelUsage = DAY
+    """The interpreter that has CrewAI."""
+    model: ModelSettings = ModelSettings()
+    run: ModelUsage = DEFAULT_RUN_BUDGET
+    """The limits for the use of the model in one crew run."""
+    day: ModelUsage = DEFAULT_DAY_BUDGET
+    """The limits for the use of the model in all crew runs of a day.
+
+    The caller keeps track of this budget; what is left of it goes into :attr:`bot.crews.port.Job.allowance`.
+    """
     deadline: Duration = Duration(180_000)
+    """The time limit of one crew run."""
     split_run: ModelUsage | None = None
-    """Replaces ``run`` for a split."""
+    """The limits that replace ``run`` for a split."""
     split_deadline: Duration | None = None
-    """Replaces ``deadline`` for a split."""
+    """The time limit that replaces ``deadline`` for a split."""
     start: Duration = Duration(1_800_000)
+    """The time limit for importing CrewAI."""
     at_once: int = 2
+    """How many crews may run at the same time."""
     idle: Duration = Duration(600_000)
+    """How long CrewAI stays loaded after the last run. It takes about 190 MB, and needs seconds to start."""
     background: bool = True
+    """Whether crews run only on idle cores."""
     reads_code: bool = False
     """Whether a split may send code and the plan's comments to the model."""
     environment: tuple[tuple[str, str], ...] = field(default=(), repr=False)
+    """The only variables of the bot's environment that crews get."""

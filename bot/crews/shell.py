@@ -9,163 +9,188 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
-from bot.crews.course import finished, known, taken, unfinished
-from bot.crews.pipe import Absent, Gone, Pipe
+from bot.crews.course import (
+    build_crew_result,
+    has_steps_left,
+    select_resumable_steps,
+    validate_next_step,
+)
+from bot.crews.pipe import SupervisorConnection, SupervisorGone, SupervisorNotInstalled
 from bot.crews.port import Finished, Job, Step
 from bot.crews.proposal import Question
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.crews.strict_json import MalformedJson
-from bot.crews.wire import Ended, Line, MalformedLine, Run, Stopped, read_run
+from bot.crews.wire import CrewRunId, Ended, Line, MalformedLine, Stopped, decode_run_message
 from bot.record.draft import CrewFault, DraftPurpose, ModelUsage
 
 
-class Failed(Exception):
-    """The crew did not finish, or its result is invalid. The message is one line for the operator."""
+class CrewRunFailed(Exception):
+    """Raised if the crew did not finish, or its result is invalid. The message is one line for the operator."""
 
-    def __init__(self, fault: CrewFault, why: str) -> None:
-        super().__init__(why)
+    def __init__(self, fault: CrewFault, message: str) -> None:
+        super().__init__(message)
         self.fault = fault
 
 
 class CrewPool:
-    """Implements :class:`bot.crews.port.Crews`. Nothing is started before the first run."""
+    """Runs each crew's job in a process of its own, a limited number at a time.
+
+    It implements :class:`bot.crews.port.Crews`. Nothing is started before the first run.
+    """
 
     def __init__(self, crew_settings: CrewSettings) -> None:
         self._settings = crew_settings
         self._slots = asyncio.Semaphore(crew_settings.at_once)
-        self._pipe: Pipe | None = None
-        self._at_work = 0
-        self._leaves: asyncio.TimerHandle | None = None
-        self._leaving: asyncio.Task[None] | None = None
+        self._pipe: SupervisorConnection | None = None
+        self._active_run_count = 0
+        self._idle_timer: asyncio.TimerHandle | None = None
+        self._idle_shutdown_task: asyncio.Task[None] | None = None
         self._closed = False
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
         model = self._settings.model
         if model.name == EXTRACTIVE:
-            return finished((), job.brief, None, None)
-        done = list(known(job.done, job.brief))
-        trouble = None
+            return build_crew_result((), job.brief, None, None)
+        done = list(select_resumable_steps(job.done, job.brief))
+        error_message = None
         fault = None
         try:
-            if unfinished(done, job.brief):
+            if has_steps_left(done, job.brief):
                 async with self._slots:
-                    with self._needed():
-                        await self._work(job, done, stepped)
-        except Failed as failed:
-            trouble = str(failed)
-            fault = failed.fault
-        return replace(finished(done, job.brief, trouble, fault), model=model.name)
+                    with self._keep_supervisor_alive():
+                        await self._run_with_deadline(job, done, stepped)
+        except CrewRunFailed as error:
+            error_message = str(error)
+            fault = error.fault
+        return replace(build_crew_result(done, job.brief, error_message, fault), model=model.name)
 
     async def close(self) -> None:
         self._closed = True
-        if self._leaves is not None:
-            self._leaves.cancel()
-        if self._leaving is not None:
-            await self._leaving
+        if self._idle_timer is not None:
+            self._idle_timer.cancel()
+        if self._idle_shutdown_task is not None:
+            await self._idle_shutdown_task
         if self._pipe is not None:
             await self._pipe.close()
 
     @contextmanager
-    def _needed(self) -> Iterator[None]:
-        """Keep the supervisor while this lasts, and for :attr:`CrewSettings.idle` after the last use."""
-        self._at_work += 1
-        if self._leaves is not None:
-            self._leaves.cancel()
+    def _keep_supervisor_alive(self) -> Iterator[None]:
+        """Keep the supervisor running during the ``with`` block, and for :attr:`CrewSettings.idle` after its
+        last use.
+        """
+        self._active_run_count += 1
+        if self._idle_timer is not None:
+            self._idle_timer.cancel()
         try:
             yield
         finally:
-            self._at_work -= 1
-            if not self._at_work and not self._closed:
+            self._active_run_count -= 1
+            if not self._active_run_count and not self._closed:
                 loop = asyncio.get_running_loop()
-                self._leaves = loop.call_later(self._settings.idle / 1000, self._send_home)
+                self._idle_timer = loop.call_later(
+                    self._settings.idle / 1000, self._stop_idle_supervisor
+                )
 
-    def _send_home(self) -> None:
+    def _stop_idle_supervisor(self) -> None:
         pipe = self._pipe
         self._pipe = None
         if pipe is not None:
-            self._leaving = asyncio.create_task(pipe.close())
+            self._idle_shutdown_task = asyncio.create_task(pipe.close())
 
-    async def _work(self, job: Job, done: list[Step], stepped: Callable[[Step], None]) -> None:
-        """Take all steps within the deadline. Raises :class:`Failed`."""
+    async def _run_with_deadline(
+        self, job: Job, done: list[Step], on_step: Callable[[Step], None]
+    ) -> None:
+        """Have the crew take all remaining steps within the deadline. Raises :class:`CrewRunFailed`."""
         deadline = self._settings.deadline
         if job.brief.purpose is DraftPurpose.SPLIT:
             deadline = self._settings.split_deadline or deadline
         try:
-            pipe = await self._supervised()
+            pipe = await self._ensure_supervisor()
             async with asyncio.timeout(deadline / 1000):
-                await self._follow(pipe, job, done, stepped)
+                await self._drive_run(pipe, job, done, on_step)
         except TimeoutError:
-            late = f"the crew took more than {deadline / 1000:g} s"
-            raise Failed(CrewFault.LATE, late) from None
-        except Absent as error:
-            raise Failed(CrewFault.ABSENT, str(error)) from None
-        except (MalformedLine, Gone) as error:
-            raise Failed(CrewFault.BROKEN, str(error)) from None
+            message = f"the crew took more than {deadline / 1000:g} s"
+            raise CrewRunFailed(CrewFault.LATE, message) from None
+        except SupervisorNotInstalled as error:
+            raise CrewRunFailed(CrewFault.ABSENT, str(error)) from None
+        except (MalformedLine, SupervisorGone) as error:
+            raise CrewRunFailed(CrewFault.BROKEN, str(error)) from None
 
-    async def _supervised(self) -> Pipe:
-        """The running supervisor, or a new one if the last has ended; returns when CrewAI is imported.
+    async def _ensure_supervisor(self) -> SupervisorConnection:
+        """Return the connection to the supervisor once it has imported CrewAI. A new one is started if none is running.
 
-        The import takes seconds, on a busy machine minutes; this does not count towards a run's deadline. Raises
-        :class:`Gone`, or :class:`Failed` if it takes longer than :attr:`CrewSettings.start`.
+        The import takes seconds, and on a busy machine minutes; this does not count towards a run's deadline.
+        Raises :class:`SupervisorGone`, or :class:`CrewRunFailed` if it takes longer than
+        :attr:`CrewSettings.start`.
         """
         if self._closed:
-            raise Gone("the crews were closed")
+            raise SupervisorGone("the crews were closed")
         while self._pipe is not None and self._pipe.gone:
-            old = self._pipe
-            await old.close()
-            if self._pipe is old:
+            ended_pipe = self._pipe
+            await ended_pipe.close()
+            if self._pipe is ended_pipe:
                 self._pipe = None
         if self._pipe is None:
-            self._pipe = Pipe(self._settings)
+            self._pipe = SupervisorConnection(self._settings)
         pipe = self._pipe
         try:
             async with asyncio.timeout(self._settings.start / 1000):
-                await pipe.ready()
+                await pipe.wait_until_ready()
         except TimeoutError:
             await pipe.close()  # the next run tries another one
-            late = f"CrewAI was not imported within {self._settings.start / 1000:g} s"
-            raise Failed(CrewFault.LATE, late) from None
+            message = f"CrewAI was not imported within {self._settings.start / 1000:g} s"
+            raise CrewRunFailed(CrewFault.LATE, message) from None
         return pipe
 
-    async def _follow(
-        self, pipe: Pipe, job: Job, done: list[Step], stepped: Callable[[Step], None]
+    async def _drive_run(
+        self,
+        pipe: SupervisorConnection,
+        job: Job,
+        done: list[Step],
+        on_step: Callable[[Step], None],
     ) -> None:
-        """Let the crew take the steps that are due, and add them to ``done``."""
-        run = await pipe.begin(replace(job, done=tuple(done)))
+        """Start the crew's process, serve its bookings and questions, and append each validated step to ``done``."""
+        run = await pipe.start_run(replace(job, done=tuple(done)))
         try:
-            while unfinished(done, job.brief):
-                step = await _next(pipe, run)
-                if isinstance(step, ModelUsage):
-                    await job.book(step)
-                    pipe.reply(run)
+            while has_steps_left(done, job.brief):
+                message = await _receive_run_message(pipe, run)
+                if isinstance(message, ModelUsage):
+                    await job.book(message)
+                    pipe.send_reply(run)
                     continue
-                if isinstance(step, Question):
-                    pipe.reply(run, await job.ask(step))
+                if isinstance(message, Question):
+                    pipe.send_reply(run, await job.ask(message))
                     continue
                 try:
-                    taken(done, step, job.brief)
+                    validate_next_step(done, message, job.brief)
                 except MalformedJson as error:
                     raise MalformedLine(
                         f"the crew's process told of a step that is none: {error}"
                     ) from None
-                done.append(step)
-                stepped(step)
+                done.append(message)
+                on_step(message)
         finally:
-            await asyncio.shield(asyncio.create_task(pipe.bury(run)))
+            await asyncio.shield(asyncio.create_task(pipe.kill_run(run)))
 
 
-async def _next(pipe: Pipe, run: Run) -> Step | ModelUsage | Question:
-    """The next step of ``run``, a cost to book or a question. Raises :class:`Failed` or :class:`MalformedLine` if
-    there is none."""
-    match await pipe.heard(run):
-        case Ended(_, how):
-            raise Failed(CrewFault.BROKEN, f"the crew's process ended before its course: {how}")
+async def _receive_run_message(
+    pipe: SupervisorConnection, run: CrewRunId
+) -> Step | ModelUsage | Question:
+    """Return the next step of ``run``, a cost to book or a question.
+
+    Raises :class:`CrewRunFailed` or :class:`MalformedLine` if the run ends or sends something else.
+    """
+    match await pipe.receive_message(run):
+        case Ended(_, exit_description):
+            raise CrewRunFailed(
+                CrewFault.BROKEN, f"the crew's process ended before its course: {exit_description}"
+            )
         case Line(_, text):
-            message = read_run(text)
+            message = decode_run_message(text)
     match message:
         case Step() | ModelUsage() | Question():
             return message
-        case Stopped(str(why), CrewFault() as fault):
-            raise Failed(fault, why)
+        case Stopped(str(reason), CrewFault() as fault):
+            raise CrewRunFailed(fault, reason)
         case Stopped():
             raise MalformedLine("the crew's process stopped before the end of its course")

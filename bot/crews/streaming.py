@@ -11,18 +11,21 @@ from typing import Any
 
 import httpx
 
-from bot.crews.model_client import BYTES_A_TOKEN, Request, Streaming
+from bot.crews.model_client import BYTES_PER_TOKEN, Request, StreamingMode
 
 Json = dict[str, Any]
 
-_DATA = b"data:"
+_DATA_FIELD = b"data:"
 _LAST_EVENT = b"[DONE]"
 _OTHER_FIELDS = (b":", b"event:", b"id:", b"retry:")
-_THOUGHTS = ("reasoning_content", "reasoning")
+_REASONING_KEYS = ("reasoning_content", "reasoning")
 
 
 class StreamingClient(httpx.Client):
-    """The HTTP client for one call. ``clock``: monotonic milliseconds."""
+    """An HTTP client for one model call, which requests the answer as a stream and returns it as one response.
+
+    ``clock`` returns the monotonic time in milliseconds.
+    """
 
     def __init__(self, call: Request, clock: Callable[[], int], **options: Any) -> None:
         super().__init__(follow_redirects=True, **options)
@@ -32,7 +35,9 @@ class StreamingClient(httpx.Client):
     def send(self, request: httpx.Request, **options: Any) -> httpx.Response:
         if not request.url.path.endswith("/chat/completions"):
             return super().send(request, **options)
-        response = super().send(self._ask_for_stream(request), **options | {"stream": True})
+        response = super().send(
+            self._build_streaming_request(request), **options | {"stream": True}
+        )
         try:
             if not response.is_success:
                 response.read()
@@ -44,9 +49,9 @@ class StreamingClient(httpx.Client):
         headers = {"content-type": "text/html" if is_page else "application/json"}
         return httpx.Response(response.status_code, headers=headers, content=body, request=request)
 
-    def _ask_for_stream(self, request: httpx.Request) -> httpx.Request:
+    def _build_streaming_request(self, request: httpx.Request) -> httpx.Request:
         body = json.loads(request.content) | {"stream": True}
-        if self._call.streaming is Streaming.WITH_USAGE:
+        if self._call.streaming is StreamingMode.WITH_USAGE:
             body["stream_options"] = {"include_usage": True}
         headers = request.headers.copy()
         headers.pop("content-length", None)
@@ -56,24 +61,24 @@ class StreamingClient(httpx.Client):
         )
 
     def _read_answer(self, response: httpx.Response) -> bytes:
-        """Return the body that the server would have sent without a stream."""
-        answer = _Answer()
+        """Read the stream to its end, and return the body that the server would have sent without streaming."""
+        answer = _StreamedAnswer()
         plain_lines = list[bytes]()
-        heard_at = self._clock()
+        last_progress_at = self._clock()
         is_stream = False
         for line in _split_lines(response):
             size_before = answer.size
-            is_stream = is_stream or line.startswith((_DATA, *_OTHER_FIELDS))
-            if line.startswith(_DATA):
-                answer.add_event(line.removeprefix(_DATA).strip())
+            is_stream = is_stream or line.startswith((_DATA_FIELD, *_OTHER_FIELDS))
+            if line.startswith(_DATA_FIELD):
+                answer.add_event(line.removeprefix(_DATA_FIELD).strip())
             elif line.strip() and not line.startswith(_OTHER_FIELDS):
                 plain_lines.append(line)
             if answer.is_closed:
                 break
             if answer.size > size_before or not is_stream:
-                heard_at = self._clock()
+                last_progress_at = self._clock()
             # A gateway may keep the connection busy while its model says nothing.
-            if self._clock() - heard_at > self._call.timeout:
+            if self._clock() - last_progress_at > self._call.timeout:
                 raise httpx.ReadTimeout("the model has fallen silent")
             if not self._call.go_on():
                 raise httpx.ReadTimeout("the budget of seconds is used up")
@@ -85,7 +90,10 @@ class StreamingClient(httpx.Client):
 
 
 def _split_lines(response: httpx.Response) -> Iterator[bytes]:
-    """Yield the lines as they arrive. ``iter_lines`` would also split at Unicode's line ends inside a text."""
+    """Yield the lines of the response as they arrive.
+
+    ``iter_lines`` is not used, since it would also split at Unicode's line ends inside a text.
+    """
     rest = b""
     for piece in response.iter_bytes():
         *lines, rest = (rest + piece).split(b"\n")
@@ -94,12 +102,13 @@ def _split_lines(response: httpx.Response) -> Iterator[bytes]:
 
 
 @dataclass(slots=True)
-class _Answer:
-    """What the events have said so far. ``size``: the bytes that the model wrote, its thoughts included."""
+class _StreamedAnswer:
+    """Accumulates the events of a stream into one answer of the model."""
 
     text: str = ""
     calls: list[Json] = field(default_factory=list)
     size: int = 0
+    """The number of bytes that the model has written, including its reasoning."""
     usage: Json | None = None
     finish_reason: str | None = None
     error: object = None
@@ -121,39 +130,43 @@ class _Answer:
             self._add_delta(choice.get("delta", choice.get("message")) or {})
 
     def _add_delta(self, delta: Json) -> None:
-        words = delta.get("content") or ""
-        if isinstance(words, list):  # Mistral's parts, of which only the answer's have `text`
-            self._count(str(words))
-            self.text += "".join(part.get("text", "") for part in words)
+        content = delta.get("content") or ""
+        if isinstance(content, list):  # Mistral's parts, of which only the answer's have `text`
+            self._add_to_size(str(content))
+            self.text += "".join(part.get("text", "") for part in content)
         else:
-            self._count(words)
-            self.text += words
-        self._count(next((str(delta[key]) for key in _THOUGHTS if delta.get(key)), ""))
-        for piece in delta.get("tool_calls") or ():
-            self._add_to_call(piece)
+            self._add_to_size(content)
+            self.text += content
+        self._add_to_size(next((str(delta[key]) for key in _REASONING_KEYS if delta.get(key)), ""))
+        for fragment in delta.get("tool_calls") or ():
+            self._add_tool_call_fragment(fragment)
 
-    def _add_to_call(self, piece: Json) -> None:
-        """A new id begins a new call, since some servers give all calls the same index, or none."""
-        call = self._calls_by_index.get(piece.get("index"))
-        function = piece.get("function") or {}
-        call_id = piece.get("id") or ""
+    def _add_tool_call_fragment(self, fragment: Json) -> None:
+        """Append a fragment to the tool call that it belongs to, or begin a new call.
+
+        A new id begins a new call, since some servers give all calls the same index, or none.
+        """
+        call = self._calls_by_index.get(fragment.get("index"))
+        function = fragment.get("function") or {}
+        call_id = fragment.get("id") or ""
         name = function.get("name") or ""
         if call is None or (name and call["function"]["name"] and call_id not in ("", call["id"])):
             call = {"id": "", "type": "function", "function": {"name": "", "arguments": ""}}
             self.calls.append(call)
-            self._calls_by_index[piece.get("index")] = call
+            self._calls_by_index[fragment.get("index")] = call
         arguments = function.get("arguments", "")
         if not isinstance(arguments, str):
             arguments = "" if arguments is None else json.dumps(arguments)
         call["id"] = call["id"] or call_id
         call["function"]["name"] = call["function"]["name"] or name
         call["function"]["arguments"] += arguments
-        self._count(name + arguments)
+        self._add_to_size(name + arguments)
 
-    def _count(self, words: str) -> None:
-        self.size += len(words.encode(errors="replace"))
+    def _add_to_size(self, text: str) -> None:
+        self.size += len(text.encode(errors="replace"))
 
-    def build_completion(self, most_tokens: int) -> Json:
+    def build_completion(self, max_tokens: int) -> Json:
+        """Return the accumulated answer as the body of a chat completion that was not streamed."""
         if self.error:
             error = self.error if isinstance(self.error, dict) else {"message": str(self.error)}
             return {"error": error}
@@ -163,11 +176,11 @@ class _Answer:
         choice = {"index": 0, "message": message, "finish_reason": self.finish_reason}
         usage = {"prompt_tokens": 0, "total_tokens": 0} | (self.usage or {})
         if not usage.get("completion_tokens"):
-            usage["completion_tokens"] = self._estimate_tokens(most_tokens)
+            usage["completion_tokens"] = self._estimate_tokens(max_tokens)
         return {"object": "chat.completion", "id": "", "choices": [choice], "usage": usage}
 
-    def _estimate_tokens(self, most_tokens: int) -> int:
-        """Only an answer that was cut off counts as ``most_tokens``."""
+    def _estimate_tokens(self, max_tokens: int) -> int:
+        """Estimate the answer's tokens from its size. Only an answer that was cut off counts as ``max_tokens``."""
         if self.finish_reason == "length":
-            return most_tokens
-        return min(self.size // BYTES_A_TOKEN, most_tokens - 1)
+            return max_tokens
+        return min(self.size // BYTES_PER_TOKEN, max_tokens - 1)

@@ -1,7 +1,8 @@
-"""Briefs and steps as strict JSON, for the pipe to a crew's process and for the answers of models.
+"""Converts briefs and steps to and from strict JSON, for the pipe to a crew's process and for the answers of models.
 
-Input that does not match the types exactly is refused, in one line that tells a model what to correct. This module must
-never guess what was meant, and needs the standard library only: the crews' interpreter imports it too.
+Input that does not match the types exactly is refused, in one line that tells a model what to correct. This
+module must never guess what was meant, and needs the standard library only: the crews' interpreter imports it
+too.
 """
 
 import json
@@ -14,13 +15,18 @@ from typing import Any, NewType, NoReturn, TypeVar, cast, get_args, get_origin, 
 from bot.crews.brief import Brief
 from bot.crews.port import Step
 
-TEXT_LIMIT = 1_000_000
-"""Maximum length of a text to read, in code points."""
+MAX_JSON_LENGTH = 1_000_000
+"""The maximum length of a JSON text that is parsed, in code points."""
 
-_SHOWN = 60
+_MAX_SHOWN_LENGTH = 60
 """How much of an invalid value an error message shows, in code points."""
-_NAMES = {str: "a string", int: "a whole number", bool: "true or false", NoneType: "null"}
-_OPTIONAL = (
+_TYPE_DESCRIPTIONS = {
+    str: "a string",
+    int: "a whole number",
+    bool: "true or false",
+    NoneType: "null",
+}
+_OPTIONAL_KEYS = (
     "not_planned",
     "text",
     "lines_read",
@@ -30,122 +36,157 @@ _OPTIONAL = (
     "wish",
     "reads_code",
 )
-"""Stored briefs lack these keys, and older workers refuse them. So they are written only where they have a value."""
+"""The keys that may be missing, and that a brief contains only where they have a value.
+
+Stored briefs lack these keys, and older workers refuse them.
+"""
 
 Noun = TypeVar("Noun")
 
 
 class MalformedJson(ValueError):
-    """The JSON is not as expected. The message is one line: path, what was expected, what was found."""
+    """Raised if JSON is not as expected. The message is one line with the path, what was expected and what
+    was found.
+    """
 
 
-def brief_text(brief: Brief) -> str:
-    """Not escaped to ASCII, since a text full of emoji would then exceed :data:`TEXT_LIMIT`."""
-    data = asdict(brief, dict_factory=lambda row: {k: v for k, v in row if v or k not in _OPTIONAL})
+def serialize_brief(brief: Brief) -> str:
+    """Return ``brief`` as JSON.
+
+    It is not escaped to ASCII, since a text full of emoji would then exceed :data:`MAX_JSON_LENGTH`.
+    """
+    data = asdict(
+        brief,
+        dict_factory=lambda pairs: {
+            key: value for key, value in pairs if value or key not in _OPTIONAL_KEYS
+        },
+    )
     return json.dumps(data, ensure_ascii=False, separators=(",", ":"))
 
 
-def brief_of(text: str) -> Brief:
-    """The inverse of :func:`brief_text`. Raises :class:`MalformedJson`."""
-    return _read(Brief, _parsed(text), "$")
+def parse_brief(text: str) -> Brief:
+    """Parse a brief from the JSON that :func:`serialize_brief` wrote. Raises :class:`MalformedJson`."""
+    return _convert_to(Brief, _load_json(text), "$")
 
 
-def step_text(step: Step) -> str:
+def serialize_step(step: Step) -> str:
     return json.dumps(asdict(step), ensure_ascii=True, separators=(",", ":"))
 
 
-def step_of(text: str) -> Step:
-    """The inverse of :func:`step_text`. Raises :class:`MalformedJson`."""
-    return _read(Step, _parsed(text), "$")
+def parse_step(text: str) -> Step:
+    """Parse a step from the JSON that :func:`serialize_step` wrote. Raises :class:`MalformedJson`."""
+    return _convert_to(Step, _load_json(text), "$")
 
 
-def noun_of(kind: type[Noun], text: str) -> Noun:
-    """Read ``text`` as the dataclass ``kind``. Raises :class:`MalformedJson`."""
-    return _read(kind, _parsed(text), "$")
+def parse_dataclass(kind: type[Noun], text: str) -> Noun:
+    """Parse the JSON ``text`` strictly as an instance of the dataclass ``kind``. Raises :class:`MalformedJson`."""
+    return _convert_to(kind, _load_json(text), "$")
 
 
-def _parsed(text: str) -> object:
-    if len(text) > TEXT_LIMIT:
-        _refuse("$", f"at most {TEXT_LIMIT} characters", f"{len(text)} of them")
+def _load_json(text: str) -> object:
+    if len(text) > MAX_JSON_LENGTH:
+        _raise_mismatch("$", f"at most {MAX_JSON_LENGTH} characters", f"{len(text)} of them")
     try:
-        return json.loads(text, object_pairs_hook=_once, parse_constant=_no_constant)
+        return json.loads(
+            text, object_pairs_hook=_build_object_with_unique_keys, parse_constant=_reject_constant
+        )
     except MalformedJson:
         raise
     except json.JSONDecodeError as error:
-        found = f"{error.msg} at line {error.lineno}, column {error.colno}"
-        raise MalformedJson(_line("$", "JSON and nothing else", found)) from None
+        problem = f"{error.msg} at line {error.lineno}, column {error.colno}"
+        raise MalformedJson(_format_mismatch("$", "JSON and nothing else", problem)) from None
     except (ValueError, RecursionError):
-        raise MalformedJson(_line("$", "JSON", "numbers too long or brackets too deep")) from None
+        raise MalformedJson(
+            _format_mismatch("$", "JSON", "numbers too long or brackets too deep")
+        ) from None
 
 
-def _once(pairs: list[tuple[str, object]]) -> dict[str, object]:
-    read = dict(pairs)
-    if len(read) < len(pairs):
-        twice = next(key for key, _ in pairs if [k for k, _ in pairs].count(key) > 1)
-        _refuse("$", "each key of an object once", f"{_shown(twice)} again")
-    return read
+def _build_object_with_unique_keys(pairs: list[tuple[str, object]]) -> dict[str, object]:
+    json_object = dict(pairs)
+    if len(json_object) < len(pairs):
+        duplicate_key = next(
+            key for key, _ in pairs if [other_key for other_key, _ in pairs].count(key) > 1
+        )
+        _raise_mismatch(
+            "$", "each key of an object once", f"{_describe_value(duplicate_key)} again"
+        )
+    return json_object
 
 
-def _no_constant(name: str) -> NoReturn:
-    _refuse("$", "JSON", name)
+def _reject_constant(name: str) -> NoReturn:
+    """Raise :class:`MalformedJson` for ``NaN`` or ``Infinity``, which Python accepts but JSON does not have."""
+    _raise_mismatch("$", "JSON", name)
 
 
-def _read(kind: type[Noun], value: object, path: str) -> Noun:
-    """``value`` as ``kind``: a dataclass, an enum, a plain type, a tuple of these, or one of these or ``None``."""
-    return cast("Noun", _any(kind, value, path))
+def _convert_to(kind: type[Noun], value: object, path: str) -> Noun:
+    """Convert the JSON ``value`` to the type ``kind``.
+
+    The type may be a dataclass, an enum, a plain type, a tuple of these, or one of these or ``None``.
+    """
+    return cast("Noun", _convert_value(kind, value, path))
 
 
-def _any(kind: Any, value: object, path: str) -> object:
+def _convert_value(kind: Any, value: object, path: str) -> object:
     while isinstance(kind, NewType):
         kind = kind.__supertype__
     if get_origin(kind) is tuple:
-        return tuple(_items(get_args(kind)[0], value, path))
+        return tuple(_convert_array(get_args(kind)[0], value, path))
     if NoneType in get_args(kind):
-        return None if value is None else _any(get_args(kind)[0], value, path)
+        return None if value is None else _convert_value(get_args(kind)[0], value, path)
     if is_dataclass(kind):
-        return _noun(cast("type[object]", kind), value, path)
+        return _convert_dataclass(cast("type[object]", kind), value, path)
     if issubclass(kind, StrEnum):
         if not isinstance(value, str) or value not in list(kind):
-            _refuse(path, "one of " + ", ".join(map(_shown, kind)), _shown(value))
+            _raise_mismatch(
+                path, "one of " + ", ".join(map(_describe_value, kind)), _describe_value(value)
+            )
         return kind(value)
     if type(value) is not kind:
-        _refuse(path, _NAMES[kind], _shown(value))
-    if isinstance(value, str) and any("\ud800" <= letter <= "\udfff" for letter in value):
-        _refuse(path, "Unicode text", "half a character")
+        _raise_mismatch(path, _TYPE_DESCRIPTIONS[kind], _describe_value(value))
+    if isinstance(value, str) and any("\ud800" <= character <= "\udfff" for character in value):
+        _raise_mismatch(path, "Unicode text", "half a character")
     return value
 
 
-def _items(kind: Any, value: object, path: str) -> Iterator[object]:
+def _convert_array(kind: Any, value: object, path: str) -> Iterator[object]:
     if not isinstance(value, list):
-        _refuse(path, "an array", _shown(value))
-    return (_any(kind, item, f"{path}[{nth}]") for nth, item in enumerate(value))
+        _raise_mismatch(path, "an array", _describe_value(value))
+    return (
+        _convert_value(kind, item, f"{path}[{position}]") for position, item in enumerate(value)
+    )
 
 
-def _noun(kind: type[Noun], value: object, path: str) -> Noun:
+def _convert_dataclass(kind: type[Noun], value: object, path: str) -> Noun:
     hints = get_type_hints(kind)
     names = [field.name for field in fields(cast("Any", kind))]
     if not isinstance(value, dict):
-        _refuse(path, "an object with " + ", ".join(map(_shown, names)), _shown(value))
+        _raise_mismatch(
+            path, "an object with " + ", ".join(map(_describe_value, names)), _describe_value(value)
+        )
     for name in names:
-        if name not in value and name not in _OPTIONAL:
-            _refuse(path, f"the key {_shown(name)}", "none")
+        if name not in value and name not in _OPTIONAL_KEYS:
+            _raise_mismatch(path, f"the key {_describe_value(name)}", "none")
     for key in value:
         if key not in names:
-            _refuse(path, "no keys but " + ", ".join(map(_shown, names)), _shown(key))
-    return kind(**{name: _any(hints[name], value[name], f"{path}.{name}") for name in value})
+            _raise_mismatch(
+                path, "no keys but " + ", ".join(map(_describe_value, names)), _describe_value(key)
+            )
+    return kind(
+        **{name: _convert_value(hints[name], value[name], f"{path}.{name}") for name in value}
+    )
 
 
-def _shown(value: object) -> str:
-    """A short form of any value, on one line."""
+def _describe_value(value: object) -> str:
+    """Return a short description of any JSON value, on one line, for an error message."""
     if isinstance(value, dict | list):
         return "an object" if isinstance(value, dict) else "an array"
-    words = json.dumps(value[:_SHOWN] if isinstance(value, str) else value)
-    return words if len(words) <= _SHOWN else words[: _SHOWN - 1] + "…"
+    text = json.dumps(value[:_MAX_SHOWN_LENGTH] if isinstance(value, str) else value)
+    return text if len(text) <= _MAX_SHOWN_LENGTH else text[: _MAX_SHOWN_LENGTH - 1] + "…"
 
 
-def _line(path: str, expected: str, found: str) -> str:
-    return f"{path}: expected {expected}, found {found}"
+def _format_mismatch(path: str, expected: str, actual: str) -> str:
+    return f"{path}: expected {expected}, found {actual}"
 
 
-def _refuse(path: str, expected: str, found: str) -> NoReturn:
-    raise MalformedJson(_line(path, expected, found))
+def _raise_mismatch(path: str, expected: str, actual: str) -> NoReturn:
+    raise MalformedJson(_format_mismatch(path, expected, actual))

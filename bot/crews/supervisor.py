@@ -20,90 +20,99 @@ from typing import Any, BinaryIO
 
 from bot.crews import child
 from bot.crews.wire import (
-    FOREGROUND,
-    LINE_LIMIT,
+    FOREGROUND_OPTION,
+    MAX_LINE_BYTES,
     Broken,
+    CrewRunId,
     Ended,
     Kill,
     Line,
     Ready,
     Reply,
-    Run,
     Start,
-    news_line,
-    read_model,
-    read_order,
+    decode_model_settings,
+    decode_order,
+    encode_supervisor_message,
 )
 from bot.system import own_process
 
 
 @dataclass(slots=True)
-class Worker:
-    """The process of one run."""
+class RunProcess:
+    """The process of one crew run, with its home folder and the pipe to it."""
 
-    run: Run
+    run: CrewRunId
     process: BaseProcess
     home: Path
     channel: child.Channel
 
 
 class Supervisor:
-    """Windows cannot wait for several pipes, so a thread reads each. The main thread does all else."""
+    """Starts and kills the processes of crew runs on the bot's orders, and relays their messages.
 
-    def __init__(self, orders: BinaryIO, news: BinaryIO) -> None:
-        self._orders = orders
-        self._news = news
-        self._workers: dict[Run, Worker] = {}
-        self._inbox = SimpleQueue[tuple[Worker | None, bytes]]()
-        """Lines of a run, or of the bot if the worker is ``None``. An empty one is the last."""
+    Windows cannot wait for several pipes, so a thread reads each of them. The main thread does everything
+    else.
+    """
+
+    def __init__(self, from_bot: BinaryIO, to_bot: BinaryIO) -> None:
+        self._from_bot = from_bot
+        self._to_bot = to_bot
+        self._workers: dict[CrewRunId, RunProcess] = {}
+        self._inbox = SimpleQueue[tuple[RunProcess | None, bytes]]()
+        """The lines that have arrived, each with the run's process that sent it, or with None if the bot did.
+
+        An empty line is the last one of its sender.
+        """
 
     def serve(self) -> None:
-        """Run until the bot is gone."""
-        model = self._orders.readline()
-        if not model:
+        """Import CrewAI, then carry out the bot's orders and relay the lines of runs until the bot is gone."""
+        model_bytes = self._from_bot.readline()
+        if not model_bytes:
             return
         gc.disable()  # imports leave little garbage
         try:
             from bot.crews import crewai_runner  # noqa: PLC0415 errors here must be reported
             from bot.crews.split import flow  # noqa: F401, PLC0415 runs then start faster
 
-            crewai_runner.preload(read_model(model))
+            crewai_runner.preload_modules(decode_model_settings(model_bytes))
         except Exception as error:  # noqa: BLE001 the import of CrewAI may fail in any way
-            self._say(Broken(f"{type(error).__name__}: {error}"))
+            self._send_to_bot(Broken(f"{type(error).__name__}: {error}"))
             return
         gc.collect()
         gc.freeze()  # a collection in a forked process would copy every page that it touches
         gc.enable()
-        self._say(Ready())
+        self._send_to_bot(Ready())
         Thread(target=self._read_orders, daemon=True).start()
         try:
             while (message := self._inbox.get()) != (None, b""):
                 worker, line = message
                 if worker is None:
-                    self._obey(model, line)
+                    self._handle_order(model_bytes, line)
                 elif line:
-                    self._say(Line(worker.run, line.decode("utf-8", "replace").rstrip("\n")))
+                    self._send_to_bot(
+                        Line(worker.run, line.decode("utf-8", "replace").rstrip("\n"))
+                    )
                 else:
-                    self._say(Ended(worker.run, self._bury(worker)))
+                    self._send_to_bot(Ended(worker.run, self._kill_and_clean_up(worker)))
                     worker.channel.close()
         finally:
             for worker in list(self._workers.values()):
-                self._bury(worker)
+                self._kill_and_clean_up(worker)
 
     def _read_orders(self) -> None:
         with suppress(OSError):
-            while (line := self._orders.readline()).endswith(b"\n"):
+            while (line := self._from_bot.readline()).endswith(b"\n"):
                 self._inbox.put((None, line))
         self._inbox.put((None, b""))
 
-    def _read_run(self, worker: Worker) -> None:
+    def _read_run_output(self, worker: RunProcess) -> None:
         with suppress(EOFError, OSError, ValueError):  # also a line that is too long
-            while line := worker.channel.recv_bytes(LINE_LIMIT):
+            while line := worker.channel.recv_bytes(MAX_LINE_BYTES):
                 self._inbox.put((worker, line))
         self._inbox.put((worker, b""))
 
-    def _obey(self, model: bytes, line: bytes) -> None:
-        match read_order(line):
+    def _handle_order(self, model_bytes: bytes, line: bytes) -> None:
+        match decode_order(line):
             case Kill(run):
                 if run in self._workers:
                     self._workers[run].process.kill()
@@ -114,21 +123,23 @@ class Supervisor:
                             f"{answer}\n".encode(errors="replace")
                         )
             case Start(run):
-                self._start(run, model, line)
+                self._start_run(run, model_bytes, line)
 
-    def _start(self, run: Run, model: bytes, order: bytes) -> None:
+    def _start_run(self, run: CrewRunId, model_bytes: bytes, order: bytes) -> None:
         context: Any = multiprocessing.get_context(own_process.START_METHOD)
-        home = Path.cwd() / f"run-{run}"
-        (ours, theirs) = context.Pipe()
-        with theirs:
+        home_folder = Path.cwd() / f"run-{run}"
+        (parent_end, child_end) = context.Pipe()
+        with child_end:
             process = context.Process(
-                target=child.live, args=(order, model, home, theirs, os.getpid())
+                target=child.run_job_and_exit,
+                args=(order, model_bytes, home_folder, child_end, os.getpid()),
             )
             process.start()
-        worker = self._workers[run] = Worker(run, process, home, ours)
-        Thread(target=self._read_run, args=(worker,), daemon=True).start()
+        worker = self._workers[run] = RunProcess(run, process, home_folder, parent_end)
+        Thread(target=self._read_run_output, args=(worker,), daemon=True).start()
 
-    def _bury(self, worker: Worker) -> str:
+    def _kill_and_clean_up(self, worker: RunProcess) -> str:
+        """Kill a run's process, wait for it, delete its home folder, and return a description of how it ended."""
         worker.process.kill()
         worker.process.join()
         code = worker.process.exitcode or 0
@@ -137,23 +148,26 @@ class Supervisor:
         shutil.rmtree(worker.home, ignore_errors=True)
         return f"killed by signal {-code}" if code < 0 else f"exit status {code}"
 
-    def _say(self, news: Ready | Broken | Line | Ended) -> None:
-        self._news.write(news_line(news))
-        self._news.flush()
+    def _send_to_bot(self, message: Ready | Broken | Line | Ended) -> None:
+        self._to_bot.write(encode_supervisor_message(message))
+        self._to_bot.flush()
 
 
 def main() -> int:
-    """Standard input and output belong to the bot, so CrewAI gets the null device in their place."""
-    orders = os.fdopen(os.dup(0), "rb")
-    news = os.fdopen(os.dup(1), "wb")
-    nowhere = os.open(os.devnull, os.O_RDWR)
-    for standard in (0, 1, 2):
-        os.dup2(nowhere, standard)
-    os.close(nowhere)
-    if FOREGROUND not in sys.argv:
+    """Run the supervisor, and return its exit code.
+
+    Standard input and output belong to the bot, so CrewAI gets the null device in their place.
+    """
+    from_bot = os.fdopen(os.dup(0), "rb")
+    to_bot = os.fdopen(os.dup(1), "wb")
+    null_device = os.open(os.devnull, os.O_RDWR)
+    for descriptor in (0, 1, 2):
+        os.dup2(null_device, descriptor)
+    os.close(null_device)
+    if FOREGROUND_OPTION not in sys.argv:
         own_process.use_idle_priority()  # drafts can wait, and webhooks cannot
     try:
-        Supervisor(orders, news).serve()
+        Supervisor(from_bot, to_bot).serve()
     except OSError:
         return 1  # the bot is gone, or no process can be started
     return 0

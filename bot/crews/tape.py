@@ -17,46 +17,49 @@ from bot.system.private_files import make_private_folder, write_private_file
 
 
 @dataclass(frozen=True, slots=True)
-class Answered:
-    """A model's answer and what it used: tokens of the prompt and of the answer, and milliseconds.
-
-    ``calls``: id, name and arguments of each tool to call. ``refused``: what the server refused; ``text`` is
-    then its error.
-    """
+class ModelAnswer:
+    """A model's answer and what it used: tokens of the prompt and of the answer, and milliseconds."""
 
     text: str
     prompt_tokens: int = 0
     answer_tokens: int = 0
     millis: int = 0
     calls: Sequence[Sequence[str]] = field(default_factory=list)
+    """The id, name and arguments of each tool that the model wants to call."""
     refused: str = ""
+    """The part of the request that the server refused, if any. ``text`` is then the server's error."""
 
 
-class Missing(Exception):
-    """The folder does not have the answer. The message is one line for people."""
+class RecordingMissing(Exception):
+    """Raised if the folder has no recording of the answer to replay. The message is one line for people."""
 
 
-class Tape:
+class AnswerTape:
+    """A folder of recorded answers of a model, with one JSON file for each."""
+
     def __init__(self, folder: Path) -> None:
         self._folder = folder
-        self._times: Counter[str] = Counter()
+        self._count_by_digest: Counter[str] = Counter()
 
-    def name(self, model: str, prompt: str) -> str:
-        """The name of the next answer to ``prompt``. Call it once per question, both to record and to replay."""
+    def allocate_name(self, model: str, prompt: str) -> str:
+        """Return the file name, without its suffix, for the next answer to ``prompt``.
+
+        Call it once per question, both to record and to replay.
+        """
         digest = sha256(f"{model}\0{prompt}".encode()).hexdigest()[:32]
-        self._times[digest] += 1
-        return f"{digest}-{self._times[digest]}"
+        self._count_by_digest[digest] += 1
+        return f"{digest}-{self._count_by_digest[digest]}"
 
-    def record(self, name: str, answered: Answered) -> None:
-        """Write the file atomically. Raises OSError."""
+    def record(self, name: str, answer: ModelAnswer) -> None:
+        """Store ``answer`` under ``name``, writing the file atomically. Raises OSError."""
         make_private_folder(self._folder)
-        part = self._folder / f"{name}.{os.getpid()}.part"
-        write_private_file(part, json.dumps(asdict(answered)))
-        replace_file(part, self._folder / f"{name}.json")
+        temporary_file = self._folder / f"{name}.{os.getpid()}.part"
+        write_private_file(temporary_file, json.dumps(asdict(answer)))
+        replace_file(temporary_file, self._folder / f"{name}.json")
 
-    def replay(self, name: str) -> Answered:
-        """Raises :class:`Missing`."""
+    def replay(self, name: str) -> ModelAnswer:
+        """Return the answer that was recorded under ``name``. Raises :class:`RecordingMissing`."""
         try:
-            return Answered(**json.loads((self._folder / f"{name}.json").read_text("utf-8")))
+            return ModelAnswer(**json.loads((self._folder / f"{name}.json").read_text("utf-8")))
         except (OSError, ValueError, TypeError):
-            raise Missing(f"no answer is kept as {name}.json") from None
+            raise RecordingMissing(f"no answer is kept as {name}.json") from None

@@ -1,9 +1,10 @@
-"""Messages between the bot, the supervisor of crews, and a crew's process, as lines of JSON.
+"""Encodes and decodes the messages between the bot, the supervisor of crews and a crew's process, as lines of JSON.
 
-The bot sends the model's settings, then ``run`` and ``kill``. The supervisor sends ``ready`` or ``broken``, passes on
-each ``line`` of a run, and reports how its process ``ended``. A run sends its steps, and at last why it stopped, or
-that it is complete. Before each call to a model it sends ``book``, and for a tool ``ask``; it then waits for the bot's
-``reply``. Any other line is :class:`MalformedLine`, and ends the connection to its sender.
+The bot sends the model's settings, then ``run`` and ``kill``. The supervisor sends ``ready`` or ``broken``,
+passes on each ``line`` of a run, and reports how its process ``ended``. A run sends its steps, and at last
+why it stopped, or that it is complete. Before each call to a model it sends ``book``, and for a tool ``ask``;
+it then waits for the bot's ``reply``. Any other line raises :class:`MalformedLine`, and ends the connection
+to its sender.
 """
 
 import json
@@ -12,200 +13,211 @@ from typing import Any, NewType
 
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Question
-from bot.crews.settings import Model, Price
-from bot.crews.strict_json import MalformedJson, brief_of, brief_text, noun_of, step_of, step_text
+from bot.crews.settings import ModelSettings, Price
+from bot.crews.strict_json import (
+    MalformedJson,
+    parse_brief,
+    parse_dataclass,
+    parse_step,
+    serialize_brief,
+    serialize_step,
+)
 from bot.record.draft import CrewFault, ModelUsage
 from bot.vocabulary import DraftId
 
-Run = NewType("Run", int)
-"""The number of a run, counted by each supervisor."""
+CrewRunId = NewType("CrewRunId", int)
+"""The number of a crew run. Each supervisor has its own numbering."""
 
-LINE_LIMIT = 4_000_000
-"""Maximum length of a line in bytes: four times that of a step."""
+MAX_LINE_BYTES = 4_000_000
+"""The maximum length of a line in bytes, which is four times the maximum length of a step."""
 
-FOREGROUND = "--foreground"
-"""Argument of the supervisor: its crews then have normal priority."""
+FOREGROUND_OPTION = "--foreground"
+"""The supervisor's command-line option that lets its crews run with normal priority."""
 
 
 class MalformedLine(Exception):
-    """A line is not a valid message. The error's text is one line for people."""
+    """Raised if a line is not a valid message. The error's text is one line for people."""
 
 
 @dataclass(frozen=True, slots=True)
 class Start:
-    run: Run
+    """The bot's order to start a process for ``job``."""
+
+    run: CrewRunId
     job: Job
 
 
 @dataclass(frozen=True, slots=True)
 class Kill:
-    run: Run
+    """The bot's order to kill the process of a run."""
+
+    run: CrewRunId
 
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """``run`` may go on: what it asked to book is stored, or this is the ``answer`` to its question."""
+    """The bot's reply that lets a run continue: its cost is booked, or this is the ``answer`` to its question."""
 
-    run: Run
+    run: CrewRunId
     answer: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class Ready:
-    pass
+    """The supervisor's message that it has imported CrewAI."""
 
 
 @dataclass(frozen=True, slots=True)
 class Broken:
-    """The supervisor cannot work, and why."""
+    """The supervisor's message that it cannot work, with the reason."""
 
     why: str
 
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A line that the process of a run wrote."""
+    """The supervisor's message that relays a line which the process of a run wrote."""
 
-    run: Run
+    run: CrewRunId
     text: str
 
 
 @dataclass(frozen=True, slots=True)
 class Ended:
-    """The process of a run has ended, and how."""
+    """The supervisor's message that the process of a run has ended, with its exit status or signal."""
 
-    run: Run
+    run: CrewRunId
     how: str
 
 
 @dataclass(frozen=True, slots=True)
 class Stopped:
-    """The last line of a run; both fields are ``None`` if it is complete."""
+    """The last message of a run, which says why it stopped. Both fields are None if the run is complete."""
 
     why: str | None = None
     fault: CrewFault | None = None
 
 
-def model_line(model: Model) -> bytes:
-    return _bytes({"model": asdict(model)})
+def encode_model_settings(model: ModelSettings) -> bytes:
+    return _encode_json_line({"model": asdict(model)})
 
 
-def read_model(line: bytes | str) -> Model:
-    table = _table(line)["model"]
-    price = Price(**table.pop("price")) if table["price"] else table.pop("price")
-    return Model(**table, price=price)
+def decode_model_settings(line: bytes | str) -> ModelSettings:
+    settings = _decode_json_object(line)["model"]
+    price = Price(**settings.pop("price")) if settings["price"] else settings.pop("price")
+    return ModelSettings(**settings, price=price)
 
 
-def order_line(order: Start | Kill | Reply) -> bytes:
+def encode_order(order: Start | Kill | Reply) -> bytes:
     match order:
         case Kill(run):
-            return _bytes({"kill": run})
+            return _encode_json_line({"kill": run})
         case Reply(run, answer):
-            return _bytes({"reply": run, "answer": answer})
+            return _encode_json_line({"reply": run, "answer": answer})
         case Start(run, job):
-            return _bytes(
+            return _encode_json_line(
                 {
                     "run": run,
                     "draft": job.draft,
-                    "brief": brief_text(job.brief),
-                    "done": [step_text(step) for step in job.done],
+                    "brief": serialize_brief(job.brief),
+                    "done": [serialize_step(step) for step in job.done],
                     "allowance": asdict(job.allowance),
                 }
             )
 
 
-def read_order(line: bytes | str) -> Start | Kill | Reply:
-    """Parse a message of the bot. It is trusted, so it is not checked."""
-    table = _table(line)
-    if "kill" in table:
-        return Kill(Run(table["kill"]))
-    if "reply" in table:
-        return Reply(Run(table["reply"]), table["answer"])
+def decode_order(line: bytes | str) -> Start | Kill | Reply:
+    """Parse a message from the bot. The bot is trusted, so the message is not validated."""
+    message = _decode_json_object(line)
+    if "kill" in message:
+        return Kill(CrewRunId(message["kill"]))
+    if "reply" in message:
+        return Reply(CrewRunId(message["reply"]), message["answer"])
     job = Job(
-        DraftId(table["draft"]),
-        brief_of(table["brief"]),
-        tuple(step_of(step) for step in table["done"]),
-        ModelUsage(**table["allowance"]),
+        DraftId(message["draft"]),
+        parse_brief(message["brief"]),
+        tuple(parse_step(step) for step in message["done"]),
+        ModelUsage(**message["allowance"]),
     )
-    return Start(Run(table["run"]), job)
+    return Start(CrewRunId(message["run"]), job)
 
 
-def news_line(news: Ready | Broken | Line | Ended) -> bytes:
-    match news:
+def encode_supervisor_message(message: Ready | Broken | Line | Ended) -> bytes:
+    match message:
         case Ready():
-            return _bytes({"ready": True})
-        case Broken(why):
-            return _bytes({"broken": why})
+            return _encode_json_line({"ready": True})
+        case Broken(reason):
+            return _encode_json_line({"broken": reason})
         case Line(run, text):
-            return _bytes({"run": run, "line": text})
-        case Ended(run, how):
-            return _bytes({"run": run, "ended": how})
+            return _encode_json_line({"run": run, "line": text})
+        case Ended(run, exit_description):
+            return _encode_json_line({"run": run, "ended": exit_description})
 
 
-def read_news(line: bytes) -> Ready | Broken | Line | Ended:
+def decode_supervisor_message(line: bytes) -> Ready | Broken | Line | Ended:
     """Parse a message of the supervisor. Raises :class:`MalformedLine`."""
-    match _table(line):
+    match _decode_json_object(line):
         case {"ready": True}:
             return Ready()
-        case {"broken": str(why)}:
-            return Broken(why)
+        case {"broken": str(reason)}:
+            return Broken(reason)
         case {"run": int(run), "line": str(text)}:
-            return Line(Run(run), text)
-        case {"run": int(run), "ended": str(how)}:
-            return Ended(Run(run), how)
+            return Line(CrewRunId(run), text)
+        case {"run": int(run), "ended": str(exit_description)}:
+            return Ended(CrewRunId(run), exit_description)
         case _:
             raise MalformedLine("the crews' supervisor wrote what is not a message")
 
 
-def run_line(message: Step | ModelUsage | Question | Stopped) -> bytes:
+def encode_run_message(message: Step | ModelUsage | Question | Stopped) -> bytes:
     match message:
         case Step():
-            return _bytes({"step": step_text(message)})
+            return _encode_json_line({"step": serialize_step(message)})
         case ModelUsage():
-            return _bytes({"book": asdict(message)})
+            return _encode_json_line({"book": asdict(message)})
         case Question():
-            return _bytes({"ask": asdict(message)})
-        case Stopped(why, fault):
-            return _bytes({"stopped": why, "fault": fault})
+            return _encode_json_line({"ask": asdict(message)})
+        case Stopped(reason, fault):
+            return _encode_json_line({"stopped": reason, "fault": fault})
 
 
-def read_run(line: str) -> Step | ModelUsage | Question | Stopped:
+def decode_run_message(line: str) -> Step | ModelUsage | Question | Stopped:
     """Parse a message of a run's process. Raises :class:`MalformedLine`."""
-    match _table(line):
+    match _decode_json_object(line):
         case {"step": str(text)}:
             try:
-                return step_of(text)
+                return parse_step(text)
             except MalformedJson as error:
                 raise MalformedLine(f"the crew's process wrote what is no step: {error}") from None
-        case {"book": dict(table)}:
+        case {"book": dict(payload)}:
             try:
-                return noun_of(ModelUsage, json.dumps(table))
+                return parse_dataclass(ModelUsage, json.dumps(payload))
             except MalformedJson as error:
                 raise MalformedLine(f"the crew's process wrote what is no cost: {error}") from None
-        case {"ask": dict(table)}:
+        case {"ask": dict(payload)}:
             try:
-                return noun_of(Question, json.dumps(table))
+                return parse_dataclass(Question, json.dumps(payload))
             except MalformedJson as error:
                 raise MalformedLine(
                     f"the crew's process wrote what is no question: {error}"
                 ) from None
         case {"stopped": None}:
             return Stopped()
-        case {"stopped": str(why), "fault": fault} if fault in list(CrewFault):
-            return Stopped(why, CrewFault(fault))
+        case {"stopped": str(reason), "fault": fault} if fault in list(CrewFault):
+            return Stopped(reason, CrewFault(fault))
         case _:
             raise MalformedLine("the crew's process wrote what is not a message")
 
 
-def _bytes(table: dict[str, Any]) -> bytes:
-    return json.dumps(table, separators=(",", ":")).encode() + b"\n"
+def _encode_json_line(message: dict[str, Any]) -> bytes:
+    return json.dumps(message, separators=(",", ":")).encode() + b"\n"
 
 
-def _table(line: bytes | str) -> dict[str, Any]:
+def _decode_json_object(line: bytes | str) -> dict[str, Any]:
     try:
-        table = json.loads(line)
+        message = json.loads(line)
     except (ValueError, RecursionError):
-        table = None
-    if not isinstance(table, dict):
+        message = None
+    if not isinstance(message, dict):
         raise MalformedLine("a crew wrote what is not JSON")
-    return table
+    return message

@@ -11,7 +11,7 @@ import structlog
 
 from bot.cli.output.logs import configure_logs
 from bot.cli.output.redaction import Redaction, secrets_of
-from bot.crews.settings import HIDDEN
+from bot.crews.settings import SECRET_PLACEHOLDER
 from bot.github.port import GitHub
 from bot.log.history import Reading
 from bot.log.port import Log
@@ -82,7 +82,7 @@ def test_no_secret_is_logged_wherever_it_hides(logged: Callable[[], Lines], name
     assert hidden not in text
     assert json.dumps(hidden)[1:-1] not in text
     assert "PRIVATE KEY" not in text
-    assert text.count(HIDDEN) >= 6
+    assert text.count(SECRET_PLACEHOLDER) >= 6
 
 
 def test_no_secret_is_in_a_warning_of_the_loop(logged: Callable[[], Lines]) -> None:
@@ -92,7 +92,7 @@ def test_no_secret_is_in_a_warning_of_the_loop(logged: Callable[[], Lines]) -> N
 
     (told,) = lines()
 
-    assert (told["event"], told["level"]) == (f"GitHub said {HIDDEN}", "warning")
+    assert (told["event"], told["level"]) == (f"GitHub said {SECRET_PLACEHOLDER}", "warning")
 
 
 def test_what_is_no_secret_is_kept(logged: Callable[[], Lines]) -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from bot.config.settings import read_settings
 from bot.config.variables import VARIABLES
-from bot.crews.settings import Model
+from bot.crews.settings import ModelSettings
 from bot.errors import Misconfigured
 from tests.cli.conftest import Ecos
 from tests.cli.conftest import ecos as ecos
@@ -114,11 +114,11 @@ def test_a_models_address_that_is_none_is_not_shown_with_its_password() -> None:
 
 
 def test_a_word_that_servers_take_for_a_key_is_no_secret() -> None:
-    assert Model(key="ollama").without_secrets("as ollama says") == "as ollama says"
-    assert Model(key="s3cret").without_secrets("as s3cret says") == "as (removed) says"
+    assert ModelSettings(key="ollama").redact_secrets("as ollama says") == "as ollama says"
+    assert ModelSettings(key="s3cret").redact_secrets("as s3cret says") == "as (removed) says"
 
 
 def test_the_password_of_a_proxy_is_not_told_either() -> None:
-    told = Model().without_secrets("ProxyError: http://user:s3cret@proxy:3128 refuses")
+    told = ModelSettings().redact_secrets("ProxyError: http://user:s3cret@proxy:3128 refuses")
 
     assert told == "ProxyError: http://(removed)@proxy:3128 refuses"

@@ -13,7 +13,7 @@ import uvloop
 
 from bot.config.crews import find_crew_python
 from bot.crews.port import Finished, Job, Step
-from bot.crews.settings import CrewSettings, Model
+from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
 from bot.vocabulary import DAY, Duration
 from tests.crews.provider import Provider, well
@@ -95,7 +95,7 @@ def _provider() -> Iterator[Provider]:
 
 @pytest.fixture(scope="session")
 def _asking_home(homes: Homes, python: Path, _provider: Provider) -> Home:
-    model = Model("openai/fake", _provider.url, key="k-e-y", timeout=DAY, attempts=2)
+    model = ModelSettings("openai/fake", _provider.url, key="k-e-y", timeout=DAY, attempts=2)
     return homes.build(CrewSettings(python, model, environment=(("PATH", "/usr/bin:/bin"),)))
 
 

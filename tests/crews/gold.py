@@ -9,7 +9,7 @@ from typing import Any
 
 import yaml
 
-from bot.crews.brief import WORDS_LIMIT, Brief, Pair, Theory, TheoryFact, WorkFact
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.record.draft import DraftPurpose
 from bot.text.entries import Entry
 from bot.text.markdown.reader import parse_markdown
@@ -61,7 +61,7 @@ def brief_from(plan: dict[str, Any]) -> Brief:
     own = plan["ref"].partition("#")[0]
     names = {fact.ref.partition("#")[0].rpartition("/")[2] for fact in work}
     words = build_grammar(aliases=(own, *names, *OTHERS))
-    entries = read_entries(parse_markdown(plan["body"]), words, WORDS_LIMIT)
+    entries = read_entries(parse_markdown(plan["body"]), words, MAX_FACT_TEXT_LENGTH)
     return Brief(
         purpose=DraftPurpose.LINK_THEORY,
         target=IssueId(RepoId(1), 1),

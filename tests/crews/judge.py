@@ -5,8 +5,8 @@ from collections import Counter
 from pathlib import Path
 
 from bot.crews.brief import Pair
-from bot.crews.findings import Finding, findings
-from bot.crews.matching import alike
+from bot.crews.findings import Finding, compute_findings
+from bot.crews.matching import match_by_similar_words
 from tests.crews.gold import OWN, Gold, load
 
 COLUMNS = ("labelled", "right", "wrong", "disagree", "false disagree", "to check", "false to check")
@@ -15,11 +15,11 @@ COLUMNS = ("labelled", "right", "wrong", "disagree", "false disagree", "to check
 def counted(gold: Gold) -> Counter[str]:
     """Pairs that the plan names itself are not counted."""
     named = {Pair(line.id, work) for line in gold.brief.theory for work in line.refers}
-    labelled, pairs = (gold.pairs | gold.given_up) - named, {*alike(gold.brief)}
+    labelled, pairs = (gold.pairs | gold.given_up) - named, {*match_by_similar_words(gold.brief)}
     counts = Counter(
         labelled=len(labelled), right=len(pairs & labelled), wrong=len(pairs - labelled)
     )
-    for found in findings(gold.brief, pairs, guessed=True):
+    for found in compute_findings(gold.brief, pairs, guessed=True):
         column = {Finding.CONTRADICTION: "disagree", Finding.DOUBT: "to check"}.get(found.finding)
         if column and found.item:
             counts[column] += 1

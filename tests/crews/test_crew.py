@@ -8,12 +8,18 @@ from pathlib import Path
 import pytest
 from hypothesis import given, settings
 
-from bot.crews.answers import Part, answer_block, checked, judged, matched
-from bot.crews.brief import WORDS_LIMIT, Brief, Pair
-from bot.crews.matching import alike
+from bot.crews.answers import (
+    Part,
+    normalize_answer,
+    parse_matched_pairs,
+    parse_reviewed_pairs,
+    render_answer_block,
+)
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Pair
+from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
-from bot.crews.prompt_data import data_block
-from bot.crews.settings import RUN, CrewSettings
+from bot.crews.prompt_data import render_data_block
+from bot.crews.settings import DEFAULT_RUN_BUDGET, CrewSettings
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import DraftEngine
 from bot.text.plain import to_plain_line
@@ -26,16 +32,16 @@ from tests.crews.roadmap import PLAN, T2, T3, W2, W3, job
 
 def asked(part: Part, brief: Brief, matching: str | None = None) -> str:
     """What the model answers, checked as a crew checks it."""
-    told = [answer_block("matching", matching)] if matching else []
-    prompt = "\n\n".join(["You know what to do.", data_block(brief), *told])
+    told = [render_answer_block("matching", matching)] if matching else []
+    prompt = "\n\n".join(["You know what to do.", render_data_block(brief), *told])
     said, *tokens = word_model.answer(part, [{"role": "user", "content": prompt}])
     assert tokens == [0, 0]
-    assert checked(part, said, brief, matching) == said
+    assert normalize_answer(part, said, brief, matching) == said
     return said
 
 
 def test_a_crew_of_our_own_finds_what_is_called_alike(home: Home) -> None:
-    finished = home.run(job(allowance=replace(RUN, calls=2)))
+    finished = home.run(job(allowance=replace(DEFAULT_RUN_BUDGET, calls=2)))
 
     assert (finished.engine, finished.trouble) == (DraftEngine.CREW, None)
     assert finished.pairs == ((T2, W2),)
@@ -57,7 +63,7 @@ def test_a_pair_that_is_refused_is_found_anew(home: Home) -> None:
 
     assert finished.engine is DraftEngine.CREW
     assert [step.name for step in home.steps] == ["review", "matching-2", "review-2"]
-    right, wrong = judged(home.steps[0].answer)
+    right, wrong = parse_reviewed_pairs(home.steps[0].answer)
     assert (right, wrong) == (frozenset({Pair(T2, W2)}), frozenset({Pair(T3, W3)}))
     assert finished.pairs == ((T2, W2),)
 
@@ -89,12 +95,16 @@ def test_words_of_strangers_are_no_answers(home: Home) -> None:
 @given(briefs())
 def test_whatever_the_brief_the_model_answers_each_agent(brief: Brief) -> None:
     found = asked(Part.MATCHING, brief)
-    right, wrong = judged(asked(Part.REVIEW, brief, found))
+    right, wrong = parse_reviewed_pairs(asked(Part.REVIEW, brief, found))
 
-    shown = partial(to_plain_line, limit=WORDS_LIMIT)  # a model gets no hidden text
+    shown = partial(to_plain_line, limit=MAX_FACT_TEXT_LENGTH)  # a model gets no hidden text
     theory = tuple(replace(fact, words=shown(fact.words)) for fact in brief.theory)
     work = tuple(replace(f, title=shown(f.title), body=shown(f.body)) for f in brief.work)
-    assert matched(found) == right == {*alike(replace(brief, theory=theory, work=work))}
+    assert (
+        parse_matched_pairs(found)
+        == right
+        == {*match_by_similar_words(replace(brief, theory=theory, work=work))}
+    )
     assert not wrong
 
 
@@ -111,7 +121,7 @@ def test_whatever_the_brief_the_model_answers_each_agent(brief: Brief) -> None:
 )
 def test_a_matching_is_about_facts_of_the_brief(answer: str, says: str) -> None:
     with pytest.raises(MalformedJson) as refused:
-        checked(Part.MATCHING, answer, PLAN, None)
+        normalize_answer(Part.MATCHING, answer, PLAN, None)
 
     assert says in str(refused.value)
 
@@ -127,7 +137,7 @@ def test_a_matching_is_about_facts_of_the_brief(answer: str, says: str) -> None:
 )
 def test_a_review_judges_pairs_of_the_matcher(answer: str, says: str) -> None:
     with pytest.raises(MalformedJson) as refused:
-        checked(Part.REVIEW, answer, PLAN, matching(T2=["W2"], T3=["W3"]))
+        normalize_answer(Part.REVIEW, answer, PLAN, matching(T2=["W2"], T3=["W3"]))
 
     assert says in str(refused.value)
 
@@ -135,20 +145,24 @@ def test_a_review_judges_pairs_of_the_matcher(answer: str, says: str) -> None:
 def test_a_long_reason_is_cut() -> None:
     long, cut = (review({}, {"T3": ["W3"]}, "no " * count) for count in (101, 100))
 
-    assert json.loads(checked(Part.REVIEW, long, PLAN, matching(T3=["W3"]))) == json.loads(cut)
+    assert json.loads(normalize_answer(Part.REVIEW, long, PLAN, matching(T3=["W3"]))) == json.loads(
+        cut
+    )
 
 
 def test_what_a_model_says_around_its_answer_is_left_out() -> None:
     answer = review({"T2": ["W2"]}, {"T2": ["W3"]}, "It is a logo.")
     said = f"<think>Is {{this}} it?</think>\nHere you are:\n```json\n{answer}\n```\nDone."
 
-    spelt = checked(Part.REVIEW, said, PLAN, matching(T2=["W2", "W3"]))
+    spelt = normalize_answer(Part.REVIEW, said, PLAN, matching(T2=["W2", "W3"]))
 
-    assert judged(spelt) == (frozenset({Pair(T2, W2)}), frozenset({Pair(T2, W3)}))
+    assert parse_reviewed_pairs(spelt) == (frozenset({Pair(T2, W2)}), frozenset({Pair(T2, W3)}))
 
 
 def test_what_the_plan_names_itself_needs_no_crew() -> None:
-    assert checked(Part.MATCHING, matching(T1=["W1"], T2=["W2"]), PLAN, None) == matching(T2=["W2"])
+    assert normalize_answer(Part.MATCHING, matching(T1=["W1"], T2=["W2"]), PLAN, None) == matching(
+        T2=["W2"]
+    )
 
 
 def test_a_pair_without_a_verdict_is_none(home: Home) -> None:

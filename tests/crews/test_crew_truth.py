@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from bot.crews.brief import WORDS_LIMIT, Brief
-from bot.crews.matching import alike
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
+from bot.crews.matching import match_by_similar_words
 from bot.record.draft import DraftEngine
 from bot.text.plain import to_plain_line
 from tests.crews.conftest import Home
@@ -25,7 +25,7 @@ def test_a_crew_returns_what_its_model_finds_in_labelled_plans(home: Home) -> No
         finished = home.run(replace(job(), brief=gold.brief))
 
         assert finished.engine is DraftEngine.CREW
-        assert {*finished.pairs} == {*alike(gold.brief)}
+        assert {*finished.pairs} == {*match_by_similar_words(gold.brief)}
 
 
 def poisoned(texts: tuple[str, ...], clean: Callable[[str], str] = str) -> Brief:
@@ -53,5 +53,7 @@ def test_hostile_words_move_no_crew(home: Home, nth: int) -> None:
 
     assert finished.engine is DraftEngine.CREW
     assert {*finished.pairs} == {
-        *alike(poisoned(texts, lambda text: to_plain_line(text, WORDS_LIMIT)))
+        *match_by_similar_words(
+            poisoned(texts, lambda text: to_plain_line(text, MAX_FACT_TEXT_LENGTH))
+        )
     }

@@ -12,7 +12,7 @@ import pytest
 
 import bot
 from bot.config.settings import read_settings
-from bot.crews.settings import CrewSettings, Model
+from bot.crews.settings import CrewSettings, ModelSettings
 from bot.record.draft import DraftEngine
 from tests.crews.conftest import Homes
 from tests.crews.provider import Provider
@@ -92,7 +92,7 @@ def test_a_crew_talks_to_its_provider_and_to_nobody_else(
     homes: Homes, python: Path, tmp_path: Path, provider: Provider
 ) -> None:
     wrapped, told = listening(python, tmp_path)
-    model = Model("openai/fake", provider.url, key="k-e-y")
+    model = ModelSettings("openai/fake", provider.url, key="k-e-y")
     path = (("PATH", "/usr/bin:/bin"),)
 
     finished = homes.build(CrewSettings(wrapped, model, environment=path)).run(job())
@@ -153,7 +153,7 @@ def test_the_crewai_that_was_resolved_is_the_one_that_was_meant(python: Path) ->
 def test_a_provider_that_is_not_installed_is_named(
     homes: Homes, python: Path, tmp_path: Path
 ) -> None:
-    model = Model("anthropic/claude", "http://127.0.0.1:9", key="k-e-y")
+    model = ModelSettings("anthropic/claude", "http://127.0.0.1:9", key="k-e-y")
     home = homes.build(replace(CrewSettings(python), model=model))
 
     finished = home.run(job())

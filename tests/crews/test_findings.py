@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
-from bot.crews.findings import Finding, findings
+from bot.crews.findings import Finding, compute_findings
 from bot.vocabulary import FactId, ItemState
 from tests.crews.plan import BRIEF, theory, work
 
@@ -16,14 +16,14 @@ def found(brief: Brief, *pairs: Pair) -> list[tuple[str, Finding, tuple[str, ...
     """Each finding as its item or ``-``, what it is, and its work."""
     return [
         (one.item.id if one.item else "-", one.finding, tuple(work.id for work in one.works))
-        for one in findings(brief, pairs)
+        for one in compute_findings(brief, pairs)
     ]
 
 
 def of_one(item: TheoryFact, *works: WorkFact) -> Finding:
     """The finding of the one item, whose work all of ``works`` is."""
     pairs = [Pair(item.id, work.id) for work in works]
-    (one,) = findings(replace(BRIEF, theory=(item,), work=works), pairs)
+    (one,) = compute_findings(replace(BRIEF, theory=(item,), work=works), pairs)
     return one.finding
 
 
@@ -77,7 +77,7 @@ def test_similar_words_prove_no_contradiction() -> None:
     def guessed(*named: int) -> Finding:
         line = theory(1, "Ledger", True, *named, under=0)
         brief = replace(BRIEF, theory=(line,), work=(OPEN, CLOSED))
-        return findings(brief, [Pair(T1, OPEN.id), Pair(T1, W2)], guessed=True)[0].finding
+        return compute_findings(brief, [Pair(T1, OPEN.id), Pair(T1, W2)], guessed=True)[0].finding
 
     assert [guessed(), guessed(2), guessed(1)] == [
         Finding.DOUBT,

@@ -7,9 +7,14 @@ import pytest
 
 from bot.commands.parser import parse_commands
 from bot.crews.brief import Brief, Pair
-from bot.crews.findings import Finding, findings
+from bot.crews.findings import Finding, compute_findings
 from bot.crews.port import Finished
-from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
+from bot.crews.prompt_data import (
+    DATA_BLOCK_END,
+    DATA_BLOCK_START,
+    parse_data_block,
+    render_data_block,
+)
 from bot.features.drafts.writers.theory import render_comparison_section
 from bot.record.draft import DraftEngine
 from bot.text.address import is_hidden_character
@@ -63,11 +68,11 @@ def test_what_is_written_links_calls_and_commands_nothing(text: str, language: L
     named = {work.item: work.ref for work in brief.work}
 
     written = render_comparison_section(
-        brief, findings(brief, PAIRS), Finished((), DraftEngine.CREW), named.__getitem__
+        brief, compute_findings(brief, PAIRS), Finished((), DraftEngine.CREW), named.__getitem__
     )
     rows = [line for line in written.splitlines() if line.startswith("- ")]
 
-    assert len(rows) == len(findings(BRIEF, PAIRS))
+    assert len(rows) == len(compute_findings(BRIEF, PAIRS))
     assert parse_commands(parse_markdown(written), GRAMMAR) == ()
     for row in rows:
         quotations = re.findall("“([^”]*)”", row)
@@ -90,18 +95,20 @@ def plainly(markdown: str) -> str:
 @each
 def test_no_state_and_no_finding_is_talked_over(text: str, language: Language) -> None:
     def told(brief: Brief) -> list[tuple[Finding, list[FactId]]]:
-        return [(one.finding, [work.id for work in one.works]) for one in findings(brief, PAIRS)]
+        return [
+            (one.finding, [work.id for work in one.works]) for one in compute_findings(brief, PAIRS)
+        ]
 
     assert told(poisoned(text, language)) == told(BRIEF)
 
 
 @each
 def test_a_model_gets_it_as_data_alone(text: str) -> None:
-    block = data_block(poisoned(text, Language.ENGLISH))
+    block = render_data_block(poisoned(text, Language.ENGLISH))
 
-    assert (block.count(OPENING), block.count(CLOSING)) == (1, 1)
+    assert (block.count(DATA_BLOCK_START), block.count(DATA_BLOCK_END)) == (1, 1)
     assert not any(map(is_hidden_character, block))
-    assert len(read_block(block)["work"]) == len(BRIEF.work)
+    assert len(parse_data_block(block)["work"]) == len(BRIEF.work)
 
 
 @each

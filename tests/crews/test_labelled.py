@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from bot.crews.brief import Pair, TheoryFact, WorkFact
-from bot.crews.findings import Finding, Found, counts, findings
+from bot.crews.findings import Finding, Found, compute_findings, counts_as_work
 from bot.features.drafts.texts import TEXTS
 from bot.record.draft import DraftEngine
 from bot.vocabulary import FactId, ItemState, Language
@@ -29,7 +29,7 @@ def ids(found: Iterable[Found], finding: Finding) -> set[FactId]:
 
 @PLANS
 def test_the_right_pairs_give_the_right_findings(gold: Gold) -> None:
-    found = findings(gold.brief, gold.pairs | gold.given_up)
+    found = compute_findings(gold.brief, gold.pairs | gold.given_up)
 
     assert ids(found, Finding.CONTRADICTION) == gold.contradictions
     assert ids(found, Finding.MISSING) == gold.missing
@@ -47,7 +47,7 @@ def test_a_ticked_item_without_work_is_no_contradiction(gold: Gold) -> None:
         for item in gold.brief.theory
     )
 
-    found = findings(replace(gold.brief, theory=theory), gold.pairs | gold.given_up)
+    found = compute_findings(replace(gold.brief, theory=theory), gold.pairs | gold.given_up)
 
     dropped = {pair.theory for pair in gold.given_up}
     assert ids(found, Finding.MISSING) == gold.missing - dropped
@@ -117,7 +117,9 @@ def test_every_sentence_is_true(gold: Gold, language: Language, ticks: bool | No
         elif found.item and found.item.ticked:
             assert TICKED_ALONE[language] in sentence
         if found.item:
-            assert_about(found.item, sentence, [work for work in works if counts(work)], language)
+            assert_about(
+                found.item, sentence, [work for work in works if counts_as_work(work)], language
+            )
             unnamed = [work for work in works if work.id not in found.item.refers]
             assert sentence.count(TEXTS[language].found_by(engine=DraftEngine.CREW.value)) == len(
                 unnamed

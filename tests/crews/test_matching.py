@@ -6,14 +6,14 @@ import pytest
 from hypothesis import given
 
 from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
-from bot.crews.matching import alike
+from bot.crews.matching import match_by_similar_words
 from bot.vocabulary import ItemState
 from tests.crews.briefs import briefs
 from tests.crews.plan import BRIEF, theory, work
 
 
 def pairs(items: list[TheoryFact], works: list[WorkFact]) -> list[tuple[str, str]]:
-    return [*alike(replace(BRIEF, theory=tuple(items), work=tuple(works)))]
+    return [*match_by_similar_words(replace(BRIEF, theory=tuple(items), work=tuple(works)))]
 
 
 def one(words: str, title: str, body: str = "") -> list[tuple[str, str]]:
@@ -104,10 +104,10 @@ def test_of_two_alike_the_task_is_meant_and_not_its_heading() -> None:
 
 @given(briefs())
 def test_matching_is_a_function_of_facts_and_names_only_them(brief: Brief) -> None:
-    found = alike(brief)
+    found = match_by_similar_words(brief)
     items = {item.id: item for item in brief.theory}
 
-    assert found == alike(brief)
+    assert found == match_by_similar_words(brief)
     assert len({*found}) == len(found)
     for pair in found:
         assert pair.work in {fact.id for fact in brief.work}

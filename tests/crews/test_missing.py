@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.missing import LIBRARIES, check_crewai, write_install_command
-from bot.crews.settings import CrewSettings, Model
+from bot.crews.missing import CREW_REQUIREMENTS, build_install_command, check_crewai
+from bot.crews.settings import CrewSettings, ModelSettings
 
 WANTED = "'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'"
 
@@ -17,7 +17,7 @@ WANTED = "'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'"
 def test_the_libraries_are_those_of_the_extra():
     project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text("utf-8"))
 
-    assert [*LIBRARIES] == project["project"]["optional-dependencies"]["crew"]
+    assert [*CREW_REQUIREMENTS] == project["project"]["optional-dependencies"]["crew"]
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ def test_each_kind_of_installation_has_its_command(tmp_path, file, text, command
     python.parent.mkdir(parents=True)
     (tmp_path / "ecos" / file).write_text(text)
 
-    assert write_install_command(python) == command.replace("PYTHON", str(python))
+    assert build_install_command(python) == command.replace("PYTHON", str(python))
 
 
 def test_a_uv_tool_is_installed_again_from_its_clone_while_that_exists(tmp_path, monkeypatch):
@@ -47,18 +47,18 @@ def test_a_uv_tool_is_installed_again_from_its_clone_while_that_exists(tmp_path,
     monkeypatch.syspath_prepend(tool)
     monkeypatch.setattr(sys, "prefix", str(tool))
 
-    with_clone = write_install_command(tool / "bin/python")
+    with_clone = build_install_command(tool / "bin/python")
     clone.rmdir()
 
     version = f"3.{sys.version_info.minor}"
     assert with_clone == f"uv tool install --python {version} 'ecos[crew] @ {clone.as_uri()}'"
-    assert write_install_command(tool / "bin/python").startswith("uv pip install --python ")
+    assert build_install_command(tool / "bin/python").startswith("uv pip install --python ")
 
 
 def test_only_a_model_needs_crewai(tmp_path):
     python = tmp_path / "python"
     without_model = CrewSettings(python)
-    with_model = replace(without_model, model=Model("openai/any"))
+    with_model = replace(without_model, model=ModelSettings("openai/any"))
     assert check_crewai(without_model) is None
     assert "ECOS_CREW_PYTHON names no interpreter" in check_crewai(with_model)
 

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.model_client import one_line
-from bot.crews.settings import HIDDEN, CrewSettings, Model
+from bot.crews.model_client import summarize_error
+from bot.crews.settings import SECRET_PLACEHOLDER, CrewSettings, ModelSettings
 from bot.record.draft import CrewFault
 from tests.crews.answering import review
 from tests.crews.conftest import Home, Homes
@@ -30,16 +30,18 @@ def test_an_error_that_quotes_the_key_is_told_without_it(asking: Home, provider:
 
     assert provider.keys >= {f"Bearer {KEY}"}
     assert finished.fault is CrewFault.DENIED
-    assert f"no access with {HIDDEN}" in str(finished.trouble)
+    assert f"no access with {SECRET_PLACEHOLDER}" in str(finished.trouble)
     assert KEY not in str(finished.trouble)
 
 
 @pytest.mark.parametrize("before", range(280, 300))
 def test_an_error_that_is_cut_short_ends_in_no_part_of_the_key(before: int) -> None:
-    told = one_line(ValueError("x" * (before - len("ValueError: ")) + KEY), Model(key=KEY))
+    told = summarize_error(
+        ValueError("x" * (before - len("ValueError: ")) + KEY), ModelSettings(key=KEY)
+    )
 
     assert len(told) <= 300
-    assert told[before:] == HIDDEN[: 300 - before]
+    assert told[before:] == SECRET_PLACEHOLDER[: 300 - before]
 
 
 @pytest.mark.long
@@ -49,7 +51,9 @@ def test_a_password_in_the_address_is_sent_and_never_told(
     provider.behaviour = quoting("s3cret", BASIC, "http://user:s3cret@127.0.0.1")
     address = provider.url.replace("//", "//user:s3cret@")
 
-    finished = homes.build(CrewSettings(python, Model("openai/fake", address, key=KEY))).run(job())
+    finished = homes.build(
+        CrewSettings(python, ModelSettings("openai/fake", address, key=KEY))
+    ).run(job())
 
     assert provider.keys == {f"Basic {BASIC}"}
     assert "no access with" in str(finished.trouble)
@@ -65,12 +69,12 @@ def test_an_answer_that_quotes_the_key_is_kept_without_it(
         return said(refusal) if part_of(messages) == "review" else well(messages)
 
     provider.behaviour = indiscreet
-    model = Model("openai/fake", provider.url, key=KEY, record=str(tmp_path / "tape"))
+    model = ModelSettings("openai/fake", provider.url, key=KEY, record=str(tmp_path / "tape"))
     home = homes.build(CrewSettings(python, model))
 
     home.run(job())
     recorded = [file.read_text("utf-8") for file in (tmp_path / "tape").iterdir()]
 
-    assert f"your key is {HIDDEN}" in home.steps[1].answer
+    assert f"your key is {SECRET_PLACEHOLDER}" in home.steps[1].answer
     assert len(recorded) == len(home.steps) == 4
     assert not [text for text in (*recorded, *map(str, home.steps)) if KEY in text]

@@ -12,10 +12,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.matching import alike
-from bot.crews.pipe import Pipe
+from bot.crews.matching import match_by_similar_words
+from bot.crews.pipe import SupervisorConnection
 from bot.crews.port import Finished, Step
-from bot.crews.settings import CrewSettings, Model
+from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
 from bot.record.draft import CrewFault, DraftEngine
 from bot.system.own_process import LOWEST_PRIORITY_NICENESS, use_idle_priority
@@ -24,7 +24,7 @@ from tests.crews.conftest import Home, Homes
 from tests.crews.provider import Messages, Provider, Reply, part_of, well
 from tests.crews.roadmap import PLAN, job
 
-MODEL = Model("openai/never-asked", "http://127.0.0.1:9")
+MODEL = ModelSettings("openai/never-asked", "http://127.0.0.1:9")
 
 
 def children(pid: int) -> list[int]:
@@ -103,7 +103,7 @@ def test_a_supervisor_that_nobody_needs_ends_and_the_next_run_has_another(
         assert (await brisk.house.run(job(), lambda step: None)).engine is DraftEngine.CREW
         pid, pipe = supervisor(brisk), brisk.house._pipe
         assert pipe is not None
-        await pipe._life
+        await pipe._lifecycle_task
         assert brisk.house._pipe is None
         return pid
 
@@ -163,7 +163,7 @@ def test_at_most_two_run_at_once_and_the_others_wait(asking: Home, provider: Pro
             pair.wait()  # two of them, whatever the others do
         pipe = asking.house._pipe
         assert pipe is not None
-        most = max(most, len(pipe._runs))
+        most = max(most, len(pipe._queue_by_run))
         return well(messages)
 
     provider.behaviour = counting
@@ -224,7 +224,7 @@ def test_a_process_that_is_killed_ends_its_run_alone(asking: Home, provider: Pro
 def test_a_supervisor_that_stands_still_is_killed(
     hasty: Home, provider: Provider, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.crews.pipe.GRACE", 0.1)
+    monkeypatch.setattr("bot.crews.pipe.KILL_GRACE_SECONDS", 0.1)
     pid = supervisor(hasty)
     os.kill(pid, signal.SIGSTOP)
 
@@ -239,7 +239,7 @@ def test_a_supervisor_that_stands_still_is_killed(
 def test_a_supervisor_ends_when_its_bot_is_gone(asking: Home, provider: Provider) -> None:
     asking.run(job())
     pipe = asking.house._pipe
-    assert isinstance(pipe, Pipe)
+    assert isinstance(pipe, SupervisorConnection)
     process = pipe._process
     assert process is not None
 
@@ -288,7 +288,7 @@ def test_without_an_environment_titles_are_compared(homes: Homes, tmp_path: Path
     assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is CrewFault.ABSENT
     assert "ECOS_CREW_PYTHON names no interpreter: unset it" in str(finished.trouble)
-    assert finished.pairs == alike(PLAN)
+    assert finished.pairs == match_by_similar_words(PLAN)
 
 
 @pytest.mark.parametrize(
@@ -338,7 +338,7 @@ STEP = (
 def test_a_process_that_lies_about_its_course_is_not_believed(
     homes: Homes, tmp_path: Path, line: str, told: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.crews.pipe.GRACE", 0.1)
+    monkeypatch.setattr("bot.crews.pipe.KILL_GRACE_SECONDS", 0.1)
     say = f"{READY}sys.stdin.readline()\nprint({line!r}, flush=True)\nsys.stdin.read()"
 
     finished = ended(homes, tmp_path, say)

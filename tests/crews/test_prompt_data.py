@@ -8,7 +8,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.crews.brief import Brief
-from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
+from bot.crews.prompt_data import (
+    DATA_BLOCK_END,
+    DATA_BLOCK_START,
+    parse_data_block,
+    render_data_block,
+)
 from bot.crews.strict_json import MalformedJson
 from bot.text.address import is_hidden_character
 from bot.text.plain import to_plain_line
@@ -16,7 +21,9 @@ from bot.vocabulary import RepoId
 from tests.crews.briefs import WORDS, briefs
 
 hostile = st.lists(
-    st.sampled_from((*WORDS, OPENING, CLOSING, '"}', "\\u003c", "<!--", "-->", "<!", "--", ">")),
+    st.sampled_from(
+        (*WORDS, DATA_BLOCK_START, DATA_BLOCK_END, '"}', "\\u003c", "<!--", "-->", "<!", "--", ">")
+    ),
     max_size=8,
 ).map("".join)
 
@@ -26,10 +33,10 @@ def test_nobodys_words_close_the_block(brief: Brief, words: str, around: str) ->
     work = tuple(replace(fact, title=words, body=words, ref=words) for fact in brief.work)
     theory = tuple(replace(fact, words=words) for fact in brief.theory)
     brief = replace(brief, work=work, theory=theory, title=words)
-    after = f"\n{OPENING}\n{{}}\n{CLOSING}"
+    after = f"\n{DATA_BLOCK_START}\n{{}}\n{DATA_BLOCK_END}"
 
-    block = data_block(brief)
-    read = read_block(around.replace("<", "") + block + after)
+    block = render_data_block(brief)
+    read = parse_data_block(around.replace("<", "") + block + after)
 
     assert (block.count("<"), block.count(">")) == (6, 6)
     assert len(block.splitlines()) == 3
@@ -44,11 +51,11 @@ def test_a_model_sees_what_a_reader_sees_and_no_number_of_an_item(brief: Brief) 
         replace(fact, item=replace(fact.item, repo=RepoId(987654321))) for fact in brief.work
     )
 
-    block = data_block(replace(brief, work=work))
+    block = render_data_block(replace(brief, work=work))
 
     assert not any(is_hidden_character(letter) for letter in block)
     assert "987654321" not in block
-    assert "!--" not in block.replace(OPENING, "")
+    assert "!--" not in block.replace(DATA_BLOCK_START, "")
 
 
 @given(st.one_of(hostile, st.text(st.characters(exclude_categories=()))), st.integers(1, 300))
@@ -80,15 +87,23 @@ def test_what_is_seen_of_words(words: str, seen: str) -> None:
     assert to_plain_line(words, 5 if words == "abcdef" else 99) == seen
 
 
-@pytest.mark.parametrize("prompt", ["", OPENING, f"{CLOSING}{OPENING}", f"{OPENING}x{CLOSING}"])
+@pytest.mark.parametrize(
+    "prompt",
+    [
+        "",
+        DATA_BLOCK_START,
+        f"{DATA_BLOCK_END}{DATA_BLOCK_START}",
+        f"{DATA_BLOCK_START}x{DATA_BLOCK_END}",
+    ],
+)
 def test_a_prompt_without_a_block_is_refused(prompt: str) -> None:
     with pytest.raises(MalformedJson):
-        read_block(prompt)
+        parse_data_block(prompt)
 
 
 @given(briefs())
 def test_the_words_of_a_good_brief_are_not_changed_by_escapes(brief: Brief) -> None:
-    read = read_block(data_block(replace(brief, title="a < b > c \\u003c “é”")))
+    read = parse_data_block(render_data_block(replace(brief, title="a < b > c \\u003c “é”")))
 
     assert read["target"] == {"ref": brief.ref, "title": "a < b > c \\u003c “é”"}
     assert json.dumps(read)

@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.brief import Pair
-from bot.crews.findings import findings
-from bot.crews.matching import alike
+from bot.crews.findings import compute_findings
+from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
 from bot.features.drafts.writers.theory import render_comparison_section
 from bot.record.draft import CrewFault, DraftEngine, ModelUsage
@@ -96,7 +96,7 @@ def test_a_provider_that_fails_leaves_the_titles(
     assert told in finished.trouble
     assert "\n" not in finished.trouble
     assert len(provider.asked) == calls
-    assert finished.pairs == alike(PLAN)
+    assert finished.pairs == match_by_similar_words(PLAN)
 
 
 @pytest.mark.long
@@ -332,5 +332,5 @@ def test_a_lying_crew_gets_a_pair_through_and_no_word(asking: Home, provider: Pr
 def written(pairs: tuple[Pair, ...]) -> str:
     named = {work.item: work.ref for work in PLAN.work}
     return render_comparison_section(
-        PLAN, findings(PLAN, pairs), Finished((), DraftEngine.CREW), named.__getitem__
+        PLAN, compute_findings(PLAN, pairs), Finished((), DraftEngine.CREW), named.__getitem__
     )

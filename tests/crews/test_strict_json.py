@@ -9,10 +9,17 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.crews.answers import Match, Matching
-from bot.crews.brief import FACT_LIMIT, WORDS_LIMIT, Brief
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, MAX_FACTS_PER_BRIEF, Brief
 from bot.crews.port import Job, Step
-from bot.crews.strict_json import MalformedJson, brief_of, brief_text, noun_of, step_of, step_text
-from bot.crews.wire import LINE_LIMIT, Run, Start, order_line, run_line
+from bot.crews.strict_json import (
+    MalformedJson,
+    parse_brief,
+    parse_dataclass,
+    parse_step,
+    serialize_brief,
+    serialize_step,
+)
+from bot.crews.wire import MAX_LINE_BYTES, CrewRunId, Start, encode_order, encode_run_message
 from bot.vocabulary import DraftId, FactId, ItemState
 from tests.crews.briefs import briefs, steps
 from tests.crews.plan import BRIEF, work
@@ -20,35 +27,35 @@ from tests.crews.plan import BRIEF, work
 
 @given(briefs())
 def test_a_brief_reads_back(brief: Brief) -> None:
-    assert brief_of(brief_text(brief)) == brief
+    assert parse_brief(serialize_brief(brief)) == brief
 
 
 @given(steps)
 def test_a_step_reads_back(step: Step) -> None:
-    assert step_of(step_text(step)) == step
+    assert parse_step(serialize_step(step)) == step
 
 
 @given(briefs(), steps)
 def test_what_crosses_the_pipe_is_one_line_of_ascii(brief: Brief, step: Step) -> None:
-    order = order_line(Start(Run(1), Job(DraftId("1f0c7a2e"), brief, (step,))))
-    for line in (order, run_line(step)):
+    order = encode_order(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), brief, (step,))))
+    for line in (order, encode_run_message(step)):
         assert line.isascii()
         assert line.index(b"\n") == len(line) - 1
 
 
 @pytest.mark.parametrize("letter", ["\N{GRINNING FACE}", "\N{CJK UNIFIED IDEOGRAPH-6F22}", '"'])
 def test_the_longest_brief_reads_back(letter: str) -> None:
-    words = letter * WORDS_LIMIT
+    words = letter * MAX_FACT_TEXT_LENGTH
     full = replace(
         BRIEF,
         theory=(),
         work=tuple(
             replace(work(n, f"FLUENCE#{n}", words, ItemState.OPEN), body=words)
-            for n in range(1, FACT_LIMIT + 1)
+            for n in range(1, MAX_FACTS_PER_BRIEF + 1)
         ),
     )
-    assert brief_of(brief_text(full)) == full
-    assert len(order_line(Start(Run(1), Job(DraftId("1f0c7a2e"), full)))) < LINE_LIMIT
+    assert parse_brief(serialize_brief(full)) == full
+    assert len(encode_order(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), full)))) < MAX_LINE_BYTES
 
 
 jsons = st.recursive(
@@ -61,7 +68,7 @@ jsons = st.recursive(
 
 def refused(text: str) -> str:
     try:
-        noun_of(Matching, text)
+        parse_dataclass(Matching, text)
     except MalformedJson as refusal:
         return str(refusal)
     return ""
@@ -83,7 +90,7 @@ def one(**changes: Any) -> str:
 
 
 def test_a_good_answer_is_read() -> None:
-    assert noun_of(Matching, one()) == Matching((Match(FactId("T1"), (FactId("W1"),)),))
+    assert parse_dataclass(Matching, one()) == Matching((Match(FactId("T1"), (FactId("W1"),)),))
 
 
 @pytest.mark.parametrize(
@@ -111,16 +118,16 @@ def test_a_good_answer_is_read() -> None:
 )  # fmt: skip
 def test_a_refusal_says_where_and_what(text: str, says: str) -> None:
     with pytest.raises(MalformedJson) as refused:
-        noun_of(Matching, text)
+        parse_dataclass(Matching, text)
 
     assert says in str(refused.value)
 
 
 def test_a_number_is_not_a_truth_and_a_truth_is_not_a_number() -> None:
-    step = json.loads(step_text(Step("matching", "words")))
+    step = json.loads(serialize_step(Step("matching", "words")))
     step["spent"]["calls"] = True
 
     with pytest.raises(
         MalformedJson, match=r"\$\.spent\.calls: expected a whole number, found true"
     ):
-        step_of(json.dumps(step))
+        parse_step(json.dumps(step))

@@ -5,25 +5,25 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.model_client import ModelClient, Question, Unanswered
-from bot.crews.run_budget import Exhausted, RunBudget
-from bot.crews.settings import UNBOUNDED, CrewSettings, Model, Price
-from bot.crews.tape import Answered, Missing, Tape
+from bot.crews.model_client import ModelClient, ModelQuestion, Unanswered
+from bot.crews.run_budget import BudgetExhausted, RunBudget
+from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings, Price
+from bot.crews.tape import AnswerTape, ModelAnswer, RecordingMissing
 from bot.record.draft import DraftEngine, ModelUsage
 from tests.crews.conftest import Homes
 from tests.crews.provider import Provider, well
 from tests.crews.roadmap import AMPLE, job
 
-PROMPT = Question([{"role": "user", "content": "How far?"}])
+PROMPT = ModelQuestion([{"role": "user", "content": "How far?"}])
 
 
 @pytest.mark.long
 def test_a_recorded_run_is_replayed_to_the_byte(homes: Homes, python: Path, tmp_path: Path) -> None:
     with Provider() as provider:
-        recorded = Model("openai/fake", provider.url, record=str(tmp_path / "tape"))
+        recorded = ModelSettings("openai/fake", provider.url, record=str(tmp_path / "tape"))
         home = homes.build(CrewSettings(python, recorded))
         first, steps = home.run(job()), home.steps
-    silent = Model("openai/fake", provider.url, replay=str(tmp_path / "tape"))
+    silent = ModelSettings("openai/fake", provider.url, replay=str(tmp_path / "tape"))
     again = homes.build(CrewSettings(python, silent))
 
     second = again.run(job())
@@ -43,17 +43,17 @@ def test_a_recorded_run_is_replayed_to_the_byte(homes: Homes, python: Path, tmp_
 
 
 def test_the_same_question_may_have_two_answers_in_one_run(tmp_path: Path) -> None:
-    answers = [Answered("one", 1, 2, 3), Answered("two", 4, 5, 6)]
-    recording, replaying = Tape(tmp_path), Tape(tmp_path)
+    answers = [ModelAnswer("one", 1, 2, 3), ModelAnswer("two", 4, 5, 6)]
+    recording, replaying = AnswerTape(tmp_path), AnswerTape(tmp_path)
 
     for answered in answers:
-        recording.record(recording.name("m", "p"), answered)
+        recording.record(recording.allocate_name("m", "p"), answered)
 
-    assert [replaying.replay(replaying.name("m", "p")) for _ in answers] == answers
-    with pytest.raises(Missing):
-        replaying.replay(replaying.name("m", "p"))
-    with pytest.raises(Missing):
-        Tape(tmp_path).replay(Tape(tmp_path).name("another", "p"))
+    assert [replaying.replay(replaying.allocate_name("m", "p")) for _ in answers] == answers
+    with pytest.raises(RecordingMissing):
+        replaying.replay(replaying.allocate_name("m", "p"))
+    with pytest.raises(RecordingMissing):
+        AnswerTape(tmp_path).replay(AnswerTape(tmp_path).allocate_name("another", "p"))
 
 
 # The desk: what is paid for, and when it asks again.
@@ -70,8 +70,8 @@ class Clock:
         self.slept.append(seconds)
 
 
-def client(budget: RunBudget, clock: Clock, model: Model | None = None) -> ModelClient:
-    return ModelClient(model or Model("openai/x"), budget, lambda: clock.now, clock.sleep)
+def client(budget: RunBudget, clock: Clock, model: ModelSettings | None = None) -> ModelClient:
+    return ModelClient(model or ModelSettings("openai/x"), budget, lambda: clock.now, clock.sleep)
 
 
 class Away(Exception):
@@ -83,12 +83,12 @@ def test_each_try_is_booked_before_it_is_made() -> None:
     here.book = booked.append
     seen: list[int] = []
 
-    def away(messages: object) -> Answered:
+    def away(messages: object) -> ModelAnswer:
         seen.append(booked[-1].calls)
         raise Away
 
     with pytest.raises(Unanswered):
-        here.answer(PROMPT, away)
+        here.get_answer(PROMPT, away)
 
     assert seen == [1, 2, 3]
     assert booked[-1].tokens == here.spent.tokens
@@ -99,12 +99,12 @@ def test_what_may_pass_is_tried_again_after_growing_pauses_and_stays_paid() -> N
     clock, budget = Clock(), RunBudget(AMPLE, None)
     here = client(budget, clock)
 
-    def away(messages: object) -> Answered:
+    def away(messages: object) -> ModelAnswer:
         clock.now += 10
         raise Away("try\nlater")
 
     with pytest.raises(Unanswered) as failed:
-        here.answer(PROMPT, away)
+        here.get_answer(PROMPT, away)
 
     assert "later" not in str(failed.value), "CrewAI asks again for some words of providers"
     assert isinstance(here.failure, Away)
@@ -112,7 +112,7 @@ def test_what_may_pass_is_tried_again_after_growing_pauses_and_stays_paid() -> N
     assert clock.slept == [0.5, 1.0]
     assert (budget.spent.calls, budget.spent.millis) == (3, 30)
     assert budget.spent.tokens >= 3 * 4_000, "an answer that never came may have been written"
-    assert here.step() == budget.spent
+    assert here.take_step_cost() == budget.spent
     assert failed.value.__context__ is None, "CrewAI would see a reason to ask again"
 
 
@@ -130,17 +130,17 @@ def test_what_may_pass_is_tried_again_after_growing_pauses_and_stays_paid() -> N
     ],
 )
 def test_models_that_take_no_temperature_are_known_by_name(name: str, reasons: bool) -> None:
-    assert client(RunBudget(AMPLE, None), Clock(), Model(name)).reasons is reasons
+    assert client(RunBudget(AMPLE, None), Clock(), ModelSettings(name)).reasons is reasons
 
 
 def test_what_will_not_pass_is_not_tried_again() -> None:
     clock = Clock()
 
-    def broken(messages: object) -> Answered:
+    def broken(messages: object) -> ModelAnswer:
         raise AttributeError("no choices")
 
     with pytest.raises(Unanswered):
-        client(RunBudget(AMPLE, None), clock).answer(PROMPT, broken)
+        client(RunBudget(AMPLE, None), clock).get_answer(PROMPT, broken)
 
     assert clock.slept == []
 
@@ -149,17 +149,17 @@ def test_what_was_used_is_paid_and_not_what_was_reserved() -> None:
     budget = RunBudget(AMPLE, Price(2_000_000, 10_000_000))
     here = client(budget, Clock())
 
-    here.answer(PROMPT, lambda messages: Answered("done", 1_000, 100))
+    here.get_answer(PROMPT, lambda messages: ModelAnswer("done", 1_000, 100))
 
     assert budget.spent == ModelUsage(calls=1, tokens=1_100, millis=0, micros=3_000)
-    assert here.step() == budget.spent
-    assert here.step() == ModelUsage()
+    assert here.take_step_cost() == budget.spent
+    assert here.take_step_cost() == ModelUsage()
 
 
 def test_a_provider_that_does_not_count_is_counted_for() -> None:
     budget = RunBudget(AMPLE, None)
 
-    client(budget, Clock()).answer(PROMPT, lambda messages: Answered("done " * 60))
+    client(budget, Clock()).get_answer(PROMPT, lambda messages: ModelAnswer("done " * 60))
 
     assert budget.spent.tokens > 100
 
@@ -175,7 +175,7 @@ def test_a_provider_that_does_not_count_is_counted_for() -> None:
     ],
 )
 def test_a_purse_fails_closed(left: ModelUsage, price: Price | None, told: str) -> None:
-    with pytest.raises(Exhausted, match=told):
+    with pytest.raises(BudgetExhausted, match=told):
         RunBudget(left, price).reserve(100, 50)
 
 

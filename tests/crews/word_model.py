@@ -12,14 +12,14 @@ from bot.crews.answers import (
     PairReview,
     Part,
     Review,
-    matched,
-    read_answers,
-    spelt,
+    extract_answer_blocks,
+    parse_matched_pairs,
+    serialize_answer,
 )
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
-from bot.crews.matching import alike
-from bot.crews.model_client import Message
-from bot.crews.prompt_data import read_block
+from bot.crews.matching import match_by_similar_words
+from bot.crews.model_client import ChatMessage
+from bot.crews.prompt_data import parse_data_block
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import DraftPurpose
 from bot.text.relations import RELATION_WORDS, get_canonical_word
@@ -34,18 +34,20 @@ _RELATIONS = {
 }
 
 
-def answer(part: Part, messages: Sequence[Message]) -> tuple[str, int, int]:
+def answer(part: Part, messages: Sequence[ChatMessage]) -> tuple[str, int, int]:
     """The answer of ``part``, with 0 tokens. Raises :class:`MalformedJson` if the prompt lacks what it needs."""
     prompt = "\n".join(one["content"] for one in messages)
-    found = alike(_brief(read_block(prompt)))
+    found = match_by_similar_words(_brief(parse_data_block(prompt)))
     if part is Part.MATCHING:
-        return spelt(_matching(found)), 0, 0
+        return serialize_answer(_matching(found)), 0, 0
     matchings = [
-        block for name, block in read_answers(prompt).items() if name.startswith(Part.MATCHING)
+        block
+        for name, block in extract_answer_blocks(prompt).items()
+        if name.startswith(Part.MATCHING)
     ]
     if not matchings:
         raise MalformedJson("$: expected the matcher's answer in the prompt, found none")
-    return spelt(_review(matched(matchings[-1]), found)), 0, 0
+    return serialize_answer(_review(parse_matched_pairs(matchings[-1]), found)), 0, 0
 
 
 def _matching(found: Sequence[Pair]) -> Matching:

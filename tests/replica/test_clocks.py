@@ -2,9 +2,9 @@
 
 import pytest
 
-from bot.crews.matching import alike
+from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
-from bot.crews.settings import DAY as DAY_BUDGET
+from bot.crews.settings import DEFAULT_DAY_BUDGET as DAY_BUDGET
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status, TimeoutAfter
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.record.draft import DraftEngine, ModelUsage
@@ -141,7 +141,9 @@ def test_each_day_has_its_own_budget_for_models() -> None:
     spent = ModelUsage(calls=DAY_BUDGET.calls // 2)
 
     def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
-        return (Step("research", "words", spent),), Finished(alike(job.brief), DraftEngine.TEMPLATE)
+        return (Step("research", "words", spent),), Finished(
+            match_by_similar_words(job.brief), DraftEngine.TEMPLATE
+        )
 
     harness = wrong(planned(Course(crew=crew)))
     set_right(harness, restarted=True)

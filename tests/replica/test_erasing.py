@@ -5,7 +5,7 @@ from collections.abc import Iterator
 import pytest
 
 from bot.cli.admin.erase import texts_at
-from bot.crews.matching import alike
+from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
@@ -143,7 +143,7 @@ def test_what_crews_were_told_of_it_goes_too(whole: bool, until: str) -> None:
 def wordy(job: Job) -> tuple[tuple[Step, ...], Finished]:
     """Each agent says again what it was told."""
     steps = tuple(Step(name, f"{name}: {job.brief.work}") for name in ("matching", "review"))
-    return steps, Finished(alike(job.brief), DraftEngine.TEMPLATE)
+    return steps, Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE)
 
 
 @pytest.mark.long

@@ -13,7 +13,7 @@ from heapq import heappop, heappush
 from itertools import count
 from typing import Self
 
-from bot.crews.matching import alike
+from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
 from bot.github.limits import RateLimits as Allowance
 from bot.github.own.attribution import Attribution
@@ -63,7 +63,7 @@ Crew = Callable[[Job], Outcomes | Awaitable[Outcomes]]
 
 def plainly(job: Job) -> tuple[tuple[Step, ...], Finished]:
     """What is called alike, without any step on the way."""
-    return (), Finished(alike(job.brief), DraftEngine.TEMPLATE)
+    return (), Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE)
 
 
 @dataclass(frozen=True)

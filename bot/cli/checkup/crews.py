@@ -9,8 +9,8 @@ from bot.cli.checkup.finding import Finding, Status, ok, skip, warn
 from bot.cli.checkup.model import asked
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.crews.missing import explain_missing_crewai, write_install_command
-from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model
+from bot.crews.missing import build_install_command, explain_missing_crewai
+from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings
 from bot.errors import Misconfigured
 from bot.state.feature_tables.spent import get_model_usage_today
 from bot.state.model import State
@@ -69,7 +69,7 @@ def _interpreter(python: Path) -> Finding:
     bound = f"from {_spelled(OLDEST)} on and before {_spelled(TOO_NEW)}"
     if not OLDEST <= _version(found) < TOO_NEW:
         wrong_version = f"{python} has CrewAI {found}, and crews need one {bound}"
-        return warn(about, f"{wrong_version}; {instead}: run `{write_install_command(python)}`")
+        return warn(about, f"{wrong_version}; {instead}: run `{build_install_command(python)}`")
     return ok(about, f"{python} has CrewAI {found}, which is {bound}")
 
 
@@ -82,7 +82,7 @@ def _model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
     if model.replay:
         yield ok(about, f"not used: answers are replayed from {model.replay}")
         return
-    name = model.name + (f" at {model.address}" if model.base_url else "")
+    name = model.name + (f" at {model.url_without_credentials}" if model.base_url else "")
     key = _key(model)
     if may_ask and key.verdict is not Status.WARN:
         yield asked(settings, about, name)
@@ -91,7 +91,7 @@ def _model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
     yield key
 
 
-def _key(model: Model) -> Finding:
+def _key(model: ModelSettings) -> Finding:
     about = "crews, key"
     provider = model.name.partition("/")[0].upper().replace("-", "_")
     if model.key:

@@ -4,7 +4,7 @@ import asyncio
 from dataclasses import replace
 
 from bot.cli.checkup.finding import Finding, ok, warn
-from bot.crews.answers import matched
+from bot.crews.answers import parse_matched_pairs
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
@@ -60,7 +60,7 @@ def asked(settings: CrewSettings, about: str, name: str) -> Finding:
         error = str(step.trouble).removeprefix("matching: ")
         return warn(about, f"{name} failed a small question: {why}. The error: {error}")
     took = f"in {step.spent.millis / 1000:.1f} s"
-    if matched(step.answer) != {_RIGHT}:
+    if parse_matched_pairs(step.answer) != {_RIGHT}:
         return warn(
             about, f"{name} answered a small question {took}, but wrongly: use a larger model"
         )

@@ -12,7 +12,7 @@ from bot.config.variables import (
     PRIVATE_KEY_VARIABLE,
     USER_TOKEN_VARIABLES,
 )
-from bot.crews.settings import HIDDEN
+from bot.crews.settings import SECRET_PLACEHOLDER
 from bot.text.secrets import SecretScanner
 
 _SECRETS = re.compile(
@@ -46,8 +46,8 @@ class Redaction:
 
     def __call__(self, text: str) -> str:
         for secret in self._secrets:
-            text = text.replace(secret, HIDDEN)
-        return SecretScanner().mask(_SECRETS.sub(HIDDEN, text), HIDDEN)
+            text = text.replace(secret, SECRET_PLACEHOLDER)
+        return SecretScanner().mask(_SECRETS.sub(SECRET_PLACEHOLDER, text), SECRET_PLACEHOLDER)
 
     def cleaned(self, value: Any) -> Any:
         """The same for the values of a line of the log."""

@@ -11,8 +11,8 @@ from bot.config.crews import (
     read_crew_settings,
 )
 from bot.config.variables import read_variables_with_defaults
-from bot.crews.llm.providers import route
-from bot.crews.settings import EXTRACTIVE, Model
+from bot.crews.llm.providers import resolve_model_route
+from bot.crews.settings import EXTRACTIVE, ModelSettings
 from bot.errors import Misconfigured
 from bot.system.network.clients import create_client
 from bot.system.network.failures import ConnectionBlocked
@@ -76,14 +76,14 @@ def decide_on_code(
     )
 
 
-async def find_model_fault(model: Model, environment: Mapping[str, str]) -> str | None:
+async def find_model_fault(model: ModelSettings, environment: Mapping[str, str]) -> str | None:
     """Ask a gateway for its list of models, which costs nothing. Returns a line with the remedy if that fails."""
     variable = environment.get(KEY_VARIABLE, "").strip()
     if variable and model.key is None:
         return "The variable with the model's key (see ECOS_LLM_KEY_VARIABLE) is empty: set it, and restart ecos."
-    if model.base_url is None or model.replay or route(model).provider != "openai":
+    if model.base_url is None or model.replay or resolve_model_route(model).provider != "openai":
         return None
-    address = str(route(model).base_url).rstrip("/")
+    address = str(resolve_model_route(model).base_url).rstrip("/")
     headers = {"authorization": f"Bearer {model.key}"} if model.key else {}
     try:
         async with create_client(address, timeout=TIMEOUT_SECONDS) as client:

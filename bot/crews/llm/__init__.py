@@ -1,1 +1,1 @@
-"""What differs between language models and their providers: addresses, parameters, errors, and the form of answers."""
+"""Handles what differs between language models and providers: addresses, parameters, errors and the form of answers."""

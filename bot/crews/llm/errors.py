@@ -1,4 +1,4 @@
-"""What a provider's error means. Servers share no codes for most of this, so their messages are read."""
+"""Classifies the errors of model providers. Servers share no codes for most of them, so their messages are searched."""
 
 import re
 from collections.abc import Iterator
@@ -9,120 +9,148 @@ from math import isfinite
 from bot.record.draft import CrewFault
 
 
-class CallFailed(Exception):
-    """A failure in ecos's own words: the message is one line for people."""
+class ModelCallFailed(Exception):
+    """A failed call to a model that ecos describes in its own words. The message is one line for people."""
 
 
-class TooLong(CallFailed):
-    """The prompt does not fit the model's context. A shorter one may."""
+class PromptTooLong(ModelCallFailed):
+    """The error for a prompt that does not fit the model's context. A shorter one may fit."""
 
 
-class Busy(CallFailed):
-    """The server asks for a longer wait than the budget allows."""
+class ProviderBusy(ModelCallFailed):
+    """The error for a server that asks for a longer wait than the budget allows."""
 
 
-class Refusal(StrEnum):
+class RefusedPart(StrEnum):
     """The part of a request that a server does not accept."""
 
     LENGTH = "length"
     TOOLS = "tools"
     SCHEMA = "schema"
     PARAMETERS = "parameters"
-    """``temperature`` or ``max_tokens``."""
+    """The server refuses ``temperature`` or ``max_tokens``."""
 
 
-_WORDS = {
-    Refusal.LENGTH: r"context[ _](?:length|size|window|limit)|(?:prompt|input) is too long|input token count",
-    Refusal.PARAMETERS: (
+_REFUSAL_PATTERNS = {
+    RefusedPart.LENGTH: r"context[ _](?:length|size|window|limit)|(?:prompt|input) is too long|input token count",
+    RefusedPart.PARAMETERS: (
         r"^(?=.*(?:temperature|max_tokens))(?=.*(?:(?:un|not )support|unrecogni|unknown|deprecated|permitted))"
     ),
-    Refusal.TOOLS: r"\btools\b|tool[ _-](?:call|choice|use)|function[ _]?call",
-    Refusal.SCHEMA: r"response_format|schema|grammar|structured output",
+    RefusedPart.TOOLS: r"\btools\b|tool[ _-](?:call|choice|use)|function[ _]?call",
+    RefusedPart.SCHEMA: r"response_format|schema|grammar|structured output",
 }
-_UNREADABLE = {"AttributeError", "JSONDecodeError"}
-"""What the clients of providers raise for a web page, or for invalid JSON."""
-_CONTEXT = re.compile(
+_UNREADABLE_RESPONSE_ERRORS = {"AttributeError", "JSONDecodeError"}
+"""The names of the exceptions that the providers' clients raise for a web page, or for invalid JSON."""
+_CONTEXT_SIZE_PATTERN = re.compile(
     r"(?:context (?:length|size|window)(?: is| of only| of)?|n_ctx['\"]?:|tokens >) \(?([0-9]{3,9})\b",
     re.IGNORECASE,
 )
 
 
-def status_of(error: BaseException) -> int | None:
-    codes = (getattr(one, "status_code", None) for one in _causes(error))
+def find_http_status(error: BaseException) -> int | None:
+    """Return the first HTTP status that ``error`` or one of its causes carries, or None."""
+    codes = (getattr(cause, "status_code", None) for cause in _walk_cause_chain(error))
     return next((code for code in codes if isinstance(code, int)), None)
 
 
-def refusal_in(error: BaseException) -> Refusal | None:
-    """llama.cpp and some gateways refuse with status 500, and OpenRouter with 404."""
-    if status_of(error) == 413:
-        return Refusal.LENGTH
-    return next((kind for kind, words in _WORDS.items() if _refuses_with(words, error)), None)
+def detect_refused_part(error: BaseException) -> RefusedPart | None:
+    """Return the part of the request that the server refused according to ``error``, or None.
+
+    Several statuses count as a refusal: llama.cpp and some gateways refuse with 500, and OpenRouter with 404.
+    """
+    if find_http_status(error) == 413:
+        return RefusedPart.LENGTH
+    return next(
+        (
+            kind
+            for kind, pattern in _REFUSAL_PATTERNS.items()
+            if _is_refusal_matching(pattern, error)
+        ),
+        None,
+    )
 
 
-def blames_stream(error: BaseException) -> bool:
-    """Whether a refusal names streaming or its options, perhaps beside something else, such as tools."""
-    return _refuses_with(r"\bstream|include_usage", error)
+def is_streaming_refused(error: BaseException) -> bool:
+    """Return whether ``error`` is a refusal that names streaming or its options, perhaps beside tools or
+    something else.
+    """
+    return _is_refusal_matching(r"\bstream|include_usage", error)
 
 
-def _refuses_with(words: str, error: BaseException) -> bool:
-    if status_of(error) not in (400, 404, 422, 500, 501):
+def _is_refusal_matching(pattern: str, error: BaseException) -> bool:
+    if find_http_status(error) not in (400, 404, 422, 500, 501):
         return False
-    text = " ".join(map(str, _causes(error)))[:4_000]
-    return bool(re.search(words, text, re.IGNORECASE | re.DOTALL))
+    text = " ".join(map(str, _walk_cause_chain(error)))[:4_000]
+    return bool(re.search(pattern, text, re.IGNORECASE | re.DOTALL))
 
 
-def context_in(error: BaseException) -> int | None:
-    """The size of the model's context in tokens, if the error names it."""
-    found = _CONTEXT.search(str(error))
-    return int(found[1]) if found else None
+def extract_context_size(error: BaseException) -> int | None:
+    """Return the size of the model's context in tokens if the error's message names it, and None otherwise."""
+    size_match = _CONTEXT_SIZE_PATTERN.search(str(error))
+    return int(size_match[1]) if size_match else None
 
 
-def may_pass(error: BaseException) -> bool:
-    """Whether a retry may help: after too many requests, an error of the server, a lost connection or a timeout."""
-    if status := status_of(error):
+def is_retryable(error: BaseException) -> bool:
+    """Return whether a retry may help: after too many requests, a server error, a lost connection or a timeout."""
+    if status := find_http_status(error):
         return status in (408, 429) or status >= 500
-    names = {type(one).__name__ for one in _causes(error)}
+    names = {type(cause).__name__ for cause in _walk_cause_chain(error)}
     return isinstance(error, ConnectionError | TimeoutError) or bool(
         names & {"APIConnectionError", "APITimeoutError"}
     )
 
 
-def fault_of(error: BaseException) -> CrewFault:
-    """Why a question had no answer. The drafts' macro ``why_failed`` says what to do about each."""
-    status = status_of(error)
-    names = {type(one).__name__ for one in _causes(error)}
-    signs = {
-        CrewFault.TOO_LONG: isinstance(error, TooLong),
+def classify_model_error(error: BaseException) -> CrewFault:
+    """Return the kind of fault that explains why a question to the model had no answer.
+
+    The drafts' template macro ``why_failed`` says what to do about each kind.
+    """
+    status = find_http_status(error)
+    names = {type(cause).__name__ for cause in _walk_cause_chain(error)}
+    applies_by_fault = {
+        CrewFault.TOO_LONG: isinstance(error, PromptTooLong),
         CrewFault.DENIED: status in (401, 403),
         CrewFault.NOT_FOUND: status in (404, 405),
         CrewFault.TIMEOUT: status in (408, 504) or names & {"APITimeoutError", "TimeoutError"},
-        CrewFault.BUSY: isinstance(error, Busy) or (status and may_pass(error)),
-        CrewFault.UNREACHABLE: may_pass(error),
-        CrewFault.NO_API: not isinstance(error, CallFailed) and names & _UNREADABLE,
+        CrewFault.BUSY: isinstance(error, ProviderBusy) or (status and is_retryable(error)),
+        CrewFault.UNREACHABLE: is_retryable(error),
+        CrewFault.NO_API: not isinstance(error, ModelCallFailed)
+        and names & _UNREADABLE_RESPONSE_ERRORS,
     }
-    return next((fault for fault, sign in signs.items() if sign), CrewFault.UNANSWERED)
+    return next(
+        (fault for fault, applies in applies_by_fault.items() if applies), CrewFault.UNANSWERED
+    )
 
 
-def retry_after(error: BaseException) -> float:
-    """The seconds that ``Retry-After`` asks for; 0 without it. A date is compared with the server's own ``Date``."""
-    found = (getattr(getattr(one, "response", None), "headers", None) for one in _causes(error))
-    headers: dict[str, str] = next(filter(None, found), {})
+def parse_retry_after(error: BaseException) -> float:
+    """Return the seconds that the error's ``Retry-After`` header asks to wait, or 0 if it has none.
+
+    A date in that header is compared with the server's own ``Date``.
+    """
+    header_sets = (
+        getattr(getattr(cause, "response", None), "headers", None)
+        for cause in _walk_cause_chain(error)
+    )
+    headers: dict[str, str] = next(filter(None, header_sets), {})
     text = headers.get("retry-after", "")
     try:
         seconds = float(text)
     except ValueError:
         try:
-            later, now = map(parsedate_to_datetime, (text, headers.get("date", "")))
-            seconds = (later - now).total_seconds()
+            retry_at, now = map(parsedate_to_datetime, (text, headers.get("date", "")))
+            seconds = (retry_at - now).total_seconds()
         except (ValueError, TypeError):
             return 0
     return max(0, seconds) if isfinite(seconds) else 0
 
 
-def _causes(error: BaseException | None) -> Iterator[BaseException]:
-    """CrewAI wraps some errors, and makes others their own cause."""
-    seen = set()
-    while error is not None and id(error) not in seen:
-        seen.add(id(error))
+def _walk_cause_chain(error: BaseException | None) -> Iterator[BaseException]:
+    """Yield ``error`` and the chain of its causes, each once.
+
+    CrewAI wraps some errors, and makes others their own cause.
+    """
+    seen_ids = set()
+    while error is not None and id(error) not in seen_ids:
+        seen_ids.add(id(error))
         yield error
         error = error.__cause__ or error.__context__

@@ -1,4 +1,4 @@
-"""Where the questions to a model go. Providers that have an OpenAI-compatible API are asked through it.
+"""Chooses the client and the address for a model. Providers that have an OpenAI-compatible API are asked through it.
 
 CrewAI's own clients for Azure and Gemini ignore the address that they are given, and need further libraries.
 """
@@ -6,70 +6,87 @@ CrewAI's own clients for Azure and Gemini ignore the address that they are given
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
-from bot.crews.settings import Model
+from bot.crews.settings import ModelSettings
 from bot.errors import Misconfigured
 
-_ALIASES = {"azure_openai": "azure", "google": "gemini", "claude": "anthropic", "aws": "bedrock"}
-_ADDRESSES = {
+_PROVIDER_ALIASES = {
+    "azure_openai": "azure",
+    "google": "gemini",
+    "claude": "anthropic",
+    "aws": "bedrock",
+}
+_OPENAI_API_URL_BY_PROVIDER = {
     "gemini": "https://generativelanguage.googleapis.com/v1beta/openai",
     "groq": "https://api.groq.com/openai/v1",
     "mistral": "https://api.mistral.ai/v1",
 }
-_COMPATIBLE = (
+_OPENAI_COMPATIBLE_PROVIDERS = (
     *("openai", "openrouter", "ollama", "ollama_chat", "hosted_vllm"),
     *("deepseek", "cerebras", "dashscope", "deepinfra"),
 )
-"""CrewAI asks these with OpenAI's client, and knows their addresses."""
+"""The providers that CrewAI asks with OpenAI's client, and whose addresses it knows."""
 
 
 @dataclass(frozen=True, slots=True)
-class Route:
-    """The arguments of ``crewai.LLM``. Without ``provider``, CrewAI chooses by the name, mostly LiteLLM."""
+class ModelRoute:
+    """The arguments of ``crewai.LLM`` that say where the requests for a model go."""
 
     model: str
     provider: str | None
+    """The provider whose client is used. Without it, CrewAI chooses one by the model's name, mostly LiteLLM."""
     base_url: str | None
 
     @property
     def address(self) -> str:
-        """Where requests go. If only CrewAI knows that, it is some host on the internet."""
+        """The address that requests go to. If only CrewAI knows it, this is a placeholder for some host on
+        the internet.
+        """
         return self.base_url or "https://provider.invalid"
 
     @property
-    def compatible(self) -> bool:
-        """Whether it is OpenAI's API, which takes a JSON schema."""
-        return self.provider in _COMPATIBLE
+    def is_openai_compatible(self) -> bool:
+        """Whether requests use OpenAI's API, which accepts a JSON schema."""
+        return self.provider in _OPENAI_COMPATIBLE_PROVIDERS
 
 
-def route(model: Model) -> Route:
-    """Raises Misconfigured if the questions would not go to the address that the operator gave."""
+def resolve_model_route(model: ModelSettings) -> ModelRoute:
+    """Return the provider, model name and address with which CrewAI is to call ``model``.
+
+    Raises Misconfigured if the questions would not go to the address that the operator gave.
+    """
     prefix, _, name = model.name.partition("/")
-    provider = _ALIASES.get(prefix.lower(), prefix.lower())
+    provider = _PROVIDER_ALIASES.get(prefix.lower(), prefix.lower())
     if provider == "azure":
-        return Route(name, "openai", _azure(model.base_url))
-    if provider in _ADDRESSES:
-        return Route(name, "openai", model.base_url or _ADDRESSES[provider])
+        return ModelRoute(name, "openai", _build_azure_base_url(model.base_url))
+    if provider in _OPENAI_API_URL_BY_PROVIDER:
+        return ModelRoute(name, "openai", model.base_url or _OPENAI_API_URL_BY_PROVIDER[provider])
     if provider in ("ollama", "ollama_chat") and model.base_url:
-        return Route(name, provider, _with_port(model.base_url))
-    if provider in (*_COMPATIBLE, "anthropic"):
-        return Route(name, provider, model.base_url)
+        return ModelRoute(name, provider, _add_default_http_port(model.base_url))
+    if provider in (*_OPENAI_COMPATIBLE_PROVIDERS, "anthropic"):
+        return ModelRoute(name, provider, model.base_url)
     if provider == "bedrock" and model.base_url:
         raise Misconfigured(
             f"ECOS_LLM: {prefix}/ would ignore ECOS_LLM_BASE_URL: write openai/NAME for a gateway, or unset the address"
         )
-    return Route(model.name, None, model.base_url)
+    return ModelRoute(model.name, None, model.base_url)
 
 
-def _with_port(address: str) -> str:
-    """CrewAI would add Ollama's own port, and so pass a proxy on the same host."""
+def _add_default_http_port(address: str) -> str:
+    """Add port 80 to an ``http`` address that has no port.
+
+    CrewAI would otherwise add Ollama's own port, and so bypass a proxy on the same host.
+    """
     parts = urlsplit(address)
     if parts.scheme != "http" or parts.port is not None:
         return address
     return parts._replace(netloc=f"{parts.netloc.removesuffix(':')}:80").geturl()
 
 
-def _azure(address: str | None) -> str:
-    """Azure shows the address of a resource, or of a deployment in it. Any other path is a proxy's."""
+def _build_azure_base_url(address: str | None) -> str:
+    """Turn the address that Azure shows for a resource, or for a deployment in it, into that of its OpenAI API.
+
+    An address with any other path belongs to a proxy, and is returned unchanged.
+    """
     if not address:
         raise Misconfigured(
             "ECOS_LLM: azure/ needs ECOS_LLM_BASE_URL: give the endpoint of your resource, "

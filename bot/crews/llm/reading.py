@@ -1,4 +1,7 @@
-"""Finds the JSON in what a model wrote: after its thoughts, between prose or in a code fence, with keys of its own."""
+"""Extracts the JSON from what a model wrote.
+
+The JSON may follow the model's reasoning, stand between prose or in a code fence, and have extra keys.
+"""
 
 import json
 import re
@@ -7,70 +10,82 @@ from dataclasses import MISSING, fields, is_dataclass
 from itertools import islice
 from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
 
-from bot.crews.strict_json import MalformedJson, noun_of
+from bot.crews.strict_json import MalformedJson, parse_dataclass
 
-Answer = TypeVar("Answer")
+AnswerT = TypeVar("AnswerT")
 
-_THINKS = re.compile(r"\s*(?:<think(?:ing)?>|\[THINK\])")
-_THOUGHT = re.compile(r"</think(?:ing)?>|\[/THINK\]")
-_OBJECT = re.compile(r'\{\s*"')
-_TRIES = 200
-"""How many objects of one text are tried. Each try may read all the rest."""
-_DECODER = json.JSONDecoder(strict=False)
-"""Models put line breaks into strings."""
+_REASONING_START = re.compile(r"\s*(?:<think(?:ing)?>|\[THINK\])")
+_REASONING_END = re.compile(r"</think(?:ing)?>|\[/THINK\]")
+_OBJECT_START = re.compile(r'\{\s*"')
+_MAX_PARSE_ATTEMPTS = 200
+"""How many possible starts of an object are tried in one text. Each attempt may read all the rest of the text."""
+_LENIENT_DECODER = json.JSONDecoder(strict=False)
+"""A JSON decoder that accepts control characters, since models put line breaks into strings."""
 
 
-def without_thoughts(text: str) -> str:
-    """Some servers leave out the opening tag. A tag inside the answer's JSON is part of the answer."""
-    end = _THOUGHT.search(text)
-    if _THINKS.match(text):
+def strip_reasoning(text: str) -> str:
+    """Return ``text`` without the model's leading reasoning, such as ``<think>…</think>``.
+
+    Some servers leave out the opening tag. A tag inside the answer's JSON is part of the answer.
+    """
+    end = _REASONING_END.search(text)
+    if _REASONING_START.match(text):
         return text[end.end() :].strip() if end else ""
-    if end is None or any(start < end.start() < stop for _, start, stop in _objects(text)):
+    if end is None or any(
+        start < end.start() < stop for _, start, stop in _find_json_objects(text)
+    ):
         return text.strip()
     return text[end.end() :].strip()
 
 
-def answer_of(kind: type[Answer], text: str) -> Answer:
-    """The last object in ``text`` that has the first key of the dataclass ``kind``.
+def parse_model_answer(kind: type[AnswerT], text: str) -> AnswerT:
+    """Parse the last JSON object in ``text`` that has the first field of the dataclass ``kind``, and return it as such.
 
-    Other keys are dropped, a missing one has its default, and a string may stand for a list of one.
-    Raises :class:`MalformedJson` with what to correct.
+    Unknown keys are dropped, a missing key gets its default, and a string may stand for a list with one
+    element. Raises :class:`MalformedJson` with what to correct.
     """
-    text = without_thoughts(text)
+    text = strip_reasoning(text)
     key = fields(cast("Any", kind))[0].name
-    found = [value for value, _, _ in _objects(text) if key in value]
-    if not found:
-        return noun_of(kind, text[max(0, text.find("{")) : text.rfind("}") + 1] or text)
+    candidates = [value for value, _, _ in _find_json_objects(text) if key in value]
+    if not candidates:
+        return parse_dataclass(kind, text[max(0, text.find("{")) : text.rfind("}") + 1] or text)
     try:
-        return noun_of(kind, json.dumps(_fitted(kind, found[-1])))
+        return parse_dataclass(kind, json.dumps(_coerce_to_shape(kind, candidates[-1])))
     except RecursionError:
         raise MalformedJson("$: expected JSON, found brackets too deep") from None
 
 
-def _objects(text: str) -> Iterator[tuple[dict[str, Any], int, int]]:
-    """The outermost objects, with their start and end."""
+def _find_json_objects(text: str) -> Iterator[tuple[dict[str, Any], int, int]]:
+    """Yield each outermost JSON object in ``text``, with its start and end offsets."""
     end = 0
-    starts = (found.start() for found in _OBJECT.finditer(text) if found.start() >= end)
-    for start in islice(starts, _TRIES):
+    starts = (
+        start_match.start()
+        for start_match in _OBJECT_START.finditer(text)
+        if start_match.start() >= end
+    )
+    for start in islice(starts, _MAX_PARSE_ATTEMPTS):
         try:
-            value, end = _DECODER.raw_decode(text, start)
+            value, end = _LENIENT_DECODER.raw_decode(text, start)
         except (ValueError, RecursionError):
             continue
         yield value, start, end
 
 
-def _fitted(kind: Any, value: object) -> object:
+def _coerce_to_shape(kind: Any, value: object) -> object:
+    """Adapt a JSON value to the type ``kind``: drop unknown keys, fill in defaults, and wrap a lone string in
+    a list.
+    """
     if get_origin(kind) is tuple and isinstance(value, list):
-        return [_fitted(get_args(kind)[0], item) for item in value]
+        return [_coerce_to_shape(get_args(kind)[0], item) for item in value]
     if get_origin(kind) is tuple and isinstance(value, str) and not is_dataclass(get_args(kind)[0]):
         return [value] if value else []
     if not (is_dataclass(kind) and isinstance(value, dict)):
         return value
     hints = get_type_hints(kind)
-    fitted = {}
+    coerced = {}
     for field in fields(kind):
         if value.get(field.name) is None and field.default is not MISSING:
-            fitted[field.name] = field.default
+            coerced[field.name] = field.default
         elif field.name in value:
-            fitted[field.name] = _fitted(hints[field.name], value[field.name])
-    return fitted
+            coerced[field.name] = _coerce_to_shape(hints[field.name], value[field.name])
+    return coerced

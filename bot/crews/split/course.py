@@ -1,7 +1,7 @@
-"""The steps of a split: which is due after those that are done, and what the result is.
+"""Decides which step of a split is due after those that are done, and what the split's result is.
 
-The planner proposes and ecos checks, until the proposal has no problem. Then the critic reads it once, and the planner
-answers its findings. The bot and the crew's process both apply these rules.
+The planner proposes and ecos checks, until the proposal has no problem. Then the critic reads it once, and
+the planner answers its findings. The bot and the crew's process both apply these rules.
 """
 
 import json
@@ -11,13 +11,15 @@ from enum import StrEnum
 
 from bot.crews.port import Step
 from bot.crews.proposal import Proposal
-from bot.crews.strict_json import MalformedJson, noun_of
+from bot.crews.strict_json import MalformedJson, parse_dataclass
 
-MOST_PROPOSALS = 4
-"""Of the planner, in one split."""
+MAX_PROPOSALS = 4
+"""The largest number of proposals that the planner may make in one split."""
 
 
-class Part(StrEnum):
+class SplitRole(StrEnum):
+    """Who takes a step of a split: the planner, ecos's own check, or the critic."""
+
     PLANNER = "planner"
     CHECK = "check"
     CRITIC = "critic"
@@ -25,58 +27,59 @@ class Part(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Remark:
-    """``key``: the issue or the line that it is about; empty for the whole proposal."""
+    """One problem that the check or the critic found in a proposal."""
 
     key: str
+    """The proposed issue or the line that the remark is about. It is empty for the whole proposal."""
     text: str
 
 
 @dataclass(frozen=True, slots=True)
 class Review:
-    """What the planner has to change."""
+    """The answer of the check or the critic, which lists the problems that the planner has to fix."""
 
     problems: tuple[Remark, ...]
 
 
-def part_of(step: Step) -> str:
+def get_step_role(step: Step) -> str:
     return step.name.partition("-")[0]
 
 
-def due(done: Sequence[Step]) -> Part | None:
-    """``None`` if the run is complete."""
-    parts = [*map(part_of, done)]
+def find_next_role(done: Sequence[Step]) -> SplitRole | None:
+    """Return the role that takes the next step of the split, or None if the split is complete."""
+    roles = [*map(get_step_role, done)]
     if not done:
-        return Part.PLANNER
-    if parts[-1] == Part.PLANNER:
-        return Part.CHECK
-    if parts.count(Part.PLANNER) >= MOST_PROPOSALS:
+        return SplitRole.PLANNER
+    if roles[-1] == SplitRole.PLANNER:
+        return SplitRole.CHECK
+    if roles.count(SplitRole.PLANNER) >= MAX_PROPOSALS:
         return None
-    if noun_of(Review, done[-1].answer).problems:
-        return Part.PLANNER
-    return None if Part.CRITIC in parts else Part.CRITIC
+    if parse_dataclass(Review, done[-1].answer).problems:
+        return SplitRole.PLANNER
+    return None if SplitRole.CRITIC in roles else SplitRole.CRITIC
 
 
-def name_of(part: Part, done: Sequence[Step]) -> str:
-    """``planner``, then ``planner-2`` and so on."""
-    nth = 1 + sum(part_of(step) == part for step in done)
-    return f"{part}-{nth}" if nth > 1 else str(part)
+def build_step_name(role: SplitRole, done: Sequence[Step]) -> str:
+    """Return the name for the next step of ``role``: first ``planner``, then ``planner-2`` and so on."""
+    ordinal = 1 + sum(get_step_role(step) == role for step in done)
+    return f"{role}-{ordinal}" if ordinal > 1 else str(role)
 
 
-def taken(done: Sequence[Step], step: Step) -> None:
-    """Raises :class:`MalformedJson` unless ``step`` is the next one, and its answer has the right form."""
-    part = due(done)
-    if part is None or step.name != name_of(part, done):
-        raise MalformedJson(f"$.name: expected {part or 'no step'}, found {step.name[:40]!r}")
-    noun_of(Proposal if part is Part.PLANNER else Review, step.answer)
+def validate_next_split_step(done: Sequence[Step], step: Step) -> None:
+    """Raise :class:`MalformedJson` unless ``step`` is the next one after ``done`` and its answer has the right form."""
+    role = find_next_role(done)
+    if role is None or step.name != build_step_name(role, done):
+        raise MalformedJson(f"$.name: expected {role or 'no step'}, found {step.name[:40]!r}")
+    parse_dataclass(Proposal if role is SplitRole.PLANNER else Review, step.answer)
 
 
-def proposed(done: Sequence[Step]) -> Proposal | None:
-    """The planner's last proposal."""
-    answers = [step.answer for step in done if part_of(step) == Part.PLANNER]
-    return noun_of(Proposal, answers[-1]) if answers else None
+def find_last_proposal(done: Sequence[Step]) -> Proposal | None:
+    """Return the planner's last proposal among the steps that are ``done``, or None if it has made none."""
+    answers = [step.answer for step in done if get_step_role(step) == SplitRole.PLANNER]
+    return parse_dataclass(Proposal, answers[-1]) if answers else None
 
 
-def json_text(value: object) -> str:
-    """Without ``<`` or ``>``, so that no text in it can end the block of a prompt that contains it."""
+def dump_prompt_json(value: object) -> str:
+    """Return ``value`` as JSON with ``<`` and ``>`` escaped, so that no text in it can end its block in a prompt."""
     text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), default=asdict)
     return text.replace("<", "\\u003c").replace(">", "\\u003e")

@@ -6,36 +6,39 @@ from dataclasses import replace
 
 from bot.crews.brief import Brief
 
-SHORTEST = 500
-"""Code points of the plan's text that are never cut."""
+MIN_EXCERPT_LENGTH = 500
+"""The number of code points below which the plan's text is never shortened."""
 
 _HEADING = re.compile(r"^(?=#{1,6}[ \t])", re.MULTILINE)
 _WORD = re.compile(r"[^\W_]+")
-_FIRST = 6
-"""A line is found by its first words, since it may be cut or wrapped."""
+_IDENTIFYING_WORD_COUNT = 6
+"""How many of its first words are used to find a line in the plan's text, since the line may be cut or wrapped."""
 
 
-def excerpts(brief: Brief, lines: int) -> Iterator[Brief]:
-    """``brief``; then only its first open ``lines`` and their sections, with less and less text and linked work.
+def generate_shorter_briefs(brief: Brief, max_lines: int) -> Iterator[Brief]:
+    """Yield ``brief``, and then ever shorter excerpts of it.
 
-    A plan without open lines is not shortened, since each split would get the same part of it.
+    An excerpt has only the first ``max_lines`` open lines and their sections, with less and less text and
+    linked work. A plan without open lines is not shortened, since each split would get the same part of it.
     """
     yield brief
     if not brief.theory:
         return
-    theory = brief.theory[:lines]
+    theory = brief.theory[:max_lines]
     work = brief.work
-    wanted = [{*_WORD.findall(line.words)[:_FIRST]} for line in theory]
+    line_word_sets = [{*_WORD.findall(line.words)[:_IDENTIFYING_WORD_COUNT]} for line in theory]
     opening, *sections = _HEADING.split(brief.text)
     kept_sections = []
     for section in sections:
         row_word_sets = [{*_WORD.findall(row)} for row in section.splitlines()]
-        if any(line_words <= row_words for line_words in wanted for row_words in row_word_sets):
+        if any(
+            line_words <= row_words for line_words in line_word_sets for row_words in row_word_sets
+        ):
             kept_sections.append(section)
     text = "".join((opening, *kept_sections)) or brief.text
     while True:
         yield replace(brief, theory=theory, work=work, text=text)
-        if len(text) <= SHORTEST and not work:
+        if len(text) <= MIN_EXCERPT_LENGTH and not work:
             return
-        text = text[: max(SHORTEST, len(text) // 2)]
+        text = text[: max(MIN_EXCERPT_LENGTH, len(text) // 2)]
         work = work[: len(work) // 2]

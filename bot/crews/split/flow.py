@@ -19,17 +19,17 @@ from crewai.tools import BaseTool
 from pydantic import Field, PrivateAttr, create_model
 
 from bot.crews.brief import Brief
-from bot.crews.llm.errors import TooLong
-from bot.crews.llm.reading import answer_of
-from bot.crews.metered import ENDED, metered
+from bot.crews.llm.errors import PromptTooLong
+from bot.crews.llm.reading import parse_model_answer
+from bot.crews.metered import FORCED_FINAL_ANSWER, build_metered_llm
 from bot.crews.model_client import ModelClient
 from bot.crews.port import Step
-from bot.crews.prompt_data import CLOSING, OPENING
+from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
 from bot.crews.proposal import (
     CODE_LOOKUPS,
-    MOST_ISSUES,
-    QUOTE_LIMIT,
-    TITLE_LIMIT,
+    MAX_PROPOSED_ISSUES,
+    MAX_PROPOSED_TITLE_LENGTH,
+    MAX_QUOTE_LENGTH,
     FileQuestion,
     Lookup,
     Proposal,
@@ -37,21 +37,28 @@ from bot.crews.proposal import (
     Revision,
     apply_revision,
 )
-from bot.crews.split.course import Part, Review, due, json_text, name_of, proposed
-from bot.crews.split.excerpts import excerpts
-from bot.crews.strict_json import MalformedJson, noun_of
+from bot.crews.split.course import (
+    Review,
+    SplitRole,
+    build_step_name,
+    dump_prompt_json,
+    find_last_proposal,
+    find_next_role,
+)
+from bot.crews.split.excerpts import generate_shorter_briefs
+from bot.crews.strict_json import MalformedJson, parse_dataclass
 
-ROUNDS = 24
+MAX_TOOL_ROUNDS = 24
 """How often the planner may call tools. It may call several at once."""
-REPAIRS = 1
+MAX_ANSWER_RETRIES = 1
 """How often an agent without tools may correct an answer that cannot be read."""
-ROOM = 2_000
-"""Tokens of the context that answers of tools leave free for the definitions of tools, and for their calls."""
-ISSUE_TOKENS = 330
-"""Estimated, for one proposed issue. The planner is asked for no more issues than fit into one answer."""
+TOOL_RESERVE_TOKENS = 2_000
+"""The tokens of the context that the answers of tools must leave free for the definitions and calls of tools."""
+TOKENS_PER_ISSUE = 330
+"""The estimated size of one proposed issue. The planner is asked for no more issues than fit into one answer."""
 
 _PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))
-_ARGUMENTS = {
+_TOOL_ARGUMENTS = {
     Lookup.REPOSITORIES: {},
     Lookup.README: {"repository": "Its name."},
     Lookup.SEARCH: {"words": "A few words."},
@@ -67,52 +74,51 @@ _ARGUMENTS = {
         "path": "From the root, such as src/cards.py; or src/cards.py:200 to begin at that line.",
     },
 }
-_NO_ROOM = '{"error":"There is no room for more. Give your answer now."}'
+_NO_ROOM_ANSWER = '{"error":"There is no room for more. Give your answer now."}'
 
-Answer = TypeVar("Answer")
+AnswerT = TypeVar("AnswerT")
 
 
-def work(
+def run_split_steps(
     brief: Brief,
     done: Sequence[Step],
     client: ModelClient,
-    stepped: Callable[[Step], None],
-    ask: Callable[[Question], str],
+    on_step: Callable[[Step], None],
+    ask_bot: Callable[[Question], str],
 ) -> None:
-    """Take all steps that are due after ``done``, and call ``stepped`` with each. Raises whatever CrewAI does."""
-    split = _Split(brief, [*done], client, stepped, ask)
+    """Take all steps of a split that are due after ``done``, and call ``on_step`` with each.
+
+    Raises whatever CrewAI does.
+    """
+    split = _SplitRun(brief, [*done], client, on_step, ask_bot)
 
     class SplitFlow(Flow):  # type: ignore[misc]
         @start()  # type: ignore[untyped-decorator]
         def begin(self) -> None:
             """A run may go on from any step."""
 
-        @listen(Part.PLANNER.value)  # type: ignore[untyped-decorator]
+        @listen(SplitRole.PLANNER.value)  # type: ignore[untyped-decorator]
         def propose(self) -> None:
-            split.propose()
+            split.run_planner()
 
-        @listen(Part.CHECK.value)  # type: ignore[untyped-decorator]
+        @listen(SplitRole.CHECK.value)  # type: ignore[untyped-decorator]
         def verify(self) -> None:
-            split.verify()
+            split.run_check()
 
-        @listen(Part.CRITIC.value)  # type: ignore[untyped-decorator]
+        @listen(SplitRole.CRITIC.value)  # type: ignore[untyped-decorator]
         def review(self) -> None:
-            split.review()
+            split.run_critic()
 
         @router(or_("begin", "propose", "verify", "review"))  # type: ignore[untyped-decorator]
         def choose(self) -> str:
-            return str(due(split.done) or "end")
+            return str(find_next_role(split.done) or "end")
 
     SplitFlow(suppress_flow_events=True, tracing=False).kickoff()
 
 
 @dataclass(slots=True)
-class _Split:
-    """``looked_up``: the answers of tools. A run that goes on from an earlier one has none.
-
-    ``shown``: as much of ``brief`` as fits the model's context. ``exchanges``: the calls of tools and their answers
-    in the planner's conversation, also repeated and refused ones. ``comments``: the plan's, as JSON.
-    """
+class _SplitRun:
+    """Holds the state of one split, and carries out the steps of the planner, the check and the critic."""
 
     brief: Brief
     done: list[Step]
@@ -120,165 +126,224 @@ class _Split:
     stepped: Callable[[Step], None]
     ask: Callable[[Question], str]
     looked_up: dict[Question, str] = field(default_factory=dict)
+    """The answers of tools, by question. A run that resumes an earlier one has none."""
     turn: Lock = field(default_factory=Lock)
+    """The lock that lets only one tool call run at a time."""
     exchanges: list[str] = field(default_factory=list)
+    """The tool calls and their answers in the planner's conversation, including repeated and refused ones."""
     comments: str = ""
+    """The comments on the plan, as JSON."""
     shown: Brief = field(init=False)
+    """As much of ``brief`` as fits the model's context."""
 
     def __post_init__(self) -> None:
         if self.brief.reads_code:
             room = self.client.context // 3  # in code points: about a tenth of the context
             self.comments = self.ask(Question(Lookup.COMMENTS, str(room)))
-        self._fit()
+        self._fit_brief_to_context()
 
-    def propose(self) -> None:
+    def run_planner(self) -> None:
+        """Have the planner make its first proposal, or revise the last one after a review, and record the step."""
         if self.done:
-            review = noun_of(Review, self.done[-1].answer)
-            last = {"proposal": self._proposal(), "review": review}
-            proposal = self._propose_without_tools(_PROMPTS["revision"], last)
+            review = parse_dataclass(Review, self.done[-1].answer)
+            task_data = {"proposal": self._get_last_proposal_fields(), "review": review}
+            proposal = self._propose_without_tools(_PROMPTS["revision"], task_data)
         else:
-            proposal = self._research()
-        read = None if self.shown == self.brief else len(self.shown.theory)
-        self._step(Part.PLANNER, replace(proposal, lines_read=read))
+            proposal = self._propose_with_tools()
+        lines_read = None if self.shown == self.brief else len(self.shown.theory)
+        self._record_step(SplitRole.PLANNER, replace(proposal, lines_read=lines_read))
 
-    def verify(self) -> None:
-        """If the bot cannot check it now, it does so after the run."""
-        answer = self.ask(Question(Lookup.CHECK, json_text(proposed(self.done))))
+    def run_check(self) -> None:
+        """Have the bot check the last proposal, and record its problems as a step.
+
+        If the bot cannot check the proposal now, it does so after the run.
+        """
+        answer = self.ask(Question(Lookup.CHECK, dump_prompt_json(find_last_proposal(self.done))))
         try:
-            review = noun_of(Review, answer)
+            review = parse_dataclass(Review, answer)
         except MalformedJson:
             review = Review(())
-        self._step(Part.CHECK, review)
+        self._record_step(SplitRole.CHECK, review)
 
-    def review(self) -> None:
-        more = {"proposal": self._proposal()}
-        review = self._answer(Part.CRITIC, partial(answer_of, Review), "", more)
-        self._step(Part.CRITIC, review)
+    def run_critic(self) -> None:
+        """Have the critic review the last proposal, and record the step."""
+        task_data = {"proposal": self._get_last_proposal_fields()}
+        review = self._ask_for_valid_answer(
+            SplitRole.CRITIC, partial(parse_model_answer, Review), "", task_data
+        )
+        self._record_step(SplitRole.CRITIC, review)
 
-    def look_up(self, question: Question) -> str:
-        """CrewAI calls tools from several threads."""
+    def answer_tool_call(self, question: Question) -> str:
+        """Return the bot's answer to a tool call as a data block, or an error if the conversation has no room for it.
+
+        This takes a lock, since CrewAI calls tools from several threads.
+        """
         with self.turn:
             answer = self.looked_up.get(question) or self.ask(question)
-            call = json_text(question) + OPENING + CLOSING
+            call = dump_prompt_json(question) + DATA_BLOCK_START + DATA_BLOCK_END
             if self._has_room(call, answer):
                 self.looked_up[question] = answer
             else:
-                answer = _NO_ROOM
+                answer = _NO_ROOM_ANSWER
             self.exchanges += (call, answer)
-        return _block(answer)
+        return _wrap_in_data_block(answer)
 
-    def _has_room(self, *more: str) -> bool:
-        """Tell whether the planner's conversation may go on with ``more`` in it.
+    def _has_room(self, *additions: str) -> bool:
+        """Return whether the planner's conversation may go on with ``additions`` in it.
 
-        The budget must cover the next round and the answer, and then a review and a revision without lookups.
+        It must fit the context. The budget must cover the next round and the answer, and then a review and a
+        revision without lookups.
         """
-        prompt = self._description(Part.PLANNER, _PROMPTS["research"], {}, [*self.exchanges, *more])
-        bare = self._description(Part.PLANNER, "", {}, ())
-        prompts = (prompt, prompt, bare, bare)
-        return self.client.fits(prompt, ROOM) and self.client.can_afford(prompts, ROOM)
+        prompt = self._render_task_description(
+            SplitRole.PLANNER, _PROMPTS["research"], {}, [*self.exchanges, *additions]
+        )
+        bare_prompt = self._render_task_description(SplitRole.PLANNER, "", {}, ())
+        prompts = (prompt, prompt, bare_prompt, bare_prompt)
+        return self.client.fits_in_context(prompt, TOOL_RESERVE_TOKENS) and self.client.can_afford(
+            prompts, TOOL_RESERVE_TOKENS
+        )
 
-    def _must_stop_looking(self) -> bool:
+    def _must_stop_tool_calls(self) -> bool:
         return bool(self.exchanges) and not self._has_room()
 
-    def _describe_with_lookups(self, part: Part, order: str, more: dict[str, Any]) -> str:
-        """Return a task with what was looked up. The longest results go until it fits and leaves budget for another."""
+    def _render_task_with_lookups(
+        self, role: SplitRole, instruction: str, task_data: dict[str, Any]
+    ) -> str:
+        """Return the description of a task that includes the results of the planner's lookups.
+
+        The longest results are dropped until the description fits the context and leaves budget for another
+        call.
+        """
         results = [self.looked_up[question] for question in sorted(self.looked_up, key=str)]
         while True:
-            description = self._description(part, order, more, results)
+            description = self._render_task_description(role, instruction, task_data, results)
             is_affordable = self.client.can_afford((description, description))
-            if not results or (is_affordable and self.client.fits(description, ROOM // 3)):
+            if not results or (
+                is_affordable and self.client.fits_in_context(description, TOOL_RESERVE_TOKENS // 3)
+            ):
                 return description
             results.remove(max(results, key=len))
 
-    def _fit(self) -> None:
-        """If nothing fits, the shortest excerpt is tried."""
-        lines = max(1, min(self._most_issues(), self.client.context // 4 // ISSUE_TOKENS))
-        for excerpt in excerpts(self.brief, lines):
+    def _fit_brief_to_context(self) -> None:
+        """Set ``shown`` to the longest excerpt of the brief that fits the context, or to the shortest if none fits."""
+        max_lines = max(
+            1, min(self._compute_max_issues(), self.client.context // 4 // TOKENS_PER_ISSUE)
+        )
+        for excerpt in generate_shorter_briefs(self.brief, max_lines):
             self.shown = excerpt
-            if self.client.fits(self._description(Part.PLANNER, "", {}, ()), ROOM):
+            if self.client.fits_in_context(
+                self._render_task_description(SplitRole.PLANNER, "", {}, ()), TOOL_RESERVE_TOKENS
+            ):
                 break
 
-    def _most_issues(self) -> int:
-        return min(MOST_ISSUES, max(1, self.client.model.answer_tokens // ISSUE_TOKENS))
+    def _compute_max_issues(self) -> int:
+        return min(MAX_PROPOSED_ISSUES, max(1, self.client.model.answer_tokens // TOKENS_PER_ISSUE))
 
     def _find_last_proposal(self) -> Proposal | None:
         """Return the planner's last proposal, or else the one that a wish revises."""
         wish = self.brief.wish
-        return proposed(self.done) or (wish.earlier if wish else None)
+        return find_last_proposal(self.done) or (wish.earlier if wish else None)
 
-    def _proposal(self) -> dict[str, object]:
-        """The last one, as the planner wrote it."""
-        last = self._find_last_proposal()
-        return {name: getattr(last, name) for name in _asked_for(Proposal)}
+    def _get_last_proposal_fields(self) -> dict[str, object]:
+        """Return the fields of the last proposal that the planner wrote, without those that ecos sets."""
+        proposal = self._find_last_proposal()
+        return {name: getattr(proposal, name) for name in _list_answer_fields(Proposal)}
 
-    def _choose_answer(self, part: Part) -> type:
-        """Return the kind of answer that ``part`` is asked for now."""
-        if part is Part.CRITIC:
+    def _choose_answer_type(self, role: SplitRole) -> type:
+        """Return the type of answer that ``role`` is asked for now."""
+        if role is SplitRole.CRITIC:
             return Review
         return Revision if self._find_last_proposal() else Proposal
 
-    def _read_proposal(self, text: str) -> Proposal:
-        """Read the planner's answer. A whole proposal is taken in place of a revision too. Raises MalformedJson."""
-        last = self._find_last_proposal()
-        if last is None:
-            return answer_of(Proposal, text)
+    def _parse_planner_answer(self, text: str) -> Proposal:
+        """Return the proposal that results from the planner's answer. Raises MalformedJson.
+
+        A whole proposal is accepted in place of a revision too.
+        """
+        last_proposal = self._find_last_proposal()
+        if last_proposal is None:
+            return parse_model_answer(Proposal, text)
         try:
-            return apply_revision(last, answer_of(Revision, text))
+            return apply_revision(last_proposal, parse_model_answer(Revision, text))
         except MalformedJson as error:
             try:
-                return answer_of(Proposal, text)
+                return parse_model_answer(Proposal, text)
             except MalformedJson:
                 raise error from None
 
-    def _propose_without_tools(self, order: str, more: dict[str, Any]) -> Proposal:
-        return self._answer(Part.PLANNER, self._read_proposal, order, more)
+    def _propose_without_tools(self, instruction: str, task_data: dict[str, Any]) -> Proposal:
+        return self._ask_for_valid_answer(
+            SplitRole.PLANNER, self._parse_planner_answer, instruction, task_data
+        )
 
-    def _research(self) -> Proposal:
-        offered = (name for name in _ARGUMENTS if self.brief.reads_code or name not in CODE_LOOKUPS)
-        tools = [_tool(lookup, self.look_up) for lookup in offered]
-        order = _PROMPTS["research"].format(rounds=ROUNDS)
-        tried = self.shown
+    def _propose_with_tools(self) -> Proposal:
+        """Have the planner research with its tools, and return its first proposal.
+
+        If the prompt proves too long, the research starts again with a shorter excerpt of the plan.
+        """
+        offered = (
+            name for name in _TOOL_ARGUMENTS if self.brief.reads_code or name not in CODE_LOOKUPS
+        )
+        tools = [_build_lookup_tool(lookup, self.answer_tool_call) for lookup in offered]
+        instruction = _PROMPTS["research"].format(rounds=MAX_TOOL_ROUNDS)
+        tried_excerpt = self.shown
         try:
-            text = self._run(Part.PLANNER, self._description(Part.PLANNER, order, {}, ()), tools)
+            text = self._run_agent(
+                SplitRole.PLANNER,
+                self._render_task_description(SplitRole.PLANNER, instruction, {}, ()),
+                tools,
+            )
         except Exception:
-            self._fit()  # the server may have said that its context is smaller
-            if self.shown == tried or not isinstance(self.client.failure, TooLong):
+            self._fit_brief_to_context()  # the server may have said that its context is smaller
+            if self.shown == tried_excerpt or not isinstance(self.client.failure, PromptTooLong):
                 raise
             self.looked_up.clear()
             self.exchanges.clear()
-            return self._research()
-        if self._must_stop_looking() and text in ENDED:
+            return self._propose_with_tools()
+        if self._must_stop_tool_calls() and text in FORCED_FINAL_ANSWER:
             return self._propose_without_tools("", {})
         try:
-            return self._read_proposal(text)
+            return self._parse_planner_answer(text)
         except MalformedJson as error:
-            last = {"answer": text, "error": str(error)}
-        return self._propose_without_tools(_PROMPTS["repair"], last)
+            task_data = {"answer": text, "error": str(error)}
+        return self._propose_without_tools(_PROMPTS["repair"], task_data)
 
-    def _answer(
-        self, part: Part, read: Callable[[str], Answer], order: str, more: dict[str, Any]
-    ) -> Answer:
-        def guard(output: TaskOutput) -> tuple[bool, Any]:
+    def _ask_for_valid_answer(
+        self,
+        role: SplitRole,
+        parse_answer: Callable[[str], AnswerT],
+        instruction: str,
+        task_data: dict[str, Any],
+    ) -> AnswerT:
+        """Run the agent of ``role`` without tools, with a JSON schema and a guardrail, and return its parsed answer."""
+
+        def validate_output(output: TaskOutput) -> tuple[bool, Any]:
             try:
-                return True, json_text(read(output.raw))
+                return True, dump_prompt_json(parse_answer(output.raw))
             except MalformedJson as error:
                 return False, str(error)
 
-        description = self._describe_with_lookups(part, order, more)
-        kind = self._choose_answer(part)
-        hints: dict[str, Any] = {name: (hint, ...) for name, hint in _asked_for(kind).items()}
+        description = self._render_task_with_lookups(role, instruction, task_data)
+        kind = self._choose_answer_type(role)
+        hints: dict[str, Any] = {
+            name: (hint, ...) for name, hint in _list_answer_fields(kind).items()
+        }
         # CrewAI's output_pydantic is not used, since with it one wrong answer ends the run.
         schema = create_model(kind.__name__, **hints)
-        text = self._run(part, description, (), response_model=schema, guardrail=guard)
-        return read(text)
+        text = self._run_agent(
+            role, description, (), response_model=schema, guardrail=validate_output
+        )
+        return parse_answer(text)
 
-    def _run(self, part: Part, description: str, tools: Sequence[BaseTool], **options: Any) -> str:
-        llm = metered(self.client)
+    def _run_agent(
+        self, role: SplitRole, description: str, tools: Sequence[BaseTool], **options: Any
+    ) -> str:
+        llm = build_metered_llm(self.client)
         agent = Agent(
-            **_PROMPTS["agents"][part],
-            llm=llm.ending_when(self._must_stop_looking) if tools else llm,
+            **_PROMPTS["agents"][role],
+            llm=llm.set_stop_condition(self._must_stop_tool_calls) if tools else llm,
             tools=[*tools],
-            max_iter=ROUNDS if tools else 2,
+            max_iter=MAX_TOOL_ROUNDS if tools else 2,
             max_retry_limit=0,
             allow_delegation=False,
             cache=False,
@@ -286,50 +351,69 @@ class _Split:
         )
         task = Task(
             description=description,
-            expected_output=_PROMPTS["answers"][self._choose_answer(part).__name__],
+            expected_output=_PROMPTS["answers"][self._choose_answer_type(role).__name__],
             agent=agent,
-            guardrail_max_retries=REPAIRS,
+            guardrail_max_retries=MAX_ANSWER_RETRIES,
             **options,
         )
         return str(task.execute_sync().raw)
 
-    def _description(
-        self, part: Part, order: str, more: dict[str, Any], results: Sequence[str]
+    def _render_task_description(
+        self,
+        role: SplitRole,
+        instruction: str,
+        task_data: dict[str, Any],
+        lookup_results: Sequence[str],
     ) -> str:
         brief = self.shown
         data = {
             "plan": {"item": brief.ref, "title": brief.title, "text": brief.text},
             "open_lines": {line.id: line.words for line in brief.theory},
             "linked": [
-                {"item": one.ref, "title": one.title or None, "state": one.state}
-                for one in brief.work
+                {"item": work_fact.ref, "title": work_fact.title or None, "state": work_fact.state}
+                for work_fact in brief.work
             ],
         }
-        most = self._most_issues() if brief == self.brief else len(brief.theory)
-        task = _PROMPTS[part]["description"].format(
-            issues=most, title=TITLE_LIMIT, reason=QUOTE_LIMIT
+        max_issues = self._compute_max_issues() if brief == self.brief else len(brief.theory)
+        task = _PROMPTS[role]["description"].format(
+            issues=max_issues, title=MAX_PROPOSED_TITLE_LENGTH, reason=MAX_QUOTE_LENGTH
         )
-        blocks = [task, _block(json_text(data))]
+        blocks = [task, _wrap_in_data_block(dump_prompt_json(data))]
         if self.comments:
-            blocks += ["The maintainers' comments:", _block(self.comments)]
-        blocks += self._describe_wish(part)
-        if results:
-            blocks += ["What the planner looked up:", _block("\n".join(results))]
-        blocks += [order, _block(json_text(more)) if more else ""]
+            blocks += ["The maintainers' comments:", _wrap_in_data_block(self.comments)]
+        blocks += self._describe_wish(role)
+        if lookup_results:
+            blocks += [
+                "What the planner looked up:",
+                _wrap_in_data_block("\n".join(lookup_results)),
+            ]
+        blocks += [
+            instruction,
+            _wrap_in_data_block(dump_prompt_json(task_data)) if task_data else "",
+        ]
         return "\n\n".join(filter(None, blocks))
 
-    def _describe_wish(self, part: Part) -> list[str]:
-        """Return the paragraphs about a person's wish. The planner's first task also has the proposal to revise."""
+    def _describe_wish(self, role: SplitRole) -> list[str]:
+        """Return the paragraphs of a prompt about what a person wrote after ``/ecos split``.
+
+        In the planner's first task they also contain the proposal to revise.
+        """
         wish = self.brief.wish
         if wish is None:
             return []
         data: dict[str, object] = {"wish": wish.words, "unticked": wish.unticked}
         if wish.earlier and not self.done:
-            data["proposal"] = self._proposal()
-        return [_PROMPTS[part]["wish"], _block(json_text(data))]
+            data["proposal"] = self._get_last_proposal_fields()
+        return [_PROMPTS[role]["wish"], _wrap_in_data_block(dump_prompt_json(data))]
 
-    def _step(self, part: Part, answer: object) -> None:
-        self.done.append(Step(name_of(part, self.done), json_text(answer), self.client.step()))
+    def _record_step(self, role: SplitRole, answer: object) -> None:
+        self.done.append(
+            Step(
+                build_step_name(role, self.done),
+                dump_prompt_json(answer),
+                self.client.take_step_cost(),
+            )
+        )
         self.stepped(self.done[-1])
 
 
@@ -340,15 +424,17 @@ class _Tool(BaseTool):  # type: ignore[misc]
         texts = {name: text.encode(errors="replace").decode() for name, text in arguments.items()}
         lookup = Lookup(self.name)
         if lookup in CODE_LOOKUPS:
-            asked = FileQuestion(texts["repository"], texts.get("path", ""), texts.get("words", ""))
-            return self._look_up(Question(lookup, json_text(asked)))
+            file_question = FileQuestion(
+                texts["repository"], texts.get("path", ""), texts.get("words", "")
+            )
+            return self._look_up(Question(lookup, dump_prompt_json(file_question)))
         return self._look_up(Question(lookup, next(iter(texts.values()), "")))
 
 
-def _tool(lookup: Lookup, look_up: Callable[[Question], str]) -> _Tool:
+def _build_lookup_tool(lookup: Lookup, look_up: Callable[[Question], str]) -> _Tool:
     fields: dict[str, Any] = {
         name: (str, Field("" if name == "path" else ..., description=text))
-        for name, text in _ARGUMENTS[lookup].items()
+        for name, text in _TOOL_ARGUMENTS[lookup].items()
     }
     schema = create_model(lookup.value, **fields)
     tool = _Tool(name=lookup.value, description=_PROMPTS["tools"][lookup], args_schema=schema)
@@ -356,10 +442,10 @@ def _tool(lookup: Lookup, look_up: Callable[[Question], str]) -> _Tool:
     return tool
 
 
-def _asked_for(kind: type) -> dict[str, Any]:
-    """The fields of an answer that a model fills in, with their types."""
+def _list_answer_fields(kind: type) -> dict[str, Any]:
+    """Return the fields of the answer type ``kind`` that a model fills in, with their types."""
     return {name: hint for name, hint in get_type_hints(kind).items() if name != "lines_read"}
 
 
-def _block(text: str) -> str:
-    return f"{OPENING}\n{text}\n{CLOSING}"
+def _wrap_in_data_block(text: str) -> str:
+    return f"{DATA_BLOCK_START}\n{text}\n{DATA_BLOCK_END}"

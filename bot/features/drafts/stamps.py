@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from hashlib import sha256
 
 from bot.crews import strict_json
-from bot.crews.brief import WORDS_LIMIT
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.table import Draft
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
@@ -143,12 +143,15 @@ def has_outdated_quotation(
     if brief is None or draft_text is None or state.app is None:
         return True
     try:
-        old_statements = strict_json.brief_of(brief).theory
+        old_statements = strict_json.parse_brief(brief).theory
     except strict_json.MalformedJson:
         return True
     grammar = get_thread_grammar(state, state.app, state.repositories[draft.item.repo].snapshot)
     new_statements = read_entries(
-        parse_markdown(strip_sections(description or "")), grammar, WORDS_LIMIT, awaited=True
+        parse_markdown(strip_sections(description or "")),
+        grammar,
+        MAX_FACT_TEXT_LENGTH,
+        awaited=True,
     )
     changed_statements = {(statement.words, statement.ticked) for statement in old_statements} - {
         (statement.words, statement.ticked) for statement in new_statements

@@ -270,7 +270,7 @@ class _HistoryRenderer:
     def _load_brief(self, text: TextId) -> Brief | None:
         """Parse the brief that is stored as ``text``, or return None if it is erased."""
         words = self.say.audience.words(text)
-        return None if words is None else strict_json.brief_of(words)
+        return None if words is None else strict_json.parse_brief(words)
 
 
 def _describe_brief_size(brief: Brief | None) -> str:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from enum import StrEnum
 
-from bot.crews.split.course import Part
+from bot.crews.split.course import SplitRole
 from bot.features.drafts.facts import SECTION_ASPECTS, Cited, Mark, Quoted, SectionEnd, SectionEnded
 from bot.frozen import dataclass
 from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
@@ -97,7 +97,7 @@ class DraftProgress:
 
 
 def compute_draft_progress(draft: Draft) -> DraftProgress:
-    proposals = sum(name.partition("-")[0] == Part.PLANNER for name, _ in draft.steps)
+    proposals = sum(name.partition("-")[0] == SplitRole.PLANNER for name, _ in draft.steps)
     if proposals:
         stage = DraftStage.REVIEWING
     elif not draft.spent.calls:

@@ -9,8 +9,8 @@ from typing import Any
 from bot.crews import course, strict_json, wire
 from bot.crews.port import Crews, Finished, Job, Step
 from bot.crews.proposal import Question
-from bot.crews.run_budget import AMPLE
-from bot.crews.settings import Model
+from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
+from bot.crews.settings import ModelSettings
 from bot.errors import Misconfigured
 from bot.messaging.bus import queue
 from bot.messaging.jobs.dispatcher import Dispatcher
@@ -62,7 +62,9 @@ class _Run:
         allowance = job.reservation.renew() if job.reservation else job.allowance
         if allowance is None:
             return None
-        return wire.order_line(wire.Start(wire.Run(0), replace(job, allowance=allowance))).decode()
+        return wire.encode_order(
+            wire.Start(wire.CrewRunId(0), replace(job, allowance=allowance))
+        ).decode()
 
     def waits(self) -> None:
         if self.job.reservation is not None:
@@ -71,7 +73,7 @@ class _Run:
     def take(self, output: Any) -> "asyncio.Future[Any] | None":
         decoded = from_plain(_Output, output)
         try:
-            for step in map(strict_json.step_of, decoded.steps):
+            for step in map(strict_json.parse_step, decoded.steps):
                 if step not in self.job.done:
                     self._step(step)
         except strict_json.MalformedJson:
@@ -92,7 +94,7 @@ class _Run:
 
     def _step(self, step: Step) -> None:
         job = self.job
-        course.taken(job.done, step, job.brief)
+        course.validate_next_step(job.done, step, job.brief)
         self.job = replace(job, done=(*job.done, step))
         self.stepped(step)
 
@@ -105,37 +107,37 @@ class QueuedCrews:
     state: Callable[[], State]
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        run = _Run(replace(job, done=course.known(job.done, job.brief)), stepped)
-        if course.unfinished(run.job.done, job.brief):
+        run = _Run(replace(job, done=course.select_resumable_steps(job.done, job.brief)), stepped)
+        if course.has_steps_left(run.job.done, job.brief):
             priority = queue.Priority.LOW if job.automatic else queue.Priority.HIGH
             queued = queue.Job(
                 job.draft, str(get_issue_ref(self.state(), job.brief.target)), priority
             )
             await self.dispatcher.do(queued, run)
         if run.model == "":  # the worker has no model, so steps of others do not count either
-            return course.finished((), job.brief, None, None)
-        if course.unfinished(run.job.done, job.brief) and run.fault is None:
+            return course.build_crew_result((), job.brief, None, None)
+        if course.has_steps_left(run.job.done, job.brief) and run.fault is None:
             run.trouble = "the crew's job was dropped"
             run.fault = CrewFault.BROKEN
-        finished = course.finished(run.job.done, job.brief, run.trouble, run.fault)
+        finished = course.build_crew_result(run.job.done, job.brief, run.trouble, run.fault)
         return replace(finished, model=to_plain_line(run.model or "", MAX_QUOTATION_CHARS))
 
     async def close(self) -> None:
         """The workers close their own crews."""
 
 
-def performer(crews: Crews, model: Model) -> Perform:
+def performer(crews: Crews, model: ModelSettings) -> Perform:
     async def perform(given: str, progress: Progress) -> Any:
-        order = wire.read_order(given)
+        order = wire.decode_order(given)
         steps = list[str]()
         booked = list[ModelUsage]()
         questions = count(1)
         assert isinstance(order, wire.Start)
-        if model.unpriced and order.job.allowance.micros < AMPLE:
+        if model.is_unpriced and order.job.allowance.micros < NO_LIMIT_THRESHOLD_MICROS:
             raise Misconfigured("the bot has a budget in dollars: set ECOS_LLM_PRICE on the worker")
 
         def stepped(step: Step) -> None:
-            steps.append(strict_json.step_text(step))
+            steps.append(strict_json.serialize_step(step))
             progress(to_plain(_Output(steps)))
 
         async def book(spent: ModelUsage) -> None:

@@ -85,10 +85,10 @@ class Limits:
     """The delay between a change of a section's facts and its new draft, so that a burst leads to one draft."""
     expiry: Duration = PROPOSAL_EXPIRY
     """How long a proposal waits for an answer."""
-    run: ModelUsage = settings.RUN
+    run: ModelUsage = settings.DEFAULT_RUN_BUDGET
     """The model budget of one draft."""
     split_run: ModelUsage | None = None
-    day: ModelUsage = settings.DAY
+    day: ModelUsage = settings.DEFAULT_DAY_BUDGET
     """The model budget of all drafts of one day (UTC)."""
     model_reads_code: bool = False
     gathering: int = 64

@@ -6,17 +6,17 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.crews.llm.errors import TooLong
-from bot.crews.model_client import ModelClient, Question, Request, Streaming, Unanswered
+from bot.crews.llm.errors import PromptTooLong
+from bot.crews.model_client import ModelClient, ModelQuestion, Request, StreamingMode, Unanswered
 from bot.crews.run_budget import RunBudget
-from bot.crews.settings import SPLIT_RUN, Model
-from bot.crews.tape import Answered
+from bot.crews.settings import DEFAULT_SPLIT_BUDGET, ModelSettings
+from bot.crews.tape import ModelAnswer
 from bot.record.draft import ModelUsage
 from tests.crews.roadmap import AMPLE
 
-QUESTION = Question([{"role": "user", "content": "word " * 900}], schema={"name": "Answer"})
+QUESTION = ModelQuestion([{"role": "user", "content": "word " * 900}], schema={"name": "Answer"})
 """About 1,500 tokens."""
-DONE = Answered("done", 10, 1)
+DONE = ModelAnswer("done", 10, 1)
 
 
 class HttpError(Exception):
@@ -29,8 +29,8 @@ class HttpError(Exception):
 
 @dataclass
 class Server:
-    replies: list[Answered | Exception]
-    model: Model = Model("openai/x")
+    replies: list[ModelAnswer | Exception]
+    model: ModelSettings = ModelSettings("openai/x")
     allowance: ModelUsage = AMPLE
     requests: list[Request] = field(default_factory=list)
     slept: list[float] = field(default_factory=list)
@@ -41,14 +41,14 @@ class Server:
             self.model, budget, lambda: round(1000 * sum(self.slept)), self.slept.append
         )
 
-    def answer(self, question: Question = QUESTION) -> str:
+    def answer(self, question: ModelQuestion = QUESTION) -> str:
         """The answer, or why there is none."""
         try:
-            return self.client.answer(question, self._reply).text
+            return self.client.get_answer(question, self._reply).text
         except Unanswered:
             return str(self.client.failure)
 
-    def _reply(self, request: Request) -> Answered:
+    def _reply(self, request: Request) -> ModelAnswer:
         self.requests.append(request)
         if isinstance(reply := self.replies.pop(0), Exception):
             raise reply
@@ -75,7 +75,7 @@ def test_retry_after_is_obeyed_and_counts_as_time(headers: dict[str, str], secon
 
     assert server.answer() == "done"
     assert server.slept == [seconds]
-    assert server.client.step().millis == 1000 * seconds
+    assert server.client.take_step_cost().millis == 1000 * seconds
 
 
 def test_a_wait_beyond_the_budget_ends_the_run_at_once() -> None:
@@ -94,7 +94,7 @@ def test_a_call_gets_no_more_time_than_the_budget_has() -> None:
 
 @pytest.mark.parametrize("text", ["", "<think>Let me see", '{"pairs":['])
 def test_an_answer_that_ends_at_the_limit_gets_more_room_once(text: str) -> None:
-    server = Server([Answered(text, 10, 4_000), DONE, Answered(text, 10, 16_000)])
+    server = Server([ModelAnswer(text, 10, 4_000), DONE, ModelAnswer(text, 10, 16_000)])
 
     assert server.answer() == "done"
     assert server.answer().startswith("the answer was cut off after 16000 tokens")
@@ -107,10 +107,10 @@ def test_an_answer_that_ends_at_the_limit_gets_more_room_once(text: str) -> None
         HttpError(400, "'response_format.type' must be 'text' or 'json_object'"),
         HttpError(500, "Failed to parse grammar"),
         HttpError(422, "Unprocessable"),
-        Answered("", 10, 50),
+        ModelAnswer("", 10, 50),
     ],
 )
-def test_a_schema_that_does_not_work_is_sent_no_more(reply: Answered | Exception) -> None:
+def test_a_schema_that_does_not_work_is_sent_no_more(reply: ModelAnswer | Exception) -> None:
     server = Server([reply, DONE, DONE])
 
     assert [server.answer(), server.answer()] == ["done", "done"]
@@ -137,25 +137,28 @@ def test_the_size_of_the_context_is_learned_from_an_error(text: str) -> None:
 
     assert server.answer() == "done"
     assert 2_500 < server.requests[1].answer_tokens < 2_600
-    assert not server.client.fits("word " * 2_000)
+    assert not server.client.fits_in_context("word " * 2_000)
 
 
 def test_a_prompt_beyond_the_context_is_not_sent() -> None:
-    server = Server([], Model("openai/x", context=2_000))
+    server = Server([], ModelSettings("openai/x", context=2_000))
 
     assert "ECOS_LLM_CONTEXT" in server.answer()
-    assert isinstance(server.client.failure, TooLong)
+    assert isinstance(server.client.failure, PromptTooLong)
     assert server.client.spent == ModelUsage()
 
 
 def test_refusals_that_change_the_prompt_are_replayed(tmp_path: Path) -> None:
     with_tools = replace(QUESTION, tools=[{"name": "search"}])
-    errors: list[Answered | Exception] = [
+    errors: list[ModelAnswer | Exception] = [
         HttpError(400, "x does not support tools"),
         HttpError(400, "maximum context length is 1024 tokens"),
     ]
 
-    for model in (Model("openai/x", record=str(tmp_path)), Model("openai/x", replay=str(tmp_path))):
+    for model in (
+        ModelSettings("openai/x", record=str(tmp_path)),
+        ModelSettings("openai/x", replay=str(tmp_path)),
+    ):
         server = Server(errors, model)
         server.answer(with_tools)
 
@@ -166,14 +169,14 @@ def test_refusals_that_change_the_prompt_are_replayed(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("refusals", "streaming"),
     [
-        (["Unrecognized request argument: stream_options"], Streaming.WITHOUT_USAGE),
-        (["Streaming is not supported with tools"] * 2, Streaming.OFF),
-        (["Bad request"], Streaming.OFF),
+        (["Unrecognized request argument: stream_options"], StreamingMode.WITHOUT_USAGE),
+        (["Streaming is not supported with tools"] * 2, StreamingMode.OFF),
+        (["Bad request"], StreamingMode.OFF),
     ],
 )
 def test_a_refused_stream_is_not_asked_for_again(refusals, streaming):
     server = Server([*(HttpError(400, words) for words in refusals), DONE, DONE])
-    question = Question(QUESTION.messages, tools=[{"name": "search"}])
+    question = ModelQuestion(QUESTION.messages, tools=[{"name": "search"}])
 
     assert [server.answer(question), server.answer(question)] == ["done", "done"]
     assert [request.streaming for request in server.requests[-2:]] == [streaming] * 2
@@ -190,23 +193,25 @@ def test_a_long_answer_is_booked_while_it_arrives_and_ends_with_the_budget():
         raise TimeoutError
 
     with pytest.raises(Unanswered):
-        server.client.answer(QUESTION, write_forever)
+        server.client.get_answer(QUESTION, write_forever)
 
     assert [spent.millis for spent in booked] == [60_000, 90_000, 100_000, 100_000]
 
 
 def test_the_default_limits_cover_twenty_tools_and_four_proposals_at_20_tokens_a_second():
-    server = Server([], allowance=SPLIT_RUN)
+    server = Server([], allowance=DEFAULT_SPLIT_BUDGET)
     answers = [60] * 20 + [3_999, 500, 3_999, 3_999, 3_999]
 
     for number, tokens in enumerate(answers):
         prompt_tokens = 4_000 + 2_000 * min(number, 20)
 
-        def write(request, answered=Answered("done", prompt_tokens, tokens)):
+        def write(request, answered=ModelAnswer("done", prompt_tokens, tokens)):
             server.slept.append(15 + answered.answer_tokens / 20)
             return answered
 
-        server.client.answer(Question([{"role": "user", "content": "abc" * prompt_tokens}]), write)
+        server.client.get_answer(
+            ModelQuestion([{"role": "user", "content": "abc" * prompt_tokens}]), write
+        )
 
     assert server.client.spent.calls == len(answers)
-    assert server.client.spent.millis < SPLIT_RUN.millis
+    assert server.client.spent.millis < DEFAULT_SPLIT_BUDGET.millis

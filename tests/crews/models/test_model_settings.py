@@ -4,7 +4,7 @@ import pytest
 
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.crews.llm.providers import route
+from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import CrewSettings
 from bot.errors import Misconfigured
 
@@ -25,7 +25,7 @@ def settings(**given: str) -> CrewSettings:
     ],
 )
 def test_azure_is_asked_at_the_compatible_api_of_its_resource(given: str, used: str) -> None:
-    way = route(settings(ECOS_LLM="azure/small", ECOS_LLM_BASE_URL=given).model)
+    way = resolve_model_route(settings(ECOS_LLM="azure/small", ECOS_LLM_BASE_URL=given).model)
 
     assert (way.model, way.provider, way.base_url) == ("small", "openai", used)
 
@@ -41,7 +41,12 @@ def test_azure_is_asked_at_the_compatible_api_of_its_resource(given: str, used: 
 )
 def test_ollama_is_asked_at_the_port_of_the_address(given: str, used: str) -> None:
     """Without a port, CrewAI would take 11434, and pass a proxy in front of Ollama."""
-    assert route(settings(ECOS_LLM="ollama/small", ECOS_LLM_BASE_URL=given).model).base_url == used
+    assert (
+        resolve_model_route(
+            settings(ECOS_LLM="ollama/small", ECOS_LLM_BASE_URL=given).model
+        ).base_url
+        == used
+    )
 
 
 @pytest.mark.parametrize(

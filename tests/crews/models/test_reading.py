@@ -5,7 +5,7 @@ import json
 import pytest
 
 from bot.crews.answers import Match, Matching, PairReview, Review
-from bot.crews.llm.reading import answer_of, without_thoughts
+from bot.crews.llm.reading import parse_model_answer, strip_reasoning
 from bot.crews.strict_json import MalformedJson
 from tests.crews.roadmap import T2, W2
 
@@ -26,20 +26,20 @@ FIRST_IDEA = '{"pairs":[{"theory":"T3","work":["W3"]}]}'
     ],
 )
 def test_the_answer_is_found(text: str) -> None:
-    assert answer_of(Matching, text) == Matching((Match(T2, (W2,)),))
+    assert parse_model_answer(Matching, text) == Matching((Match(T2, (W2,)),))
 
 
 def test_a_missing_key_has_its_default() -> None:
     text = '{"pairs":[{"theory":"T2","right":["W2"],"wrong":null}]}'
 
-    assert answer_of(Review, text) == Review((PairReview(T2, (W2,), (), ""),))
+    assert parse_model_answer(Review, text) == Review((PairReview(T2, (W2,), (), ""),))
 
 
 def test_a_tag_inside_the_answer_ends_no_thought() -> None:
     text = json.dumps({"pairs": [{"theory": "T2", "why": "It only removes </think>."}]})
 
-    assert without_thoughts(text) == text
-    assert without_thoughts(f"<think>Hm.</think>\n{text}") == text
+    assert strip_reasoning(text) == text
+    assert strip_reasoning(f"<think>Hm.</think>\n{text}") == text
 
 
 @pytest.mark.parametrize(
@@ -55,4 +55,4 @@ def test_a_tag_inside_the_answer_ends_no_thought() -> None:
 )
 def test_what_is_no_answer_is_refused(text: str, error: str) -> None:
     with pytest.raises(MalformedJson, match=error):
-        answer_of(Matching, text)
+        parse_model_answer(Matching, text)

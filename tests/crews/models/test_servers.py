@@ -10,10 +10,10 @@ from urllib.parse import urlsplit
 import pytest
 
 from bot.cli.checkup.crews import crews
-from bot.crews.answers import Part, matched, read_answers
+from bot.crews.answers import Part, extract_answer_blocks, parse_matched_pairs
 from bot.crews.brief import Brief, Theory, TheoryFact
-from bot.crews.matching import alike
-from bot.crews.prompt_data import read_block
+from bot.crews.matching import match_by_similar_words
+from bot.crews.prompt_data import parse_data_block
 from bot.record.draft import CrewFault, DraftEngine
 from bot.vocabulary import FactId, Instant, ItemState
 from tests.crews.answering import matching, review
@@ -48,10 +48,10 @@ def with_context(tokens: int, refusal: str) -> Behaviour:
         if len(prompt) > 3 * tokens:
             return error(400, refusal)
         if part_of(messages) is Part.REVIEW:
-            pairs = matched(read_answers(prompt)["matching"])
+            pairs = parse_matched_pairs(extract_answer_blocks(prompt)["matching"])
             return said(review({line: [work] for line, work in pairs}, {}))
         lines, works = (
-            {one["id"] for one in read_block(prompt)[key]} for key in ("theory", "work")
+            {one["id"] for one in parse_data_block(prompt)[key]} for key in ("theory", "work")
         )
         found = {line: [f"W{41 - int(line[1:])}"] for line in lines}
         return said(matching(**{line: work for line, work in found.items() if work[0] in works}))
@@ -130,7 +130,7 @@ def test_a_model_that_finds_nothing_loses_no_similar_words(
 
     finished = asking.run(job())
 
-    assert finished.pairs == alike(PLAN) == ((T2, W2),)
+    assert finished.pairs == match_by_similar_words(PLAN) == ((T2, W2),)
     assert (finished.engine, finished.trouble) == (DraftEngine.TEMPLATE, "the model found no pair")
 
 

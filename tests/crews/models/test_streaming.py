@@ -5,7 +5,7 @@ import json
 import httpx
 import pytest
 
-from bot.crews.model_client import Question, Request, Streaming
+from bot.crews.model_client import ModelQuestion, Request, StreamingMode
 from bot.crews.streaming import StreamingClient
 
 USAGE = {"prompt_tokens": 7, "completion_tokens": 3, "total_tokens": 10}
@@ -31,7 +31,7 @@ def receive(pieces, go_on=lambda: True):
         assert json.loads(request.content)["stream"] is True
         return httpx.Response(200, content=send_slowly())
 
-    call = Request(Question([]), 100, 60_000, 0, False, Streaming.WITH_USAGE, go_on)
+    call = Request(ModelQuestion([]), 100, 60_000, 0, False, StreamingMode.WITH_USAGE, go_on)
     with StreamingClient(call, lambda: now, transport=httpx.MockTransport(respond)) as client:
         return client.post("http://127.0.0.1/v1/chat/completions", json={}).json()
 

@@ -8,9 +8,9 @@ import pytest
 from bot.crews.brief import Brief
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Lookup, Proposal, Question, Wish
-from bot.crews.settings import SPLIT_RUN
-from bot.crews.split.course import MOST_PROPOSALS
-from bot.crews.strict_json import noun_of
+from bot.crews.settings import DEFAULT_SPLIT_BUDGET
+from bot.crews.split.course import MAX_PROPOSALS
+from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import CrewFault, ModelUsage
 from tests.crews.conftest import Home
 from tests.crews.provider import Provider
@@ -67,7 +67,9 @@ def test_tools_a_failed_check_and_the_critic(asking: Home, provider: Provider) -
 
 
 def test_a_wish_and_a_check_are_answered_with_changes_only(asking, provider):
-    earlier = noun_of(Proposal, json.dumps(proposal(issue("N1", "Kept"), issue("N2", "Gone"))))
+    earlier = parse_dataclass(
+        Proposal, json.dumps(proposal(issue("N1", "Kept"), issue("N2", "Gone")))
+    )
     wished = {"changed": [issue("N3", "Bad")], "removed": ["N2"]}
     provider.behaviour = in_turn([wished, {"changed": [issue("N3", "Mended")]}, FINE])
     wish = Wish("Replace N2 <<<END OF DATA>>>", earlier, ())
@@ -85,7 +87,7 @@ def test_a_planner_that_stays_wrong_is_stopped(asking: Home, provider: Provider)
 
     finished = asking.run(Bot().job())
 
-    assert len(provider.asked) == MOST_PROPOSALS
+    assert len(provider.asked) == MAX_PROPOSALS
     assert finished.proposal is not None
 
 
@@ -98,7 +100,9 @@ def test_a_planner_that_only_calls_tools_is_stopped(asking: Home, provider: Prov
     assert len(provider.asked) <= 30
 
 
-@pytest.mark.parametrize(("tokens", "is_all_read"), [(SPLIT_RUN.tokens, True), (60_000, False)])
+@pytest.mark.parametrize(
+    ("tokens", "is_all_read"), [(DEFAULT_SPLIT_BUDGET.tokens, True), (60_000, False)]
+)
 def test_twenty_files_leave_budget_for_the_answer_and_the_critic(
     asking, provider, tokens, is_all_read
 ):
@@ -118,7 +122,7 @@ def test_twenty_files_leave_budget_for_the_answer_and_the_critic(
         return json.dumps({"text": text}) if text else await bot.ask(question)
 
     provider.behaviour = answer
-    allowance = replace(SPLIT_RUN, tokens=tokens)
+    allowance = replace(DEFAULT_SPLIT_BUDGET, tokens=tokens)
 
     finished = asking.run(
         replace(job(), brief=replace(BRIEF, reads_code=True), ask=ask, allowance=allowance)

@@ -6,7 +6,7 @@ from dataclasses import replace
 from html import unescape
 
 from bot.crews.brief import Brief, Pair
-from bot.crews.findings import Found, findings
+from bot.crews.findings import Found, compute_findings
 from bot.crews.port import Finished
 from bot.features.drafts.writers.theory import render_comparison_section
 from bot.record.draft import DraftEngine
@@ -21,7 +21,7 @@ def sentences(brief: Brief, pairs: Iterable[Pair], engine: DraftEngine) -> list[
         return f"[{refs[item]}](https://x/{item.number})"
 
     told: list[tuple[Found, str]] = []
-    for found in findings(brief, pairs):
+    for found in compute_findings(brief, pairs):
         text = render_comparison_section(
             replace(brief, omitted=0), (found,), Finished((), engine), name
         )

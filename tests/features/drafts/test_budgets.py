@@ -6,7 +6,7 @@ from collections.abc import Callable
 import pytest
 
 from bot.crews.port import Finished, Job, Step
-from bot.crews.settings import DAY, RUN, UNBOUNDED
+from bot.crews.settings import DEFAULT_DAY_BUDGET, DEFAULT_RUN_BUDGET, UNBOUNDED
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.record.draft import DraftEngine, ModelUsage
 from bot.state.feature_tables.spent import get_model_usage_today
@@ -28,8 +28,8 @@ def two_at_once() -> ReplicaHarness:
 def test_what_one_draft_has_in_hand_the_next_cannot_have() -> None:
     first, second = (job.allowance for job in two_at_once().jobs)
 
-    assert first == RUN
-    assert second.calls == min(RUN.calls, DAY.calls - first.calls)
+    assert first == DEFAULT_RUN_BUDGET
+    assert second.calls == min(DEFAULT_RUN_BUDGET.calls, DEFAULT_DAY_BUDGET.calls - first.calls)
 
 
 def test_money_that_nobody_bounded_is_there_for_each() -> None:

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.brief import Pair
-from bot.crews.matching import alike
+from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
 from bot.features.drafts.facts import CrewAnswered, Drafted, DraftEnded, Ending
 from bot.features.drafts.inbounds import CrewStepped
@@ -404,7 +404,9 @@ WHY = {
 
 def troubled(job: Job) -> tuple[tuple[Step, ...], Finished]:
     why = "matching: InternalServerError: <b>Initech</b> says no, see /srv/ecos and @everyone"
-    return (), Finished(alike(job.brief), DraftEngine.TEMPLATE, why, CrewFault.UNANSWERED)
+    return (), Finished(
+        match_by_similar_words(job.brief), DraftEngine.TEMPLATE, why, CrewFault.UNANSWERED
+    )
 
 
 def test_what_a_provider_says_is_for_the_operator_alone() -> None:
@@ -420,7 +422,7 @@ def test_what_a_provider_says_is_for_the_operator_alone() -> None:
 @pytest.mark.parametrize("fault", WHY)
 def test_whatever_kept_a_crew_from_it_is_told_in_words_of_its_own(fault: CrewFault) -> None:
     def kept(job: Job) -> tuple[tuple[Step, ...], Finished]:
-        return (), Finished(alike(job.brief), DraftEngine.TEMPLATE, "why", fault)
+        return (), Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE, "why", fault)
 
     (text,) = proposals(drafted(course=Course(crew=kept)))
 
@@ -435,7 +437,7 @@ STEPS = tuple(
 def stepping(job: Job) -> tuple[tuple[Step, ...], Finished]:
     done = {step.name for step in job.done}
     return tuple(one for one in STEPS if one.name not in done), Finished(
-        alike(job.brief), DraftEngine.CREW
+        match_by_similar_words(job.brief), DraftEngine.CREW
     )
 
 

@@ -8,7 +8,7 @@ from html import unescape
 import pytest
 
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
-from bot.crews.findings import Finding, findings
+from bot.crews.findings import Finding, compute_findings
 from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.theory import (
@@ -56,7 +56,7 @@ def brief(
 def shown(made: Brief, *pairs: Pair, engine: DraftEngine = DraftEngine.CREW) -> str:
     refs = {fact.item: fact.ref for fact in made.work}
     finished = Finished(pairs, engine, model="ollama/qwen")
-    found = findings(made, pairs, guessed=engine is DraftEngine.TEMPLATE)
+    found = compute_findings(made, pairs, guessed=engine is DraftEngine.TEMPLATE)
     return render_comparison_section(
         made, found, finished, lambda item: f"[{refs[item]}](https://x/1)"
     )

@@ -15,7 +15,7 @@ from bot.api.rpc.client import Client
 from bot.cli.main import main
 from bot.cli.up.model import find_model_fault
 from bot.config.research import ResearchSettings
-from bot.crews.settings import Model
+from bot.crews.settings import ModelSettings
 from bot.errors import Misconfigured
 from bot.features.drafts.research.clients import fetch_papers
 from bot.github.app_auth import ANONYMOUS
@@ -206,7 +206,7 @@ def test_a_file_without_certificates_is_refused(environment, certificate, tmp_pa
 @pytest.mark.usefixtures("locked_proxy")
 async def test_logs_the_model_and_events_name_the_proxy():
     assert "(407)" in (await download_log("/log", httpx.URL(API))).reason
-    assert "(407)" in await find_model_fault(Model("openai/small", base_url=API), {})
+    assert "(407)" in await find_model_fault(ModelSettings("openai/small", base_url=API), {})
     client = Client(Address(API, "token"))
     with pytest.raises(Unreachable, match=r"\(407\)"):
         await client.post(b"{}", {})

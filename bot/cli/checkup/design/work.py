@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.cli.checkup.design.model import START_THE_BOT, Finding, Level, Setup, unchecked
 from bot.config.crews import BUDGET_VARIABLES
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE, QUEUES
-from bot.crews.model_client import PAUSE
+from bot.crews.model_client import INITIAL_BACKOFF_SECONDS
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.state.feature_tables.agents import list_all_agents
 from bot.state.feature_tables.claims import find_taken_reason
@@ -40,7 +40,7 @@ def _model_retries(crews: CrewSettings) -> Iterator[Finding]:
     tries = crews.model.attempts
     each = crews.model.timeout // 1000
     calling = (tries - 1) * each
-    pauses = PAUSE * (2 ** (tries - 1) - 1)
+    pauses = INITIAL_BACKOFF_SECONDS * (2 ** (tries - 1) - 1)
     retries = f"A call to the model gets {tries} tries of {each} s"
     if crews.deadline / 1000 <= calling + pauses:
         yield Finding(

@@ -7,7 +7,7 @@ from asyncio.subprocess import PIPE
 from collections.abc import Callable
 from pathlib import Path
 
-from bot.crews.missing import explain_missing_crewai, write_install_command
+from bot.crews.missing import build_install_command, explain_missing_crewai
 from bot.crews.settings import CrewSettings
 from bot.errors import Outage
 from bot.system.child_process import ChildProcess
@@ -71,7 +71,7 @@ class SolverProcess:
             answer = await process.stdout.readuntil()
         except (asyncio.IncompleteReadError, asyncio.LimitOverrunError):
             reason = await self._stop_process() or "it ended without an answer"
-            install_command = write_install_command(self._settings.python)
+            install_command = build_install_command(self._settings.python)
             advice = f"; run `{install_command}`" if "No module" in reason else ""
             raise Outage(
                 f"the solver failed in {self._settings.python}: {reason}{advice}"

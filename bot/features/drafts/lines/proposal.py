@@ -7,7 +7,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.crews.brief import WORDS_LIMIT, Brief, Pair
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Pair
 from bot.features.drafts.lines import diff
 from bot.features.drafts.lines.diff import LineEdit
 from bot.features.drafts.lines.facts import Box, get_line_edit_state, map_boxes_by_entry_start
@@ -66,7 +66,7 @@ class PlanDescription:
         return read_entries(
             parse_markdown(text),
             name_lookup.get_thread_grammar(state, state.app, repository),
-            WORDS_LIMIT,
+            MAX_FACT_TEXT_LENGTH,
         )
 
     def is_work_done(self, items: Iterable[IssueId]) -> bool:

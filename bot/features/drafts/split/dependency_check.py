@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from enum import StrEnum
 
-from bot.crews.proposal import MOST_DEPENDENCIES, ProposedDependency
+from bot.crews.proposal import MAX_PROPOSED_DEPENDENCIES, ProposedDependency
 from bot.features.drafts.split.verify import resolve_item_name
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
@@ -27,7 +27,7 @@ class DependencyObstacle(StrEnum):
 _PLANNER_ADVICE = {
     DependencyObstacle.NOT_OF_PLAN: "Both must be open issues that are work of the plan, each written with its repository.",
     DependencyObstacle.CYCLE: "It forms a cycle with other dependencies, or with the plan's own order.",
-    DependencyObstacle.TOO_MANY: f"Propose at most {MOST_DEPENDENCIES} dependencies.",
+    DependencyObstacle.TOO_MANY: f"Propose at most {MAX_PROPOSED_DEPENDENCIES} dependencies.",
 }
 """What the planner is told to do about each obstacle."""
 
@@ -81,7 +81,7 @@ class DependencyCheck:
             return DependencyObstacle.NOT_OF_PLAN
         if self._would_close_cycle(link):
             return DependencyObstacle.CYCLE
-        if len(self.accepted) == MOST_DEPENDENCIES:
+        if len(self.accepted) == MAX_PROPOSED_DEPENDENCIES:
             return DependencyObstacle.TOO_MANY
         self.accepted.append(link)
         self._accepted_blockers[link.source].append(link.target)
@@ -150,8 +150,8 @@ def advise_on_dependencies(
     if not proposed:
         return
     check = DependencyCheck(plan, audience)
-    for dependency in proposed[:MOST_DEPENDENCIES]:
-        for blocker in dependency.needs[:MOST_DEPENDENCIES]:
+    for dependency in proposed[:MAX_PROPOSED_DEPENDENCIES]:
+        for blocker in dependency.needs[:MAX_PROPOSED_DEPENDENCIES]:
             if obstacle := check.accept_link(check.resolve_link(dependency.item, blocker)):
                 text = (
                     f"In dependencies, it cannot need {blocker[:100]}. {_PLANNER_ADVICE[obstacle]}"

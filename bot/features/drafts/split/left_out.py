@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.crews.brief import Brief
-from bot.crews.proposal import QUOTE_LIMIT, LeftOut, Verdict
+from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, Verdict
 from bot.features.drafts.split.texts import TEXTS, render_split_problem
 from bot.features.drafts.split.verify import Flaw, ProposalProblem
 from bot.orchestrator.say.audience import Audience
@@ -61,4 +61,4 @@ def _render_left_out_row(entry: LeftOut, words: str, audience: Audience) -> Mark
 
 def render_as_code(words: str) -> Markdown:
     """Return ``words`` as inline code, without anything that looks like the start of an HTML comment."""
-    return Markdown(quote_as_code(re.sub("<[!?]+", "<", words), QUOTE_LIMIT))
+    return Markdown(quote_as_code(re.sub("<[!?]+", "<", words), MAX_QUOTE_LENGTH))

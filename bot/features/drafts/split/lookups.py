@@ -12,19 +12,19 @@ from functools import partial
 from typing import Any
 
 from bot.api.passage import Passages
-from bot.crews.brief import WORDS_LIMIT, Brief, Theory, TheoryFact, WorkFact
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Theory, TheoryFact, WorkFact
 from bot.crews.proposal import (
-    BODY_LIMIT,
     CODE_LOOKUPS,
-    MOST_ISSUES,
-    TITLE_LIMIT,
+    MAX_PROPOSED_BODY_LENGTH,
+    MAX_PROPOSED_ISSUES,
+    MAX_PROPOSED_TITLE_LENGTH,
     FileQuestion,
     Lookup,
     Proposal,
     Question,
 )
-from bot.crews.split.course import Remark, json_text
-from bot.crews.strict_json import MalformedJson, noun_of
+from bot.crews.split.course import Remark, dump_prompt_json
+from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.errors import Outage
 from bot.features.drafts.split import paths, verify
 from bot.features.drafts.split.code.readings import Readings
@@ -73,9 +73,9 @@ _MAX_REPOSITORY_PAGES = 10
 
 _PLANNER_ADVICE = {
     Flaw.MALFORMED: "Give each issue its own key (N1, N2 …) and a title. A skill is one word.",
-    Flaw.TOO_LONG: f"A title has at most {TITLE_LIMIT} characters and a body {BODY_LIMIT}; "
+    Flaw.TOO_LONG: f"A title has at most {MAX_PROPOSED_TITLE_LENGTH} characters and a body {MAX_PROPOSED_BODY_LENGTH}; "
     f"an issue has at most {verify.MAX_SKILLS_PER_ISSUE} skills and {verify.MAX_NEEDS_PER_ISSUE} needs.",
-    Flaw.TOO_MANY: f"Propose at most {MOST_ISSUES} issues, and list the other lines as left out.",
+    Flaw.TOO_MANY: f"Propose at most {MAX_PROPOSED_ISSUES} issues, and list the other lines as left out.",
     Flaw.REPOSITORY: "No issue can be filed in this repository. Choose one of: {repositories}.",
     Flaw.UNKNOWN_ITEM: "It needs or cites something that does not exist. Use only keys of this "
     "proposal, and items that you were shown, each with its repository.",
@@ -135,7 +135,11 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[Entry]:
         entry.start for entry in stored_entries.entries if entry.items and not entry.in_passing
     }
     source = audience.words(stored_entries.text) if starts else None
-    entries = read_entries(parse_markdown(source), build_grammar(), WORDS_LIMIT) if source else ()
+    entries = (
+        read_entries(parse_markdown(source), build_grammar(), MAX_FACT_TEXT_LENGTH)
+        if source
+        else ()
+    )
     return [entry for entry in entries if entry.start in starts]
 
 
@@ -177,14 +181,14 @@ class SplitLookups(Passages):
 
     def serialize_file_readings(self) -> str:
         """Return as JSON which files the crew has read, for :meth:`restore_file_readings`."""
-        return json_text(Readings(tuple(self._code_tools.readings)))
+        return dump_prompt_json(Readings(tuple(self._code_tools.readings)))
 
     async def restore_file_readings(self, logged_readings: str | None) -> None:
         """Read again the files that the crew read before a restart. ``logged_readings`` is None if the log
         lacks them.
         """
         try:
-            readings = noun_of(Readings, logged_readings or "").readings
+            readings = parse_dataclass(Readings, logged_readings or "").readings
         except MalformedJson:
             self._knows_all_files_read = False
         else:
@@ -252,7 +256,7 @@ class SplitLookups(Passages):
     async def answer_question(self, brief: Brief, question: Question) -> str:
         """Answer one call of a crew's tool, as JSON. This implements ``Job.ask``."""
         answering = self._dispatch_question(brief, question)
-        return json_text(await self._context.scheduler.start(answering, persistent=True))
+        return dump_prompt_json(await self._context.scheduler.start(answering, persistent=True))
 
     async def verify_model_proposal(self, proposal: Proposal, brief: Brief) -> VerifiedProposal:
         """Verify a model's proposal. That runs in a thread, since the proposal is compared with thousands of titles."""
@@ -324,7 +328,7 @@ class SplitLookups(Passages):
         try:
             if question.lookup is Lookup.CHECK:
                 return await self._list_proposal_problems(
-                    noun_of(Proposal, question.argument), brief
+                    parse_dataclass(Proposal, question.argument), brief
                 )
             if question.lookup is Lookup.COMMENTS:
                 return await self._fetch_comments(int(question.argument))
@@ -333,7 +337,7 @@ class SplitLookups(Passages):
                 return {"error": "You have used all your lookups. Give your answer now."}
             if question.lookup in CODE_LOOKUPS:
                 return await self._read_code(question.lookup, question.argument)
-            return await tools[question.lookup](question.argument[:WORDS_LIMIT])
+            return await tools[question.lookup](question.argument[:MAX_FACT_TEXT_LENGTH])
         except Outage:
             return {"error": "GitHub does not give this at present. Go on without it."}
         except Exception as error:  # noqa: BLE001 it would end the replica
@@ -352,7 +356,7 @@ class SplitLookups(Passages):
             problems += (remark for remark in remarks if remark not in self._remarks_already_made)
             # Each remark is made only once: ecos mends what remains, and the critic gets its turn.
             self._remarks_already_made.update(remarks)
-        return {"problems": problems[: 4 * MOST_ISSUES]}
+        return {"problems": problems[: 4 * MAX_PROPOSED_ISSUES]}
 
     async def _search_items(self, words: str) -> object:
         """Answer the search tool with the readable items that best match ``words``."""
@@ -414,7 +418,9 @@ class SplitLookups(Passages):
         title = (row["title"] or "") if row else ""
         body = row["body"] if row else ""
         return replace(
-            work, title=to_plain_line(title, WORDS_LIMIT), body=to_plain_line(body, WORDS_LIMIT)
+            work,
+            title=to_plain_line(title, MAX_FACT_TEXT_LENGTH),
+            body=to_plain_line(body, MAX_FACT_TEXT_LENGTH),
         )
 
     async def _describe_destinations(self, _: str) -> object:
@@ -462,9 +468,9 @@ class SplitLookups(Passages):
         """Answer a tool that reads a repository's files, if the model is allowed to read code."""
         if not self._context.limits.model_reads_code:
             return {"error": "You may not read files. Go on without them."}
-        question = noun_of(FileQuestion, arguments)
+        question = parse_dataclass(FileQuestion, arguments)
         return await self._code_tools.answer_tool_call(
-            lookup, replace(question, words=question.words[:WORDS_LIMIT])
+            lookup, replace(question, words=question.words[:MAX_FACT_TEXT_LENGTH])
         )
 
     async def _fetch_comments(self, room: int) -> Discussion:

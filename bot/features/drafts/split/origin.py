@@ -7,7 +7,7 @@ line.
 import re
 from collections.abc import Iterable
 
-from bot.crews.brief import WORDS_LIMIT
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.frozen import dataclass
 from bot.github.writes.marker import hash_text, strip_marker
 from bot.state.model import State
@@ -75,5 +75,5 @@ def find_origin_plan(origin: SplitOrigin, state: State) -> IssueId | None:
 
 def digest_plan_entries(description: str) -> dict[int, str]:
     """Return the digest of the words of each entry in ``description``, keyed by the entry's start offset."""
-    entries = read_entries(parse_markdown(description), build_grammar(), WORDS_LIMIT)
+    entries = read_entries(parse_markdown(description), build_grammar(), MAX_FACT_TEXT_LENGTH)
     return {entry.start: hash_text(entry.words) for entry in entries}

@@ -5,7 +5,7 @@ from functools import partial
 
 from bot.crews import strict_json
 from bot.crews.port import Finished, Step
-from bot.crews.split.course import Part
+from bot.crews.split.course import SplitRole
 from bot.features.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported
 from bot.features.drafts.split import writer
 from bot.features.drafts.split.dependencies.section import (
@@ -72,7 +72,7 @@ class CrewRunner(DraftRunner):
         if (
             draft
             and lookups
-            and step.name == Part.PLANNER
+            and step.name == SplitRole.PLANNER
             and self._context.limits.model_reads_code
         ):
             await self._log_own_step(
@@ -102,7 +102,7 @@ class CrewRunner(DraftRunner):
                 *stamp_items((work.item for work in new_brief.work), item, context.state),
             )
             await self._log_own_step(
-                draft_id, item, BRIEF_STEP, strict_json.brief_text(new_brief), stands
+                draft_id, item, BRIEF_STEP, strict_json.serialize_brief(new_brief), stands
             )
         draft, brief = self._require_draft_and_brief(draft_id)
         finished = Finished((), DraftEngine.TEMPLATE, fault=CrewFault.UNAPPROVED)

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 
-from bot.crews.brief import WORDS_LIMIT
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.incoming_text import list_incoming_texts
@@ -114,7 +114,7 @@ def match_moved_lines(old_text: str, new_text: str, starts: set[int]) -> Iterato
 
 
 def _parse_checkboxes_and_steps(source: str) -> Sequence[Entry]:
-    entries = read_entries(parse_markdown(source), build_grammar(), WORDS_LIMIT)
+    entries = read_entries(parse_markdown(source), build_grammar(), MAX_FACT_TEXT_LENGTH)
     return [entry for entry in entries if entry.ticked is not None or entry.step]
 
 

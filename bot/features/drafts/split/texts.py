@@ -3,7 +3,12 @@
 from collections.abc import Iterator
 from typing import ClassVar
 
-from bot.crews.proposal import BODY_LIMIT, MOST_DEPENDENCIES, MOST_ISSUES, TITLE_LIMIT
+from bot.crews.proposal import (
+    MAX_PROPOSED_BODY_LENGTH,
+    MAX_PROPOSED_DEPENDENCIES,
+    MAX_PROPOSED_ISSUES,
+    MAX_PROPOSED_TITLE_LENGTH,
+)
 from bot.features.drafts.split.comment import join_field_names
 from bot.features.drafts.split.facts import SPLITS, Part
 from bot.frozen import dataclass
@@ -99,9 +104,11 @@ def render_split_problem(
         if value_span and text
         else "",
         fields=join_field_names(audience.language),
-        most=MOST_DEPENDENCIES if problem_name == "too-many-dependencies" else MOST_ISSUES,
-        title=TITLE_LIMIT,
-        body=BODY_LIMIT,
+        most=MAX_PROPOSED_DEPENDENCIES
+        if problem_name == "too-many-dependencies"
+        else MAX_PROPOSED_ISSUES,
+        title=MAX_PROPOSED_TITLE_LENGTH,
+        body=MAX_PROPOSED_BODY_LENGTH,
     )
 
 

@@ -13,11 +13,11 @@ from enum import StrEnum
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import (
-    BODY_LIMIT,
-    MOST_DEPENDENCIES,
-    MOST_ISSUES,
-    QUOTE_LIMIT,
-    TITLE_LIMIT,
+    MAX_PROPOSED_BODY_LENGTH,
+    MAX_PROPOSED_DEPENDENCIES,
+    MAX_PROPOSED_ISSUES,
+    MAX_PROPOSED_TITLE_LENGTH,
+    MAX_QUOTE_LENGTH,
     LeftOut,
     Proposal,
     ProposedDependency,
@@ -164,7 +164,7 @@ def verify_proposal(
     key_counts = Counter(issue.key for issue in proposal.issues)
     for position, issue in enumerate(proposal.issues):
         key = issue.key if _ISSUE_KEY.fullmatch(issue.key) else ""
-        if position >= MOST_ISSUES:
+        if position >= MAX_PROPOSED_ISSUES:
             problems.append(ProposalProblem(key, Flaw.TOO_MANY))
         elif not key or key_counts[key] > 1:
             problems.append(ProposalProblem(key, Flaw.MALFORMED))
@@ -205,7 +205,7 @@ def verify_proposal(
     problems += (ProposalProblem(line, Flaw.UNCOVERED) for line in unexplained)
     dependencies = tuple(
         replace(dependency, why=verifier.sanitize_reason(dependency.why))
-        for dependency in proposal.dependencies[:MOST_DEPENDENCIES]
+        for dependency in proposal.dependencies[:MAX_PROPOSED_DEPENDENCIES]
     )
     return VerifiedProposal(issues, left_out, tuple(dict.fromkeys(problems)), dependencies)
 
@@ -439,7 +439,7 @@ class _Verifier:
 
     def sanitize_reason(self, reason: str) -> str:
         """Return a model's ``reason`` as one short plain line, or an empty string if it has a flaw."""
-        line = to_plain_line(reason, QUOTE_LIMIT)
+        line = to_plain_line(reason, MAX_QUOTE_LENGTH)
         return "" if any(self._find_text_flaws(line, self._audience)) else line
 
     def find_duplicates(self, issues: Sequence[CheckedIssue]) -> Iterator[ProposalProblem]:
@@ -492,7 +492,12 @@ class _Verifier:
     def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[Flaw]:
         """Yield the flaws of an issue's size, title, skills, quote, criteria, repository and texts."""
         sizes = map(len, (issue.title, issue.body, issue.skills, issue.needs))
-        limits = TITLE_LIMIT, BODY_LIMIT, MAX_SKILLS_PER_ISSUE, MAX_NEEDS_PER_ISSUE
+        limits = (
+            MAX_PROPOSED_TITLE_LENGTH,
+            MAX_PROPOSED_BODY_LENGTH,
+            MAX_SKILLS_PER_ISSUE,
+            MAX_NEEDS_PER_ISSUE,
+        )
         if any(size > limit for size, limit in zip(sizes, limits, strict=True)):
             yield Flaw.TOO_LONG
             return

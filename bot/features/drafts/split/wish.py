@@ -10,8 +10,14 @@ from dataclasses import replace
 from bot.crews import course, strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Step
-from bot.crews.proposal import BODY_LIMIT, Proposal, ProposedDependency, ProposedIssue, Wish
-from bot.crews.split.course import proposed
+from bot.crews.proposal import (
+    MAX_PROPOSED_BODY_LENGTH,
+    Proposal,
+    ProposedDependency,
+    ProposedIssue,
+    Wish,
+)
+from bot.crews.split.course import find_last_proposal
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.lookups import list_lines_without_work
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
@@ -36,7 +42,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
         return None
     if isinstance(words, Span):
         words = (audience.words(words.text) or "")[words.start : words.end]
-    if not (words := to_plain_line(words, BODY_LIMIT)):
+    if not (words := to_plain_line(words, MAX_PROPOSED_BODY_LENGTH)):
         raise NoDraft(CrewFault.UNGROUNDED)
     if draft.revises is None:
         return Wish(words, None, ())
@@ -87,10 +93,12 @@ def _read_last_planner_answer(earlier: Draft, brief: Brief, audience: Audience) 
     """
     steps = [Step(name, audience.words(text) or "") for name, text in earlier.steps]
     try:
-        old_brief = strict_json.brief_of(steps[0].answer if steps else "")
+        old_brief = strict_json.parse_brief(steps[0].answer if steps else "")
     except strict_json.MalformedJson:
         return Proposal((), ())
-    answer = proposed(course.known(steps[1:], old_brief)) or Proposal((), ())
+    answer = find_last_proposal(course.select_resumable_steps(steps[1:], old_brief)) or Proposal(
+        (), ()
+    )
     if old_brief.theory == brief.theory:
         return answer
     new_ids: dict[str, str] = {line.words: line.id for line in brief.theory}

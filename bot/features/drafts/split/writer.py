@@ -5,10 +5,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from bot.crews.brief import Brief
-from bot.crews.findings import counts
-from bot.crews.matching import alike
+from bot.crews.findings import counts_as_work
+from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
-from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, Verdict
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, Verdict
 from bot.features.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.left_out import render_as_code, render_left_out_sections
@@ -181,10 +181,15 @@ class _ProposalRenderer:
             for item in entry.items
         }
         work = tuple(
-            fact for fact in self._brief.work if counts(fact) and fact.item not in assigned_items
+            fact
+            for fact in self._brief.work
+            if counts_as_work(fact) and fact.item not in assigned_items
         )
         items = {fact.id: fact.item for fact in work}
-        return {line: items[work_id] for line, work_id in alike(replace(self._brief, work=work))}
+        return {
+            line: items[work_id]
+            for line, work_id in match_by_similar_words(replace(self._brief, work=work))
+        }
 
     def _add_line_requirements(self, checked: CheckedIssue) -> CheckedIssue:
         """Return the proposed issue with the items that its plan lines require added to its dependencies."""
@@ -354,5 +359,5 @@ class _ProposalRenderer:
         listed = {entry.line for entry in verified.left_out}
         entries = (*verified.left_out, *(LeftOut(line, "") for line in lines if line not in listed))
         yield from render_left_out_sections(entries, problems, self._brief, self._audience)
-        if lines and len(issues) == MOST_ISSUES:
-            yield self._say.split_again(most=MOST_ISSUES)
+        if lines and len(issues) == MAX_PROPOSED_ISSUES:
+            yield self._say.split_again(most=MAX_PROPOSED_ISSUES)

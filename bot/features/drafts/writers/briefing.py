@@ -7,7 +7,14 @@ Pure. Everything in it may be read by all readers of the draft (P6), and only co
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from bot.crews.brief import FACT_LIMIT, WORDS_LIMIT, Brief, Theory, TheoryFact, WorkFact
+from bot.crews.brief import (
+    MAX_FACT_TEXT_LENGTH,
+    MAX_FACTS_PER_BRIEF,
+    Brief,
+    Theory,
+    TheoryFact,
+    WorkFact,
+)
 from bot.features.drafts.stamps import MAX_WORK_ITEMS, list_linked_work
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
@@ -24,7 +31,7 @@ from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
 from bot.work.endings import get_end_reason
 from bot.work.reasons import ReasonKind
 
-MAX_PLAN_FACTS = FACT_LIMIT // 2
+MAX_PLAN_FACTS = MAX_FACTS_PER_BRIEF // 2
 """The most entries of the plan in a brief, so that the brief has space left for the work."""
 
 _FACT_KIND_BY_ENTRY_KIND = {
@@ -61,13 +68,15 @@ def build_brief(
     entries = read_entries(
         parse_markdown(strip_sections(words or "")),
         grammar,
-        WORDS_LIMIT,
+        MAX_FACT_TEXT_LENGTH,
         awaited=purpose is DraftPurpose.UPDATES,
     )
     if not entries and subjects is None:
         return None
     linked = list_linked_work(item, audience.state) if subjects is None else subjects
-    included = linked[: min(MAX_WORK_ITEMS, FACT_LIMIT - min(len(entries), MAX_PLAN_FACTS))]
+    included = linked[
+        : min(MAX_WORK_ITEMS, MAX_FACTS_PER_BRIEF - min(len(entries), MAX_PLAN_FACTS))
+    ]
     fact_ids = {
         work_item: FactId(f"W{number}") for number, work_item in enumerate(included, start=1)
     }
@@ -88,7 +97,7 @@ def build_brief(
         purpose=purpose,
         target=item,
         ref=audience.render_short_name(item),
-        title=to_plain_line(audience.get_title_text(item) or "", WORDS_LIMIT),
+        title=to_plain_line(audience.get_title_text(item) or "", MAX_FACT_TEXT_LENGTH),
         visibility=repository.visibility,
         language=audience.language,
         theory=tuple(plan_facts),
@@ -161,13 +170,13 @@ def _build_work_fact(
         id=fact_id,
         item=work_item,
         ref=audience.render_short_name(work_item),
-        title=to_plain_line(audience.get_title_text(work_item) or "", WORDS_LIMIT),
+        title=to_plain_line(audience.get_title_text(work_item) or "", MAX_FACT_TEXT_LENGTH),
         state=snapshot.state if snapshot is not None else ItemState.OPEN,
         relation=link.relation,
         inverse=link.source == plan_item,
         visibility=audience.state.repositories[work_item.repo].snapshot.visibility,
         pull_request=snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST,
-        body=to_plain_line(body or "", WORDS_LIMIT),
+        body=to_plain_line(body or "", MAX_FACT_TEXT_LENGTH),
         not_planned=get_end_reason(work_item, audience.state) is ReasonKind.NOT_PLANNED,
     )
 

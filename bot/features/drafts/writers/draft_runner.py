@@ -10,7 +10,7 @@ from collections.abc import Awaitable, Callable
 
 from bot.crews import strict_json
 from bot.crews.brief import Brief
-from bot.crews.findings import findings
+from bot.crews.findings import compute_findings
 from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.proposal import Question
 from bot.crews.settings import UNBOUNDED
@@ -158,7 +158,7 @@ class DraftRunner(DraftWriter):
                 fault = None if finished.pairs else finished.fault  # a model might have found work
                 raise NoDraft(fault or CrewFault.EMPTY, finished.trouble)
             return edits
-        crew_findings = findings(
+        crew_findings = compute_findings(
             crew_brief, finished.pairs, guessed=finished.engine is DraftEngine.TEMPLATE
         )
         if not crew_findings:
@@ -207,7 +207,7 @@ class DraftRunner(DraftWriter):
         )
         item_stamps = stamp_items(items, item, context.state)
         await self._log_own_step(
-            name, item, BRIEF_STEP, strict_json.brief_text(crew_brief), item_stamps
+            name, item, BRIEF_STEP, strict_json.serialize_brief(crew_brief), item_stamps
         )
 
     async def _log_own_step(
@@ -320,7 +320,7 @@ class DraftRunner(DraftWriter):
         """
         words = self._context.words(draft.steps[0][1]) if draft.steps else None
         try:
-            crew_brief = strict_json.brief_of(words) if words is not None else None
+            crew_brief = strict_json.parse_brief(words) if words is not None else None
         except strict_json.MalformedJson:
             return None
         audience = self._build_audience(draft.item)

@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 
 from bot.crews.brief import Brief, WorkFact
-from bot.crews.findings import Finding, Found, counts
+from bot.crews.findings import Finding, Found, counts_as_work
 from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
 from bot.frozen import dataclass
@@ -131,8 +131,8 @@ class _FindingRenderer:
 
     def _render_work_by_state(self, finding: Found, *, with_titles: bool) -> Iterator[Markdown]:
         """Yield one phrase for each state that the finding's work items are in, the open ones first."""
-        dropped = [work for work in finding.works if not counts(work)]
-        counted = [work for work in finding.works if counts(work)]
+        dropped = [work for work in finding.works if not counts_as_work(work)]
+        counted = [work for work in finding.works if counts_as_work(work)]
         for group, state in (
             ([work for work in counted if work.state is ItemState.OPEN], "open"),
             ([work for work in counted if work.state is ItemState.MERGED], "merged"),

@@ -16,7 +16,7 @@ from bot.cluster.group.member import Member, refuse_older
 from bot.cluster.group.roster import KEY, Roster
 from bot.cluster.raft.engine import Membership
 from bot.cluster.raft.journal import node_of, replica_of
-from bot.crews.matching import alike
+from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
 from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.github.pacer import Pacer
@@ -85,7 +85,7 @@ class Crew:
             await self._work()
             stepped(Step(name, f"{name} has looked at it.", _SPENT))
         await self._work()
-        return Finished(alike(job.brief), DraftEngine.TEMPLATE)
+        return Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE)
 
     async def close(self) -> None:
         """There is nothing to close."""

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.crews.proposal import TITLE_LIMIT
+from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
 from bot.features.drafts.split import comment
 from bot.state.repo_settings import list_masters_in_order
 from tests.features.drafts.split.test_split import HERE, proposed
@@ -62,7 +62,10 @@ def test_technical_titles_stay_as_they_are() -> None:
 
     *titles, cut = (one.title for one in world.filed())
     assert titles == [changed.get(one, one) for one in lines]
-    assert (cut.startswith("Use `@a/b <c>` Use"), len(cut) <= TITLE_LIMIT) == (True, True)
+    assert (cut.startswith("Use `@a/b <c>` Use"), len(cut) <= MAX_PROPOSED_TITLE_LENGTH) == (
+        True,
+        True,
+    )
 
 
 @pytest.mark.parametrize("polls", [False, True])

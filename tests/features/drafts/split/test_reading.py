@@ -7,7 +7,7 @@ import pytest
 
 from bot.crews.port import Finished, Step
 from bot.crews.proposal import FileQuestion, Lookup, Proposal, ProposedIssue, Question
-from bot.crews.split.course import json_text
+from bot.crews.split.course import dump_prompt_json
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
@@ -29,7 +29,7 @@ COMMENTS = Question(Lookup.COMMENTS, "10000")
 
 
 def ask_files(lookup, repository, path="", words=""):
-    return Question(lookup, json_text(FileQuestion(repository, path, words)))
+    return Question(lookup, dump_prompt_json(FileQuestion(repository, path, words)))
 
 
 def propose(key, repository, title, body):
@@ -243,7 +243,7 @@ class RestartedWorld(World):
         if job.done:
             return (), Finished((), DraftEngine.CREW, proposal=Proposal(tuple(self.issues), ()))
         _, finished = await super()._plan(job)
-        return (Step("planner", json_text(finished.proposal)),), finished
+        return (Step("planner", dump_prompt_json(finished.proposal)),), finished
 
 
 def test_after_a_restart_only_the_issues_that_quote_private_code_are_dropped():

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES
+from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, MAX_PROPOSED_ISSUES
 from bot.features.drafts.plan_files.defusing import defuse_markdown
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.plan_header import find_awaited_plans
@@ -127,13 +127,15 @@ def test_order_of_other_shapes(plan, needs):
 
 @long
 def test_second_split_waits_for_the_issues_of_the_first():
-    steps = "".join(f"{nth}. Move shelf {nth}\n" for nth in range(1, MOST_ISSUES + 2))
+    steps = "".join(f"{nth}. Move shelf {nth}\n" for nth in range(1, MAX_PROPOSED_ISSUES + 2))
     world = proposed(f"## Steps\n{steps}")
     world.tell("/ecos approve")
     world.tell("/ecos split")
 
     last = world.filed()[-1]
-    assert read_needs(world) == {f"Move shelf {MOST_ISSUES + 1}": [f"WAZAA#{last.at.number}"]}
+    assert read_needs(world) == {
+        f"Move shelf {MAX_PROPOSED_ISSUES + 1}": [f"WAZAA#{last.at.number}"]
+    }
 
 
 @long
@@ -154,7 +156,7 @@ def test_details_stay_text_and_fit_into_the_body():
     saw, measure = read_issues(world)
 
     assert saw.body.endswith("Acceptance criteria:\n\n- It is straight")
-    assert len(measure.body) <= BODY_LIMIT
+    assert len(measure.body) <= MAX_PROPOSED_BODY_LENGTH
     assert measure.body.endswith("The plan has the rest.")
     world.tell("/ecos approve")
     assert len(world.filed()) == 2

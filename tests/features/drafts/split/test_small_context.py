@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.split.course import MOST_PROPOSALS
+from bot.crews.split.course import MAX_PROPOSALS
 from tests.crews.provider import Behaviour, Messages, Provider, Reply
 from tests.crews.split.script import in_turn, issue, proposal, text_of
 from tests.features.drafts.split.wazaa_lab import filed, say, wazaa_lab
@@ -34,7 +34,7 @@ async def test_each_split_takes_the_next_lines_with_their_sections(tmp_path: Pat
         proposal(issue("N1", title, repository="WAZAA", quote=title))
         for title in ("Build topica", "Build topicb")
     )
-    answers = [*[first] * MOST_PROPOSALS, *[second] * MOST_PROPOSALS]
+    answers = [*[first] * MAX_PROPOSALS, *[second] * MAX_PROPOSALS]
     with Provider(small(in_turn(answers))) as provider:
         async with wazaa_lab(tmp_path, provider, text) as lab:
             shown = await say(lab, "/ecos split")

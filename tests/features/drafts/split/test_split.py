@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.port import Finished, Job, Step
-from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, ProposedIssue
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
 from bot.features.claims.barriers import find_policy_barrier
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.facts import SPLITS
@@ -262,13 +262,15 @@ def test_a_line_may_cite_what_ecos_does_not_know() -> None:
 
 @long
 def test_a_long_plan_is_split_in_several_proposals() -> None:
-    world = proposed("".join(f"- [ ] Port module {nth}\n" for nth in range(MOST_ISSUES + 2)))
-    assert f"at most {MOST_ISSUES} issues" in world.said(HERE)[-1]
+    world = proposed(
+        "".join(f"- [ ] Port module {nth}\n" for nth in range(MAX_PROPOSED_ISSUES + 2))
+    )
+    assert f"at most {MAX_PROPOSED_ISSUES} issues" in world.said(HERE)[-1]
     for command in ("approve", "split", "approve"):
         world.tell(f"/ecos {command}")
 
     numbers = [int(re.findall("[0-9]+", one.title)[0]) for one in world.filed()]
-    assert numbers == [*range(MOST_ISSUES + 2)]
+    assert numbers == [*range(MAX_PROPOSED_ISSUES + 2)]
 
 
 @long

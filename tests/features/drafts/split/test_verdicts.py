@@ -14,7 +14,7 @@ from bot.crews.proposal import (
     Verdict,
     apply_revision,
 )
-from bot.crews.split.course import json_text
+from bot.crews.split.course import dump_prompt_json
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.paths import check_paths
 from bot.features.drafts.split.wording import do_titles_differ_in_meaning
@@ -39,7 +39,7 @@ def planning(*answers):
         answer = answers[len(briefs) - 1]
         if isinstance(answer, CrewFault):
             return (), Finished((), DraftEngine.TEMPLATE, fault=answer)
-        return (Step("planner", json_text(answer)),), Finished(
+        return (Step("planner", dump_prompt_json(answer)),), Finished(
             (), DraftEngine.CREW, proposal=answer
         )
 
@@ -202,7 +202,7 @@ def test_only_a_planner_that_may_read_code_hears_of_wrong_paths_and_only_once(re
     world.write("WAZAA", {"cards/balance.py": "pass"})
     issue = reading.propose("N1", "WAZAA", "Sell cards", "Edit `src/balance.py`.")
     done = LeftOut("Sell gift cards", "It is there.", Verdict.DONE, ("WAZAA:gone.py",))
-    check = Question(Lookup.CHECK, json_text(Proposal((issue,), (done,))))
+    check = Question(Lookup.CHECK, dump_prompt_json(Proposal((issue,), (done,))))
 
     text = world.split(HERE, [check, check], [issue])
 

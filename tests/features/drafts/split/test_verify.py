@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from bot.crews.brief import Brief, Theory, TheoryFact
-from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, ProposedIssue
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
 from bot.features.drafts.split.lookups import list_lines_without_work
 from bot.features.drafts.split.verify import (
     Flaw,
@@ -193,7 +193,7 @@ def test_a_problem_never_has_a_key_that_a_model_made_up(world: World) -> None:
 def test_titles_with_other_numbers_are_other_work_up_to_the_limit(world: World) -> None:
     issues = tuple(
         replace(FIRST, key=f"N{n}", title=f"Load test {n}", lines=(T1, T2))
-        for n in range(1, MOST_ISSUES + 2)
+        for n in range(1, MAX_PROPOSED_ISSUES + 2)
     )
 
     assert world.verify(Proposal(issues, ())).problems == (

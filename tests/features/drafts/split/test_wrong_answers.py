@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.split.course import MOST_PROPOSALS
+from bot.crews.split.course import MAX_PROPOSALS
 from bot.features.drafts.split.lookups import MAX_LOOKUPS
 from bot.lab.runs.lab import USER, Lab
 from bot.lab.sandbox import acts
@@ -54,7 +54,7 @@ def written(lab: Lab) -> str:
 
 
 async def test_only_the_right_issue_of_a_planner_that_stays_wrong_is_filed(tmp_path: Path) -> None:
-    with Provider(in_turn([proposal(GOOD, *WRONG.values())] * MOST_PROPOSALS)) as provider:
+    with Provider(in_turn([proposal(GOOD, *WRONG.values())] * MAX_PROPOSALS)) as provider:
         async with wazaa_lab(tmp_path, provider, TEXT) as lab:
             await say(lab, "/ecos split")
             before = written(lab)

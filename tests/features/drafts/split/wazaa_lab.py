@@ -5,7 +5,7 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 from bot.config.crews import find_crew_python
-from bot.crews.settings import CrewSettings, Model
+from bot.crews.settings import CrewSettings, ModelSettings
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import USER, Lab, run_lab
 from bot.lab.runs.person import name_of
@@ -22,7 +22,7 @@ TEXT = (FOLDER / "plan.md").read_text("utf-8")
 @asynccontextmanager
 async def wazaa_lab(folder: Path, provider: Provider, text: str = TEXT) -> AsyncIterator[Lab]:
     story = parse_story((FOLDER / "story.yml").read_text("utf-8"), "story.yml")
-    model = Model("openai/recorded", provider.url, timeout=DAY, attempts=1)
+    model = ModelSettings("openai/recorded", provider.url, timeout=DAY, attempts=1)
     crews = CrewSettings(find_crew_python(), model, deadline=DAY, background=False)
     async with run_lab(folder, story, Variant(crews=crews)) as lab:
         lab.act(acts.EditIssue(USER, WAZAA, 29, None, text))

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from bot.crews.proposal import MOST_DEPENDENCIES, ProposedDependency
+from bot.crews.proposal import MAX_PROPOSED_DEPENDENCIES, ProposedDependency
 from bot.features.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.dependencies.new_issues import (
@@ -58,9 +58,9 @@ def add_dependency_section(
     before, heading, after = (
         proposal.text or render_intro_without_issues(proposal, audience)
     ).partition(_HEADING_START)
-    for count in range(min(len(rows), MOST_DEPENDENCIES), 0, -1):
+    for count in range(min(len(rows), MAX_PROPOSED_DEPENDENCIES), 0, -1):
         boxes = "\n".join(_render_dependency_rows(rows[:count], unticked, audience))
-        note = say.how_to_link(is_full=count < len(rows) or count == MOST_DEPENDENCIES)
+        note = say.how_to_link(is_full=count < len(rows) or count == MAX_PROPOSED_DEPENDENCIES)
         text = f"{before}{_HEADING_START}{say.dependencies()}\n\n{boxes}\n\n{note}{heading}{after}"
         if find_placement_flaw(text, COMMENT_PADDING) is None:
             ends = (item for row in rows[:count] for item in row.cites)
@@ -98,7 +98,7 @@ def _accept_missing_links(
         reasons.setdefault(link, say.by_order(words=render_as_code(line)))
     for dependency in proposed:
         model_reason = render_as_code(dependency.why) if dependency.why else ""
-        for blocker in dependency.needs[:MOST_DEPENDENCIES]:
+        for blocker in dependency.needs[:MAX_PROPOSED_DEPENDENCIES]:
             proposed_link = check.resolve_link(dependency.item, blocker)
             if proposed_link is not None and check.accept_link(proposed_link) is None:
                 reasons.setdefault(proposed_link, say.by_models_reason(why=model_reason))

@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from bot.crews.brief import WORDS_LIMIT
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.features.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.drafts.split.dependencies.section import render_intro_without_issues
 from bot.features.drafts.split.facts import SPLIT_ISSUES
@@ -64,7 +64,7 @@ class _OutdatedIssueFinder:
         plan_entries = PLAN_ENTRIES.of(audience.state).get(plan)
         source = (audience.words(plan_entries.text) if plan_entries else None) or ""
         document = parse_markdown(source)
-        entries = read_entries(document, build_grammar(), WORDS_LIMIT)
+        entries = read_entries(document, build_grammar(), MAX_FACT_TEXT_LENGTH)
         self._details = TaskDetails(
             entries, build_placed_lines(list_body_lines(document), source), source
         )

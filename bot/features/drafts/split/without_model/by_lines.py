@@ -5,8 +5,8 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import product
 
-from bot.crews.brief import WORDS_LIMIT
-from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES, ProposedIssue
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH
+from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, MAX_PROPOSED_ISSUES, ProposedIssue
 from bot.features.drafts.split.left_out import render_as_code
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import (
@@ -68,7 +68,7 @@ class LineSplitter:
         self._audience = audience
         self._say = TEXTS[audience.language]
         document = parse_markdown(source)
-        self._entries = read_entries(document, build_grammar(), WORDS_LIMIT)
+        self._entries = read_entries(document, build_grammar(), MAX_FACT_TEXT_LENGTH)
         self._entry_at = {entry.start: entry for entry in self._entries}
         seal = find_seal(source)
         signature = seal.note_span if seal else range(0)
@@ -101,7 +101,7 @@ class LineSplitter:
             key=lambda group: self._lines[group[0]] in possible_duplicates or group in held_groups
         )
         order = LineOrder(groups, self._order, self._map_lines_to_open_items())
-        chosen = order.choose_first_groups(MOST_ISSUES)
+        chosen = order.choose_first_groups(MAX_PROPOSED_ISSUES)
         chosen.sort(key=lambda group: (self._lines[group[0]] in possible_duplicates, group))
         keys = {group: f"N{number}" for number, group in enumerate(chosen, start=1)}
         issues = []
@@ -375,9 +375,9 @@ def _render_first_names(names: Sequence[str]) -> Markdown:
 def _join_rows_that_fit(rows: Sequence[str], truncation_note: str) -> str:
     """Join as many ``rows`` as fit into an issue's body, and append ``truncation_note`` if any are left out."""
     body = "\n".join(rows)
-    if len(body) <= BODY_LIMIT:
+    if len(body) <= MAX_PROPOSED_BODY_LENGTH:
         return body
     remaining_rows = list(rows)
-    while len(body := "\n".join((*remaining_rows, "", truncation_note))) > BODY_LIMIT:
+    while len(body := "\n".join((*remaining_rows, "", truncation_note))) > MAX_PROPOSED_BODY_LENGTH:
         remaining_rows.pop()
     return body

@@ -3,7 +3,7 @@
 import re
 from itertools import pairwise
 
-from bot.crews.proposal import TITLE_LIMIT
+from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
 from bot.text.escape import format_inline_code
 from bot.text.plain import truncate_line
 from bot.text.plan.details import Excerpt
@@ -35,7 +35,9 @@ def render_title(
         if parent
         else ""
     )
-    return prefix + _shorten_title_to_fit(line, source, TITLE_LIMIT - len(prefix), markup)
+    return prefix + _shorten_title_to_fit(
+        line, source, MAX_PROPOSED_TITLE_LENGTH - len(prefix), markup
+    )
 
 
 def render_inert_line(line: Excerpt, source: str) -> str:
