@@ -12,8 +12,8 @@ from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import sandbox
 from benchmarks.reply import TIMEOUT, WARM_UP, Play, Watch, beside, latencies, now
-from bot.cli.admin.group import ask
-from bot.cli.admin.group_init import init
+from bot.cli.admin.group import send_group_request
+from bot.cli.admin.group_init import init_group
 from bot.cluster.group.founding import GroupFolder
 from bot.lab.sandbox import shell
 from bot.record.group import Seat
@@ -45,7 +45,7 @@ async def start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play, 
     listening, alone = {name: ports.pop() for name in names}, len(names) == 1
     if not alone:
         seats = [Seat(name, f"127.0.0.1:{ports.pop()}", "") for name in names]
-        await asyncio.to_thread(init, folder / names[0], files, seats)
+        await asyncio.to_thread(init_group, folder / names[0], files, seats)
     processes = [Process(python("synced", floor, folder / "floor"), core=None)]
     for name, port in listening.items():
         command = python("unpaced_bot") if alone else python("unpaced_bot", files.file(name))
@@ -71,7 +71,7 @@ async def imported(play: Play) -> None:
 def _leader(environment: dict[str, str]) -> str:
     """Waits until all three vote."""
     end = time.monotonic() + TIMEOUT
-    while not ((status := ask(environment, "status")).healthy and status.leader):
+    while not ((status := send_group_request(environment, "status")).healthy and status.leader):
         if time.monotonic() > end:
             raise RuntimeError(f"the group is not healthy: {status}")
         time.sleep(0.1)

@@ -180,13 +180,13 @@ def _doctor_leaves_github_alone() -> Iterator[None]:
     """With a token, ``ecos doctor`` tries the connection to GitHub."""
     from bot.cli.checkup import network  # noqa: PLC0415
 
-    find_obstacle = network.find_obstacle
+    find_obstacle = network.find_connection_obstacle
 
     def find_at_test_host(client: Any, api: str) -> str | None:
         return find_obstacle(client, api) if ".test/" in api else None
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(network, "find_obstacle", find_at_test_host)
+        patch.setattr(network, "find_connection_obstacle", find_at_test_host)
         yield
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from bot.api.arguments import Arguments, Option
 from bot.api.operation import Right, Tool
-from bot.cli.operations import parameters
+from bot.cli.operations import build_click_parameters
 from bot.operations import OPERATIONS
 
 HANDLERS = ("bot.api.handlers", "bot.api.calls", "bot.feature_list", "bot.state.model")
@@ -35,7 +35,7 @@ class Sample(Arguments, frozen=True):
 
 
 def test_an_option_takes_any_value_and_needs_one() -> None:
-    command = click.Command("sample", params=[*parameters(Sample)])
+    command = click.Command("sample", params=[*build_click_parameters(Sample)])
 
     context = command.make_context("sample", ["--note", "- a list", "--times=-1"])
 

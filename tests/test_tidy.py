@@ -14,7 +14,7 @@ from typing import Any
 import grimp
 import yaml
 
-from bot.cli.index import ENTRIES
+from bot.cli.index import COMMANDS_BY_NAME
 from bot.github import grant
 from bot.system.garbage_collector import pause_garbage_collector
 
@@ -24,7 +24,7 @@ CODE = sorted((ROOT / "bot").rglob("*.py"))
 # The import linter does not see these. For each module: the modules of ecos that it imports by name, and why.
 IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
     "bot.cli.main": (
-        {entry.path for entry in ENTRIES.values()},
+        {entry.import_path for entry in COMMANDS_BY_NAME.values()},
         "only the command that runs is imported",
     ),
     "bot.crews.crewai_runner": (set(), "parts of CrewAI that may not be installed"),

@@ -7,14 +7,19 @@ import click
 from click.shell_completion import get_completion_class
 
 from bot import __version__
-from bot.cli.index import COMPLETING, ENTRIES, starting
+from bot.cli.index import COMMANDS_BY_NAME, COMPLETION_VARIABLE, build_prefix_completer
 from bot.cli.terminal import json_option
 from bot.errors import UserMistake
 from bot.system.terminal import get_program_name
 
 
 @click.command("help")
-@click.argument("words", metavar="[COMMAND]...", nargs=-1, shell_complete=starting(ENTRIES))
+@click.argument(
+    "words",
+    metavar="[COMMAND]...",
+    nargs=-1,
+    shell_complete=build_prefix_completer(COMMANDS_BY_NAME),
+)
 @click.pass_context
 def help_command(context: click.Context, words: Sequence[str]) -> None:
     """List the commands, or explain one."""
@@ -23,11 +28,11 @@ def help_command(context: click.Context, words: Sequence[str]) -> None:
         if not isinstance(group := context.command, click.Group):
             break
         try:
-            found, command, _ = group.resolve_command(context, [name])
-        except click.UsageError as wrong:
-            raise UserMistake(f"{wrong.format_message()} `ecos help` lists all.") from None
+            command_name, command, _ = group.resolve_command(context, [name])
+        except click.UsageError as error:
+            raise UserMistake(f"{error.format_message()} `ecos help` lists all.") from None
         assert command is not None, "an unknown name raises"
-        context = click.Context(command, context, found)
+        context = click.Context(command, context, command_name)
     click.echo(context.get_help())
 
 
@@ -45,7 +50,11 @@ def completion_command(context: click.Context, shell: str) -> None:
     """  # noqa: D301 click's mark for a paragraph that is not wrapped
     completion = get_completion_class(shell)
     assert completion is not None, "click has these four"
-    click.echo(completion(context.find_root().command, {}, get_program_name(), COMPLETING).source())
+    click.echo(
+        completion(
+            context.find_root().command, {}, get_program_name(), COMPLETION_VARIABLE
+        ).source()
+    )
 
 
 @click.command("version")

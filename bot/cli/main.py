@@ -14,14 +14,14 @@ import click
 
 from bot import __version__
 from bot.cli.index import (
-    ABOUT,
-    COMMENT,
-    COMPLETING,
-    ENTRIES,
-    EVERYDAY,
-    GROUPS,
-    LOST_ITEM,
-    TOOL,
+    ABOUT_MODULE,
+    AGENT_TOOLS_MODULE,
+    COMMANDS_BY_HEADING,
+    COMMANDS_BY_NAME,
+    COMMENT_COMMANDS_MODULE,
+    COMPLETION_VARIABLE,
+    EVERYDAY_HEADING,
+    UNQUOTED_ITEM_HINT,
     Entry,
 )
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
@@ -38,95 +38,108 @@ if TYPE_CHECKING:
 
     from bot.cli.terminal import Terminal
 
-FINE = 0
-FAILED = 1
-MISUSED = 2
-BROKEN = 70
-INTERRUPTED = 130
-WIDTH = 100
+EXIT_OK = 0
+EXIT_FAILED = 1
+EXIT_USAGE_ERROR = 2
+EXIT_INTERNAL_ERROR = 70
+EXIT_INTERRUPTED = 130
+HELP_WIDTH = 100
 _SERVERS = ("serve", "executor")
-_WITHOUT_LOGS = (TOOL, ABOUT)
-"""These modules log nothing, and the logging library takes longer to import than they run."""
+_MODULES_WITHOUT_LOGS = (AGENT_TOOLS_MODULE, ABOUT_MODULE)
+"""The modules for whose commands logging is not set up.
+
+They log nothing, and the logging library takes longer to import than they take to run.
+"""
 
 
-class Commands(click.Group):
-    """The commands of ``index.py``. Only the one that is used is imported."""
+class LazyCommandGroup(click.Group):
+    """The click group of all commands in ``index.py``. It imports only the command that is used."""
 
     def get_help(self, ctx: click.Context) -> str:
         return substitute_program_name(super().get_help(ctx))
 
     def list_commands(self, ctx: click.Context) -> list[str]:
-        return [*ENTRIES]
+        return [*COMMANDS_BY_NAME]
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
-        entry = ENTRIES.get(cmd_name)
+        entry = COMMANDS_BY_NAME.get(cmd_name)
         command: click.Command | None = None
-        if entry is None or entry.module == TOOL:
-            from bot.cli.agents.work import tool_command  # noqa: PLC0415
+        if entry is None or entry.module == AGENT_TOOLS_MODULE:
+            from bot.cli.agents.work import build_tool_command  # noqa: PLC0415
 
-            command = tool_command(cmd_name)
-        elif entry.module != COMMENT:
+            command = build_tool_command(cmd_name)
+        elif entry.module != COMMENT_COMMANDS_MODULE:
             command = _import_command(entry)
         if command is None:
             from bot.cli.plans.comment_commands import catalogue_command  # noqa: PLC0415
 
             return catalogue_command(cmd_name)
         if entry and entry.example:
-            command.epilog = command.epilog or f"\b\nExample:\n  {entry.typed}"
+            command.epilog = command.epilog or f"\b\nExample:\n  {entry.example_command_line}"
         return command
 
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
-        """An unknown name gets the closest ones. Click suggests only commands that are imported."""
+        """Find the command that ``args`` name, and suggest the closest names for an unknown one.
+
+        Click itself suggests only commands that are imported.
+        """
         name = args[0]
         if not (ctx.resilient_parsing or name.startswith("-") or self.get_command(ctx, name)):
             from difflib import get_close_matches  # noqa: PLC0415
 
-            near = " or ".join(get_close_matches(name.lower(), ENTRIES, 2))
-            ask = f" Did you mean {near}?" if near else ""
-            raise click.UsageError(f"No such command {name!r}.{ask}", ctx)
+            closest_names = " or ".join(get_close_matches(name.lower(), COMMANDS_BY_NAME, 2))
+            suggestion = f" Did you mean {closest_names}?" if closest_names else ""
+            raise click.UsageError(f"No such command {name!r}.{suggestion}", ctx)
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        names = max(map(len, ENTRIES))
-        summaries = max(len(one.summary) for one in GROUPS[EVERYDAY])
-        for heading, entries in GROUPS.items():
-            formatter.write(f"\n{_styled(f'{heading}:', bold=True)}\n")
-            for one in entries:
-                summary = one.summary
-                if heading == EVERYDAY:
-                    summary = f"{summary:{summaries}}  {_styled(one.typed, dim=True)}"
-                formatter.write(f"  {_styled(one.name.ljust(names), fg='cyan')} {summary}\n")
+        name_width = max(map(len, COMMANDS_BY_NAME))
+        summary_width = max(len(entry.summary) for entry in COMMANDS_BY_HEADING[EVERYDAY_HEADING])
+        for heading, entries in COMMANDS_BY_HEADING.items():
+            formatter.write(f"\n{_apply_style(f'{heading}:', bold=True)}\n")
+            for entry in entries:
+                summary = entry.summary
+                if heading == EVERYDAY_HEADING:
+                    summary = f"{summary:{summary_width}}  {_apply_style(entry.example_command_line, dim=True)}"
+                formatter.write(
+                    f"  {_apply_style(entry.name.ljust(name_width), fg='cyan')} {summary}\n"
+                )
 
     def shell_complete(self, ctx: click.Context, incomplete: str) -> list["CompletionItem"]:
         from click.shell_completion import CompletionItem  # noqa: PLC0415
 
-        found = (one for one in ENTRIES.values() if one.name.startswith(incomplete))
-        names = [CompletionItem(one.name, help=one.summary) for one in found]
-        return names + click.Command.shell_complete(self, ctx, incomplete)
+        matching_entries = (
+            entry for entry in COMMANDS_BY_NAME.values() if entry.name.startswith(incomplete)
+        )
+        completions = [CompletionItem(entry.name, help=entry.summary) for entry in matching_entries]
+        return completions + click.Command.shell_complete(self, ctx, incomplete)
 
 
 def _import_command(entry: Entry) -> click.Command:
     """Import the module of ``entry``, and return its command."""
     # httpx and structlog load these packages if they find them, which a server never needs.
     with hide_packages(("rich", "pygments") if entry.name in _SERVERS else ()):
-        module = import_module(entry.path)
+        module = import_module(entry.import_path)
     command: click.Command = getattr(module, f"{entry.name}_command")
     return command
 
 
-def _styled(text: str, *, fg: str | None = None, bold: bool = False, dim: bool = False) -> str:
-    """Click removes the style from what goes into a pipe."""
-    plain = os.environ.get("NO_COLOR") or os.environ.get("TERM") == "dumb"
-    return text if plain else click.style(text, fg=fg, bold=bold or None, dim=dim or None)
+def _apply_style(text: str, *, fg: str | None = None, bold: bool = False, dim: bool = False) -> str:
+    """Return ``text`` with terminal styles, unless ``NO_COLOR`` is set or the terminal is dumb.
+
+    Click removes the styles from what goes into a pipe.
+    """
+    is_plain = os.environ.get("NO_COLOR") or os.environ.get("TERM") == "dumb"
+    return text if is_plain else click.style(text, fg=fg, bold=bold or None, dim=dim or None)
 
 
 @click.group(
     "ecos",
-    cls=Commands,
+    cls=LazyCommandGroup,
     epilog="`ecos help COMMAND` explains a command. The manual is docs/README.md in your copy of ecos.",
-    context_settings={"max_content_width": WIDTH, "help_option_names": ["-h", "--help"]},
+    context_settings={"max_content_width": HELP_WIDTH, "help_option_names": ["-h", "--help"]},
 )
 @click.version_option(__version__, message="ecos %(version)s")
 @click.pass_context
@@ -135,10 +148,10 @@ def ecos(context: click.Context) -> None:
 
     Start with `ecos scan`, or try `ecos demo`. An item is REPO#12, OWNER/REPO#12 or a URL; in a checkout, 12.
     """
-    make: Callable[[], Terminal] = context.obj
-    entry = ENTRIES.get(context.invoked_subcommand or "")
-    context.obj = make()
-    if entry is None or entry.module not in _WITHOUT_LOGS:
+    get_terminal: Callable[[], Terminal] = context.obj
+    entry = COMMANDS_BY_NAME.get(context.invoked_subcommand or "")
+    context.obj = get_terminal()
+    if entry is None or entry.module not in _MODULES_WITHOUT_LOGS:
         context.obj.start_logs()
 
 
@@ -148,56 +161,63 @@ def main(
     """Run one command and return its exit code. ``arguments`` default to those of the process."""
 
     @cache
-    def terminal() -> "Terminal":
+    def get_terminal() -> "Terminal":
         from bot.cli.terminal import Terminal  # noqa: PLC0415 `ecos --help` needs no settings
 
         return Terminal(os.environ if environment is None else environment)
 
-    def redaction(text: str) -> str:
-        return terminal().redaction(text)
+    def redact(text: str) -> str:
+        return get_terminal().redaction(text)
 
     configure_output_streams()
     try:
-        code = _run(list(sys.argv[1:] if arguments is None else arguments), terminal)
+        exit_code = _run_command(
+            list(sys.argv[1:] if arguments is None else arguments), get_terminal
+        )
         sys.stdout.flush()
-        return code
-    except click.UsageError as wrong:
-        return _complain(redaction(_usage(wrong)), MISUSED)
-    except Misconfigured as wrong:
-        return _complain(redaction(str(wrong)), MISUSED)
+        return exit_code
+    except click.UsageError as usage_error:
+        return _report_error(redact(_format_usage_error(usage_error)), EXIT_USAGE_ERROR)
+    except Misconfigured as usage_error:
+        return _report_error(redact(str(usage_error)), EXIT_USAGE_ERROR)
     except (UserMistake, Outage) as error:
-        return _complain(redaction(str(error)), FAILED)
+        return _report_error(redact(str(error)), EXIT_FAILED)
     except (KeyboardInterrupt, click.Abort):
-        return INTERRUPTED
+        return EXIT_INTERRUPTED
     except Exception as error:  # noqa: BLE001 any other error is a bug in ecos: print its traceback
         if is_closed_pipe(error):
             os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-            return FAILED
+            return EXIT_FAILED
         if isinstance(error, BrokenInvariant) and isinstance(error.__cause__, Outage):
-            return _complain(redaction(str(error)), BROKEN)  # such as a full disk
+            return _report_error(redact(str(error)), EXIT_INTERNAL_ERROR)  # such as a full disk
         import traceback  # noqa: PLC0415
 
-        return _complain(redaction(f"{traceback.format_exc()}ecos stopped: {error}"), BROKEN)
+        return _report_error(
+            redact(f"{traceback.format_exc()}ecos stopped: {error}"), EXIT_INTERNAL_ERROR
+        )
 
 
-def _run(arguments: list[str], terminal: Callable[[], "Terminal"]) -> int:
+def _run_command(arguments: list[str], get_terminal: Callable[[], "Terminal"]) -> int:
     # A shell that asks for completions passes no arguments.
-    variable = "" if arguments else COMPLETING
-    code = ecos.main(arguments, get_program_name(), variable, standalone_mode=False, obj=terminal)
-    return code if isinstance(code, int) else FINE
+    completion_variable = "" if arguments else COMPLETION_VARIABLE
+    code = ecos.main(
+        arguments, get_program_name(), completion_variable, standalone_mode=False, obj=get_terminal
+    )
+    return code if isinstance(code, int) else EXIT_OK
 
 
-def _usage(wrong: click.UsageError) -> str:
-    if isinstance(wrong, click.exceptions.NoArgsIsHelpError):
-        return wrong.format_message()
-    hint = f" (`{wrong.ctx.command_path} --help` tells how)" if wrong.ctx else ""
-    missing = wrong.param if isinstance(wrong, click.MissingParameter) else None
-    message = wrong.format_message() + hint
-    if missing is not None and missing.name in ("item", "subject"):
-        return f"{message}\n{LOST_ITEM}"
+def _format_usage_error(error: click.UsageError) -> str:
+    if isinstance(error, click.exceptions.NoArgsIsHelpError):
+        return error.format_message()
+    hint = f" (`{error.ctx.command_path} --help` tells how)" if error.ctx else ""
+    missing_parameter = error.param if isinstance(error, click.MissingParameter) else None
+    message = error.format_message() + hint
+    if missing_parameter is not None and missing_parameter.name in ("item", "subject"):
+        return f"{message}\n{UNQUOTED_ITEM_HINT}"
     return message
 
 
-def _complain(sentence: str, code: int) -> int:
-    click.echo(substitute_program_name(sentence), err=True)
-    return code
+def _report_error(message: str, exit_code: int) -> int:
+    """Print ``message`` on standard error, and return ``exit_code``."""
+    click.echo(substitute_program_name(message), err=True)
+    return exit_code

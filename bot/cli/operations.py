@@ -1,4 +1,8 @@
-"""Makes commands from operations: their options from the fields of the arguments, ``--json`` from the result."""
+"""Builds terminal commands from operations.
+
+A command's options come from the fields of the operation's arguments, and its ``--json`` output from the
+result.
+"""
 
 import sys
 from collections.abc import Callable, Iterator, Mapping
@@ -10,31 +14,37 @@ import click
 
 from bot.api.arguments import Option, failure
 from bot.api.operation import Operation, Params, Result
-from bot.cli.client.remote import as_operator
+from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import show_json, wants_json
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.plain_text import decode_leniently
 from bot.errors import Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
 
-Answer = TypeVar("Answer", bound=Mapping[str, Any])
+ResultMapping = TypeVar("ResultMapping", bound=Mapping[str, Any])
 
-READ = 30_000
-"""Characters that are read from standard input; more than any text may have."""
+MAX_INPUT_CHARS = 30_000
+"""The largest number of characters that is accepted from standard input. It is more than any text may have."""
 
 
-def parameters(params: type) -> Iterator[click.Parameter]:
+def build_click_parameters(params: type) -> Iterator[click.Parameter]:
+    """Yield a click argument or option for each field of the class ``params`` that is required or has an ``Option``."""
     hints = get_type_hints(params, include_extras=True)
     for name, field in signature(params).parameters.items():
-        kind, notes = _unwrapped(hints[name])
-        option = next((note for note in notes if isinstance(note, Option)), None)
+        kind, annotations = _unwrap_type_hint(hints[name])
+        option = next(
+            (annotation for annotation in annotations if isinstance(annotation, Option)), None
+        )
         required = field.default is field.empty
         if option is None and not required:
             continue
         option = option or Option()
-        settings: dict[str, Any] = {"metavar": option.metavar, "type": _type(kind, option, notes)}
+        settings: dict[str, Any] = {
+            "metavar": option.metavar,
+            "type": _choose_click_type(kind, option, annotations),
+        }
         if option.stdin:
-            settings["callback"] = lambda _, __, value: value and read_text(value)
+            settings["callback"] = lambda _, __, value: value and read_text_argument(value)
         if required or option.positional:
             yield click.Argument([name], required=required, **settings)
         else:
@@ -44,51 +54,61 @@ def parameters(params: type) -> Iterator[click.Parameter]:
             yield click.Option([flag, name], help=option.help, **settings)
 
 
-def _unwrapped(hint: Any) -> tuple[Any, list[object]]:
-    """The type without ``| None``, and its annotations."""
+def _unwrap_type_hint(hint: Any) -> tuple[Any, list[object]]:
+    """Return the type in ``hint`` without ``| None`` and ``Annotated``, together with its annotations."""
     origin = get_origin(hint)
     if origin not in (Annotated, Union, UnionType):
         return hint, []
     first, *rest = get_args(hint)
-    kind, notes = _unwrapped(first)
-    return kind, notes + rest if origin is Annotated else notes
+    kind, annotations = _unwrap_type_hint(first)
+    return kind, annotations + rest if origin is Annotated else annotations
 
 
-def _type(kind: type, option: Option, notes: list[Any]) -> Any:
+def _choose_click_type(kind: type, option: Option, annotations: list[Any]) -> Any:
     if kind is int:
-        limits = next((note for note in notes if hasattr(note, "ge")), None)
+        limits = next((annotation for annotation in annotations if hasattr(annotation, "ge")), None)
         return click.IntRange(limits.ge, limits.le) if limits else int
     return click.Choice(option.choices) if option.choices else None
 
 
-def read_text(value: str) -> str:
-    """``value``, or standard input for ``-``."""
-    text = decode_leniently(sys.stdin.buffer.read(4 * READ + 4)) if value == "-" else value
-    if len(text) > READ:
+def read_text_argument(value: str) -> str:
+    """Return ``value``, or the text on standard input if it is ``-``. Raises UserMistake if the text is too long."""
+    text = (
+        decode_leniently(sys.stdin.buffer.read(4 * MAX_INPUT_CHARS + 4)) if value == "-" else value
+    )
+    if len(text) > MAX_INPUT_CHARS:
         raise UserMistake(
-            f"nothing was done: this text has over {READ:,} characters; send a summary"
+            f"nothing was done: this text has over {MAX_INPUT_CHARS:,} characters; send a summary"
         )
     return text
 
 
-def arguments(params: type[Params], given: Mapping[str, Any]) -> Params:
-    """From what click parsed. Raises UsageError."""
+def build_operation_arguments(params: type[Params], parsed_values: Mapping[str, Any]) -> Params:
+    """Build an instance of ``params`` from the values that click parsed. Raises UsageError."""
     try:
         return from_plain(
-            params, {name: one for name, one in given.items() if one not in (None, ())}
+            params,
+            {name: value for name, value in parsed_values.items() if value not in (None, ())},
         )
     except ValueError as error:
         raise click.UsageError(str(error)) from None
 
 
-def exit_code(result: Answer, show_text: Callable[[Answer], None]) -> int:
-    """Prints ``result``, which has ``ok``."""
+def show_and_get_exit_code(
+    result: ResultMapping, show_text: Callable[[ResultMapping], None]
+) -> int:
+    """Print ``result`` as JSON or as text, and return the exit code: 0 if its ``ok`` is true, and 1 otherwise."""
     (show_json if wants_json() else show_text)(result)
     return 0 if result["ok"] else 1
 
 
-def answer(request: Callable[[], Answer], show_text: Callable[[Answer], None]) -> int:
-    """As :func:`exit_code`, for a tool: in its JSON an error is a refusal, as over MCP."""
+def call_tool_and_show_result(
+    request: Callable[[], ResultMapping], show_text: Callable[[ResultMapping], None]
+) -> int:
+    """Call a tool through ``request``, print its result, and return the exit code.
+
+    With ``--json``, an error is printed as a refusal, as it would be sent over MCP.
+    """
     try:
         result = request()
     except (UserMistake, Outage) as error:
@@ -96,33 +116,38 @@ def answer(request: Callable[[], Answer], show_text: Callable[[Answer], None]) -
             raise
         show_json(failure(error))
         return 1
-    return exit_code(result, show_text)
+    return show_and_get_exit_code(result, show_text)
 
 
-def subcommand(
+def register_operation_subcommand(
     group: click.Group,
     operation: Operation[Params, Result],
     prepare: Callable[[Params], Params] = lambda asked: asked,
     key: str = "message",
 ) -> Callable[[Callable[[Params, Result], None]], click.Command]:
-    """Add an operation of the operator to ``group``. It decorates what prints the result, whose docstring is the help.
+    """Return a decorator that adds one of the operator's operations to ``group`` as a subcommand.
 
-    ``prepare`` checks or changes the arguments. ``key``: the field of the JSON object for a result that is a text.
+    The decorated function prints the result, and its docstring is the command's help. ``prepare`` checks or
+    changes the arguments. If the result is a text, ``key`` is the field that holds it in the JSON object.
     """
-    kind = "array" if get_origin(operation.result) is list else "object"
+    json_kind = "array" if get_origin(operation.result) is list else "object"
 
-    def add(show_text: Callable[[Params, Result], None]) -> click.Command:
-        def run(environment: Mapping[str, str], /, **given: Any) -> None:
-            asked = prepare(arguments(operation.params, given))
-            result = as_operator(environment, operation, asked)
+    def add_command(show_text: Callable[[Params, Result], None]) -> click.Command:
+        def run_operation(environment: Mapping[str, str], /, **parsed_values: Any) -> None:
+            operation_arguments = prepare(
+                build_operation_arguments(operation.params, parsed_values)
+            )
+            result = call_as_operator(environment, operation, operation_arguments)
             if wants_json():
                 show_json({key: result} if isinstance(result, str) else to_plain(result))
             else:
-                show_text(asked, result)
+                show_text(operation_arguments, result)
 
         name = operation.name.rpartition(".")[2]
-        params = [*parameters(operation.params)]
-        command = group.command(name, params=params, help=show_text.__doc__)(pass_settings(run))
-        return json_option(f"One JSON {kind}.")(command)
+        params = [*build_click_parameters(operation.params)]
+        command = group.command(name, params=params, help=show_text.__doc__)(
+            pass_settings(run_operation)
+        )
+        return json_option(f"One JSON {json_kind}.")(command)
 
-    return add
+    return add_command

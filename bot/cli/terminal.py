@@ -1,4 +1,4 @@
-"""Gives commands the environment, the data folder and its settings file, ``--json``, and the answer to a question."""
+"""Gives commands the environment, the data folder and its settings file, ``--json``, and confirmation prompts."""
 
 from collections.abc import Callable, Mapping
 from functools import wraps
@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Concatenate, ParamSpec, TypeVar
 import click
 
 from bot.cli.client.checkout import ITEM_PARAMETERS, complete_item
-from bot.cli.client.running_demo import beside_demo
+from bot.cli.client.running_demo import redirect_to_demo
 from bot.config.given import normalize_environment
 from bot.config.installation import add_installation_to_environment
 from bot.config.saved import merge_settings_file, read_settings_file
@@ -18,36 +18,46 @@ from bot.system.terminal import has_terminal
 if TYPE_CHECKING:
     from bot.cli.output.redaction import Redaction
 
-Given = ParamSpec("Given")
-Result = TypeVar("Result")
+CommandParams = ParamSpec("CommandParams")
+CommandResult = TypeVar("CommandResult")
 Decorated = TypeVar("Decorated", bound=Callable[..., object])
 
-OWN_FOLDER = frozenset(("up", "demo", "sandbox", "check", "mcp", "executor", "group init"))
-"""They do not get the user's installation. Nor do ``scan``, ``init``, ``setup`` and ``orchestrate``."""
-_OF_ONE_BOT = ("ECOS_APP_ID", "ECOS_ECOSYSTEM", "ECOS_GITHUB_API_URL")
+COMMANDS_WITH_OWN_FOLDER = frozenset(
+    ("up", "demo", "sandbox", "check", "mcp", "executor", "group init")
+)
+"""The commands that do not use the user's remembered installation.
+
+``scan``, ``init``, ``setup`` and ``orchestrate`` do not use it either.
+"""
+_BOT_IDENTITY_VARIABLES = ("ECOS_APP_ID", "ECOS_ECOSYSTEM", "ECOS_GITHUB_API_URL")
 
 
 class Terminal:
-    """``environment``: without the settings file. What errors and logs need is imported when there is one."""
+    """Holds the environment and the settings of one command, and hides their secrets in errors and logs.
+
+    The modules that errors and logs need are imported only when they are used.
+    """
 
     def __init__(self, environment: Mapping[str, str]) -> None:
         self.environment: Mapping[str, str] = normalize_environment(environment)
+        """The environment variables, without those of the settings file."""
         self._settings = self.environment
         self._redaction: Redaction | None = None
 
-    def settings(self) -> Mapping[str, str]:
-        """The environment and the settings file. Raises Misconfigured if that file cannot be used."""
+    def load_settings(self) -> Mapping[str, str]:
+        """Return the environment merged with the settings file. Raises Misconfigured if that file cannot be used."""
         self._settings = normalize_environment(merge_settings_file(self.environment))
         if self._redaction is not None:
             self._redaction.add_settings(self._settings)
         return self._settings
 
     def choose_data_folder(self, command: str) -> Mapping[str, str]:
-        """Have ``command`` use the user's installation, if nothing comes first.
+        """Have ``command`` use the user's remembered installation, unless something else takes precedence.
 
-        A running demo does. Then this returns the variable that names its folder, whose settings are not read.
+        A running demo takes precedence. This then returns the variable that names the demo's folder, whose
+        settings are not read. Otherwise it returns an empty mapping.
         """
-        with_demo = beside_demo(self.environment, command)
+        with_demo = redirect_to_demo(self.environment, command)
         if with_demo is not self.environment:
             return {"ECOS_DATA_DIR": with_demo["ECOS_DATA_DIR"]}
         self.use_installation(command)
@@ -55,19 +65,19 @@ class Terminal:
 
     def use_installation(self, command: str) -> None:
         """Add the user's installation to the environment, unless ``command`` is to make a folder of its own."""
-        if command in OWN_FOLDER:
+        if command in COMMANDS_WITH_OWN_FOLDER:
             return
-        found = add_installation_to_environment(self.environment)
-        if command != "serve" or not _describes_other_bot(found):
-            self.environment = normalize_environment(found)
+        extended_environment = add_installation_to_environment(self.environment)
+        if command != "serve" or not _describes_other_bot(extended_environment):
+            self.environment = normalize_environment(extended_environment)
 
     @property
     def redaction(self) -> "Redaction":
-        """It knows the secrets of all settings that were read."""
+        """The filter that hides secrets in output. It knows the secrets of all settings that were read."""
         if self._redaction is None:
-            from bot.cli.output.redaction import Redaction, secrets_of  # noqa: PLC0415
+            from bot.cli.output.redaction import Redaction, list_secret_settings  # noqa: PLC0415
 
-            self._redaction = Redaction(secrets_of(self.environment))
+            self._redaction = Redaction(list_secret_settings(self.environment))
             self._redaction.add_settings(self._settings)
         return self._redaction
 
@@ -78,36 +88,46 @@ class Terminal:
 
 
 def pass_environment(
-    command: Callable[Concatenate[Mapping[str, str], Given], Result],
-) -> Callable[Given, Result]:
-    """Call ``command`` with the environment as its first argument: it needs only the data folder."""
-    return _passing(lambda terminal: terminal.environment, command)
+    command: Callable[Concatenate[Mapping[str, str], CommandParams], CommandResult],
+) -> Callable[CommandParams, CommandResult]:
+    """Decorate ``command`` so that it gets the environment, without the settings file, as its first argument.
+
+    This is for commands that need only the data folder.
+    """
+    return _inject_environment(lambda terminal: terminal.environment, command)
 
 
 def pass_settings(
-    command: Callable[Concatenate[Mapping[str, str], Given], Result],
-) -> Callable[Given, Result]:
-    """Call ``command`` with :meth:`Terminal.settings` as its first argument."""
-    return _passing(Terminal.settings, command)
+    command: Callable[Concatenate[Mapping[str, str], CommandParams], CommandResult],
+) -> Callable[CommandParams, CommandResult]:
+    """Decorate ``command`` so that it gets the result of :meth:`Terminal.load_settings` as its first argument."""
+    return _inject_environment(Terminal.load_settings, command)
 
 
 def json_option(help_text: str = "One JSON object.") -> Callable[[Decorated], Decorated]:
-    """``--json``. The command gets no argument: ``show_result`` and ``wants_json`` know whether it was given."""
+    """Return a decorator that adds the option ``--json`` to a command.
+
+    The command gets no argument for it: the functions that print results look up in click's context whether
+    it was given.
+    """
     return click.option(
         "--json",
         is_flag=True,
         expose_value=False,
-        callback=lambda context, _, given: context.meta.update(json=given),
+        callback=lambda context, _, is_set: context.meta.update(json=is_set),
         help=help_text,
     )
 
 
 def confirm_erasure() -> None:
-    confirm("Erase them permanently?", "erased")
+    require_confirmation("Erase them permanently?", "erased")
 
 
-def confirm(question: str, done: str) -> None:
-    """Return if the answer is yes. Raises UserMistake, which says that nothing was ``done``."""
+def require_confirmation(question: str, done: str) -> None:
+    """Ask ``question`` on the terminal, and return only if the answer is yes.
+
+    Otherwise, or if there is no terminal, this raises UserMistake, which says that nothing was ``done``.
+    """
     if not has_terminal():
         raise UserMistake(
             f"Nothing was {done}: there is no terminal to ask on. Check what is listed above, then add --yes."
@@ -117,24 +137,32 @@ def confirm(question: str, done: str) -> None:
 
 
 def _describes_other_bot(environment: Mapping[str, str]) -> bool:
-    """Whether the variables name another App, policy or GitHub than the settings file of the data folder does."""
+    """Return whether the variables name another App, policy or GitHub than the settings file of the data
+    folder does.
+    """
     saved = read_variables_with_defaults(read_settings_file(get_data_dir(environment)))
-    given = {name: environment.get(name, "").strip().rstrip("/") for name in _OF_ONE_BOT}
-    return any(text not in ("", saved[name]) for name, text in given.items())
+    configured = {
+        name: environment.get(name, "").strip().rstrip("/") for name in _BOT_IDENTITY_VARIABLES
+    }
+    return any(text not in ("", saved[name]) for name, text in configured.items())
 
 
-def _passing(
-    first: Callable[[Terminal], Mapping[str, str]],
-    command: Callable[Concatenate[Mapping[str, str], Given], Result],
-) -> Callable[Given, Result]:
+def _inject_environment(
+    get_environment: Callable[[Terminal], Mapping[str, str]],
+    command: Callable[Concatenate[Mapping[str, str], CommandParams], CommandResult],
+) -> Callable[CommandParams, CommandResult]:
+    """Wrap ``command`` so that it gets an environment as its first argument, and the names of items in full."""
+
     @wraps(command)
-    def run(*given: Given.args, **named: Given.kwargs) -> Result:
+    def run_with_environment(
+        *args: CommandParams.args, **kwargs: CommandParams.kwargs
+    ) -> CommandResult:
         context = click.get_current_context()
-        demo = context.obj.choose_data_folder(context.command_path.partition(" ")[2])
-        environment = {**first(context.obj), **demo}
+        demo_variables = context.obj.choose_data_folder(context.command_path.partition(" ")[2])
+        environment = {**get_environment(context.obj), **demo_variables}
         for name in ITEM_PARAMETERS:
-            if isinstance(words := named.get(name), str):
-                named[name] = complete_item(words, environment)
-        return command(environment, *given, **named)
+            if isinstance(item_text := kwargs.get(name), str):
+                kwargs[name] = complete_item(item_text, environment)
+        return command(environment, *args, **kwargs)
 
-    return run
+    return run_with_environment

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.client import remote
-from bot.cli.client.running_demo import Demo, announced
+from bot.cli.client.running_demo import Demo, announce_demo
 from bot.cli.main import main
 from bot.cli.terminal import Terminal
 from bot.config.installation import (
@@ -35,7 +35,7 @@ def user(tmp_path, folder, monkeypatch):
 def choose(variables, command="status"):
     terminal = Terminal(variables)
     demo = terminal.choose_data_folder(command)
-    return {**terminal.settings(), **demo}.get("ECOS_DATA_DIR")
+    return {**terminal.load_settings(), **demo}.get("ECOS_DATA_DIR")
 
 
 def test_a_command_reads_the_installation(user, capfd):
@@ -50,11 +50,11 @@ def test_variables_and_a_folder_here_come_first(user, folder):
     Path(".ecos").mkdir()
     assert choose(user) is None
     with pytest.raises(Outage, match=f"your installation is in {folder}"):
-        remote.address(user)
+        remote.resolve_address(user)
 
 
 def test_a_running_demo_comes_first_but_not_for_the_runner(user, folder, tmp_path):
-    with announced(user, Demo(str(tmp_path), "http://127.0.0.1:1", "story")) as ready:
+    with announce_demo(user, Demo(str(tmp_path), "http://127.0.0.1:1", "story")) as ready:
         ready()
         assert (choose(user), choose(user, "run")) == (str(tmp_path), str(folder))
 
@@ -82,7 +82,7 @@ def test_a_token_gets_the_address_and_nothing_else(user, folder):
     agent = user | {"ECOS_TOKEN": "ecos_" + "a" * 43}
     (folder / "address").write_text("http://127.0.0.1:1\n")
 
-    found = remote.address(agent)
+    found = remote.resolve_address(agent)
 
     assert (found.url, found.token) == ("http://127.0.0.1:1", agent["ECOS_TOKEN"])
     assert choose(agent) is None

@@ -10,7 +10,7 @@ import pytest
 import structlog
 
 from bot.cli.output.logs import configure_logs
-from bot.cli.output.redaction import Redaction, secrets_of
+from bot.cli.output.redaction import Redaction, list_secret_settings
 from bot.crews.settings import SECRET_PLACEHOLDER
 from bot.github.port import GitHub
 from bot.log.history import Reading
@@ -54,7 +54,7 @@ def logged(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> Iterator[Calla
             "ECOS_LLM_BASE_URL": "http://me:pass%2Fword@127.0.0.1/v1",
             "OPENAI_API_KEY": SECRETS["key of a model"],
         }
-        configure_logs(Redaction(secrets_of(environment)))
+        configure_logs(Redaction(list_secret_settings(environment)))
         return lambda: [json.loads(line) for line in capsys.readouterr().err.splitlines()]
 
     yield begin

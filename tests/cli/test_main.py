@@ -11,8 +11,8 @@ import click
 import pytest
 
 from bot.cli import main as terminal
-from bot.cli.client.ledger import app_of
-from bot.cli.index import COMMENT, ENTRIES, Entry
+from bot.cli.client.ledger import get_app_or_default
+from bot.cli.index import COMMANDS_BY_NAME, COMMENT_COMMANDS_MODULE, Entry
 from bot.cli.plans.comment_commands import catalogue_command
 from bot.commands import catalogue
 from bot.commands.command import Mistake
@@ -37,13 +37,13 @@ def test_help_lists_every_command_and_every_row_of_the_catalogue(ecos: Ecos) -> 
     assert {
         row.name for row in catalogue.list_command_specs() if CommandPlace.TERMINAL in row.places
     } <= listed
-    assert max(map(len, told.out.splitlines())) <= terminal.WIDTH
+    assert max(map(len, told.out.splitlines())) <= terminal.HELP_WIDTH
     assert ecos("help") == told
 
 
-@pytest.mark.parametrize("entry", ENTRIES.values(), ids=[*ENTRIES])
+@pytest.mark.parametrize("entry", COMMANDS_BY_NAME.values(), ids=[*COMMANDS_BY_NAME])
 def test_each_example_of_the_index_is_accepted(entry: Entry) -> None:
-    words = shlex.split(entry.typed)[1:]
+    words = shlex.split(entry.example_command_line)[1:]
     context = click.Context(terminal.ecos)
     while isinstance(context.command, click.Group) and words:
         if context.command.invoke_without_command and words[0] not in context.command.commands:
@@ -52,8 +52,8 @@ def test_each_example_of_the_index_is_accepted(entry: Entry) -> None:
         name, command, words = context.command.resolve_command(context, words)
         assert command is not None
         context = click.Context(command, context, name)
-    if entry.module == COMMENT:
-        grammar = name_lookup.get_thread_grammar(State(), app_of(State()), None)
+    if entry.module == COMMENT_COMMANDS_MODULE:
+        grammar = name_lookup.get_thread_grammar(State(), get_app_or_default(State()), None)
         named = [re.sub(r"^(?=\w+#)", "acme/", word) for word in words]
         assert not isinstance(parse_terminal_command([entry.name, *named], grammar), Mistake)
     elif not isinstance(context.command, click.Group):

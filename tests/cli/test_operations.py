@@ -47,7 +47,9 @@ async def test_a_draft_that_is_late_is_not_blamed_on_missing_workers(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """No job waits, and no report comes."""
-    monkeypatch.setattr(drafting, "TIMEOUT", drafting.POLL)
+    monkeypatch.setattr(drafting, "NO_PROGRESS_TIMEOUT_SECONDS", drafting.POLL_INTERVAL_SECONDS)
     async with sandbox(tmp_path) as life, lived_in(life):
         with pytest.raises(Outage, match="has made no progress"):
-            await asyncio.to_thread(drafting._awaited, life.environment, "0", needs_worker=True)
+            await asyncio.to_thread(
+                drafting._wait_for_draft_report, life.environment, "0", needs_worker=True
+            )

@@ -8,8 +8,8 @@ from xml.etree import ElementTree as ET
 import apsw
 import pytest
 
-from bot.cli.client.ledger import Opened
-from bot.cli.plans.status import _overview
+from bot.cli.client.ledger import LedgerView
+from bot.cli.plans.status import _render_overview
 from bot.log.memory import Memory
 from bot.log.reader import LedgerReader
 from bot.record import codec
@@ -334,7 +334,7 @@ def test_status_names_what_is_missing_and_who_is_suspended() -> None:
     log = Writer()
     log.find(InstallationObserved(InstallationId(5), UserId(1), "octo", suspended=True))
     log.write(DeliveryMissed(DeliveryId("a"), AttemptId(1), "issues", "opened", START), "7:a")
-    lines = _overview(build_overview(log.state), Opened(Memory(), log.state), None)
+    lines = _render_overview(build_overview(log.state), LedgerView(Memory(), log.state), None)
     told = "\n".join(line for line, _ in lines)
 
     assert "missing     1 webhook; requested again\n              7:a\n" in told

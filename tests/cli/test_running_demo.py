@@ -11,7 +11,13 @@ import click
 import pytest
 
 from bot.cli import main as terminal
-from bot.cli.client.running_demo import NEVER, OF_A_SCAN, Demo, announced, beside_demo
+from bot.cli.client.running_demo import (
+    COMMANDS_NEVER_USING_DEMO,
+    COMMANDS_PREFERRING_SCAN,
+    Demo,
+    announce_demo,
+    redirect_to_demo,
+)
 from bot.config.folder import (
     get_app_key_path,
     get_ledger_path,
@@ -40,7 +46,7 @@ def user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> User:
 
 @pytest.fixture
 def demo(user: User, folder: Path) -> Iterator[Demo]:
-    with announced(user, running := Demo(str(folder), URL, "story.yml")) as ready:
+    with announce_demo(user, running := Demo(str(folder), URL, "story.yml")) as ready:
         ready()
         yield running
 
@@ -50,7 +56,7 @@ def files(user: User) -> list[Path]:
 
 
 def used(user: User, command: str = "status") -> str | None:
-    return beside_demo(user, command).get("ECOS_DATA_DIR")
+    return redirect_to_demo(user, command).get("ECOS_DATA_DIR")
 
 
 def test_a_command_says_so_each_time_and_help_does_not(
@@ -81,7 +87,7 @@ def test_some_commands_never_use_it(user: User, demo: Demo, capfd: Capture, word
 
 
 def test_the_commands_that_it_names_exist() -> None:
-    for words in NEVER | OF_A_SCAN:
+    for words in COMMANDS_NEVER_USING_DEMO | COMMANDS_PREFERRING_SCAN:
         command: click.Command | None = terminal.ecos
         for word in words.split():
             assert isinstance(command, click.Group)
@@ -91,7 +97,7 @@ def test_the_commands_that_it_names_exist() -> None:
 
 @pytest.mark.parametrize("name", ["ECOS_DATA_DIR", "ECOS_URL"])
 def test_a_variable_comes_first(user: User, demo: Demo, name: str) -> None:
-    assert beside_demo(user | {name: "mine"}, "status") == user | {name: "mine"}
+    assert redirect_to_demo(user | {name: "mine"}, "status") == user | {name: "mine"}
     assert used(user | {name: ""}) == demo.folder
 
 
@@ -132,7 +138,7 @@ def test_a_newer_scan_keeps_the_commands_that_it_can_answer(
 def test_of_two_demos_the_newer_is_used(
     user: User, demo: Demo, tmp_path: Path, capfd: Capture
 ) -> None:
-    with announced(user, demo._replace(folder=str(tmp_path))) as ready:
+    with announce_demo(user, demo._replace(folder=str(tmp_path))) as ready:
         ready()
         assert used(user) == str(tmp_path)
         assert "the newest of 2" in capfd.readouterr().err
@@ -143,12 +149,12 @@ def test_a_command_waits_while_the_demo_loads(
     user: User, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: Capture
 ) -> None:
     loading = Demo(str(tmp_path), URL, "")
-    with announced(user, loading) as ready:
+    with announce_demo(user, loading) as ready:
         monkeypatch.setattr("time.sleep", lambda _: ready())
         assert used(user) == loading.folder
         assert "Waiting until it is loaded" in capfd.readouterr().err
     with ExitStack() as stack:
-        stack.enter_context(announced(user, loading))
+        stack.enter_context(announce_demo(user, loading))
         monkeypatch.setattr("time.sleep", lambda _: stack.close())
         assert terminal.main(["status"], user) == 1
         assert "start it again with `ecos demo`" in capfd.readouterr().err
@@ -168,7 +174,7 @@ def test_a_killed_demo_is_ignored_and_its_file_is_removed(user: User, tmp_path: 
         assert used(user) == user["HOME"]
         process.kill()
     assert (used(user), len(files(user))) == (None, 1)
-    with announced(user, Demo(str(tmp_path), URL, "")):
+    with announce_demo(user, Demo(str(tmp_path), URL, "")):
         pass
     assert [*Path(user["HOME"]).rglob("demos/*")] == []
 
@@ -198,7 +204,7 @@ def test_a_damaged_file_is_ignored(user: User, demo: Demo, text: str) -> None:
 
 @pytest.mark.parametrize("homeless", [{}, {"HOME": "."}, {"XDG_STATE_HOME": "state"}])
 def test_without_a_home_it_says_what_to_set(user: User, homeless: User, capfd: Capture) -> None:
-    with announced(homeless, Demo("/data", URL, "")):
+    with announce_demo(homeless, Demo("/data", URL, "")):
         assert not [*Path().iterdir()]
     assert "Set ECOS_DATA_DIR=/data there" in capfd.readouterr().err
 

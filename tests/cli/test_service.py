@@ -10,8 +10,8 @@ from typing import Any
 import httpx
 import pytest
 
-from bot.cli.client.ledger import Opened
-from bot.cli.plans.status import _document
+from bot.cli.client.ledger import LedgerView
+from bot.cli.plans.status import _build_overview_json
 from bot.lab.demo.run import demo_run
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
@@ -203,7 +203,9 @@ def test_items_in_json_have_their_names_and_titles() -> None:
     harness.say("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
     harness.say("anna", "FLUENCE#20", "/ecos link WAZAA#29 as depends-on")
     harness.flow()
-    ((circle,), *_) = (_document(Opened(harness.history, harness.state), None)["circles"],)
+    ((circle,), *_) = (
+        _build_overview_json(LedgerView(harness.history, harness.state), None)["circles"],
+    )
 
     told = [(one["ref"], one["title_words"]) for one in circle["path"]]
     plan, streams = ("gerivdb/WAZAA#29", "The plan"), ("gerivdb/FLUENCE#20", "Network protocols")

@@ -74,7 +74,7 @@ def test_a_pipe_gets_the_released_lines_first_and_then_the_progress(ecos: Ecos) 
 def test_a_large_plan_fits_on_the_screen_with_some_of_each_status(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setattr(screen, "on_terminal", lambda: True)
+    monkeypatch.setattr(screen, "is_stdout_terminal", lambda: True)
     monkeypatch.setenv("LINES", "24")
     monkeypatch.setenv("COLUMNS", "80")
     item = {"item": "acme/api#1", "url": "https://github.com/", "title": "Long " * 40}
@@ -160,7 +160,7 @@ def test_a_title_that_looks_like_a_command_is_not_rewritten(
 def test_an_open_entry_is_not_done_because_a_ticked_one_has_its_words(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setattr(screen, "on_terminal", lambda: True)
+    monkeypatch.setattr(screen, "is_stdout_terminal", lambda: True)
     work: dict[str, list[dict[str, str]]] = {
         "tasks": [{"title": "Test"}],
         "done": [{"title": "Test"}],

@@ -5,8 +5,8 @@ import subprocess
 import pytest
 
 from bot.cli.up import browser
-from bot.cli.up.model import decide_on_code, read_model
-from bot.cli.up.needs import describe_news
+from bot.cli.up.model import decide_code_access, parse_model_choice
+from bot.cli.up.needs import describe_new_needs
 from bot.cli.up.place import choose_data_folder
 from bot.config.crews import collect_model_secrets, read_crew_settings
 from bot.config.installation import get_default_data_folder
@@ -29,7 +29,7 @@ def test_only_the_operator_gets_a_data_folder(name, tmp_path):
 
 @pytest.mark.parametrize("variable", ["GATEWAY", "$GATEWAY", "$env:GATEWAY", "%GATEWAY%"])
 def test_only_the_name_of_the_keys_variable_is_kept(variable):
-    saved = read_model(f"{MODEL} {variable}", ENVIRONMENT)
+    saved = parse_model_choice(f"{MODEL} {variable}", ENVIRONMENT)
 
     settings = ENVIRONMENT | saved
     assert KEY not in str(saved)
@@ -40,7 +40,7 @@ def test_only_the_name_of_the_keys_variable_is_kept(variable):
 @pytest.mark.parametrize("answer", [KEY, f"{MODEL} {KEY}", f"{MODEL} GH_TOKEN", f"{MODEL} ALIAS"])
 def test_a_key_or_a_token_for_github_is_refused_and_not_repeated(answer):
     with pytest.raises(Misconfigured) as refusal:
-        read_model(answer, ENVIRONMENT)
+        parse_model_choice(answer, ENVIRONMENT)
 
     assert KEY not in str(refusal.value)
 
@@ -48,23 +48,26 @@ def test_a_key_or_a_token_for_github_is_refused_and_not_repeated(answer):
 @pytest.mark.parametrize("address", [f"https://me:{KEY}@host/v1", f"https://host/v1?key={KEY}"])
 def test_an_address_with_a_key_is_not_saved(address):
     with pytest.raises(Misconfigured, match="never saves") as refusal:
-        read_model(f"{address} house", ENVIRONMENT)
+        parse_model_choice(f"{address} house", ENVIRONMENT)
 
     assert KEY not in str(refusal.value)
 
 
 def test_a_model_may_read_code_only_once_the_user_is_told_where_that_goes():
-    model = read_model(MODEL, ENVIRONMENT)
+    model = parse_model_choice(MODEL, ENVIRONMENT)
 
-    consent, notice = decide_on_code(model, ENVIRONMENT)
+    consent, notice = decide_code_access(model, ENVIRONMENT)
 
     assert "http://localhost:4000/v1" in notice
     assert read_crew_settings(
         read_variables_with_defaults(model | consent), model | consent
     ).reads_code
     assert not read_crew_settings(read_variables_with_defaults(model), model).reads_code
-    assert decide_on_code(model, {"ECOS_LLM_READS_CODE": "false"})[0] == {}
-    assert decide_on_code(read_model("none", {}), consent) == ({"ECOS_LLM_READS_CODE": ""}, None)
+    assert decide_code_access(model, {"ECOS_LLM_READS_CODE": "false"})[0] == {}
+    assert decide_code_access(parse_model_choice("none", {}), consent) == (
+        {"ECOS_LLM_READS_CODE": ""},
+        None,
+    )
 
 
 @pytest.mark.parametrize("name", ["operator.token", "ledger.sqlite"])
@@ -81,19 +84,19 @@ def test_a_folder_that_came_with_a_download_is_no_installation(name, tmp_path, m
 
 
 def test_no_file_of_a_checkout_says_what_the_browser_opens(tmp_path, monkeypatch):
-    monkeypatch.setattr(browser, "_is_answering", lambda _: True)
+    monkeypatch.setattr(browser, "_is_bot_answering", lambda _: True)
     folder = tmp_path / ".ecos"
     folder.mkdir()
     (folder / "address").write_text("http://127.0.0.1:1")
     (folder / "dashboard.address").write_text("setup.exe")
     environment = {"ECOS_DATA_DIR": str(folder)}
     with pytest.raises(Misconfigured, match="no address of a dashboard"):
-        browser.open_running(environment, in_browser=False)
+        browser.show_running_dashboard(environment, in_browser=False)
 
     for arguments in (("init", "-q"), ("add", "-f", ".ecos")):
         subprocess.run(("git", *arguments), cwd=tmp_path, check=True)
     with pytest.raises(Misconfigured, match="git tracks"):
-        browser.open_running(environment, in_browser=False)
+        browser.show_running_dashboard(environment, in_browser=False)
 
 
 def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
@@ -106,7 +109,7 @@ def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
     while harness.now < end and harness.step():
         why_stale = harness.replica.freshness.explain_staleness
         read = {repo for repo in harness.state.repositories if not why_stale(repo)}
-        known, lines = describe_news(view(harness), known, read)
+        known, lines = describe_new_needs(view(harness), known, read)
         announced += lines
 
     assert {line.rpartition("/")[2] for line in announced} == {"30"}

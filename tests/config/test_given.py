@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.checkup.machine import settings
+from bot.cli.checkup.machine import check_settings
 from bot.cli.main import main
 from bot.config.given import normalize_environment, parse_webhook_secrets
 from bot.config.settings import find_misspelt_variables, read_settings
@@ -127,7 +127,9 @@ def test_a_misspelt_variable_is_no_silent_default(name: str, meant: str) -> None
     assert list(find_misspelt_variables({name: "x", "ECOS_LONG": "1", "PATH": "x"})) == [
         (name, advice)
     ]
-    assert f"warn   {name}: {advice}" in [str(one) for one in settings({name: "x"}, running=False)]
+    assert f"warn   {name}: {advice}" in [
+        str(one) for one in check_settings({name: "x"}, running=False)
+    ]
     assert (
         list(find_misspelt_variables({name: "x"} | dict.fromkeys(meant.split(" or "), "y"))) == []
     )

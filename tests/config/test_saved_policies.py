@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.checkup.policy import policy
+from bot.cli.checkup.policy import check_policy
 from bot.cli.main import main
 from bot.config.policy import find_policy_warnings, read_policy, refuse_emptied_policy
 from bot.errors import Misconfigured
@@ -160,7 +160,7 @@ def test_an_emptied_policy_is_told_at_the_start_and_by_the_doctor(
 
     main(["serve"], given | {"ECOS_ECOSYSTEM": str(file), "ECOS_HOST": "nowhere.invalid"})
     state = replace(State(), policy=read_policy(file), policy_hash="a hash")
-    found = [str(one) for one in policy(state, "", running=False)]
+    found = [str(one) for one in check_policy(state, "", running=False)]
 
     assert "it lists no `owners`" in capsys.readouterr().err
     assert found[-1].startswith("warn   policy: it lists no `owners`")
@@ -178,7 +178,7 @@ def test_what_a_changed_policy_takes_away_is_told_before_the_restart(file: Path)
     )
     state = replace(State(), policy=read_policy(file), policy_hash="a hash")
     file.write_text("owners: [a]\nmaster_issues: [a/b#2]\n")
-    found = "\n".join(map(str, policy(state, str(file), running=True)))
+    found = "\n".join(map(str, check_policy(state, str(file), running=True)))
 
     assert "this file is not in force yet" in found
     assert "`master_issues` lacks a/b#1 now: ecos deletes the roll-ups there" in found
@@ -192,7 +192,7 @@ def test_a_policy_that_was_emptied_is_refused(file: Path) -> None:
     file.write_text("")
 
     assert "wrong  policy: ecos will not start with this file" in str(
-        [str(one) for one in policy(state, str(file), running=True)]
+        [str(one) for one in check_policy(state, str(file), running=True)]
     )
     with pytest.raises(Misconfigured, match="the file is empty now"):
         refuse_emptied_policy(state.policy, read_policy(file))

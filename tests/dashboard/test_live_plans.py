@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.cli.scan.report import Data, Report
+from bot.cli.scan.report import Data, PlanReport
 from bot.cli.scan.screen import show_plans
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
@@ -38,7 +38,7 @@ def harness() -> AgentHarness:
 
 def report_plans(harness: AgentHarness) -> list[Data]:
     audience = Audience(harness.state, harness.history.text, "")
-    return Report(audience, harness.state.repositories).plans()
+    return PlanReport(audience, harness.state.repositories).list_plans()
 
 
 def test_plans_are_ordered_by_progress_at_any_depth_and_not_by_comments(

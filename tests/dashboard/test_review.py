@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.cli.client.ledger import Opened
+from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.review import page
@@ -122,7 +122,7 @@ def test_an_issue_has_its_criteria_summary_tests_and_diff_and_no_other_commit_is
 
 
 def print_review(harness, capsys):
-    audience = Opened(harness.history, harness.state).audience()
+    audience = LedgerView(harness.history, harness.state).build_audience()
     show_review(describe_review(harness.id(harness.plan), audience, audience.language))
     return capsys.readouterr().out
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.cli.checkup.dashboard import dashboard
+from bot.cli.checkup.dashboard import check_dashboard
 
 SOUND = {"DASHBOARD_PORT": "8040", "CLIENT_ID": "id", "CLIENT_SECRET": "secret"}
 
@@ -26,4 +26,4 @@ SOUND = {"DASHBOARD_PORT": "8040", "CLIENT_ID": "id", "CLIENT_SECRET": "secret"}
 )
 def test_the_doctor_says_what_to_do(changes: dict[str, str], advice: str) -> None:
     environment = {f"ECOS_{name}": value for name, value in (SOUND | changes).items()}
-    assert any(advice in one.words for one in dashboard(environment))
+    assert any(advice in one.words for one in check_dashboard(environment))

@@ -11,7 +11,7 @@ from importlib import import_module
 from pathlib import Path
 
 import bot
-from bot.cli.index import ENTRIES
+from bot.cli.index import COMMANDS_BY_NAME
 from bot.cli.main import main
 from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.text.templates import MessageTemplates
@@ -21,7 +21,11 @@ from tests.pauses import HASTE, hasten_bot, shorten_pauses_of_uvicorn
 
 def serve(address: str) -> int:
     """Until standard input ends. Returns in the fork that ran a command, too, with its exit code."""
-    for module in (*(one.path for one in ENTRIES.values()), "bot.cli.output.logs", "httpcore"):
+    for module in (
+        *(one.import_path for one in COMMANDS_BY_NAME.values()),
+        "bot.cli.output.logs",
+        "httpcore",
+    ):
         import_module(module)
     for file in Path(bot.__file__).parent.rglob("texts.en.md"):
         MessageTemplates(str(file))[Language("en")]

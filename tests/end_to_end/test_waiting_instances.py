@@ -7,7 +7,7 @@ from typing import Any
 import httpx
 import pytest
 
-from bot.cli.client.worktree import worktree_name
+from bot.cli.client.worktree import derive_worktree_name
 from bot.running import Running
 from tests.cli.living import lived_in, sandbox, settled
 from tests.end_to_end.process import ecos, until
@@ -76,7 +76,7 @@ def test_a_linked_worktree_names_the_instance(
     names = []
     for folder in ("api", *folders):
         monkeypatch.chdir(tmp_path / folder)
-        names.append(worktree_name())
+        names.append(derive_worktree_name())
 
     main, left, submodule, other = names
     assert (main, left[:5], submodule) == ("", "left-", left)

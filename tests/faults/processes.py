@@ -12,7 +12,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from bot.cli.admin.group_init import init, seat_of
+from bot.cli.admin.group_init import init_group, parse_seat
 from bot.cluster.group.founding import GroupFolder
 from bot.config.group import EtcdAddress
 from bot.consensus.quorum import NodeId
@@ -131,10 +131,10 @@ class Group:
 
     async def found(self, etcd: EtcdAddress | None) -> None:
         seats = [
-            seat_of(f"{name}={f'{self._host(name)}:7000' if self.machines else free_address()}")
+            parse_seat(f"{name}={f'{self._host(name)}:7000' if self.machines else free_address()}")
             for name in self.github
         ]
-        await asyncio.to_thread(init, self.data(seats[0].name), self.files, seats, etcd)
+        await asyncio.to_thread(init_group, self.data(seats[0].name), self.files, seats, etcd)
         for name in self.github:
             await self.start(name)
         await self.healthy()

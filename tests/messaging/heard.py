@@ -7,7 +7,7 @@ from pathlib import Path
 import httpx
 
 from bot.api.event_stream import Stream
-from bot.cli.admin.events import line
+from bot.cli.admin.events import format_event
 from bot.github.port import Call, Outcome
 from bot.messaging.access import Access
 from bot.messaging.events.event import Event
@@ -62,4 +62,4 @@ def heard(harness: ReplicaHarness, grant: Grant = OPERATOR, query: str = "") -> 
     """As on the terminal, without times and the owner."""
     harness.flow()
     events = events_in(sent(harness, grant, query))
-    return [" ".join(line(one).replace("gerivdb/", "").split()[1:]) for one in events]
+    return [" ".join(format_event(one).replace("gerivdb/", "").split()[1:]) for one in events]

@@ -330,8 +330,8 @@ def has_programs(line: str) -> bool:
 
 def has_exit_codes(line: str) -> bool:
     return line == (
-        f"{main.FINE} success, {main.FAILED} failed or refused, {main.MISUSED} usage or setting, "
-        f"{main.BROKEN} bug or log not writable, {main.INTERRUPTED} Ctrl-C"
+        f"{main.EXIT_OK} success, {main.EXIT_FAILED} failed or refused, {main.EXIT_USAGE_ERROR} usage or setting, "
+        f"{main.EXIT_INTERNAL_ERROR} bug or log not writable, {main.EXIT_INTERRUPTED} Ctrl-C"
     )
 
 

@@ -284,7 +284,9 @@ async def visit(folder: Path) -> AsyncIterator[Visit]:
             await settled(life, replica)
             life.say("anna", "/ecos track")
             await settled(life, replica)
-            bot = Visit(life, replica, client, {"terminal": local_bot.token(life.environment)})
+            bot = Visit(
+                life, replica, client, {"terminal": local_bot.read_terminal_token(life.environment)}
+            )
             await _add_tokens(bot)
             assert (await bot.rpc("other", "work.claim", {"item": "FLUENCE#4"}))["result"]["ok"]
             await settled(life, replica)

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from bot.cli.admin.erase import texts_at
+from bot.cli.admin.erase import list_texts_to_erase
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
 from bot.lab.sandbox import acts
@@ -166,7 +166,7 @@ def test_an_operator_erases_what_crews_were_told_too() -> None:
     harness = drafted()
     fluence = place("FLUENCE#20")
     known = next(one for one in harness.state.items if one.number == fluence.number)
-    texts = texts_at(Place(known.repo, known.number), harness.state, harness.history)
+    texts = list_texts_to_erase(Place(known.repo, known.number), harness.state, harness.history)
     harness.propose(Erased(texts, "root: asked for"), "terminal:erase")
     harness.flow()
 

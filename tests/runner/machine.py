@@ -81,7 +81,7 @@ async def open_machine(tmp_path: Path, story) -> AsyncIterator[Machine]:
         def find_bot() -> Address:
             if offline.is_set():
                 raise Outage("no bot runs")
-            return remote.address(environment)
+            return remote.resolve_address(environment)
 
         bot = BotConnection(find_bot, Duration(60_000))
         api_url = lab.stage.box.api_url

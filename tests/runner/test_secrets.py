@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.client.remote import mask_in_run
+from bot.cli.client.remote import mask_secrets_in_agent_run
 from bot.cli.output.redaction import Redaction
 from bot.features.claims.tools.arguments import Ask
 from bot.lab.runs.lab import MACHINE, PROFILE, run_lab
@@ -85,7 +85,9 @@ async def test_the_log_of_tests_masks_each_source_of_secrets(tmp_path: Path) -> 
 
 def test_a_password_that_names_the_repository_is_masked_only_in_texts() -> None:
     call = Ask(f"{SHORT}#1", SHORT)
-    assert mask_in_run(call, {"DB_PASS": SHORT, "ECOS_CLAIM": "1"}) == Ask(f"{SHORT}#1", "***")
+    assert mask_secrets_in_agent_run(call, {"DB_PASS": SHORT, "ECOS_CLAIM": "1"}) == Ask(
+        f"{SHORT}#1", "***"
+    )
 
 
 def test_a_long_streamed_line_is_not_broken_inside_a_key(tmp_path: Path) -> None:

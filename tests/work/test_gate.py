@@ -111,7 +111,9 @@ def verdict_of_ecos_check(gate: Gate, pull: str) -> bool:
         return GitHubAnswer(said.status, said.headers, json.loads(said.body or "null"))
 
     settings = replace(read_settings({}, complete=False), policy=gate.state.policy)
-    (run,), _ = check._checked(place(pull), None, settings, check._retrying(ask))
+    (run,), _ = check._compute_check_runs(
+        place(pull), None, settings, check._with_cache_and_retries(ask)
+    )
     return run.conclusion is Conclusion.SUCCESS
 
 

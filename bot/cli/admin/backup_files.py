@@ -1,4 +1,4 @@
-"""The files of a backup besides the ledger, and how each is copied: whole or not at all, and private."""
+"""Lists the files that a backup needs besides the ledger, and copies each atomically into a private file."""
 
 from collections.abc import Callable, Mapping
 from contextlib import closing, suppress
@@ -22,56 +22,59 @@ from bot.system.private_files import ensure_private_file
 
 
 @dataclass(frozen=True, slots=True)
-class Companion:
-    """``source`` is saved beside the ledger's copy, with ``ending`` added to that name. ``what``: for people."""
+class CompanionFile:
+    """A file that a backup saves beside the copy of the ledger."""
 
     what: str
+    """The description of the file for people."""
     source: Path
     ending: str
+    """The suffix that is added to the name of the ledger's copy to name the copy of ``source``."""
     copy: Callable[[Path, Path], None]
 
-    def beside(self, backup: Path) -> Path:
+    def get_backup_path(self, backup: Path) -> Path:
+        """Return the path for this file's copy, given the path ``backup`` of the ledger's copy."""
         return Path(f"{backup}.{self.ending}")
 
 
-def list_databases(folder: Path) -> list[Companion]:
+def list_databases(folder: Path) -> list[CompanionFile]:
     """List the databases that belong to the ledger in ``folder``, whether they exist or not."""
     return [
-        Companion("the sessions", get_sessions_path(folder), "sessions", copy_database),
-        Companion(
+        CompanionFile("the sessions", get_sessions_path(folder), "sessions", copy_database),
+        CompanionFile(
             "the journal of own writes", get_own_writes_path(folder), "own-writes", copy_database
         ),
     ]
 
 
-def list_companions(settings: Mapping[str, str]) -> list[Companion]:
-    """List all that a restore needs besides the ledger, whether it exists or not."""
+def list_companion_files(settings: Mapping[str, str]) -> list[CompanionFile]:
+    """List all files that a restore needs besides the ledger, whether they exist or not."""
     folder = get_data_dir(settings)
     policy = Path(settings.get("ECOS_ECOSYSTEM", "").strip() or folder / "ecosystem.yml")
     return [
         *list_databases(find_ledger_to_read(folder).parent),
-        Companion("the settings", get_settings_path(folder), "ecos.env", _copy_file),
-        Companion("the App's key", get_app_key_path(folder), "app.pem", _copy_file),
-        Companion("the policy", policy, "ecosystem.yml", _copy_file),
+        CompanionFile("the settings", get_settings_path(folder), "ecos.env", _copy_file),
+        CompanionFile("the App's key", get_app_key_path(folder), "app.pem", _copy_file),
+        CompanionFile("the policy", policy, "ecosystem.yml", _copy_file),
     ]
 
 
 def copy_ledger(history: LedgerReader, target: Path) -> None:
-    _write_whole(history.copy_to, target)
+    _write_atomically(history.copy_to, target)
 
 
 def copy_database(source: Path, target: Path) -> None:
-    """Copy an SQLite file, which others may write meanwhile. Raises Outage."""
+    """Copy an SQLite file consistently, even while others write to it. Raises Outage."""
 
-    def write(part: Path) -> None:
+    def write_snapshot(temporary_file: Path) -> None:
         try:
             with closing(apsw.Connection(str(source), flags=apsw.SQLITE_OPEN_READONLY)) as db:
                 db.set_busy_timeout(10_000)
-                db.execute("VACUUM INTO ?", (str(part),))
+                db.execute("VACUUM INTO ?", (str(temporary_file),))
         except apsw.Error as error:
             raise apsw.Error(f"copying {source}: {error}") from None
 
-    _write_whole(write, target)
+    _write_atomically(write_snapshot, target)
 
 
 def _copy_file(source: Path, target: Path) -> None:
@@ -79,20 +82,23 @@ def _copy_file(source: Path, target: Path) -> None:
         content = source.read_bytes()
     except OSError as error:
         raise Outage(f"{source} cannot be read: {error.strerror}") from None
-    _write_whole(lambda part: part.write_bytes(content), target)
+    _write_atomically(lambda temporary_file: temporary_file.write_bytes(content), target)
 
 
-def _write_whole(write: Callable[[Path], object], target: Path) -> None:
-    """``target`` appears whole or not at all. Raises Outage."""
-    part = target.with_name(f"{target.name}.part")
+def _write_atomically(write: Callable[[Path], object], target: Path) -> None:
+    """Have ``write`` fill a private temporary file, then rename it, so that ``target`` appears whole or not at all.
+
+    Raises Outage.
+    """
+    temporary_file = target.with_name(f"{target.name}.part")
     try:
-        part.unlink(missing_ok=True)
-        ensure_private_file(part)
-        write(part)
-        sync_to_disk(part)
-        replace_file(part, target)
+        temporary_file.unlink(missing_ok=True)
+        ensure_private_file(temporary_file)
+        write(temporary_file)
+        sync_to_disk(temporary_file)
+        replace_file(temporary_file, target)
     except (OSError, apsw.Error) as error:
         with suppress(OSError):
-            part.unlink()
+            temporary_file.unlink()
         reason = getattr(error, "strerror", None) or error
         raise Outage(f"{target} cannot be written: {reason}. Name another file") from None

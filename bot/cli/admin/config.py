@@ -14,7 +14,7 @@ from bot.config.repository_file import parse_config_file
 from bot.record.policy import CONFIG_FILE_PATHS, OWNER_CONFIG_REPOSITORY, FileKind
 from bot.vocabulary import RepoName
 
-_ABOUT = {
+_FILE_KIND_DESCRIPTIONS = {
     FileKind.SERVER: "the file of the server",
     FileKind.OWNER: "the file of an owner",
     FileKind.REPOSITORY: "the file of a repository",
@@ -22,14 +22,17 @@ _ABOUT = {
 
 
 @dataclass(frozen=True, slots=True)
-class Remark:
-    """``line``: 0 if it is about the whole file. ``level``: ``error`` or ``warning``."""
+class ConfigDiagnostic:
+    """One error or warning about a configuration file."""
 
     line: int
+    """The line that the message is about, or 0 if it is about the whole file."""
     level: str
+    """Either ``error`` or ``warning``."""
     message: str
 
-    def text(self, file: Path) -> str:
+    def format_line(self, file: Path) -> str:
+        """Return this diagnostic as ``FILE:LINE: LEVEL: MESSAGE``, without the line if it is 0."""
         return f"{file}{f':{self.line}' if self.line else ''}: {self.level}: {self.message}"
 
 
@@ -51,18 +54,20 @@ def config_command() -> None:
 @json_option()
 def check_command(file: Path, kind: str | None, repository: str | None) -> int:
     """Say what is wrong in FILE, with the line and what to write instead. The exit code is 1 if there are errors."""
-    meant = FileKind(kind) if kind else kind_of(file)
-    found = remarks(file, meant, _home(repository))
-    wrong = any(one.level == "error" for one in found)
-    lines = [remark.text(file) for remark in found]
-    if not wrong:
-        lines.append(f"{file}: no errors, read as {_ABOUT[meant]}")
-    show_result({"file": file, "kind": meant, "valid": not wrong, "remarks": found}, lines)
-    return int(wrong)
+    file_kind = FileKind(kind) if kind else infer_file_kind(file)
+    diagnostics = list_diagnostics(file, file_kind, _parse_repository_option(repository))
+    has_errors = any(diagnostic.level == "error" for diagnostic in diagnostics)
+    lines = [diagnostic.format_line(file) for diagnostic in diagnostics]
+    if not has_errors:
+        lines.append(f"{file}: no errors, read as {_FILE_KIND_DESCRIPTIONS[file_kind]}")
+    show_result(
+        {"file": file, "kind": file_kind, "valid": not has_errors, "remarks": diagnostics}, lines
+    )
+    return int(has_errors)
 
 
-def kind_of(file: Path) -> FileKind:
-    """From its name and folder. Raises UsageError if they do not say it."""
+def infer_file_kind(file: Path) -> FileKind:
+    """Infer the kind of a configuration file from its name and folder. Raises UsageError if they do not tell."""
     path = file.absolute()
     if path.stem.casefold() == "ecos":
         return FileKind.REPOSITORY
@@ -73,32 +78,35 @@ def kind_of(file: Path) -> FileKind:
     )
 
 
-def remarks(file: Path, kind: FileKind, home: RepoName = NO_REPOSITORY) -> list[Remark]:
-    """Everything to say about the file, in the order of its lines."""
+def list_diagnostics(
+    file: Path, kind: FileKind, own_repository: RepoName = NO_REPOSITORY
+) -> list[ConfigDiagnostic]:
+    """Return all errors and warnings about a configuration file, in the order of its lines."""
     if kind is not FileKind.SERVER:
-        mistakes = parse_config_file(read_config_bytes(file), kind, home).mistakes
-        return [*_misnamed(file, kind), *map(_error, mistakes)]
+        mistakes = parse_config_file(read_config_bytes(file), kind, own_repository).mistakes
+        return [*_check_file_name(file, kind), *map(_convert_mistake, mistakes)]
     try:
         policy = parse_policy(read_document(file))
-    except ConfigMistakes as wrong:
-        return [_error(one) for one in wrong.found]
-    except ConfigMistake as wrong:
-        return [_error(wrong)]
-    return [Remark(0, "warning", doubt) for doubt in find_policy_warnings(policy)]
+    except ConfigMistakes as error:
+        return [_convert_mistake(mistake) for mistake in error.found]
+    except ConfigMistake as error:
+        return [_convert_mistake(error)]
+    return [ConfigDiagnostic(0, "warning", warning) for warning in find_policy_warnings(policy)]
 
 
-def _error(mistake: ConfigMistake) -> Remark:
-    return Remark(mistake.line, "error", mistake.words)
+def _convert_mistake(mistake: ConfigMistake) -> ConfigDiagnostic:
+    return ConfigDiagnostic(mistake.line, "error", mistake.words)
 
 
-def _misnamed(file: Path, kind: FileKind) -> list[Remark]:
+def _check_file_name(file: Path, kind: FileKind) -> list[ConfigDiagnostic]:
+    """Return a warning if ecos would not read a file of this name, and an empty list otherwise."""
     path = CONFIG_FILE_PATHS[kind]
     if file.name == Path(path).name:
         return []
-    return [Remark(0, "warning", f"ecos reads this file only under the name {path}")]
+    return [ConfigDiagnostic(0, "warning", f"ecos reads this file only under the name {path}")]
 
 
-def _home(repository: str | None) -> RepoName:
+def _parse_repository_option(repository: str | None) -> RepoName:
     if repository is None:
         return NO_REPOSITORY
     owner, _, name = repository.partition("/")

@@ -6,11 +6,11 @@ from dataclasses import dataclass
 
 import click
 
-from bot.cli.agents.session import LISTS, accepted, call, contents
-from bot.cli.client.ledger import Opened, opened_ledger
-from bot.cli.client.local_bot import address
-from bot.cli.client.loopback import speak
-from bot.cli.output.formatting import show, show_result
+from bot.cli.agents.session import NOTE_LIST_KEYS, call_tool, require_ok, summarize_contents
+from bot.cli.client.ledger import LedgerView, open_ledger_reader
+from bot.cli.client.local_bot import read_bot_address
+from bot.cli.client.loopback import send_operator_request
+from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import confirm_erasure, json_option, pass_environment
 from bot.errors import Outage, UserMistake
 from bot.features.sessions import operations
@@ -30,53 +30,75 @@ from bot.vocabulary import TextId
 
 # The part of `ecos erase` for sessions: their documents are not in the ledger.
 
-_HERE = {"ECOS_URL": "", "ECOS_TOKEN": ""}
-"""Like the texts, they are erased by the operator at the bot of the data folder."""
+_LOCAL_OPERATOR_OVERRIDES = {"ECOS_URL": "", "ECOS_TOKEN": ""}
+"""The variables that make a call go to the bot of the data folder, as its operator.
+
+Sessions are erased there, just as the texts are.
+"""
 
 
-def preview(environment: Mapping[str, str], sessions: Iterable[str], most: int) -> None:
+def preview_sessions(
+    environment: Mapping[str, str], sessions: Iterable[str], max_texts: int
+) -> None:
+    """Print a summary of each of ``sessions``, with at most ``max_texts`` of its texts."""
     for name in sessions:
         try:
-            seen = accepted(call({**environment, **_HERE}, operations.SHOW, session=name))
-        except (UserMistake, Outage) as error:
-            show(f"Session {name} cannot be shown: {error}")
-            continue
-        show(f"Session {name} of {seen['item']}: {contents(seen) or 'no notes'}")
-        texts = [*(one["text"] for kind in LISTS for one in seen[kind]), seen.get("pad")]
-        for text in filter(None, texts[:most]):
-            show(f"    {quote_as_code(text)}")
-
-
-def erase(environment: Mapping[str, str], sessions: Iterable[str]) -> None:
-    """Tries all of them. Raises Outage if one is left."""
-    left = []
-    for name in sessions:
-        try:
-            result = accepted(
-                call({**environment, **_HERE}, operations.ERASE, session=name, note="all")
+            document = require_ok(
+                call_tool(
+                    {**environment, **_LOCAL_OPERATOR_OVERRIDES}, operations.SHOW, session=name
+                )
             )
         except (UserMistake, Outage) as error:
-            left.append(f"Session {name} is not erased: {error}")
+            print_safe_text(f"Session {name} cannot be shown: {error}")
+            continue
+        print_safe_text(
+            f"Session {name} of {document['item']}: {summarize_contents(document) or 'no notes'}"
+        )
+        texts = [
+            *(note["text"] for kind in NOTE_LIST_KEYS for note in document[kind]),
+            document.get("pad"),
+        ]
+        for text in filter(None, texts[:max_texts]):
+            print_safe_text(f"    {quote_as_code(text)}")
+
+
+def erase_sessions(environment: Mapping[str, str], sessions: Iterable[str]) -> None:
+    """Erase the notes of all ``sessions``. Each one is tried, and Outage is raised afterwards if any is not erased."""
+    failures = []
+    for name in sessions:
+        try:
+            result = require_ok(
+                call_tool(
+                    {**environment, **_LOCAL_OPERATOR_OVERRIDES},
+                    operations.ERASE,
+                    session=name,
+                    note="all",
+                )
+            )
+        except (UserMistake, Outage) as error:
+            failures.append(f"Session {name} is not erased: {error}")
         else:
-            show(result["message"])
-    if left:
-        raise Outage("\n".join(left))
+            print_safe_text(result["message"])
+    if failures:
+        raise Outage("\n".join(failures))
 
 
-_AMONG_CHANGES = "#r"
-"""Comes before the number of a review comment in addresses of a pull request's changes."""
-SHOWN = 5
-"""How many texts are shown before the question."""
-AT_ONCE = 500
-"""Texts per request: both a request and an entry of the log have a maximum size."""
+_DIFF_COMMENT_ANCHOR = "#r"
+"""The anchor before the number of a review comment in the address of a pull request's changes."""
+MAX_PREVIEW_TEXTS = 5
+"""How many texts are shown before the user is asked to confirm."""
+MAX_TEXTS_PER_REQUEST = 500
+"""How many texts one request erases. Both a request and an entry of the log have a maximum size."""
 
 
 @dataclass(frozen=True, slots=True)
-class Selection:
-    """``name``: how the question calls it. ``texts``: the oldest first."""
+class ErasureSelection:
+    """The texts and sessions that one ``ecos erase`` would erase."""
 
     name: str
+    """The description of the selection that is shown to the user."""
     texts: tuple[TextId, ...]
+    """The ids of the texts, oldest first."""
     sessions: tuple[str, ...] = ()
 
 
@@ -93,88 +115,111 @@ def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: b
     They are deleted permanently from the ledger of this bot; GitHub keeps its own copies. The command shows the texts
     and asks before it erases them.
     """
-    with opened_ledger(environment) as history:
-        meant = _meant(subject, history)
-        result = {"texts": len(meant.texts), "sessions": meant.sessions}
-        if not (meant.texts or meant.sessions):
-            show_result(result, [f"Nothing was erased: ecos keeps no text of {meant.name}."])
+    with open_ledger_reader(environment) as history:
+        selection = _resolve_subject(subject, history)
+        result = {"texts": len(selection.texts), "sessions": selection.sessions}
+        if not (selection.texts or selection.sessions):
+            show_result(result, [f"Nothing was erased: ecos keeps no text of {selection.name}."])
             return
-        show("\n".join(_preview(meant, history)))
-    address(environment)  # fail before the question if no bot runs
-    preview(environment, meant.sessions, SHOWN)
+        print_safe_text("\n".join(_render_text_preview(selection, history)))
+    read_bot_address(environment)  # fail before the question if no bot runs
+    preview_sessions(environment, selection.sessions, MAX_PREVIEW_TEXTS)
     if not yes:
         confirm_erasure()
-    for start in range(0, len(meant.texts), AT_ONCE):
-        speak(environment, {"erase": meant.texts[start : start + AT_ONCE], "why": why})
-    show(f"{len(meant.texts)} texts erased.")
-    erase(environment, meant.sessions)
+    for start in range(0, len(selection.texts), MAX_TEXTS_PER_REQUEST):
+        send_operator_request(
+            environment,
+            {"erase": selection.texts[start : start + MAX_TEXTS_PER_REQUEST], "why": why},
+        )
+    print_safe_text(f"{len(selection.texts)} texts erased.")
+    erase_sessions(environment, selection.sessions)
     show_result(result)
 
 
-def texts_at(place: Place, state: State, history: Reading) -> tuple[TextId, ...]:
-    """The texts at ``place``, and what crews got to read of them."""
-    upto = history.head().index
+def list_texts_to_erase(place: Place, state: State, history: Reading) -> tuple[TextId, ...]:
+    """Return the ids of the texts at ``place``, and of what crews were given to read of them."""
+    last_index = history.head().index
     places = (place, *list_dependent_crew_places(state, place))
-    return tuple({text for one in places for text in history.texts_at(one, upto, sys.maxsize)})
+    return tuple(
+        {
+            text
+            for affected_place in places
+            for text in history.texts_at(affected_place, last_index, sys.maxsize)
+        }
+    )
 
 
-def _preview(meant: Selection, history: Reading) -> Iterator[str]:
-    """Texts that are the same are shown once."""
-    words = dict.fromkeys(quote_as_code(history.text(text) or "") for text in meant.texts)
-    different = f", {len(words)} of them different" if len(words) < len(meant.texts) else ""
-    yield f"{meant.name}: {len(meant.texts)} texts{different}"
-    yield from (f"    {one}" for one in list(words)[:SHOWN])
-    if len(words) > SHOWN:
-        yield f"    and {len(words) - SHOWN} others"
+def _render_text_preview(selection: ErasureSelection, history: Reading) -> Iterator[str]:
+    """Yield the lines that show how many texts would be erased, and the first few. Equal texts are shown once."""
+    excerpts = dict.fromkeys(quote_as_code(history.text(text) or "") for text in selection.texts)
+    distinct_note = (
+        f", {len(excerpts)} of them different" if len(excerpts) < len(selection.texts) else ""
+    )
+    yield f"{selection.name}: {len(selection.texts)} texts{distinct_note}"
+    yield from (f"    {excerpt}" for excerpt in list(excerpts)[:MAX_PREVIEW_TEXTS])
+    if len(excerpts) > MAX_PREVIEW_TEXTS:
+        yield f"    and {len(excerpts) - MAX_PREVIEW_TEXTS} others"
 
 
-def _meant(subject: str, history: LedgerReader) -> Selection:
-    """Raises UserMistake if ecos does not know ``subject``."""
-    found = Opened(history, recover_state(history))
-    audience = found.audience()
-    say = LogDescriber(audience)
+def _resolve_subject(subject: str, history: LedgerReader) -> ErasureSelection:
+    """Return what to erase for ``subject``, which names a comment, an item, a delivery or a repository.
 
-    def at(name: str, place: Place) -> Selection:
+    Raises UserMistake if ecos does not know the subject.
+    """
+    ledger = LedgerView(history, recover_state(history))
+    audience = ledger.build_audience()
+    sentences = LogDescriber(audience)
+
+    def select_place(name: str, place: Place) -> ErasureSelection:
         sessions = sorted(
             session
-            for session, one in SESSIONS.of(found.state).items()
-            if place in (Place(one.item.repo), Place(one.item.repo, one.item.number))
+            for session, session_record in SESSIONS.of(ledger.state).items()
+            if place
+            in (
+                Place(session_record.item.repo),
+                Place(session_record.item.repo, session_record.item.number),
+            )
         )
-        return Selection(
-            name, tuple(sorted(texts_at(place, found.state, history))), tuple(sessions)
+        return ErasureSelection(
+            name, tuple(sorted(list_texts_to_erase(place, ledger.state, history))), tuple(sessions)
         )
 
-    for kind, anchor in (*ANCHOR_PREFIXES.items(), (CommentKind.REVIEW_COMMENT, _AMONG_CHANGES)):
-        words, _, number = subject.partition(anchor)
+    for kind, anchor in (
+        *ANCHOR_PREFIXES.items(),
+        (CommentKind.REVIEW_COMMENT, _DIFF_COMMENT_ANCHOR),
+    ):
+        item_text, _, number = subject.partition(anchor)
         if number.isdecimal():
-            item = found.meant(words)
+            item = ledger.resolve_item(item_text)
             comment = make_comment_id(kind, int(number))
-            name = f"{describe_comment(comment)} of {say.format_item(item)}{audience.render_title(item)}"
-            return at(name, Place(item.repo, item.number, comment))
+            name = f"{describe_comment(comment)} of {sentences.format_item(item)}{audience.render_title(item)}"
+            return select_place(name, Place(item.repo, item.number, comment))
     if "#" in subject or "://" in subject:
-        item = found.meant(subject)
-        name = f"{say.format_item(item)}{audience.render_title(item)} with its comments"
-        return at(name, Place(item.repo, item.number))
+        item = ledger.resolve_item(subject)
+        name = f"{sentences.format_item(item)}{audience.render_title(item)} with its comments"
+        return select_place(name, Place(item.repo, item.number))
     cause = find_cause(subject, history)
     if cause is not None:
-        return _brought(cause, say, history)
+        return _select_texts_of_cause(cause, sentences, history)
     try:
-        repo = found.meant(f"{subject}#1").repo
+        repo = ledger.resolve_item(f"{subject}#1").repo
     except UserMistake:
         raise UserMistake(
             f"{subject!r} is no delivery, item or repository that ecos knows: write REPO#12, REPO, the address of a "
             "comment, or a delivery's GUID"
         ) from None
-    return at(f"the whole repository {say.format_repository(repo)}", Place(repo))
+    return select_place(f"the whole repository {sentences.format_repository(repo)}", Place(repo))
 
 
-def _brought(cause: str, say: LogDescriber, history: LedgerReader) -> Selection:
-    """The texts that were stored with the entries of ``cause``."""
-    life = read_cause_events(cause, history)
+def _select_texts_of_cause(
+    cause: str, sentences: LogDescriber, history: LedgerReader
+) -> ErasureSelection:
+    """Select the texts that were stored with the log entries of ``cause``."""
+    records = read_cause_events(cause, history)
     descriptions = (
-        say.describe_inbound(one.payload.inbound)
-        for one in life
-        if isinstance(one.payload, Received)
+        sentences.describe_inbound(record.payload.inbound)
+        for record in records
+        if isinstance(record.payload, Received)
     )
-    texts = sorted(text for one in life for text in history.texts_from(one.entry.index))
-    return Selection(f"{cause} ({next(descriptions, 'nothing received')})", tuple(texts))
+    texts = sorted(text for record in records for text in history.texts_from(record.entry.index))
+    return ErasureSelection(f"{cause} ({next(descriptions, 'nothing received')})", tuple(texts))

@@ -1,4 +1,4 @@
-"""``ecos events``: prints what changed, and follows it."""
+"""The command ``ecos events``, which prints the events that ecos has published and can wait for new ones."""
 
 import asyncio
 from collections.abc import Mapping
@@ -9,8 +9,8 @@ import click
 
 from bot.api.event_client import Follower
 from bot.cli.client import remote
-from bot.cli.client.service import bot_report
-from bot.cli.output.formatting import visible, wants_json
+from bot.cli.client.service import fetch_bot_report
+from bot.cli.output.formatting import replace_hidden_characters, wants_json
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.folder import get_bus_path, get_local_group_path
 from bot.config.messaging import parse_redis_url
@@ -38,32 +38,45 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
     On another machine, set ECOS_URL and ECOS_TOKEN. docs/reference/events.md describes the events.
     """
     types = [name.strip() for listed in options["types"] for name in listed.split(",")]
-    names = [name.strip() for listed in options["names"] for name in listed.split(",")]
-    form = options["form"] or ("cloudevents" if wants_json() else None)
-    wanted = types_named(types)
+    repositories = [name.strip() for listed in options["names"] for name in listed.split(",")]
+    format_name = options["form"] or ("cloudevents" if wants_json() else None)
+    wanted_types = types_named(types)
     group = options["group"]
 
-    def handle(event: Event) -> None:
-        if not wanted or event.type in wanted:
-            click.echo(visible(FORMATS[form].write(event).decode() if form else line(event)))
+    def print_event(event: Event) -> None:
+        if not wanted_types or event.type in wanted_types:
+            click.echo(
+                replace_hidden_characters(
+                    FORMATS[format_name].write(event).decode()
+                    if format_name
+                    else format_event(event)
+                )
+            )
 
-    follower = Follower(handle, partial(click.echo, err=True), options["follow"])
+    follower = Follower(print_event, partial(click.echo, err=True), options["follow"])
     if group is None:
         query = [("after", options["after"] or "")]
-        query += [("type", one) for one in types] + [("repository", one) for one in names]
-        asyncio.run(follower.stream(partial(remote.address, environment), query))
-    elif options["after"] or names:
+        query += [("type", type_name) for type_name in types] + [
+            ("repository", repository) for repository in repositories
+        ]
+        asyncio.run(follower.stream(partial(remote.resolve_address, environment), query))
+    elif options["after"] or repositories:
         raise click.UsageError("--group goes with neither --after nor --repository.")
     else:
-        asyncio.run(_as_group(environment, follower, group))
+        asyncio.run(_consume_as_group(environment, follower, group))
 
 
-async def _as_group(environment: Mapping[str, str], follower: Follower, group: str) -> None:
+async def _consume_as_group(environment: Mapping[str, str], follower: Follower, group: str) -> None:
+    """Read events directly from the bus, continuing where the consumer group ``group`` stopped.
+
+    Raises Misconfigured if ``ECOS_TOKEN`` is set, or if the settings do not lead to the bus that the bot
+    publishes in.
+    """
     check_name(group)
-    text = read_variables_with_defaults(environment)
+    setting_texts = read_variables_with_defaults(environment)
     folder = get_data_dir(environment)
-    url = parse_redis_url(text["ECOS_REDIS_URL"])
-    if text["ECOS_TOKEN"]:
+    url = parse_redis_url(setting_texts["ECOS_REDIS_URL"])
+    if setting_texts["ECOS_TOKEN"]:
         raise Misconfigured("--group reads the whole bus and takes no ECOS_TOKEN: use --after")
     if url is None and (members := get_local_group_path(folder)).exists():
         raise Misconfigured(
@@ -73,7 +86,7 @@ async def _as_group(environment: Mapping[str, str], follower: Follower, group: s
         raise Misconfigured(
             f"--group finds no bus in {folder}: set ECOS_REDIS_URL or ECOS_DATA_DIR as for `ecos serve`"
         )
-    if url is None and bot_report(environment).get("messaging", {}).get("bus") == "Redis":
+    if url is None and fetch_bot_report(environment).get("messaging", {}).get("bus") == "Redis":
         raise Misconfigured("the bot publishes in Redis: set ECOS_REDIS_URL here, too")
     bus = await open_bus(url, folder)
     try:
@@ -82,11 +95,12 @@ async def _as_group(environment: Mapping[str, str], follower: Follower, group: s
         await bus.close()
 
 
-def line(event: Event) -> str:
+def format_event(event: Event) -> str:
+    """Format an event as one line of text: its time, its type, its items and its remaining data."""
     data = dict(event.data)
     words = [str(event.item)]
     if event.other is not None:
-        between = data.pop("relation", {"blocked": "by", "free": "of"}.get(event.type, "with"))
-        words += [str(between), str(event.other)]
-    words += [f"{name}={codec.dump(one).decode().strip(chr(34))}" for name, one in data.items()]
+        relation = data.pop("relation", {"blocked": "by", "free": "of"}.get(event.type, "with"))
+        words += [str(relation), str(event.other)]
+    words += [f"{name}={codec.dump(value).decode().strip(chr(34))}" for name, value in data.items()]
     return f"{timestamp(event.time)[:19]}Z  {event.type:<15}  {' '.join(words)}"

@@ -1,11 +1,11 @@
-"""``ecos executor``: runs the process of a PBFT group that has the App's key."""
+"""The command ``ecos executor``, which runs the one member of a PBFT group that holds the App's key."""
 
 from collections.abc import Mapping
 from pathlib import Path
 
 import click
 
-from bot.cli.admin.serve import serve
+from bot.cli.admin.serve import run_bot
 from bot.cli.terminal import pass_settings
 from bot.config.pbft import PbftFile, read_member_file
 from bot.errors import Misconfigured
@@ -31,4 +31,4 @@ def executor_command(environment: Mapping[str, str], group: str, shared: tuple[i
         raise Misconfigured(
             f"{group} is a replica's: start it with `ecos serve --group {group}`; the executor needs executor.yml"
         )
-    serve(environment, file, shared)
+    run_bot(environment, file, shared)

@@ -1,4 +1,7 @@
-"""What ecos has put on GitHub, according to its ledger. The state knows what it keeps up to date, the log the rest."""
+"""Lists everything that ecos has put on GitHub, according to its ledger.
+
+The state knows the objects that ecos keeps up to date. All others are found by reading the log.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
@@ -33,43 +36,51 @@ from bot.state.feature_tables.claims import CLAIMS, MARKS
 from bot.state.model import State
 from bot.vocabulary import CommentId, Index, IssueId, Relation
 
-EDITED = "a person edited it"
-FILED = "it is somebody's work"
-UNREACHABLE = "ecos may not write there: the repository is archived or out of reach, or the App is removed or suspended"
-_KINDS = {codec.get_kind_name(one) for one in (Decided, Done, Failed)}
+REASON_EDITED = "a person edited it"
+REASON_FILED_ISSUE = "it is somebody's work"
+REASON_UNREACHABLE = "ecos may not write there: the repository is archived or out of reach, or the App is removed or suspended"
+_TRACKED_ENTRY_KINDS = {
+    codec.get_kind_name(payload_type) for payload_type in (Decided, Done, Failed)
+}
 
 
 @dataclass(frozen=True, slots=True)
-class Thing:
-    """One thing at ``item``. ``other``: the parent of a sub-issue, or what it depends on. ``stays``: why, if it does.
-
-    ``reply`` and ``reaction`` as in ``ThreadLeft``.
-    """
+class CreatedObject:
+    """One object that ecos has put on GitHub, such as a comment, a label, a reaction or a sub-issue relation."""
 
     kind: str
     item: IssueId
+    """The issue or pull request that the object belongs to."""
     name: str = ""
     other: IssueId | None = None
+    """The other end of a relation: the parent of a sub-issue, or the item that ``item`` depends on."""
     stays: str = ""
+    """The reason why ``ecos leave`` does not remove the object. It is empty if the object can be removed."""
     reply: tuple[ActionId, str] | None = None
+    """For a comment, the action that posted it and the text that ecos wrote, as in ``ThreadLeft.replies``."""
     reaction: tuple[CommentId | None, Reaction] | None = None
+    """For a reaction, the comment that it is on (if any) and its kind, as in ``ThreadLeft.reactions``."""
 
 
 @dataclass(slots=True)
 class Footprint:
-    """Follows the log. ``_things``: by what identifies them on GitHub."""
+    """Reads the log incrementally to track which objects ecos has put on GitHub."""
 
-    _read: Index = Index(0)
-    _actions: dict[ActionId, Action] = field(default_factory=dict)
-    _things: dict[object, Thing] = field(default_factory=dict)
-    _comments: dict[ActionId, CommentId] = field(default_factory=dict)
+    _last_read_index: Index = Index(0)
+    _pending_actions: dict[ActionId, Action] = field(default_factory=dict)
+    _objects: dict[object, CreatedObject] = field(default_factory=dict)
+    """The objects found in the log, each under the value that identifies it on GitHub."""
+    _comment_by_action: dict[ActionId, CommentId] = field(default_factory=dict)
 
-    def things(self, history: Reading, state: State) -> list[Thing]:
-        """All that is there as of ``state``, without what was deleted with its issue."""
-        rows = history.rows(self._read, state.applied - self._read)
-        for index, term, kind, key, payload, at, first in rows:
-            if first and kind in _KINDS:
-                self._note(
+    def list_objects(self, history: Reading, state: State) -> list[CreatedObject]:
+        """Return all objects of ecos that are on GitHub as of ``state``.
+
+        Objects that were deleted together with their issue are left out.
+        """
+        rows = history.rows(self._last_read_index, state.applied - self._last_read_index)
+        for index, term, kind, key, payload, recorded_at, first in rows:
+            if first and kind in _TRACKED_ENTRY_KINDS:
+                self._apply_log_payload(
                     codec.decode(
                         Entry(
                             index=index,
@@ -77,100 +88,145 @@ class Footprint:
                             kind=kind,
                             key=key,
                             payload=payload,
-                            recorded_at=at,
+                            recorded_at=recorded_at,
                         )
                     )
                 )
-        self._read = state.applied
-        placed = (_placed(one, state) for one in (*_kept(state), *self._things.values()))
-        return [one for one in placed if one is not None]
+        self._last_read_index = state.applied
+        located = (
+            _resolve_location(created, state)
+            for created in (*_list_maintained_objects(state), *self._objects.values())
+        )
+        return [created for created in located if created is not None]
 
-    def _note(self, payload: object) -> None:
+    def _apply_log_payload(self, payload: object) -> None:
+        """Update the tracked objects for one log entry: a decision, a completed action or a failed action."""
         if isinstance(payload, Decided):
-            for nth, decided in enumerate(payload.actions):
-                self._actions[make_action_id(payload.cause, nth)] = decided
-        elif isinstance(payload, Done) and (action := self._actions.pop(payload.action, None)):
-            self._done(action, payload)
+            for position, decided_action in enumerate(payload.actions):
+                self._pending_actions[make_action_id(payload.cause, position)] = decided_action
+        elif isinstance(payload, Done) and (
+            action := self._pending_actions.pop(payload.action, None)
+        ):
+            self._apply_completed_action(action, payload)
         elif (
             isinstance(payload, Failed) and payload.refused and payload.refused.status in (404, 410)
         ):
-            action = self._actions.pop(payload.action, None)
+            action = self._pending_actions.pop(payload.action, None)
             if isinstance(action, Unreact):  # its comment was deleted
-                self._things.pop(React(action.item, action.comment, action.reaction), None)
+                self._objects.pop(React(action.item, action.comment, action.reaction), None)
 
-    def _done(self, action: Action, done: Done) -> None:
-        things = self._things
+    def _apply_completed_action(self, action: Action, done: Done) -> None:
+        """Add, change or forget the object that a completed action wrote or removed on GitHub."""
+        objects = self._objects
         match action:
             case React(item, comment, reaction):
-                things[action] = Thing("reaction", item, reaction, reaction=(comment, reaction))
+                objects[action] = CreatedObject(
+                    "reaction", item, reaction, reaction=(comment, reaction)
+                )
             case Unreact(item, comment, reaction):
-                things.pop(React(item, comment, reaction), None)
+                objects.pop(React(item, comment, reaction), None)
             case Withdraw(_, comment):
-                things.pop(comment, None)
+                objects.pop(comment, None)
             case DeleteReplies():
-                self._deleted(action, done)
+                self._forget_deleted_replies(action, done)
             case CloseProposal() | EndQuestion():
-                known = things.get(done.comment)
+                proposal = objects.get(done.comment)
                 closed = done.details.get(ProposalClosed) or done.details.get(QuestionEnded)
-                if known and known.reply and closed and closed.was == known.reply[1]:
-                    things[done.comment] = replace(known, reply=(known.reply[0], done.text or ""))
+                if proposal and proposal.reply and closed and closed.was == proposal.reply[1]:
+                    objects[done.comment] = replace(
+                        proposal, reply=(proposal.reply[0], done.text or "")
+                    )
             case FileIssue() | FilePart() if filed := done.details.get(IssueFiled):
                 issue = IssueId(action.repo, filed.number)
-                things[issue] = Thing("filed issue", issue, stays=FILED)
+                objects[issue] = CreatedObject("filed issue", issue, stays=REASON_FILED_ISSUE)
             case _ if done.comment is not None and not isinstance(action, Refresh):
-                self._comments[done.action] = done.comment
+                self._comment_by_action[done.action] = done.comment
                 reply = done.action, done.text or ""
-                things[done.comment] = Thing("comment", action.item, reply=reply)
+                objects[done.comment] = CreatedObject("comment", action.item, reply=reply)
             case _:
                 pass
 
-    def _deleted(self, action: DeleteReplies, done: Done) -> None:
-        kept = done.details.get(RepliesKept)
-        for name, text in action.replies:
-            known = self._things.pop(comment := self._comments.get(name), None)
-            if known is not None and kept is not None and name in kept.replies:
-                closed = known.reply != (name, text)  # ecos itself edited it meanwhile
-                self._things[comment] = known if closed else replace(known, stays=EDITED)
+    def _forget_deleted_replies(self, action: DeleteReplies, done: Done) -> None:
+        """Forget the comments that ``action`` deleted, and keep those that it spared because their text had changed.
+
+        A spared comment is marked as edited by a person, unless ecos itself changed the text.
+        """
+        kept_replies = done.details.get(RepliesKept)
+        for reply_action, text in action.replies:
+            created = self._objects.pop(comment := self._comment_by_action.get(reply_action), None)
+            if (
+                created is not None
+                and kept_replies is not None
+                and reply_action in kept_replies.replies
+            ):
+                edited_by_ecos = created.reply != (
+                    reply_action,
+                    text,
+                )  # ecos itself edited it meanwhile
+                self._objects[comment] = (
+                    created if edited_by_ecos else replace(created, stays=REASON_EDITED)
+                )
 
 
-def _kept(state: State) -> Iterator[Thing]:
+def _list_maintained_objects(state: State) -> Iterator[CreatedObject]:
+    """Yield the objects that ecos keeps up to date and therefore has in ``state``.
+
+    These are roll-ups, run comments, labels, sections, relations, drafts, claims and assignments.
+    """
     for (item, aspect), own in state.own.items():
         if aspect == ROLL_UP_ASPECT:
-            yield Thing("roll-up", item)
+            yield CreatedObject("roll-up", item)
         elif aspect == RUN_COMMENT:
-            yield Thing("run comment", item)
+            yield CreatedObject("run comment", item)
         elif aspect in (BLOCKED_LABEL, CLAIM_LABEL_ASPECT) and own.text is not None:
-            yield Thing("label", item, own.text)
+            yield CreatedObject("label", item, own.text)
     for purpose, aspect in SECTION_ASPECTS.items():
-        written = (item for (item, one), own in state.own.items() if one == aspect and own.text)
+        written = (
+            item
+            for (item, own_aspect), own in state.own.items()
+            if own_aspect == aspect and own.text
+        )
         for item in {*written, *SECTION_TABLES[purpose].of(state)}:
-            theirs = is_section_edited_by_person(item, purpose, state)
-            yield Thing("section", item, purpose, stays=EDITED if theirs else "")
+            edited_by_person = is_section_edited_by_person(item, purpose, state)
+            yield CreatedObject(
+                "section", item, purpose, stays=REASON_EDITED if edited_by_person else ""
+            )
     for link, record in state.links.items():
         if record.native.is_made_by_ecos:
             kind = "sub-issue" if link.relation is Relation.PART_OF else "dependency"
-            yield Thing(kind, link.source, other=link.target)
-    yield from (Thing("draft", draft.item, name) for name, draft in OPEN_DRAFTS.of(state).items())
-    yield from (Thing("claim", item, str(one.holder)) for item, one in CLAIMS.of(state).items())
+            yield CreatedObject(kind, link.source, other=link.target)
+    yield from (
+        CreatedObject("draft", draft.item, name) for name, draft in OPEN_DRAFTS.of(state).items()
+    )
+    yield from (
+        CreatedObject("claim", item, str(claim.holder)) for item, claim in CLAIMS.of(state).items()
+    )
     for item, marked in MARKS.of(state).items():
-        refused = {one.what for one in state.refused.get(item, ())}
+        refused = {refusal.what for refusal in state.refused.get(item, ())}
         for login in {*marked.ours} & {*marked.marks.assignees}:
-            what = Assign(item, login).desired_key
-            if item in CLAIMS.of(state) or what in refused or (item, what) in state.desired:
-                yield Thing("assignment", item, login)
+            assignment_key = Assign(item, login).desired_key
+            if (
+                item in CLAIMS.of(state)
+                or assignment_key in refused
+                or (item, assignment_key) in state.desired
+            ):
+                yield CreatedObject("assignment", item, login)
 
 
-def _placed(thing: Thing, state: State) -> Thing | None:
-    """``thing`` where it is after transfers; ``None`` if its issue was deleted."""
-    item = thing.item
+def _resolve_location(created: CreatedObject, state: State) -> CreatedObject | None:
+    """Return ``created`` at the item where it is now, after transfers of its issue, or None if the issue was deleted.
+
+    If ecos cannot write in a repository that is involved, the result is marked as staying.
+    """
+    item = created.item
     seen = set()
     while item in state.moved and item not in seen:
         seen.add(item)
         item = state.moved[item]
-    homes = [state.repositories.get(one.repo) for one in (item, thing.other or item)]
-    for home in homes:
-        if home is None or home.installation is None:
-            return replace(thing, item=item, stays=thing.stays or UNREACHABLE)
-        if home.snapshot.archived or state.is_inaccessible(home):
-            return replace(thing, item=item, stays=thing.stays or UNREACHABLE)
-    return replace(thing, item=item) if item in state.items else None
+    repositories = [state.repositories.get(end.repo) for end in (item, created.other or item)]
+    for repository in repositories:
+        if repository is None or repository.installation is None:
+            return replace(created, item=item, stays=created.stays or REASON_UNREACHABLE)
+        if repository.snapshot.archived or state.is_inaccessible(repository):
+            return replace(created, item=item, stays=created.stays or REASON_UNREACHABLE)
+    return replace(created, item=item) if item in state.items else None

@@ -1,4 +1,4 @@
-"""``ecos group``: shows and changes a running group, through the member of the data folder."""
+"""The command ``ecos group``, which shows and changes a running group through the member that uses the data folder."""
 
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -7,18 +7,18 @@ from typing import Any
 import click
 
 from bot.cli.admin.group_init import (
-    SEAT,
+    MEMBER_SYNTAX,
+    build_unwritable_folder_error,
+    describe_fault_tolerance,
     folder_option,
-    how_to_start,
     init_command,
-    seat_of,
-    tolerance,
-    unwritable,
+    parse_seat,
+    render_start_instructions,
 )
-from bot.cli.checkup.group import proof
-from bot.cli.client.ledger import pbft_member
-from bot.cli.client.loopback import speak
-from bot.cli.output.formatting import columns, show, show_result
+from bot.cli.checkup.group import render_lie_proof
+from bot.cli.client.ledger import find_pbft_member_name
+from bot.cli.client.loopback import send_operator_request
+from bot.cli.output.formatting import align_columns, print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.status import GroupStatus, summary
@@ -29,7 +29,7 @@ from bot.errors import Misconfigured, UserMistake
 from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
 
-_NO_TRANSFER = "the replicas of a PBFT group choose their primary: restart the current one, and the next takes over"
+_NO_TRANSFER_IN_PBFT = "the replicas of a PBFT group choose their primary: restart the current one, and the next takes over"
 
 
 @click.group("group", commands=[init_command])
@@ -45,26 +45,26 @@ def group_command() -> None:
 @pass_environment
 def status_command(environment: Mapping[str, str]) -> int:
     """Show who leads, who is up, and who has lied. The exit code is 1 unless all is well."""
-    status = ask(environment, "status")
-    lies = ("\n" + "\n  ".join(proof(lie)) for lie in status.lies)
-    lines = (summary(status), "", *table(status), *lies, "", after_lies(status))
+    status = send_group_request(environment, "status")
+    lies = ("\n" + "\n  ".join(render_lie_proof(lie)) for lie in status.lies)
+    lines = (summary(status), "", *render_member_table(status), *lies, "", after_lies(status))
     show_result(status, ["\n".join(lines).rstrip()])
     return 0 if status.healthy else 1
 
 
 @group_command.command("add")
-@click.argument("member", metavar=SEAT)
+@click.argument("member", metavar=MEMBER_SYNTAX)
 @folder_option
 @json_option()
 @pass_environment
 def add_command(environment: Mapping[str, str], member: str, folder: Path) -> None:
     """Make the files for a new member. It votes once it runs and has copied the log."""
-    refuse_pbft(environment)
-    seat = seat_of(member)
+    refuse_if_pbft(environment)
+    seat = parse_seat(member)
     files = GroupFolder(folder)
-    status = add(environment, files, seat)
-    show_result(status, [f"{seat.name} is added. {_tolerance(status)}"])
-    show(how_to_start(files, seat))
+    status = add_member(environment, files, seat)
+    show_result(status, [f"{seat.name} is added. {_describe_group_tolerance(status)}"])
+    print_safe_text(render_start_instructions(files, seat))
 
 
 @group_command.command("remove")
@@ -73,10 +73,12 @@ def add_command(environment: Mapping[str, str], member: str, folder: Path) -> No
 @pass_environment
 def remove_command(environment: Mapping[str, str], name: str) -> None:
     """Remove a member and revoke its certificate. If it runs, it stops."""
-    refuse_pbft(environment)
-    status = ask(environment, "remove", name=name)
-    show_result(status, [f"{name} is removed. {_tolerance(status)}"])
-    show("Its machine still has the ledger and the App's key: delete them if it leaves for good.")
+    refuse_if_pbft(environment)
+    status = send_group_request(environment, "remove", name=name)
+    show_result(status, [f"{name} is removed. {_describe_group_tolerance(status)}"])
+    print_safe_text(
+        "Its machine still has the ledger and the App's key: delete them if it leaves for good."
+    )
 
 
 @group_command.command("transfer")
@@ -85,50 +87,62 @@ def remove_command(environment: Mapping[str, str], name: str) -> None:
 @pass_environment
 def transfer_command(environment: Mapping[str, str], name: str) -> None:
     """Make this member the leader."""
-    refuse_pbft(environment, _NO_TRANSFER)
-    status = ask(environment, "transfer", name=name)
+    refuse_if_pbft(environment, _NO_TRANSFER_IN_PBFT)
+    status = send_group_request(environment, "transfer", name=name)
     show_result(status, [f"{status.leader} leads."])
 
 
-def refuse_pbft(environment: Mapping[str, str], why: str = FIXED_MEMBERS_MESSAGE) -> None:
-    if pbft_member(environment):
-        raise UserMistake(why)
+def refuse_if_pbft(environment: Mapping[str, str], message: str = FIXED_MEMBERS_MESSAGE) -> None:
+    """Raise UserMistake with ``message`` if the data folder belongs to a member of a PBFT group."""
+    if find_pbft_member_name(environment):
+        raise UserMistake(message)
 
 
-def ask(environment: Mapping[str, str], what: str, **more: Any) -> GroupStatus:
-    """Returns the status afterwards."""
-    return from_plain(GroupStatus, speak(environment, {"group": what, **more}))
+def send_group_request(
+    environment: Mapping[str, str], request_name: str, **fields: Any
+) -> GroupStatus:
+    """Send a request about the group to the running member, and return the group's status afterwards."""
+    return from_plain(
+        GroupStatus, send_operator_request(environment, {"group": request_name, **fields})
+    )
 
 
-def add(environment: Mapping[str, str], files: GroupFolder, seat: Seat) -> GroupStatus:
-    """After an outage the files stay: the member may have been added."""
-    status = ask(environment, "current")
+def add_member(environment: Mapping[str, str], files: GroupFolder, seat: Seat) -> GroupStatus:
+    """Write the files for a new member, add it to the running group, and return the group's status.
+
+    If the request is refused, the files are deleted again. After an outage they stay, since the member may
+    have been added.
+    """
+    status = send_group_request(environment, "current")
     if any(row.name == seat.name for row in status.members):
         raise UserMistake(f"{seat.name} is a member: choose another name, or remove it first")
     try:
-        shared = files.file(AUTHORITY_NAME)
-        if not shared.exists() or status.group.encode() not in shared.read_bytes():
+        authority_file = files.file(AUTHORITY_NAME)
+        if not authority_file.exists() or status.group.encode() not in authority_file.read_bytes():
             raise Misconfigured(
                 f"{files.path} is not the folder that `ecos group init` made for {status.group}: name it with --folder"
             )
         seat = files.issue(seat)
     except OSError as error:
-        raise unwritable(files, error) from None
+        raise build_unwritable_folder_error(files, error) from None
     try:
         read_group_file(files.file(seat.name))
-        return ask(environment, "add", seat=to_plain(seat))
+        return send_group_request(environment, "add", seat=to_plain(seat))
     except (UserMistake, Misconfigured):
         files.discard(seat.name)
         raise
 
 
-def table(status: GroupStatus) -> Iterator[str]:
+def render_member_table(status: GroupStatus) -> Iterator[str]:
     rows = [("member", "address", "role", "entry", "version", "")] if status.members else []
-    for one in status.members:
-        entry = "" if one.entry is None else str(one.entry)
-        rows.append((one.name, one.address, one.role, entry, one.version or "", one.note))
-    return columns(rows)
+    for member in status.members:
+        entry = "" if member.entry is None else str(member.entry)
+        rows.append(
+            (member.name, member.address, member.role, entry, member.version or "", member.note)
+        )
+    return align_columns(rows)
 
 
-def _tolerance(status: GroupStatus) -> str:
-    return tolerance(len(status.members), etcd=status.engine == "etcd")
+def _describe_group_tolerance(status: GroupStatus) -> str:
+    """Return a sentence that says how many members of this group may fail."""
+    return describe_fault_tolerance(len(status.members), etcd=status.engine == "etcd")

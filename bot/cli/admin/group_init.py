@@ -1,4 +1,6 @@
-"""``ecos group init``: makes a group from the ledger of this machine, from a backup, or from nothing."""
+"""The command ``ecos group init``, which creates a group from this machine's ledger, from a backup, or with
+an empty log.
+"""
 
 import asyncio
 import re
@@ -14,7 +16,7 @@ import click
 
 from bot.app import open_ledger
 from bot.cli.admin.backup_files import copy_ledger, list_databases
-from bot.cli.output.formatting import show, show_result
+from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.etcd.founding import check
 from bot.cluster.group.changes import check_seats
@@ -40,9 +42,11 @@ from bot.orchestrator.runtime.recovery import refuse_newer_ledger
 from bot.record.group import Seat
 from bot.system.private_files import make_private_folder
 
-SEAT = "NAME=HOST:PORT"
-NO_ETCD = "the replicas of a PBFT group keep the log themselves: leave out the options for etcd"
-_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+MEMBER_SYNTAX = "NAME=HOST:PORT"
+NO_ETCD_WITH_PBFT = (
+    "the replicas of a PBFT group keep the log themselves: leave out the options for etcd"
+)
+_EXISTING_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 folder_option = click.option(
     "--folder",
     type=click.Path(file_okay=False, path_type=Path),
@@ -57,15 +61,19 @@ algorithm_option = click.option(
 )
 
 
-def etcd_options(command: Callable[..., None]) -> Callable[..., None]:
-    """What :func:`etcd_of` reads."""
+def add_etcd_options(command: Callable[..., None]) -> Callable[..., None]:
+    """Add to a click command the options for etcd, which :func:`parse_etcd_options` reads."""
     options = (
         click.option(
             "--etcd", metavar="URL,...", help="Keep the log in etcd instead of running Raft."
         ),
-        click.option("--etcd-ca", type=_FILE, help="The authority of etcd's certificates."),
-        click.option("--etcd-certificate", type=_FILE, help="The client certificate for etcd."),
-        click.option("--etcd-key", type=_FILE, help="Its key."),
+        click.option(
+            "--etcd-ca", type=_EXISTING_FILE, help="The authority of etcd's certificates."
+        ),
+        click.option(
+            "--etcd-certificate", type=_EXISTING_FILE, help="The client certificate for etcd."
+        ),
+        click.option("--etcd-key", type=_EXISTING_FILE, help="Its key."),
     )
     for option in reversed(options):
         command = option(command)
@@ -73,12 +81,14 @@ def etcd_options(command: Callable[..., None]) -> Callable[..., None]:
 
 
 @click.command("init")
-@click.argument("members", nargs=-1, required=True, metavar=f"{SEAT}...")
+@click.argument("members", nargs=-1, required=True, metavar=f"{MEMBER_SYNTAX}...")
 @folder_option
-@click.option("--from", "backup", type=_FILE, help="Begin with this file from `ecos backup`.")
+@click.option(
+    "--from", "backup", type=_EXISTING_FILE, help="Begin with this file from `ecos backup`."
+)
 @algorithm_option
 @click.option("--executor", metavar="HOST:PORT", help="With pbft: where the replicas reach it.")
-@etcd_options
+@add_etcd_options
 @json_option()
 @pass_environment
 def init_command(
@@ -92,128 +102,156 @@ def init_command(
     With pbft, name 4 to 7 replicas, and run it on the machine of the executor, which gets the ledger. See
     docs/machines.md#pbft.
     """
-    seats = [*map(seat_of, members)]
-    etcd = etcd_of(options)
+    seats = [*map(parse_seat, members)]
+    etcd = parse_etcd_options(options)
     files = GroupFolder(folder)
-    data = get_data_dir(environment)
-    pbft = algorithm_of(options) == "pbft"
-    if pbft != (options["executor"] is not None):
+    data_folder = get_data_dir(environment)
+    is_pbft = parse_algorithm_option(options) == "pbft"
+    if is_pbft != (options["executor"] is not None):
         raise click.UsageError("--consensus-algorithm pbft and --executor HOST:PORT go together.")
-    if pbft:
-        executor = seat_of(f"{EXECUTOR_NAME}={options['executor']}")
-        entries = init_pbft(data, files, [executor, *seats], options["backup"])
+    if is_pbft:
+        executor = parse_seat(f"{EXECUTOR_NAME}={options['executor']}")
+        entries = init_pbft_group(data_folder, files, [executor, *seats], options["backup"])
     else:
-        entries = init(data, files, seats, etcd, options["backup"])
-    names = [EXECUTOR_NAME] * pbft + [seat.name for seat in seats]
+        entries = init_group(data_folder, files, seats, etcd, options["backup"])
+    names = [EXECUTOR_NAME] * is_pbft + [seat.name for seat in seats]
     show_result({"entries": entries, "files": {name: files.file(name) for name in names}})
     if entries:
-        show(
-            f"The group begins with the {entries} entries of {options['backup'] or get_ledger_path(data)}."
+        print_safe_text(
+            f"The group begins with the {entries} entries of {options['backup'] or get_ledger_path(data_folder)}."
         )
     else:
-        show(f"The group begins empty: {data} (ECOS_DATA_DIR) had no ledger.")
-    if pbft:
-        show("\n".join(_pbft_steps(data, files, seats, copied=entries > 0)))
+        print_safe_text(f"The group begins empty: {data_folder} (ECOS_DATA_DIR) had no ledger.")
+    if is_pbft:
+        print_safe_text(
+            "\n".join(_render_pbft_instructions(data_folder, files, seats, copied=entries > 0))
+        )
         return
-    show(f"The files of the group are in {folder}. {tolerance(len(seats), etcd=bool(etcd))}\n")
+    print_safe_text(
+        f"The files of the group are in {folder}. {describe_fault_tolerance(len(seats), etcd=bool(etcd))}\n"
+    )
     file = shlex.quote(str(files.file(seats[0].name)))
-    show(f"Start {seats[0].name} here, with the ledger in {data}:\n  ecos serve --group {file}")
+    print_safe_text(
+        f"Start {seats[0].name} here, with the ledger in {data_folder}:\n  ecos serve --group {file}"
+    )
     for seat in seats[1:]:
-        show(how_to_start(files, seat))
-    show(f"\nKeep a copy of {folder} where you keep passwords: `ecos group add` needs it.")
+        print_safe_text(render_start_instructions(files, seat))
+    print_safe_text(
+        f"\nKeep a copy of {folder} where you keep passwords: `ecos group add` needs it."
+    )
 
 
-def init(
-    data: Path,
+def init_group(
+    data_folder: Path,
     files: GroupFolder,
     seats: Sequence[Seat],
     etcd: EtcdAddress | None = None,
     backup: Path | None = None,
 ) -> int:
-    """``data``: the data folder of the first of ``seats``. Returns how many entries its ledger had."""
+    """Create a Raft or etcd group of ``seats``, and return the number of log entries that it begins with.
+
+    ``data_folder`` is the data folder of the first of ``seats``, whose ledger becomes the group's log.
+    """
     check_seats(seats, etcd=etcd is not None)
     if etcd is not None:
         asyncio.run(check(etcd))
-    with _founding(data, files, backup) as ledger:
+    with _open_ledger_for_new_group(data_folder, files, backup) as ledger:
         entries = ledger.tip().index
-        asyncio.run(found(ledger, files, seats, etcd, tokens_to_import(data, ledger)))
+        asyncio.run(found(ledger, files, seats, etcd, tokens_to_import(data_folder, ledger)))
     return entries
 
 
-def init_pbft(
-    data: Path, files: GroupFolder, seats: Sequence[Seat], backup: Path | None = None
+def init_pbft_group(
+    data_folder: Path, files: GroupFolder, seats: Sequence[Seat], backup: Path | None = None
 ) -> int:
-    """As :func:`init`. The first of ``seats`` is the executor."""
+    """Create a PBFT group of ``seats``, and return the number of log entries that it begins with.
+
+    The first of ``seats`` is the executor, and ``data_folder`` is its data folder.
+    """
     untrusted.check_replicas([seat.name for seat in seats[1:]])
     check_seats(seats, etcd=True)  # for names and addresses; seven replicas make eight members
-    with _founding(data, files, backup) as ledger:
+    with _open_ledger_for_new_group(data_folder, files, backup) as ledger:
         untrusted.found(ledger, files, seats, partial(copy_ledger, ledger))
         return ledger.tip().index
 
 
 @contextmanager
-def _founding(data: Path, files: GroupFolder, backup: Path | None) -> Iterator[Ledger]:
-    """A ledger that belongs to no group. After an error, a restored one is deleted again."""
-    make_data_folder(data)
-    refuse_moved_or_emptied_ledger(data)
-    path = get_ledger_path(data)
+def _open_ledger_for_new_group(
+    data_folder: Path, files: GroupFolder, backup: Path | None
+) -> Iterator[Ledger]:
+    """Open the ledger that a new group begins with, after restoring it from ``backup`` if one is given.
+
+    The ledger must not belong to a group yet. After an error, a restored ledger is deleted again.
+    """
+    make_data_folder(data_folder)
+    refuse_moved_or_emptied_ledger(data_folder)
+    path = get_ledger_path(data_folder)
     undo = ExitStack()
     try:
         make_private_folder(files.path)
         if any(files.path.iterdir()):
             raise Misconfigured(f"{files.path} is not empty: name a new --folder")
         if backup is not None:
-            _restore(backup, path, undo)
+            _restore_backup(backup, path, undo)
         with closing(open_ledger(path)) as ledger:
             refuse_newer_ledger(ledger.newest_fold(), ledger.newest("decided"))
             if (owner := ledger.vote().group) is not None:
-                add = "" if extract_pbft_member_name(owner) else "use `ecos group add`; or, "
+                add_advice = "" if extract_pbft_member_name(owner) else "use `ecos group add`; or, "
                 raise Misconfigured(
-                    f"{path} belongs to {owner}: {add}for a new group, "
+                    f"{path} belongs to {owner}: {add_advice}for a new group, "
                     "`ecos backup FILE` and `--from FILE` with another ECOS_DATA_DIR"
                 )
             yield ledger
         undo.pop_all()
     except OSError as error:
-        raise unwritable(files, error) from None
+        raise build_unwritable_folder_error(files, error) from None
     except apsw.Error as error:
         raise Misconfigured(f"{backup or path}: {damage(error)}") from None
     finally:
         undo.close()
 
 
-def seat_of(text: str) -> Seat:
-    """A member takes first the jobs of the repositories behind its address, or else of the one with its name."""
-    given, sign, rest = text.partition("=")
-    if not sign:
+def parse_seat(text: str) -> Seat:
+    """Parse a member that is written as ``NAME=HOST:PORT``, optionally followed by repositories after commas.
+
+    The member prefers the jobs of these repositories. If none is listed, it prefers those of the repository
+    that has its name.
+    """
+    typed_name, equals_sign, rest = text.partition("=")
+    if not equals_sign:
         raise Misconfigured(
-            f"{quote_for_error(text)} is no member: write {SEAT}, such as a=10.0.0.1:7000"
+            f"{quote_for_error(text)} is no member: write {MEMBER_SYNTAX}, such as a=10.0.0.1:7000"
         )
-    name = parse_member_name(given)
+    name = parse_member_name(typed_name)
     (address, *repositories) = rest.lower().split(",")
     if parse_host_and_port(address)[0] in ("0.0.0.0", "::"):  # noqa: S104 it is refused
         raise Misconfigured(f"others cannot connect to {address}: name the machine of {name}")
-    for one in repositories:
-        if not re.fullmatch(r"([\w-]+/)?[\w.-]+", one, re.ASCII):
+    for repository in repositories:
+        if not re.fullmatch(r"([\w-]+/)?[\w.-]+", repository, re.ASCII):
             raise Misconfigured(
-                f"{quote_for_error(one)} is no repository: put spaces between members"
+                f"{quote_for_error(repository)} is no repository: put spaces between members"
             )
     return Seat(name, address, "", tuple(repositories) or (name,))
 
 
-def tolerance(members: int, *, etcd: bool) -> str:
-    """One sentence on how many may fail."""
-    spare = members - 1 if etcd else (members - 1) // 2
-    if members == 1:
+def describe_fault_tolerance(member_count: int, *, etcd: bool) -> str:
+    """Return one sentence that says how many members may fail in a group of this size."""
+    spare = member_count - 1 if etcd else (member_count - 1) // 2
+    if member_count == 1:
         return "A single member tolerates no failure."
     failures = {0: "no failure", 1: "1 failure"}.get(spare, f"{spare} failures")
     if etcd:
-        return f"{members} members tolerate {failures}, as long as etcd works."
-    even = "" if members % 2 else f", the same as {members - 1}: a majority is {members // 2 + 1}"
-    return f"{members} members tolerate {failures}{even}."
+        return f"{member_count} members tolerate {failures}, as long as etcd works."
+    even_size_note = (
+        ""
+        if member_count % 2
+        else f", the same as {member_count - 1}: a majority is {member_count // 2 + 1}"
+    )
+    return f"{member_count} members tolerate {failures}{even_size_note}."
 
 
-def how_to_start(files: GroupFolder, seat: Seat) -> str:
+def render_start_instructions(files: GroupFolder, seat: Seat) -> str:
+    """Return the instructions for copying a member's files to its machine and starting it there."""
     file = files.file(seat.name)
     host = parse_host_and_port(seat.address)[0]
     return (
@@ -222,67 +260,82 @@ def how_to_start(files: GroupFolder, seat: Seat) -> str:
     )
 
 
-def _pbft_steps(
-    data: Path, files: GroupFolder, replicas: Sequence[Seat], *, copied: bool
+def _render_pbft_instructions(
+    data_folder: Path, files: GroupFolder, replicas: Sequence[Seat], *, copied: bool
 ) -> Iterator[str]:
+    """Yield the instructions for starting the executor and the replicas of a new PBFT group.
+
+    ``copied`` says that the group begins with existing log entries, so that each replica needs a copy of the
+    ledger.
+    """
     file = shlex.quote(str(files.file(EXECUTOR_NAME)))
-    copy = get_ledger_path(files.path)
+    ledger_copy = get_ledger_path(files.path)
     yield f"The files of the group are in {files.path}. {advice.tolerance(len(replicas))}\n"
-    yield f"Start the executor here, with the ledger in {data}:\n  ecos executor --group {file}"
-    yield from (how_to_start(files, seat) for seat in replicas)
+    yield f"Start the executor here, with the ledger in {data_folder}:\n  ecos executor --group {file}"
+    yield from (render_start_instructions(files, seat) for seat in replicas)
     yield "\nEach replica needs ECOS_APP_ID, ECOS_WEBHOOK_SECRET and, if you set it, ECOS_GITHUB_API_URL."
     if copied:
-        yield f"Before its first start, it also needs a copy of {copy} in its ECOS_DATA_DIR."
+        yield f"Before its first start, it also needs a copy of {ledger_copy} in its ECOS_DATA_DIR."
     yield "Only the executor gets the App's key. Whoever runs it is trusted."
     yield f"After handing out the replicas' .yml and .pem files, delete them from {files.path}:"
     yield "whoever has them can vote in that replica's name."
     if copied:
-        yield f"Keep {copy}, also elsewhere: a member that loses its disk needs it again."
+        yield f"Keep {ledger_copy}, also elsewhere: a member that loses its disk needs it again."
 
 
-def unwritable(files: GroupFolder, error: OSError) -> Misconfigured:
+def build_unwritable_folder_error(files: GroupFolder, error: OSError) -> Misconfigured:
     return Misconfigured(f"{files.path} cannot be used ({error.strerror}): name another --folder")
 
 
-def _restore(backup: Path, path: Path, undo: ExitStack) -> None:
-    if _is_there(path):
+def _restore_backup(backup: Path, path: Path, undo: ExitStack) -> None:
+    """Verify ``backup``, copy it to the ledger ``path``, and restore the databases that were saved beside it.
+
+    The deletion of each restored file is registered in ``undo``.
+    """
+    if _has_database_files(path):
         raise Misconfigured(f"{path.parent} has a ledger: move it away, or change ECOS_DATA_DIR")
     with LedgerReader(backup) as source:
         refuse_newer_ledger(source.newest_fold(), source.newest("decided"))
-        if not (found := source.verify()).holds:
-            raise Misconfigured(f"{backup}: entry {found.bad} is damaged: use another backup")
+        if not (log_check := source.verify()).holds:
+            raise Misconfigured(f"{backup}: entry {log_check.bad} is damaged: use another backup")
         copy_ledger(source, path)
     undo.callback(path.unlink)
     for database in list_databases(path.parent):
-        if database.beside(backup).exists():
-            if _is_there(database.source):
+        if database.get_backup_path(backup).exists():
+            if _has_database_files(database.source):
                 raise Misconfigured(f"move {database.source}* away, or change ECOS_DATA_DIR")
-            database.copy(database.beside(backup), database.source)
+            database.copy(database.get_backup_path(backup), database.source)
             undo.callback(database.source.unlink)
 
 
-def _is_there(database: Path) -> bool:
-    return any(Path(f"{database}{end}").exists() for end in ("", "-wal"))
+def _has_database_files(database: Path) -> bool:
+    """Return whether the SQLite database or its write-ahead log exists."""
+    return any(Path(f"{database}{suffix}").exists() for suffix in ("", "-wal"))
 
 
-def algorithm_of(options: Mapping[str, Any]) -> str | None:
-    given: str | None = options["consensus_algorithm"]
-    if given is None:
+def parse_algorithm_option(options: Mapping[str, Any]) -> str | None:
+    """Return the consensus algorithm that the options name, in lower case, or None if they name none.
+
+    Raises Misconfigured for an unknown algorithm, and for PBFT together with etcd.
+    """
+    typed_name: str | None = options["consensus_algorithm"]
+    if typed_name is None:
         return None
-    if (name := given.lower()) not in ("raft", "pbft"):
+    if (name := typed_name.lower()) not in ("raft", "pbft"):
         raise Misconfigured(
-            f"ecos has no algorithm {quote_for_error(given)}: use --consensus-algorithm raft or pbft"
+            f"ecos has no algorithm {quote_for_error(typed_name)}: use --consensus-algorithm raft or pbft"
         )
     if name == "pbft" and (options["etcd"] is not None or options.get("state_sync") == "etcd"):
-        raise Misconfigured(NO_ETCD)
+        raise Misconfigured(NO_ETCD_WITH_PBFT)
     return name
 
 
-def etcd_of(options: Mapping[str, Any]) -> EtcdAddress | None:
+def parse_etcd_options(options: Mapping[str, Any]) -> EtcdAddress | None:
+    """Return the etcd endpoints and TLS files that the options name, or None without ``--etcd``."""
     files = [options[f"etcd_{name}"] for name in ("ca", "certificate", "key")]
     if options["etcd"] is None:
         if any(files):
             raise click.UsageError("The files for etcd need --etcd.")
         return None
-    endpoints = tuple(parse_etcd_endpoint("--etcd", one) for one in options["etcd"].split(","))
+    endpoints = tuple(parse_etcd_endpoint("--etcd", url) for url in options["etcd"].split(","))
     return EtcdAddress(endpoints, "", *files)

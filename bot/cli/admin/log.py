@@ -1,4 +1,7 @@
-"""``ecos log`` and ``ecos rebuild``: is the log intact, and does it still give the same state? They only read."""
+"""The commands ``ecos log`` and ``ecos rebuild``, which only read the ledger.
+
+They check that the log is intact, export it, back it up, and check that it still gives the same state.
+"""
 
 import os
 import sys
@@ -10,9 +13,9 @@ from typing import Any, BinaryIO
 
 import click
 
-from bot.cli.admin.backup_files import Companion, copy_ledger, list_companions
-from bot.cli.client.ledger import opened_ledger
-from bot.cli.output.formatting import counted, show, show_result
+from bot.cli.admin.backup_files import CompanionFile, copy_ledger, list_companion_files
+from bot.cli.client.ledger import open_ledger_reader
+from bot.cli.output.formatting import format_count, print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.roster import has_joined
 from bot.config.pbft import EXECUTOR_NAME, extract_pbft_member_name
@@ -28,9 +31,11 @@ from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
 from bot.system.private_files import ensure_private_file, make_private_folder
 
-_SAVE_ONE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
-NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_ONE}"
-KEEP_PRIVATE = (
+_SAVE_SNAPSHOT_ADVICE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
+NOTHING_COMPARED = (
+    f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_SNAPSHOT_ADVICE}"
+)
+KEEP_PRIVATE_WARNING = (
     "Keep the backup private: it has the texts of your repositories, and the keys of ecos."
 )
 
@@ -47,12 +52,12 @@ def log_command() -> None:
 def verify_command(environment: Mapping[str, str], export: str | None) -> int:
     """Check order, gaps, times and hashes; in a ledger also every text."""
     if export is not None:
-        with _opened(export, "rb") as lines:
+        with _open_export_file(export, "rb") as lines:
             check = verify_export(lines)
     else:
-        with opened_ledger(environment) as history:
+        with open_ledger_reader(environment) as history:
             check = history.verify()
-    show_result(_integrity(check), [_sentence(check)])
+    show_result(_describe_check_as_json(check), [_format_log_check(check)])
     return 0 if check.holds else 1
 
 
@@ -62,12 +67,12 @@ def verify_command(environment: Mapping[str, str], export: str | None) -> int:
 @pass_environment
 def export_command(environment: Mapping[str, str], to: str | None) -> None:
     """Write the log as JSON lines: without texts, and the same bytes each time."""
-    with opened_ledger(environment) as history:
+    with open_ledger_reader(environment) as history:
         if to is None:
             history.export(sys.stdout.buffer.write)
             sys.stdout.buffer.flush()
             return
-        with _opened(to, "wb") as file:
+        with _open_export_file(to, "wb") as file:
             lines = history.export(file.write)
     show_result({"file": to, "entries": lines}, [f"{lines} entries written to {to}"])
 
@@ -82,63 +87,70 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
     All else that a restore needs goes beside it, such as FILE.own-writes and FILE.ecos.env. Keep these files private.
     """
     target = Path(file)
-    companions = list_companions(_read_settings(environment))
-    with opened_ledger(environment) as history:
-        for path in filter(os.path.lexists, _list_irreplaceable(companions, target)):
+    companions = list_companion_files(_read_settings(environment))
+    with open_ledger_reader(environment) as history:
+        for path in filter(os.path.lexists, _list_protected_paths(companions, target)):
             raise Misconfigured(f"{path} exists already: name a new file")
         owner = history.meta("group")
         member = extract_pbft_member_name(owner)
         if owner is not None and not member and not has_joined(history.meta("member"), history):
             raise Outage(f"{owner} has not copied the log yet: back up another member")
-        _make_folder_of(target)
-        saved, lost = _copy_all(history, companions, target)
+        _make_parent_folder(target)
+        saved, failures = _copy_ledger_and_companions(history, companions, target)
     with LedgerReader(target) as copy:
         tip = copy.tip()
         check = copy.verify()
     if owner is not None:
-        show(f"The log of {owner} ends in term {tip.term} with entry {tip.index}.")
-    show(_sentence(check))
+        print_safe_text(f"The log of {owner} ends in term {tip.term} with entry {tip.index}.")
+    print_safe_text(_format_log_check(check))
     if member not in (None, EXECUTOR_NAME):
-        show("A replica has no documents of eventual sessions: back up the executor for those.")
+        print_safe_text(
+            "A replica has no documents of eventual sessions: back up the executor for those."
+        )
     for companion in saved:
-        show(f"{companion.beside(target)} has {companion.what}.")
-    show(KEEP_PRIVATE)
-    if lost:
-        raise Outage(f"the ledger is saved, but not {', nor '.join(lost)}")
-    beside = {companion.ending: companion.beside(target) for companion in saved}
+        print_safe_text(f"{companion.get_backup_path(target)} has {companion.what}.")
+    print_safe_text(KEEP_PRIVATE_WARNING)
+    if failures:
+        raise Outage(f"the ledger is saved, but not {', nor '.join(failures)}")
+    companion_paths = {companion.ending: companion.get_backup_path(target) for companion in saved}
     files = {
         "file": target,
-        "sessions": beside.get("sessions"),
-        "beside": [str(path) for path in beside.values()],
+        "sessions": companion_paths.get("sessions"),
+        "beside": [str(path) for path in companion_paths.values()],
     }
-    show_result(files | {"term": tip.term, "index": tip.index} | _integrity(check))
+    show_result(files | {"term": tip.term, "index": tip.index} | _describe_check_as_json(check))
     return 0 if check.holds else 1
 
 
 def _read_settings(environment: Mapping[str, str]) -> Mapping[str, str]:
-    """Add the settings file, which may name the policy. A mistake in it must not cost the ledger, so it only warns."""
+    """Return ``environment`` together with the saved settings file, which may name the policy.
+
+    A mistake in that file only gives a warning, since it must not prevent the backup of the ledger.
+    """
     try:
         return merge_settings_file(environment)
     except Misconfigured as mistake:
         warning = "Warning: the backup may lack the policy, since the settings cannot be used"
-        show(f"{warning}: {mistake}", err=True)
+        print_safe_text(f"{warning}: {mistake}", err=True)
         return environment
 
 
-def _list_irreplaceable(companions: Sequence[Companion], target: Path) -> Iterator[Path]:
-    """List the files that a backup must not replace.
+def _list_protected_paths(companions: Sequence[CompanionFile], target: Path) -> Iterator[Path]:
+    """Yield the files that a backup must not overwrite.
 
-    Other companions are replaced: a script that moves ``target`` and its sessions away may not know of them.
+    These are ``target``, the sessions file beside it, and any companion whose copy would be the original
+    itself. Other companion files are overwritten, since a script that moves ``target`` and its sessions away
+    may not know of them.
     """
     yield target
     for companion in companions:
-        beside = companion.beside(target)
-        is_original = os.path.realpath(beside) == os.path.realpath(companion.source)
+        backup_path = companion.get_backup_path(target)
+        is_original = os.path.realpath(backup_path) == os.path.realpath(companion.source)
         if companion.ending == "sessions" or is_original:
-            yield beside
+            yield backup_path
 
 
-def _make_folder_of(target: Path) -> None:
+def _make_parent_folder(target: Path) -> None:
     try:
         make_private_folder(target.parent)
     except OSError as error:
@@ -147,30 +159,31 @@ def _make_folder_of(target: Path) -> None:
         ) from None
 
 
-def _copy_all(
-    history: LedgerReader, companions: Sequence[Companion], target: Path
-) -> tuple[list[Companion], list[str]]:
-    """Return the companions that were saved, and why the others were not. Raises Outage if the ledger is not saved.
+def _copy_ledger_and_companions(
+    history: LedgerReader, companions: Sequence[CompanionFile], target: Path
+) -> tuple[list[CompanionFile], list[str]]:
+    """Copy the ledger and its companion files, and return the saved companions and a message for each failed one.
 
-    The ledger comes last, so that it knows every session and writer in the others.
+    Raises Outage if the ledger is not saved. The ledger is copied last, so that it knows every session and
+    writer in the other files.
     """
-    saved = list[Companion]()
-    lost = list[str]()
+    saved = list[CompanionFile]()
+    failures = list[str]()
     for companion in companions:
         if os.path.lexists(companion.source):
             try:
-                companion.copy(companion.source, companion.beside(target))
+                companion.copy(companion.source, companion.get_backup_path(target))
                 saved.append(companion)
             except Outage as error:
-                lost.append(f"{companion.what}: {error}")
+                failures.append(f"{companion.what}: {error}")
     try:
         copy_ledger(history, target)
     except Outage:
         for companion in saved:
             with suppress(OSError):
-                companion.beside(target).unlink()
+                companion.get_backup_path(target).unlink()
         raise
-    return saved, lost
+    return saved, failures
 
 
 @click.command("rebuild")
@@ -184,69 +197,81 @@ def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
     or decision fails.
     """
     assert check
-    with opened_ledger(environment) as history:
+    with open_ledger_reader(environment) as history:
         integrity = history.verify()
-        show(_sentence(integrity))
-        same_state = _compare_states(history)
-        counts = Counter(one.outcome for one in _replayed(history))
+        print_safe_text(_format_log_check(integrity))
+        same_state = _matches_latest_snapshot(history)
+        counts = Counter(replayed.outcome for replayed in _replay_decisions(history))
         stored = history.newest_fold() or counts.total()
-    show(", ".join(f"{outcome.value} {counts[outcome]}" for outcome in ReplayOutcome))
+    print_safe_text(", ".join(f"{outcome.value} {counts[outcome]}" for outcome in ReplayOutcome))
     if not stored:
         raise UserMistake(NOTHING_COMPARED)
     if same_state is None:
-        show(f"not compared: the state, which has no snapshot of this version; {_SAVE_ONE}")
+        print_safe_text(
+            f"not compared: the state, which has no snapshot of this version; {_SAVE_SNAPSHOT_ADVICE}"
+        )
     if earlier := counts[ReplayOutcome.OTHER_RULES]:
-        show(f"not compared: {counted(earlier, 'decision')} by the rules of an earlier version")
+        print_safe_text(
+            f"not compared: {format_count(earlier, 'decision')} by the rules of an earlier version"
+        )
     passed = integrity.holds and same_state is not False and not counts[ReplayOutcome.DIFFERS]
     decisions = {outcome.name.lower(): counts[outcome] for outcome in ReplayOutcome}
     compared = {"passed": passed, "same_state": same_state, "decisions": decisions}
-    show_result(compared | _integrity(integrity))
+    show_result(compared | _describe_check_as_json(integrity))
     return 0 if passed else 1
 
 
-def _compare_states(history: LedgerReader) -> bool | None:
-    """Whether the log gives the same state as the newest snapshot, both at the snapshot's entry and at the end.
+def _matches_latest_snapshot(history: LedgerReader) -> bool | None:
+    """Rebuild the state from the log, print how it compares with the newest snapshot, and return whether they agree.
 
-    ``None``: there is no snapshot of this version.
+    The states are compared both at the snapshot's entry and at the end of the log. The result is None if
+    there is no snapshot of this version.
     """
-    kept = history.latest_snapshot(FOLD_VERSION)
+    snapshot = history.latest_snapshot(FOLD_VERSION)
     state = State()
     end = history.head().index
-    there = None
+    hash_at_snapshot = None
     for committed in history.read(limit=end):
         state = fold_entry(state, committed)
-        if kept is not None and state.applied == kept.index:
-            there = compute_state_hash(state)
-    rebuilt = compute_state_hash(state)
-    show(f"entry {end}: state {rebuilt}")
-    if kept is None:
-        show("no snapshot to compare with")
+        if snapshot is not None and state.applied == snapshot.index:
+            hash_at_snapshot = compute_state_hash(state)
+    rebuilt_hash = compute_state_hash(state)
+    print_safe_text(f"entry {end}: state {rebuilt_hash}")
+    if snapshot is None:
+        print_safe_text("no snapshot to compare with")
         return None
-    live = compute_state_hash(recover_state(history, end))
-    same = there == kept.state_hash and live == rebuilt
-    show(f"snapshot at entry {kept.index}: {'same' if same else f'DIFFERS ({live} at the end)'}")
+    recovered_hash = compute_state_hash(recover_state(history, end))
+    same = hash_at_snapshot == snapshot.state_hash and recovered_hash == rebuilt_hash
+    print_safe_text(
+        f"snapshot at entry {snapshot.index}: {'same' if same else f'DIFFERS ({recovered_hash} at the end)'}"
+    )
     return same
 
 
-def _replayed(history: LedgerReader) -> Iterator[ReplayResult]:
-    for one in replay_decisions(history.read(), history.text):
-        if one.outcome is ReplayOutcome.DIFFERS:
-            show(f"entry {one.index}: {one.cause} would be decided differently today")
-        yield one
+def _replay_decisions(history: LedgerReader) -> Iterator[ReplayResult]:
+    """Replay each decision in the log and yield the result. Print a line for each one that would differ today."""
+    for replayed in replay_decisions(history.read(), history.text):
+        if replayed.outcome is ReplayOutcome.DIFFERS:
+            print_safe_text(
+                f"entry {replayed.index}: {replayed.cause} would be decided differently today"
+            )
+        yield replayed
 
 
-def _integrity(check: LogCheck) -> dict[str, Any]:
+def _describe_check_as_json(check: LogCheck) -> dict[str, Any]:
     damage = None if check.holds else {"entry": check.bad, "reason": check.reason}
     return {"intact": check.checked, "damage": damage}
 
 
-def _sentence(check: LogCheck) -> str:
+def _format_log_check(check: LogCheck) -> str:
+    """Return one sentence that says whether the log is intact, or which entry is damaged."""
     if check.holds:
         return f"{check.checked} entries, all intact"
     return f"entry {check.bad} is damaged: {check.reason} ({check.checked} before it are intact)"
 
 
-def _opened(path: str, mode: str) -> BinaryIO:
+def _open_export_file(path: str, mode: str) -> BinaryIO:
+    """Open an exported log in a binary ``mode``. A new file is made private to the user. Raises Misconfigured."""
     try:
         if mode == "wb" and not Path(path).exists():
             ensure_private_file(Path(path))

@@ -1,12 +1,20 @@
-"""``ecos parked``: lists the causes that wait for a person, and has the running bot retry or drop them."""
+"""The command ``ecos parked``, which lists the causes that wait for a person, and has the running bot retry
+or drop them.
+"""
 
 from collections.abc import Mapping
 
 import click
 
-from bot.cli.client.ledger import opened
-from bot.cli.client.loopback import speak
-from bot.cli.output.formatting import bare, show, show_json, show_result, wants_json
+from bot.cli.client.ledger import open_ledger_view
+from bot.cli.client.loopback import send_operator_request
+from bot.cli.output.formatting import (
+    print_safe_text,
+    show_json,
+    show_result,
+    strip_punctuation,
+    wants_json,
+)
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
 from bot.record.payload import ParkedChoice
@@ -27,16 +35,16 @@ def parked_command(context: click.Context) -> None:
 @pass_environment
 def list_command(environment: Mapping[str, str]) -> None:
     """List them, the oldest first."""
-    with opened(environment) as found:
-        rows = list_parked_causes(found.state)
+    with open_ledger_view(environment) as ledger_view:
+        rows = list_parked_causes(ledger_view.state)
     if wants_json():
         show_json(rows)
         return
     if not rows:
-        show("Nothing is parked.")
+        print_safe_text("Nothing is parked.")
         return
-    show("\n".join(f"{row.cause}  {row.parked}" for row in rows))
-    show("\n`ecos why CAUSE` shows more; then `ecos parked retry CAUSE`, or drop.")
+    print_safe_text("\n".join(f"{row.cause}  {row.parked}" for row in rows))
+    print_safe_text("\n`ecos why CAUSE` shows more; then `ecos parked retry CAUSE`, or drop.")
 
 
 @parked_command.command("retry")
@@ -45,7 +53,7 @@ def list_command(environment: Mapping[str, str]) -> None:
 @pass_environment
 def retry_command(environment: Mapping[str, str], cause: str) -> None:
     """Decide CAUSE again: its id, or the GUID of its delivery."""
-    _settle(environment, cause, ParkedChoice.RETRY)
+    _retry_or_drop(environment, cause, ParkedChoice.RETRY)
 
 
 @parked_command.command("drop")
@@ -54,17 +62,19 @@ def retry_command(environment: Mapping[str, str], cause: str) -> None:
 @pass_environment
 def drop_command(environment: Mapping[str, str], cause: str) -> None:
     """Drop CAUSE: it is not tried again, but stays in the log."""
-    _settle(environment, cause, ParkedChoice.DROP)
+    _retry_or_drop(environment, cause, ParkedChoice.DROP)
 
 
-def _settle(environment: Mapping[str, str], cause: str, verdict: ParkedChoice) -> None:
-    with opened(environment) as found:
-        row = _named(bare(cause), list_parked_causes(found.state))
-    answer = speak(environment, {"unpark": row.cause, "verdict": verdict.value})
+def _retry_or_drop(environment: Mapping[str, str], cause: str, verdict: ParkedChoice) -> None:
+    """Have the running bot retry or drop a parked cause, as ``verdict`` says, and print its answer."""
+    with open_ledger_view(environment) as ledger_view:
+        row = _find_parked_cause(strip_punctuation(cause), list_parked_causes(ledger_view.state))
+    answer = send_operator_request(environment, {"unpark": row.cause, "verdict": verdict.value})
     show_result({"message": answer["text"]}, [answer["text"]])
 
 
-def _named(cause: str, rows: tuple[WaitingRow, ...]) -> WaitingRow:
+def _find_parked_cause(cause: str, rows: tuple[WaitingRow, ...]) -> WaitingRow:
+    """Return the row whose id or delivery GUID is ``cause``. Raises UserMistake if there is none."""
     for row in rows:
         if cause in (row.cause, row.cause.partition(":")[2]):
             return row

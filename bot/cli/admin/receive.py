@@ -1,4 +1,4 @@
-"""``ecos receive``: sends one payload to the running bot as GitHub would, or shows what would be decided."""
+"""The command ``ecos receive``, which sends one webhook payload to the running bot, or shows what would be decided."""
 
 import hmac
 import json
@@ -14,8 +14,14 @@ from typing import Any
 import click
 
 from bot.cli.client import local_bot, loopback
-from bot.cli.client.dry_run import Ask, DryRun, OfflineGitHub, asking, says
-from bot.cli.client.ledger import Opened, app_of, opened_or_empty
+from bot.cli.client.dry_run import (
+    DryRun,
+    OfflineGitHub,
+    SendCall,
+    open_read_only_github,
+    render_action_texts,
+)
+from bot.cli.client.ledger import LedgerView, get_app_or_default, open_ledger_view_or_empty
 from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.given import parse_webhook_secrets
@@ -40,12 +46,14 @@ from bot.webhooks.translate import Ignored, Malformed, Texts, Translated, transl
 
 Environment = Mapping[str, str]
 
-MOST_PAYLOAD_BYTES = 25 * 2**20
-"""GitHub sends no larger webhook."""
+MAX_PAYLOAD_BYTES = 25 * 2**20
+"""The size of the largest webhook that GitHub sends."""
 
 
 @dataclass(frozen=True, slots=True)
 class Options:
+    """The command-line options of ``ecos receive``."""
+
     event: str
     payload: str
     delivery: str | None
@@ -69,27 +77,31 @@ def receive_command(environment: Environment, /, **given: Any) -> int:
     """
     options = Options(**given | {"event": str(given["event"]).strip().lower()})
     delivery = options.delivery or str(uuid.uuid4())
-    body = _payload(options.payload)
+    body = _read_payload(options.payload)
     if options.offline and not options.dry_run:
         raise click.UsageError("--offline goes with --dry-run: only that can do without GitHub")
     if options.dry_run:
-        return _rehearse(environment, options, DeliveryId(delivery), body)
-    return _hand_over(environment, options, delivery, body)
+        return _show_dry_run(environment, options, DeliveryId(delivery), body)
+    return _send_to_bot(environment, options, delivery, body)
 
 
-def _payload(path: str) -> bytes:
-    """In UTF-8, as GitHub sends it, whatever the file was saved in."""
+def _read_payload(path: str) -> bytes:
+    """Read the payload from a file, or from standard input for ``-``.
+
+    The result is in UTF-8, as GitHub sends it, whatever encoding the file was saved in.
+    """
     try:
         if path == "-":
             return decode_text(sys.stdin.buffer.read()).encode()
-        return read_text(Path(path), MOST_PAYLOAD_BYTES).encode()
+        return read_text(Path(path), MAX_PAYLOAD_BYTES).encode()
     except NotTextError as error:
         raise UserMistake(f"--payload: {path}: {error}") from None
     except OSError as error:
         raise click.BadParameter(f"{path}: {error.strerror}", param_hint="--payload") from None
 
 
-def _hand_over(environment: Environment, options: Options, delivery: str, body: bytes) -> int:
+def _send_to_bot(environment: Environment, options: Options, delivery: str, body: bytes) -> int:
+    """Sign the payload as GitHub would, post it to the running bot, print the response, and return the exit code."""
     secret = next(iter(parse_webhook_secrets(environment)), None)
     if secret is None:
         raise Misconfigured(
@@ -101,46 +113,57 @@ def _hand_over(environment: Environment, options: Options, delivery: str, body: 
         "x-github-delivery": delivery,
         "x-hub-signature-256": f"sha256={hmac.digest(secret.encode(), body, 'sha256').hex()}",
     }
-    answer = loopback.post(f"{local_bot.address(environment)}/webhooks", body, headers)
-    key = f"{environment.get('ECOS_APP_ID', '').strip() or 'ECOS_APP_ID'}:{delivery}"
-    if answer.status_code == 202:
-        text = f"202 committed: {key}\n`ecos why {delivery}` shows what came of it."
+    response = loopback.post_to_bot(
+        f"{local_bot.read_bot_address(environment)}/webhooks", body, headers
+    )
+    cause = f"{environment.get('ECOS_APP_ID', '').strip() or 'ECOS_APP_ID'}:{delivery}"
+    if response.status_code == 202:
+        text = f"202 committed: {cause}\n`ecos why {delivery}` shows what came of it."
     else:
-        text = f"{answer.status_code} {answer.text.strip() or 'not handled: nothing follows'}"
-    show_result({"status": answer.status_code, "cause": key}, [text])
-    return 0 if answer.status_code in (202, 204) else 1
+        text = f"{response.status_code} {response.text.strip() or 'not handled: nothing follows'}"
+    show_result({"status": response.status_code, "cause": cause}, [text])
+    return 0 if response.status_code in (202, 204) else 1
 
 
-def _rehearse(environment: Environment, options: Options, delivery: DeliveryId, body: bytes) -> int:
-    meaning = _translated(options.event, delivery, body)
-    if meaning is None:
+def _show_dry_run(
+    environment: Environment, options: Options, delivery: DeliveryId, body: bytes
+) -> int:
+    """Decide the webhook in memory, print the decision, and return the exit code. Nothing is written."""
+    translated = _translate_webhook(options.event, delivery, body)
+    if translated is None:
         notes = ["ecos does not handle this event and action: 204, and nothing happens."]
         show_result({"decided": None, "says": {}, "not_asked": [], "notes": notes}, notes)
         return 0
-    settings = _settings(environment, options.offline)
-    with opened_or_empty(environment) as found, _asking(settings) as ask:
-        rehearsal = _rehearsal(found, settings, ask)
+    settings = _read_dry_run_settings(environment, options.offline)
+    with open_ledger_view_or_empty(environment) as ledger_view, _connect_to_github(settings) as ask:
+        dry_run = _build_dry_run(ledger_view, settings, ask)
         cause = make_webhook_cause(settings.app_id, delivery)
-        notes = list(_notes(found, rehearsal.state, cause, meaning))
+        notes = list(_list_reasons_to_ignore(ledger_view, dry_run.state, cause, translated))
         if not isinstance(ask, OfflineGitHub):
-            rehearsal.survey(meaning.inbound)
-        decided = rehearsal.decide(cause, meaning.inbound, meaning.texts)
-        audience = Audience(rehearsal.state, rehearsal.text, settings.item_link_base_url)
-        lines = (*_lines(meaning.inbound, decided, audience, ask), *notes)
-        show_result(_document(decided, audience, notes, ask), lines)
+            dry_run.survey_installation(translated.inbound)
+        decided = dry_run.decide(cause, translated.inbound, translated.texts)
+        audience = Audience(dry_run.state, dry_run.read_text, settings.item_link_base_url)
+        lines = (*_render_decision(translated.inbound, decided, audience, ask), *notes)
+        show_result(_describe_decision_as_json(decided, audience, notes, ask), lines)
     return 0
 
 
-def _translated(event: str, delivery: DeliveryId, body: bytes) -> Translated | None:
+def _translate_webhook(event: str, delivery: DeliveryId, body: bytes) -> Translated | None:
+    """Translate a webhook into ecos's own types, or return None if ecos ignores it.
+
+    Raises UserMistake if the payload is malformed.
+    """
     try:
-        meaning = translate(event, delivery, body, Texts(lambda: os.urandom(SALT_BYTES)))
+        translated = translate(event, delivery, body, Texts(lambda: os.urandom(SALT_BYTES)))
     except Malformed as malformed:
-        raise UserMistake(f"ecos would answer 400: {malformed}{_broken_line(body)}") from None
-    return None if isinstance(meaning, Ignored) else meaning
+        raise UserMistake(
+            f"ecos would answer 400: {malformed}{_describe_json_error(body)}"
+        ) from None
+    return None if isinstance(translated, Ignored) else translated
 
 
-def _broken_line(body: bytes) -> str:
-    """Where ``body`` is no JSON; nothing if it is."""
+def _describe_json_error(body: bytes) -> str:
+    """Return a suffix for an error message that says where ``body`` is invalid JSON. It is empty for valid JSON."""
     try:
         json.loads(body)
     except json.JSONDecodeError as error:
@@ -150,8 +173,8 @@ def _broken_line(body: bytes) -> str:
     return ""
 
 
-def _settings(environment: Environment, offline: bool) -> Settings:
-    """All settings; or, if GitHub is not asked, those that are set."""
+def _read_dry_run_settings(environment: Environment, offline: bool) -> Settings:
+    """Read the complete settings if GitHub will be asked, and otherwise only those that are set."""
     keys = ("ECOS_APP_ID", "ECOS_PRIVATE_KEY", "ECOS_PRIVATE_KEY_PATH")
     if not offline and any(environment.get(key, "").strip() for key in keys):
         return read_settings(environment, load_private_key)
@@ -159,8 +182,8 @@ def _settings(environment: Environment, offline: bool) -> Settings:
 
 
 @contextmanager
-def _asking(settings: Settings) -> Iterator[Ask]:
-    """Asks the real GitHub if there is a key; otherwise :class:`OfflineGitHub`."""
+def _connect_to_github(settings: Settings) -> Iterator[SendCall]:
+    """Yield a function that sends calls to the real GitHub, or an :class:`OfflineGitHub` if no private key is set."""
     if not settings.private_key:
         yield OfflineGitHub()
         return
@@ -169,19 +192,20 @@ def _asking(settings: Settings) -> Iterator[Ask]:
         load_private_key(settings.private_key, settings.key_variable),
         wall_clock,
     )
-    with asking(HttpGitHub(settings.github_api_url, auth)) as ask:
+    with open_read_only_github(HttpGitHub(settings.github_api_url, auth)) as ask:
         yield ask
 
 
-def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> DryRun:
-    state = found.state.create_branch()
+def _build_dry_run(ledger_view: LedgerView, settings: Settings, ask: SendCall) -> DryRun:
+    """Build a ``DryRun`` on a copy of the ledger's state, with the configured policy if there is one."""
+    state = ledger_view.state.create_branch()
     if settings.policy is not None:
         state.policy = settings.policy
         state.policy_hash = compute_policy_hash(settings.policy)
-    app = app_of(state) if isinstance(ask, OfflineGitHub) else state.app
+    app = get_app_or_default(state) if isinstance(ask, OfflineGitHub) else state.app
     return DryRun(
         state=state,
-        words=found.history.text,
+        words=ledger_view.history.text,
         outcome=ask,
         now=wall_clock(),
         host=settings.github_host,
@@ -189,46 +213,56 @@ def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> DryRun:
     )
 
 
-def _notes(found: Opened, state: State, cause: str, meaning: Translated) -> Iterator[str]:
-    if found.history.by_key(cause):
+def _list_reasons_to_ignore(
+    ledger_view: LedgerView, state: State, cause: str, translated: Translated
+) -> Iterator[str]:
+    """Yield a note for each reason why the real bot would do nothing with this delivery."""
+    if ledger_view.history.by_key(cause):
         yield "This delivery is in the log already: nothing would happen."
-    if not is_admitted(meaning.inbound, state):
+    if not is_admitted(translated.inbound, state):
         yield "Its owner is not in the policy: ecos would answer 204, and nothing would happen."
-    elif not is_admitted(meaning.inbound, state, meaning.repository):
+    elif not is_admitted(translated.inbound, state, translated.repository):
         yield "The policy does not select its repository: ecos would answer 204, and nothing would happen."
 
 
-def _document(decided: Decided, audience: Audience, notes: list[str], ask: Ask) -> dict[str, Any]:
+def _describe_decision_as_json(
+    decided: Decided, audience: Audience, notes: list[str], ask: SendCall
+) -> dict[str, Any]:
     return {
         "decided": json.loads(codec.to_bytes(decided)),
-        "says": dict(says(decided, audience)),
-        "not_asked": _unasked(ask),
+        "says": dict(render_action_texts(decided, audience)),
+        "not_asked": _list_skipped_calls(ask),
         "notes": notes,
     }
 
 
-def _lines(inbound: Inbound, decided: Decided, audience: Audience, ask: Ask) -> Iterator[str]:
-    say = LogDescriber(audience)
-    texts = dict(says(decided, audience))
-    yield f"received: {say.describe_inbound(inbound)}"
+def _render_decision(
+    inbound: Inbound, decided: Decided, audience: Audience, ask: SendCall
+) -> Iterator[str]:
+    """Yield the lines of a dry run's report: what was received, the facts, and the actions with their texts."""
+    sentences = LogDescriber(audience)
+    texts = dict(render_action_texts(decided, audience))
+    yield f"received: {sentences.describe_inbound(inbound)}"
     if not isinstance(ask, OfflineGitHub):
         yield from (
-            f"GitHub said: {line}" for line in say.describe_observations(decided.observed, inbound)
+            f"GitHub said: {line}"
+            for line in sentences.describe_observations(decided.observed, inbound)
         )
-    yield from (f"found: {say.describe_fact(fact)}" for fact in decided.facts)
-    for place, action in enumerate(decided.actions):
-        name = make_action_id(decided.cause, place)
-        yield f"to do: {say.describe_action(action)} ({name})"
+    yield from (f"found: {sentences.describe_fact(fact)}" for fact in decided.facts)
+    for position, action in enumerate(decided.actions):
+        name = make_action_id(decided.cause, position)
+        yield f"to do: {sentences.describe_action(action)} ({name})"
         yield from (f"    | {line}" for line in texts.get(name, "").splitlines())
     if not decided.facts and not decided.actions:
         yield "nothing would happen"
     yield "\nNothing was written, neither here nor on GitHub."
     if isinstance(ask, OfflineGitHub):
         yield "GitHub was not asked: ecos assumed that nobody has any rights and that unknown items do not exist."
-        yield from (f"    not asked: {call}" for call in _unasked(ask))
+        yield from (f"    not asked: {call}" for call in _list_skipped_calls(ask))
 
 
-def _unasked(ask: Ask) -> list[str]:
+def _list_skipped_calls(ask: SendCall) -> list[str]:
+    """Return the requests that an offline dry run did not send to GitHub, each as its method and path."""
     return (
         [f"{call.method} {call.path}" for call in ask.calls]
         if isinstance(ask, OfflineGitHub)

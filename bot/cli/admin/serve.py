@@ -1,4 +1,4 @@
-"""``ecos serve``: runs the bot until it is stopped."""
+"""The command ``ecos serve``, which runs the bot until it is stopped."""
 
 import asyncio
 from collections.abc import AsyncIterator, Mapping
@@ -11,8 +11,8 @@ import structlog
 
 from bot.api.shared_socket import Shared
 from bot.app import Adapters, Bot
-from bot.cli.client.service import as_whom
-from bot.cli.client.supervised import end_with_parent, supervised
+from bot.cli.client.service import describe_writer
+from bot.cli.client.supervised import attach_to_supervisor, end_with_parent
 from bot.cli.terminal import pass_settings
 from bot.config.dashboard import format_dashboard_addresses
 from bot.config.folder import make_data_folder
@@ -65,15 +65,20 @@ def serve_command(
         )
     if child:  # of `ecos orchestrate`, without its sockets and token
         end_with_parent()
-    serve({**environment, "ECOS_POLL": "yes"} if poll else environment, file, shared)
+    run_bot({**environment, "ECOS_POLL": "yes"} if poll else environment, file, shared)
 
 
-def serve(
+def run_bot(
     environment: Mapping[str, str], file: GroupFile | PbftFile | None, shared: tuple[int, ...]
 ) -> None:
+    """Read the settings, and run the bot in a new event loop until it is stopped.
+
+    ``file`` is the member file if the bot is part of a group. ``shared`` has the descriptors of the sockets
+    that ``ecos orchestrate`` passes on.
+    """
     settings = prepare_settings(environment, file)
     with asyncio.Runner(loop_factory=new_event_loop) as runner:
-        runner.run(_serve(settings, supervised(shared) if shared else None))
+        runner.run(_serve_until_stopped(settings, attach_to_supervisor(shared) if shared else None))
 
 
 def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile | None) -> Settings:
@@ -85,8 +90,10 @@ def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile 
     if not settings.app_id:
         terminal = click.get_current_context().obj
         refuse_token_redirect(settings, terminal.environment)
-        hide = terminal.redaction.add
-        settings = replace(settings, user=build_user_auth(settings.github_host, environment, hide))
+        add_secret = terminal.redaction.add
+        settings = replace(
+            settings, user=build_user_auth(settings.github_host, environment, add_secret)
+        )
     if isinstance(file, GroupFile):
         settings = replace(settings, group=file)
     for name, advice in find_misspelt_variables(environment):
@@ -97,23 +104,28 @@ def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile 
     return settings
 
 
-async def _serve(settings: Settings, shared: Shared | None) -> None:
+async def _serve_until_stopped(settings: Settings, shared: Shared | None) -> None:
+    """Start the bot, print its addresses, and wait for a stop signal."""
     stop = create_stop_event()
     async with start_bot(settings, shared) as replica:
         click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger_path})")
         if settings.dashboard and (url := replica.dashboard):
             key = "" if shared else replica.dashboard_key  # then this output goes into a file
             click.echo(f"Dashboard: {format_dashboard_addresses(settings.dashboard, url, key)}")
-        introducing = asyncio.create_task(_introduce(replica.bot))
+        announcement_task = asyncio.create_task(_announce_polling(replica.bot))
         try:
-            await wait_until(stop, replica)
+            await wait_for_stop(stop, replica)
         finally:
-            introducing.cancel()
+            announcement_task.cancel()
 
 
 @asynccontextmanager
 async def start_bot(settings: Settings, shared: Shared | None = None) -> AsyncIterator[Running]:
-    """Run the bot until the block ends. An outage that ends it after its start becomes BrokenInvariant."""
+    """Start the bot, and keep it running until the ``async with`` block ends.
+
+    An outage that ends the bot after its start is raised as BrokenInvariant, unless a wrong setting caused
+    it.
+    """
     started = False
     adapters = Adapters(dashboard=shared.dashboard if shared else None)
     try:
@@ -132,21 +144,21 @@ async def start_bot(settings: Settings, shared: Shared | None = None) -> AsyncIt
         raise BrokenInvariant(f"the bot stopped: {error}") from error
 
 
-async def _introduce(bot: Bot) -> None:
-    """Say that ecos polls and, once GitHub has answered, as whom it writes."""
+async def _announce_polling(bot: Bot) -> None:
+    """If the bot polls, print that it does and, once GitHub has answered, under which account it writes."""
     if not bot.settings.poll:
         return
     click.echo(f"It polls {bot.settings.github_host} for changes, and needs no webhook.")
     while (polling := bot.build_polling_report())["writer"] is None:  # noqa: ASYNC110 nothing signals that
         await asyncio.sleep(0.5)
-    click.echo(f"It writes {as_whom(polling)}.")
+    click.echo(f"It writes {describe_writer(polling)}.")
     if bot.settings.user is not None and bot.settings.policy is None:
         click.echo(
             f"It has no ecosystem.yml here. To choose repositories and plans, stop it and run `{format_program_invocation()} init`."
         )
 
 
-async def wait_until(stop: asyncio.Event, replica: Running) -> None:
+async def wait_for_stop(stop: asyncio.Event, replica: Running) -> None:
     """Return when ``stop`` is set; raise the error if the replica ends before that."""
     stopping = asyncio.create_task(stop.wait())
     broken = asyncio.create_task(replica.wait_for_failure())

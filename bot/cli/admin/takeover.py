@@ -1,20 +1,20 @@
-"""``ecos takeover``: makes an installation that stands back the one that writes."""
+"""The command ``ecos takeover``, which makes this installation write again after it stood back for another one."""
 
 from collections.abc import Mapping
 
 import click
 
-from bot.cli.client.remote import as_operator
+from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option, pass_settings
 from bot.features.standing_back.operations import TAKE_OVER
 from bot.messaging.jsonrpc import Nothing
 
-TOOK_OVER = (
+TOOK_OVER_MESSAGE = (
     "This installation goes on. It says so in a comment, and the other one stands back when it reads that.\n"
     "Commands that the other one has not answered get their answer within about five minutes."
 )
-NOTHING_TO_DO = "Nothing to do: this installation does not stand back."
+NOTHING_TO_DO_MESSAGE = "Nothing to do: this installation does not stand back."
 
 
 @click.command("takeover")
@@ -25,6 +25,6 @@ def takeover_command(environment: Mapping[str, str]) -> None:
 
     The bot must be running. If the other installation still runs, it stands back in turn.
     """
-    took_over = as_operator(environment, TAKE_OVER, Nothing())
-    message = TOOK_OVER if took_over else NOTHING_TO_DO
+    took_over = call_as_operator(environment, TAKE_OVER, Nothing())
+    message = TOOK_OVER_MESSAGE if took_over else NOTHING_TO_DO_MESSAGE
     show_result({"took_over": took_over, "message": message}, [message])

@@ -1,4 +1,4 @@
-"""``ecos worker``: does slow work for a bot on another machine."""
+"""The command ``ecos worker``, which runs slow jobs (crews and imports) for a bot on another machine."""
 
 import asyncio
 import re
@@ -14,7 +14,7 @@ from bot import __version__
 from bot.api.arguments import TakeJob
 from bot.api.rpc.client import Client
 from bot.cli.client import remote
-from bot.cli.output.formatting import show
+from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import pass_settings
 from bot.config.crews import read_crew_settings
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
@@ -50,18 +50,19 @@ def worker_command(environment: Mapping[str, str], slots: int) -> None:
             "ECOS_TOKEN is not set: `ecos token add NAME --work crews` on the bot's machine makes one"
         )
     with suppress(asyncio.CancelledError):
-        asyncio.run(_work(environment, slots))
+        asyncio.run(_run_workers(environment, slots))
 
 
-async def _work(environment: Mapping[str, str], slots: int) -> None:
-    main = asyncio.current_task()
-    assert main is not None
-    add_stop_signal_handler(main.cancel)
+async def _run_workers(environment: Mapping[str, str], slots: int) -> None:
+    """Run ``slots`` workers for each queue that the token allows, until a stop signal cancels them."""
+    main_task = asyncio.current_task()
+    assert main_task is not None
+    add_stop_signal_handler(main_task.cancel)
     async with AsyncExitStack() as stack:
-        client = await stack.enter_async_context(aclosing(remote.client(environment)))
-        tell = lru_cache(1)(show)  # a line that repeats the last one is left out
-        queues = await _queues(client, tell)
-        performers = {IMPORTS_QUEUE: pages.performer(_github)}
+        client = await stack.enter_async_context(aclosing(remote.create_rpc_client(environment)))
+        report = lru_cache(1)(print_safe_text)  # a line that repeats the last one is left out
+        queues = await _fetch_queue_names(client, report)
+        performers = {IMPORTS_QUEUE: pages.performer(_create_github_client)}
         if CREWS_QUEUE in queues:
             settings = read_crew_settings(read_variables_with_defaults(environment), environment)
             if not settings.python.exists():
@@ -70,36 +71,39 @@ async def _work(environment: Mapping[str, str], slots: int) -> None:
             stack.push_async_callback(pool.close)
             performers[CREWS_QUEUE] = crews.performer(pool, settings.model)
         host = re.sub(r"[^A-Za-z0-9.-]", "", socket.gethostname()).strip(".-")[:40] or "worker"
-        tell(f"ecos worker takes jobs for {' and '.join(queues)}")
+        report(f"ecos worker takes jobs for {' and '.join(queues)}")
         try:
             async with asyncio.TaskGroup() as group:
                 for queue in queues * slots:
-                    worker = Worker(host, RemoteSource(client, queue), performers[queue], tell)
+                    worker = Worker(host, RemoteJobSource(client, queue), performers[queue], report)
                     group.create_task(worker.run())
-        except ExceptionGroup as failed:
-            raise failed.exceptions[0] from None
+        except ExceptionGroup as errors:
+            raise errors.exceptions[0] from None
 
 
 @dataclass(frozen=True, slots=True)
-class RemoteSource:
+class RemoteJobSource:
+    """Takes the jobs of one queue from a bot over its API, and reports on them to that bot."""
+
     client: Client
     queue: str
 
     async def claim(self, worker: str, wait: float) -> Assignment | None:
-        asked = TakeJob(self.queue, worker, min(wait, self.client.seconds / 2), __version__)
-        return (await self.client.call(TAKE_JOB, asked)).assignment
+        request = TakeJob(self.queue, worker, min(wait, self.client.seconds / 2), __version__)
+        return (await self.client.call(TAKE_JOB, request)).assignment
 
     async def report(self, report: Report) -> GoOn:
         return await self.client.call(REPORT_JOB, Reported(self.queue, report))
 
 
-async def _queues(client: Client, tell: Callable[[str], None]) -> list[str]:
+async def _fetch_queue_names(client: Client, report: Callable[[str], None]) -> list[str]:
+    """Ask the bot which queues this worker may take jobs from. During an outage, retry until the bot answers."""
     while True:
         try:
             return await client.call(LIST_QUEUES, Nothing())
         except Outage as outage:
-            await pause(outage, tell)
+            await pause(outage, report)
 
 
-def _github(api: str, token: str) -> HttpGitHub:
+def _create_github_client(api: str, token: str) -> HttpGitHub:
     return HttpGitHub(api, parse_configured_token(token, "the job's token"))

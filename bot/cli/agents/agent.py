@@ -1,11 +1,11 @@
-"""``ecos agent``: registers the coding agents that may take work."""
+"""The command ``ecos agent``, which registers the coding agents that may take work."""
 
 import click
 
 from bot.api.arguments import Named
 from bot.cli.agents.agent_setup import setup_command
-from bot.cli.operations import subcommand
-from bot.cli.output.formatting import show
+from bot.cli.operations import register_operation_subcommand
+from bot.cli.output.formatting import print_safe_text
 from bot.features.claims.operations import ADD_AGENT, LIST_AGENTS, REVOKE_AGENT
 from bot.features.claims.tools.arguments import Added, AgentRow
 from bot.frozen import replace
@@ -17,33 +17,38 @@ def agent_command() -> None:
     """Register coding agents, and set up their clients."""
 
 
-def _split(row: AgentRow) -> AgentRow:
+def _split_repository_lists(row: AgentRow) -> AgentRow:
+    """Return ``row`` with each comma-separated list of repositories split into single names."""
     names = (name.strip() for listed in row.repositories for name in listed.split(","))
     return replace(row, repositories=tuple(names))
 
 
-@subcommand(agent_command, ADD_AGENT, _split)
+@register_operation_subcommand(agent_command, ADD_AGENT, _split_repository_lists)
 def add_command(_: AgentRow, added: Added) -> None:
     """Register an agent, and print its token this once. One from ecosystem.yml needs no options."""
-    show(added.token)
+    print_safe_text(added.token)
     click.echo(
-        f"{_line(added.agent)}\nGive it the token as ECOS_TOKEN; it is not shown again.", err=True
+        f"{_format_agent(added.agent)}\nGive it the token as ECOS_TOKEN; it is not shown again.",
+        err=True,
     )
 
 
-@subcommand(agent_command, LIST_AGENTS)
+@register_operation_subcommand(agent_command, LIST_AGENTS)
 def list_command(_: Nothing, rows: list[AgentRow]) -> None:
     """List the agents, and what each may do."""
-    show("\n".join(map(_line, rows)) or "There are no agents: `ecos agent add` adds one.")
+    print_safe_text(
+        "\n".join(map(_format_agent, rows)) or "There are no agents: `ecos agent add` adds one."
+    )
 
 
-@subcommand(agent_command, REVOKE_AGENT)
+@register_operation_subcommand(agent_command, REVOKE_AGENT)
 def revoke_command(_: Named, message: str) -> None:
     """Remove an agent with its token, and end its claims."""
-    show(message)
+    print_safe_text(message)
 
 
-def _line(row: AgentRow) -> str:
+def _format_agent(row: AgentRow) -> str:
+    """Return one line that says where and as whom the agent works, and what it still lacks."""
     parts = (
         f"{row.name} works",
         row.repositories and f" in {', '.join(row.repositories)}",

@@ -1,4 +1,4 @@
-"""``ecos crewai``: forms teams, assigns ready work, and reports on how the work went."""
+"""The command ``ecos crewai``, which forms teams, assigns ready work, and reports on how the work went."""
 
 import re
 from collections.abc import Callable, Iterator, Mapping
@@ -10,9 +10,16 @@ from click.core import ParameterSource
 
 from bot.api.arguments import JsonObject
 from bot.cli.agents import performance
-from bot.cli.agents.team import NOBODY, skill_words
-from bot.cli.client.remote import as_operator
-from bot.cli.output.formatting import columns, counted, minute, one_line, show, show_json
+from bot.cli.agents.team import EMPTY_ROSTER_MESSAGE, format_skills
+from bot.cli.client.remote import call_as_operator
+from bot.cli.output.formatting import (
+    align_columns,
+    collapse_whitespace,
+    format_count,
+    print_safe_text,
+    show_json,
+    truncate_to_minute,
+)
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import pass_settings
 from bot.features.claims.teams.model import (
@@ -26,19 +33,20 @@ from bot.features.claims.teams.model import (
 )
 from bot.features.claims.teams.operations import ASSIGN, FORM
 
-ROWS = 10
-TITLE = 50
-"""Items that are listed for each reason, and characters of a title."""
-Part = str | list[tuple[str, ...]]
-"""A line, or a table with its head."""
-WEIGHTS = asdict(Weights())
-REASONS = {
+MAX_ITEMS_PER_REASON = 10
+"""The number of unassigned items that are listed for each reason."""
+MAX_TITLE_CHARACTERS = 50
+"""The length at which the title of an item is cut off."""
+OutputBlock = str | list[tuple[str, ...]]
+"""One piece of output: a line of text, or a table as a list of rows with the header first."""
+DEFAULT_WEIGHTS = asdict(Weights())
+UNASSIGNED_REASON_TEXTS = {
     UnassignedReason.NO_ACCESS: "Nobody may work in the repository",
     UnassignedReason.NO_SKILL: "Nobody who may work there has a required skill",
     UnassignedReason.BARRED: "Those who fit are agents that gave it back, or see a blocker that its readers do not",
     UnassignedReason.NO_CAPACITY: "Those who fit have no capacity left",
 }
-_TERMS = """
+_SCORE_LEGEND = """
 skills         levels from 1 to 5; a skill without a number has 5
 coverage       skills that the work requires and the team has; more of them beat any score
 diversity      how evenly the team's levels are spread over these skills, from 0 to 1
@@ -48,47 +56,57 @@ fit            how well the best member for an item fits it, from 0 to 1; the me
 `ecos crewai --assign-tasks` shows who would do what."""
 
 
-def _size(context: click.Context, parameter: click.Parameter, words: str) -> int | None:
-    if not re.fullmatch("optimal|[1-9][0-9]{0,5}", words.lower()):
+def _parse_size_option(context: click.Context, parameter: click.Parameter, text: str) -> int | None:
+    """Parse ``--size`` into a number of team members, or None for "optimal"."""
+    if not re.fullmatch("optimal|[1-9][0-9]{0,5}", text.lower()):
         raise click.BadParameter("write optimal, or a number of members such as 3")
-    return int(words) if words.isdigit() else None
+    return int(text) if text.isdigit() else None
 
 
-def _weights(context: click.Context, parameter: click.Parameter, words: str | None) -> Weights:
-    found: dict[str, float] = {}
-    parts = words.split(",") if words else []
-    for nth, part in enumerate(parts):
+def _parse_weights_option(
+    context: click.Context, parameter: click.Parameter, text: str | None
+) -> Weights:
+    """Parse ``--weights``, a comma-separated list of numbers that are given by position or as ``name=number``."""
+    weights: dict[str, float] = {}
+    parts = text.split(",") if text else []
+    for position, part in enumerate(parts):
         name, _, number = map(str.strip, part.rpartition("="))
-        name = name or dict(enumerate(WEIGHTS)).get(nth, "")
-        if name not in WEIGHTS.keys() - found or not re.fullmatch(r"\d{0,3}\.\d+|\d{1,3}", number):
+        name = name or dict(enumerate(DEFAULT_WEIGHTS)).get(position, "")
+        if name not in DEFAULT_WEIGHTS.keys() - weights or not re.fullmatch(
+            r"\d{0,3}\.\d+|\d{1,3}", number
+        ):
             raise click.BadParameter(
-                f"give {', '.join(WEIGHTS)} a number from 0 to 999, each once: 0.8,0.2,0.9 or fit=1,size=0"
+                f"give {', '.join(DEFAULT_WEIGHTS)} a number from 0 to 999, each once: 0.8,0.2,0.9 or fit=1,size=0"
             )
-        found[name] = float(number)
-    return Weights(**found)
+        weights[name] = float(number)
+    return Weights(**weights)
 
 
-FORM_OPTIONS = (
+FORM_TEAM_OPTIONS = (
     click.Option(
         ["--skills"],
-        type=click.Choice([one.value for one in Mix], case_sensitive=False),
+        type=click.Choice([mix.value for mix in Mix], case_sensitive=False),
         default=Mix.DIVERSE.value,
         help="The best score (default), the fewest members, or the best score without diversity.",
     ),
     click.Option(
-        ["--size"], default="optimal", metavar="optimal|N", callback=_size, help="Members."
+        ["--size"],
+        default="optimal",
+        metavar="optimal|N",
+        callback=_parse_size_option,
+        help="Members.",
     ),
     click.Option(
         ["--weights"],
         metavar="NAME=W,…",
-        callback=_weights,
-        help=f"Default: {','.join(f'{name}={one}' for name, one in WEIGHTS.items())}",
+        callback=_parse_weights_option,
+        help=f"Default: {','.join(f'{name}={weight}' for name, weight in DEFAULT_WEIGHTS.items())}",
     ),
 )
-ASSIGN_OPTIONS = (
+ASSIGN_TASKS_OPTIONS = (
     click.Option(
         ["--algorithm"],
-        type=click.Choice([one.value for one in Algorithm], case_sensitive=False),
+        type=click.Choice([algorithm.value for algorithm in Algorithm], case_sensitive=False),
         default=Algorithm.HUNGARIAN.value,
         help="The best assignment (default), or one item after the other.",
     ),
@@ -96,61 +114,74 @@ ASSIGN_OPTIONS = (
 )
 
 
-def form_team(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> None:
-    asked = FormTeam(
-        TeamCriteria(Mix(given["skills"]), given["size"], given["weights"]), given["issue"]
+def form_team(environment: Mapping[str, str], /, as_json: bool, **options: Any) -> None:
+    """Ask the bot to form a team for the ready work, and print the team."""
+    request = FormTeam(
+        TeamCriteria(Mix(options["skills"]), options["size"], options["weights"]), options["issue"]
     )
-    _print(as_operator(environment, FORM, asked), _team, as_json)
+    _print_result(call_as_operator(environment, FORM, request), _render_team, as_json)
 
 
-def assign_tasks(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> None:
-    asked = AssignTasks(Algorithm(given["algorithm"]), given["issue"], given["apply"])
-    _print(as_operator(environment, ASSIGN, asked), _assignment, as_json)
+def assign_tasks(environment: Mapping[str, str], /, as_json: bool, **options: Any) -> None:
+    """Ask the bot to match the ready items with agents and people, and print the assignment."""
+    request = AssignTasks(Algorithm(options["algorithm"]), options["issue"], options["apply"])
+    _print_result(call_as_operator(environment, ASSIGN, request), _render_assignment, as_json)
 
 
-def _print(
-    result: JsonObject, parts: Callable[[JsonObject, str], Iterator[Part]], as_json: bool
+def _print_result(
+    result: JsonObject, render: Callable[[JsonObject, str], Iterator[OutputBlock]], as_json: bool
 ) -> None:
+    """Print the bot's result as JSON, or as the lines and tables that ``render`` makes of it."""
     scope = f" of {result['issue']}" if result["issue"] else ""
     if as_json:
         show_json(result)
     elif not result["roster"]:
-        show(NOBODY)
+        print_safe_text(EMPTY_ROSTER_MESSAGE)
     elif not result["ready"]:
-        show(f"No work{scope} is ready: `ecos ready` shows how much is taken or blocked.")
+        print_safe_text(
+            f"No work{scope} is ready: `ecos ready` shows how much is taken or blocked."
+        )
     else:
-        for part in parts(result, counted(result["ready"], "ready item") + scope):
-            if isinstance(part, str):
-                show(part)
+        for block in render(result, format_count(result["ready"], "ready item") + scope):
+            if isinstance(block, str):
+                print_safe_text(block)
             else:
-                show_table(part[0], part[1:])
-        for name, why in result["unavailable"].items():
-            show(f"{name} gets no work: {why}")
+                show_table(block[0], block[1:])
+        for name, reason in result["unavailable"].items():
+            print_safe_text(f"{name} gets no work: {reason}")
         if result["left_out"]:
-            show(f"Left out: {counted(result['left_out'], 'item')} of lower rank. Use --issue.")
+            print_safe_text(
+                f"Left out: {format_count(result['left_out'], 'item')} of lower rank. Use --issue."
+            )
         if result.get("members"):
-            show(_TERMS)
+            print_safe_text(_SCORE_LEGEND)
 
 
-def _team(team: JsonObject, work: str) -> Iterator[Part]:
+def _render_team(team: JsonObject, work: str) -> Iterator[OutputBlock]:
+    """Yield the lines and tables that show a team: its members, the terms of its score, and the skills that it covers.
+
+    ``work`` describes the work that the team is for, such as "3 ready items".
+    """
     members = team["members"]
     weights = team["weights"]
     if not members:
         yield f"No team for {work}: nobody has rights, a skill and capacity for any."
         yield "`ecos crewai --assign-tasks` gives the reason for each."
         return
-    yield f"A team of {len(members)} for {work}, from {counted(team['candidates'], 'candidate')}"
-    if (free := sum(one["free"] for one in members)) < team["ready"]:
+    yield f"A team of {len(members)} for {work}, from {format_count(team['candidates'], 'candidate')}"
+    if (free := sum(member["free"] for member in members)) < team["ready"]:
         yield f"It can take at most {free:,} of them now."
     yield ""
-    rows = ((one["name"], str(one["free"]), skill_words(one["skills"])) for one in members)
+    rows = (
+        (member["name"], str(member["free"]), format_skills(member["skills"])) for member in members
+    )
     yield [("member", "can take", "skills"), *rows]
-    kinds = {
+    coverage_labels = {
         "covered": "Covered",
         "uncovered": "Only candidates outside the team have",
         "missing": "No candidate has",
     }
-    required = sum(len(team[key]) for key in kinds)
+    required = sum(len(team[key]) for key in coverage_labels)
     terms = [("coverage", f"{len(team['covered'])} of {required}", "condition", "")]
     for name, sign in (("diversity", 1), ("communication", -1), ("fit", 1), ("size", -1)):
         value = team.get(name, len(members))
@@ -165,7 +196,9 @@ def _team(team: JsonObject, work: str) -> Iterator[Part]:
     yield ""
     yield [("term", "value", "weight", "adds"), *terms, ("score", "", "", f"{team['score']:+.3f}")]
     yield ""
-    yield from (f"{words}: {', '.join(team[key])}" for key, words in kinds.items() if team[key])
+    yield from (
+        f"{label}: {', '.join(team[key])}" for key, label in coverage_labels.items() if team[key]
+    )
     if not required:
         yield "No item requires a skill: label issues with the skills of `ecos team list`."
     yield (
@@ -173,28 +206,36 @@ def _team(team: JsonObject, work: str) -> Iterator[Part]:
         if team["exact"]
         else (
             f"Not all teams were tried. The best one scores at most {team['bound']:.3f}, covers at most "
-            f"{counted(team['most_covered'], 'skill')}, and has at least {counted(team['fewest'], 'member')}."
+            f"{format_count(team['most_covered'], 'skill')}, and has at least {format_count(team['fewest'], 'member')}."
         )
     )
 
 
-def _assignment(result: JsonObject, work: str) -> Iterator[Part]:
+def _render_assignment(result: JsonObject, work: str) -> Iterator[OutputBlock]:
+    """Yield the lines and tables that show who gets which item, why other items stay unassigned, and which
+    offers change.
+    """
     assigned = result["assigned"]
-    total = sum(one["fit"] for one in assigned)
+    total = sum(row["fit"] for row in assigned)
     yield f"{len(assigned):,} of {work} assigned by {result['algorithm']}; total fit {total:.2f}"
     if result["trouble"]:
         yield f"hungarian was not used: {result['trouble']}"
     if assigned:
-        rows = ((one["worker"], f"{one['fit']:.2f}", *_item(one)) for one in assigned)
+        rows = ((row["worker"], f"{row['fit']:.2f}", *_format_item_cells(row)) for row in assigned)
         yield ""
         yield [("to", "fit", "item", "requires", "title"), *rows]
-    for reason, words in REASONS.items():
-        if left := [one for one in result["unassigned"] if one["reason"] == reason]:
-            yield f"\n{words}: {len(left):,}"
-            yield from (f"  {line}" for line in columns([*map(_item, left[:ROWS])]))
-            if left[ROWS:]:
-                yield f"  … and {len(left[ROWS:]):,} more (--json)"
-    new = counted(result["new_offers"], "offer")
+    for reason, heading in UNASSIGNED_REASON_TEXTS.items():
+        if unassigned := [row for row in result["unassigned"] if row["reason"] == reason]:
+            yield f"\n{heading}: {len(unassigned):,}"
+            yield from (
+                f"  {line}"
+                for line in align_columns(
+                    [*map(_format_item_cells, unassigned[:MAX_ITEMS_PER_REASON])]
+                )
+            )
+            if unassigned[MAX_ITEMS_PER_REASON:]:
+                yield f"  … and {len(unassigned[MAX_ITEMS_PER_REASON:]):,} more (--json)"
+    new_offers = format_count(result["new_offers"], "offer")
     withdrawn = result["withdrawn_offers"]
     if not (result["new_offers"] or withdrawn):
         yield (
@@ -203,76 +244,92 @@ def _assignment(result: JsonObject, work: str) -> Iterator[Part]:
             else "\nNothing to offer."
         )
     elif result["applied"]:
-        yield f"\n{new} made, {withdrawn} withdrawn. Whoever claims an item gets it."
+        yield f"\n{new_offers} made, {withdrawn} withdrawn. Whoever claims an item gets it."
     else:
-        yield f"\nNothing was changed. --apply makes {new} and withdraws {withdrawn}."
-    if result["applied"] and (ends := [*filter(None, (one["offered_until"] for one in assigned))]):
-        yield f"The offers end by {minute(max(ends))}."
+        yield f"\nNothing was changed. --apply makes {new_offers} and withdraws {withdrawn}."
+    if result["applied"] and (
+        offer_ends := [*filter(None, (row["offered_until"] for row in assigned))]
+    ):
+        yield f"The offers end by {truncate_to_minute(max(offer_ends))}."
 
 
-def _item(one: JsonObject) -> tuple[str, str, str]:
-    title = one_line(one["title"] or "")
+def _format_item_cells(row: JsonObject) -> tuple[str, str, str]:
+    """Return the table cells for an item: its name, its required skills and its shortened title."""
+    title = collapse_whitespace(row["title"] or "")
     return (
-        one["item"],
-        ", ".join(one["skills"]) or "-",
-        title[:TITLE] + ("…" if title[TITLE:] else ""),
+        row["item"],
+        ", ".join(row["skills"]) or "-",
+        title[:MAX_TITLE_CHARACTERS] + ("…" if title[MAX_TITLE_CHARACTERS:] else ""),
     )
 
 
 @dataclass(frozen=True, slots=True)
-class Mode:
-    """One thing that the command does. ``run`` gets the environment, ``issue``, ``as_json`` and its ``options``."""
+class CrewaiMode:
+    """One mode of ``ecos crewai``, which a flag such as ``--form-team`` selects."""
 
     flag: str
     about: str
+    """The help text of the flag."""
     run: Callable[..., None]
+    """Carries out the mode. It gets the environment, ``issue``, ``as_json`` and the values of ``options``."""
     options: tuple[click.Option, ...]
+    """The options that are allowed only in this mode."""
 
 
-MODES: tuple[Mode, ...] = (
-    Mode("--form-team", "Choose agents and people for the ready work.", form_team, FORM_OPTIONS),
-    Mode(
-        "--assign-tasks", "Match ready items with agents and people.", assign_tasks, ASSIGN_OPTIONS
+MODES: tuple[CrewaiMode, ...] = (
+    CrewaiMode(
+        "--form-team", "Choose agents and people for the ready work.", form_team, FORM_TEAM_OPTIONS
     ),
-    Mode(
+    CrewaiMode(
+        "--assign-tasks",
+        "Match ready items with agents and people.",
+        assign_tasks,
+        ASSIGN_TASKS_OPTIONS,
+    ),
+    CrewaiMode(
         "--monitor-performance",
         "Report how the work went, from the ledger.",
-        performance.monitor,
+        performance.report_performance,
         performance.OPTIONS,
     ),
 )
-SHARED = (
+SHARED_OPTIONS = (
     click.Option(["--issue"], metavar="REF", help="Only work for this issue, such as 'WAZAA#29'."),
     click.Option(["--json", "as_json"], is_flag=True, help="One JSON object."),
 )
 
 
-def _run(environment: Mapping[str, str], /, **given: Any) -> None:
-    chosen = [one for one in MODES if given[one.flag.removeprefix("--").replace("-", "_")]]
+def _run_selected_mode(environment: Mapping[str, str], /, **options: Any) -> None:
+    """Run the one mode whose flag is set. Raises a usage error if an option of another mode is given."""
+    chosen = [
+        candidate
+        for candidate in MODES
+        if options[candidate.flag.removeprefix("--").replace("-", "_")]
+    ]
     if len(chosen) != 1:
-        raise click.UsageError(f"Give one of {', '.join(one.flag for one in MODES)}.")
+        raise click.UsageError(f"Give one of {', '.join(candidate.flag for candidate in MODES)}.")
     mode = chosen[0]
-    source = click.get_current_context().get_parameter_source
-    for other in MODES:
-        if other is mode:
+    get_source = click.get_current_context().get_parameter_source
+    for other_mode in MODES:
+        if other_mode is mode:
             continue
-        for option in other.options:
-            if source(str(option.name)) is ParameterSource.COMMANDLINE:
-                raise click.UsageError(f"{option.opts[0]} goes with {other.flag}.")
-    names = (str(one.name) for one in (*SHARED, *mode.options))
-    mode.run(environment, **{name: given[name] for name in names})
+        for option in other_mode.options:
+            if get_source(str(option.name)) is ParameterSource.COMMANDLINE:
+                raise click.UsageError(f"{option.opts[0]} goes with {other_mode.flag}.")
+    names = (str(accepted_option.name) for accepted_option in (*SHARED_OPTIONS, *mode.options))
+    mode.run(environment, **{name: options[name] for name in names})
 
 
 crewai_command = click.Command(
     "crewai",
-    callback=pass_settings(_run),
+    callback=pass_settings(_run_selected_mode),
     params=[
         *(
             option
             for mode in MODES
             for option in (click.Option([mode.flag], is_flag=True, help=mode.about), *mode.options)
         ),
-        *SHARED,
+        *SHARED_OPTIONS,
     ],
     help="Form a team, assign ready work, or report on how the work went.",
 )

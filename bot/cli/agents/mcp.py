@@ -1,4 +1,4 @@
-"""``ecos mcp``: an MCP server on standard input and output, which passes each call on to the bot."""
+"""The command ``ecos mcp``, an MCP server on standard input and output that forwards each call to the bot."""
 
 import asyncio
 import signal
@@ -39,40 +39,46 @@ def mcp_command(environment: Mapping[str, str]) -> None:
         )
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
-    tools = select_for_runs(TOOLS) if remote.has_claim_of_run(environment) else TOOLS
-    asyncio.run(_serve(McpServer(tools), Peer(partial(_forward, environment))))
+    tools = select_for_runs(TOOLS) if remote.is_started_by_runner(environment) else TOOLS
+    asyncio.run(_serve_stdio(McpServer(tools), Peer(partial(_forward_tool_call, environment))))
 
 
-async def _serve(server: McpServer, peer: Peer) -> None:
-    """Calls run side by side. The end of standard input cancels those that are left."""
+async def _serve_stdio(server: McpServer, peer: Peer) -> None:
+    """Read MCP requests from standard input, and answer them concurrently.
 
-    async def answer(request: McpRequest) -> None:
-        _write(await server.answer(request, peer))
+    The end of standard input cancels the calls that are still running.
+    """
 
-    running: set[asyncio.Task[None]] = set()
+    async def answer_request(request: McpRequest) -> None:
+        _write_reply(await server.answer(request, peer))
+
+    tasks: set[asyncio.Task[None]] = set()
     # In a thread, since the event loop of Windows cannot watch standard input.
     while line := await asyncio.to_thread(sys.stdin.buffer.readline):
         try:
             if line.strip():
-                running.add(task := asyncio.create_task(answer(read_request(line))))
-                task.add_done_callback(running.discard)
+                tasks.add(task := asyncio.create_task(answer_request(read_request(line))))
+                task.add_done_callback(tasks.discard)
         except ProtocolError as error:
-            _write(error_reply(error))
+            _write_reply(error_reply(error))
 
 
-def _write(reply: Reply) -> None:
+def _write_reply(reply: Reply) -> None:
     if reply.body:
         with suppress(OSError):  # the client is gone, so standard input ends too
             sys.stdout.buffer.write(reply.body + b"\n")
             sys.stdout.buffer.flush()
 
 
-async def _forward(
+async def _forward_tool_call(
     environment: Mapping[str, str], tool: Tool[Params, Result], arguments: Params
 ) -> Result:
-    """Finds the bot again for each call: after a restart it may have another port."""
+    """Send one tool call to the bot, and return its result.
+
+    The bot's address is looked up again for each call, since the bot may have another port after a restart.
+    """
     if len(jsonrpc.packed(arguments, zipped=False)[0]) > SMALL:
         raise UserMistake(TOO_LARGE)
-    async with aclosing(remote.client(environment)) as bot:
+    async with aclosing(remote.create_rpc_client(environment)) as bot:
         bot.seconds = max(bot.seconds, MIN_TOOL_DEADLINE / 1000)
-        return await bot.call(tool, remote.mask_in_run(arguments, environment))
+        return await bot.call(tool, remote.mask_secrets_in_agent_run(arguments, environment))

@@ -1,21 +1,25 @@
-"""How the terminal shows what ``context`` and ``inbox`` say of pull requests."""
+"""Formats for the terminal what the tools ``context`` and ``inbox`` report about pull requests."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from bot.cli.output.formatting import one_line
+from bot.cli.output.formatting import collapse_whitespace
 from bot.features.claims.repairs.rows import format_comment_location
 
 
-def about_pull(entry: Mapping[str, Any]) -> Iterator[str]:
-    """The words for the fields of a pull request, a failed check or a review; none for other entries."""
+def describe_pull_fields(entry: Mapping[str, Any]) -> Iterator[str]:
+    """Yield a short phrase for each field of a pull request, a failed check or a review. Other entries yield
+    nothing.
+    """
     if "name" in entry:
-        yield f"{one_line(entry['name'] or 'a check')} failed"
+        yield f"{collapse_whitespace(entry['name'] or 'a check')} failed"
         if entry.get("step"):
-            yield f"step {one_line(entry['step'])}"
-        yield from (one_line(entry[key]) for key in ("url", "details_url") if entry.get(key))
+            yield f"step {collapse_whitespace(entry['step'])}"
+        yield from (
+            collapse_whitespace(entry[key]) for key in ("url", "details_url") if entry.get(key)
+        )
     if entry.get("branch"):
-        yield f"branch {one_line(entry['branch'])}"
+        yield f"branch {collapse_whitespace(entry['branch'])}"
     if entry.get("conflicts"):
         yield "has conflicts"
     for login, verdict in entry.get("verdicts", {}).items():
@@ -25,4 +29,4 @@ def about_pull(entry: Mapping[str, Any]) -> Iterator[str]:
     if "verdict" in entry:
         yield entry["verdict"].replace("_", " ")
     if "path" in entry:
-        yield one_line(format_comment_location(entry))
+        yield collapse_whitespace(format_comment_location(entry))

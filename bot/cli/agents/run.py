@@ -1,4 +1,7 @@
-"""``ecos run``: starts the runner, or shows what it would start. ``run_control.py`` has its subcommands."""
+"""The command ``ecos run``, which starts the runner or shows what it would start.
+
+Its subcommands are in ``run_control.py``.
+"""
 
 import asyncio
 import sys
@@ -12,13 +15,13 @@ from typing import Any
 
 import click
 
-from bot.cli.agents.run_control import SUBCOMMANDS, folder_of, folder_option
+from bot.cli.agents.run_control import SUBCOMMANDS, folder_option, locate_runner_folder
 from bot.cli.agents.run_request import describe_questions, request_work
-from bot.cli.agents.run_screen import print_event, screen
+from bot.cli.agents.run_screen import print_event, show_slot_table
 from bot.cli.client import remote
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.supervised import end_with_parent
-from bot.cli.output.formatting import one_line, show, show_result
+from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result
 from bot.cli.terminal import Terminal, json_option, pass_settings
 from bot.config.messaging import read_remote_settings
 from bot.config.settings import read_settings
@@ -41,19 +44,21 @@ from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
 
-NO_SANDBOX = (
+NO_SANDBOX_WARNING = (
     "Warning: a workspace is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
     "credentials. To prevent that, wrap the profile in a container or bubblewrap:\n"
     "see docs/profiles.md#wrap-the-agent"
 )
-STOPPING = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
-FINE = 0
-FAILED = 1
-INTERRUPTED = 130
+STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
+EXIT_OK = 0
+EXIT_FAILED = 1
+EXIT_INTERRUPTED = 130
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Options:
+    """The command-line arguments and options of ``ecos run``."""
+
     plan: str | None
     agent: str | None
     profiles: Path | None
@@ -65,14 +70,18 @@ class Options:
     child: bool
 
 
-class Plan(click.Argument):
+class PlanArgument(click.Argument):
+    """The optional argument PLAN of ``ecos run``, which is left out of the usage line."""
+
     def get_usage_pieces(self, ctx: click.Context) -> list[str]:
-        """None, or click would put it before each subcommand."""
+        """Return no usage text, since click would otherwise show PLAN before each subcommand."""
         return []
 
 
 class RunGroup(click.Group):
-    """The first word is a subcommand if it names one, and else the plan."""
+    """The click group of ``ecos run``. It takes the first word as a subcommand if it names one, and otherwise
+    as the plan.
+    """
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         if args and args[0] in self.commands:
@@ -89,7 +98,7 @@ class RunGroup(click.Group):
     invoke_without_command=True,
     subcommand_metavar="[PLAN | COMMAND]",
 )
-@click.argument("plan", cls=Plan, required=False)
+@click.argument("plan", cls=PlanArgument, required=False)
 @click.option("--agent", metavar="PROFILE", help="The profile of the agent to start.")
 @click.option(
     "--slots",
@@ -142,27 +151,32 @@ def _start(environment: Mapping[str, str], options: Options) -> int:
     profile = load_profile(options.agent, options.profiles, environment)
     if options.child:
         end_with_parent()
-    return asyncio.run((_preview if options.dry_run else _run)(environment, options, profile))
+    return asyncio.run(
+        (_show_dry_run if options.dry_run else _run_agents)(environment, options, profile)
+    )
 
 
 async def run_profile(environment: Mapping[str, str], profile: Profile) -> None:
-    """Work as ``ecos run --agent PROFILE`` does, in the running event loop, until Ctrl-C."""
-    await _run(environment, Options(**run_command.make_context("run", []).params), profile)
+    """Run agents as ``ecos run --agent PROFILE`` does, but in the running event loop, until Ctrl-C."""
+    await _run_agents(environment, Options(**run_command.make_context("run", []).params), profile)
 
 
 @asynccontextmanager
-async def _parts(
+async def _open_runner_parts(
     environment: Mapping[str, str], options: Options, profile: Profile
 ) -> AsyncIterator[RunnerParts]:
-    """Raises Outage if no bot runs, and Misconfigured without a token for GitHub."""
+    """Yield what a runner works with: the connections to the bot and to GitHub, its folder and its workspaces.
+
+    Raises Outage if no bot runs, and Misconfigured if there is no token for GitHub.
+    """
     terminal: Terminal = click.get_current_context().obj
     deadline = read_remote_settings(read_variables_with_defaults(environment)).deadline
-    bot = BotConnection(partial(remote.address, environment), deadline)
+    bot = BotConnection(partial(remote.resolve_address, environment), deadline)
     settings = read_settings({**environment, "ECOS_ECOSYSTEM": ""}, complete=False)
     refuse_token_redirect(settings, terminal.environment)
     auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     api = settings.github_api_url
-    folder = folder_of(environment, options.folder)
+    folder = locate_runner_folder(environment, options.folder)
     if not options.dry_run:
         with suppress(OSError):  # The error is reported when the runner reserves its name there.
             folder = folder.create()
@@ -191,7 +205,7 @@ def _describe_runner(profile: Profile, options: Options, runner: str) -> dict[st
 
 
 def _change_profile(runner: AgentRunner, options: Options, name: str, profile: Profile) -> None:
-    """Raises Misconfigured if the bot would not take the profile's limits."""
+    """Switch a running runner to a changed profile. Raises Misconfigured if the bot would not accept its limits."""
     try:
         request = from_plain(runs.Next, _describe_runner(profile, options, name))
     except ValueError as error:
@@ -199,7 +213,10 @@ def _change_profile(runner: AgentRunner, options: Options, name: str, profile: P
     runner.change_profile(profile, request)
 
 
-async def _build_request(parts: RunnerParts, options: Options, runner: str) -> runs.Next:
+async def _build_work_request(parts: RunnerParts, options: Options, runner: str) -> runs.Next:
+    """Build the request with which the runner asks the bot for work, limited to the plan or issue that the
+    user named.
+    """
     request = _describe_runner(parts.profile, options, runner)
     if options.dry_run:
         request["together"] = options.together
@@ -221,8 +238,9 @@ def _has_agent_token(environment: Mapping[str, str]) -> bool:
     return bool(read_variables_with_defaults(environment)["ECOS_TOKEN"])
 
 
-async def _run(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
-    async with _parts(environment, options, profile) as parts:
+async def _run_agents(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
+    """Set up the runner, let it work until it ends or is stopped, and return the exit code."""
+    async with _open_runner_parts(environment, options, profile) as parts:
         parts.check_programs()
         if _has_agent_token(environment):
             # Call the bot once, so that a wrong address is an error now and not an outage later.
@@ -232,71 +250,85 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
         with ExitStack() as stack:
             try:
                 name = stack.enter_context(parts.folder.reserve_runner_name(profile.name))
-                warn = not profile.has_wrapper and parts.folder.record_wrapper_warning(profile.name)
+                needs_warning = not profile.has_wrapper and parts.folder.record_wrapper_warning(
+                    profile.name
+                )
             except OSError as error:
                 raise Misconfigured(
                     f"{parts.folder.root} cannot be used ({error.strerror or error}): name another with --folder"
                 ) from None
-            if warn:
-                show(NO_SANDBOX.format(name=profile.name), err=True)
-            request = await _build_request(parts, options, name)
+            if needs_warning:
+                print_safe_text(NO_SANDBOX_WARNING.format(name=profile.name), err=True)
+            request = await _build_work_request(parts, options, name)
             if request.plan and options.together is not None:
                 await parts.bot.call(TOGETHER, runs.Together(request.plan, options.together))
             if not _has_agent_token(environment):
                 await request_work(parts, request)
             runner = AgentRunner(parts, request, once=options.once)
-            use = partial(_change_profile, runner, options, name)
-            async with screen(runner), watch_profile(parts, options.profiles, use):
-                stopped = await _until_stopped(runner)
+            apply_profile = partial(_change_profile, runner, options, name)
+            async with (
+                show_slot_table(runner),
+                watch_profile(parts, options.profiles, apply_profile),
+            ):
+                stopped = await _run_until_stopped(runner)
     if stopped:
-        return INTERRUPTED if options.once else FINE
-    return FAILED if runner.fault_count else FINE
+        return EXIT_INTERRUPTED if options.once else EXIT_OK
+    return EXIT_FAILED if runner.fault_count else EXIT_OK
 
 
-async def _until_stopped(runner: AgentRunner) -> bool:
-    """Whether a signal ended it."""
-    running = asyncio.create_task(runner.run())
+async def _run_until_stopped(runner: AgentRunner) -> bool:
+    """Run ``runner`` to its end, and return whether a stop signal ended it.
+
+    The first signal stops the runner in an orderly way. A second one aborts the command.
+    """
+    runner_task = asyncio.create_task(runner.run())
     stopped = False
 
-    def stop() -> None:
+    def handle_stop_signal() -> None:
         nonlocal stopped
         if stopped:
-            running.cancel()
+            runner_task.cancel()
             return
         stopped = True
         runner.stop()
         if any(runner.attempts.values()):
-            print(STOPPING, file=sys.stderr, flush=True)  # rich keeps only this above the table
+            print(
+                STOPPING_MESSAGE, file=sys.stderr, flush=True
+            )  # rich keeps only this above the table
 
-    add_stop_signal_handler(stop)
-    await asyncio.wait([running])
-    if running.cancelled():
+    add_stop_signal_handler(handle_stop_signal)
+    await asyncio.wait([runner_task])
+    if runner_task.cancelled():
         raise click.Abort
-    running.result()
+    runner_task.result()
     return stopped
 
 
-async def _preview(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
-    async with _parts(environment, options, profile) as parts:
-        request = await _build_request(parts, options, "dry-run")
-        found = await parts.bot.call(PREVIEW, request)
-        message = found.message
+async def _show_dry_run(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
+    """Print the jobs that the runner would start, without starting any, and return the exit code."""
+    async with _open_runner_parts(environment, options, profile) as parts:
+        request = await _build_work_request(parts, options, "dry-run")
+        preview = await parts.bot.call(PREVIEW, request)
+        message = preview.message
         if not _has_agent_token(environment):
             message = f"{message} {await describe_questions(parts, request)}".strip()
         jobs = [
-            await _planned(parts, job, context)
-            for job, context in zip(found.jobs, found.contexts, strict=True)
+            await _describe_planned_job(parts, job, context)
+            for job, context in zip(preview.jobs, preview.contexts, strict=True)
         ]
-        lines = [line for job in jobs for line in _lines(job)]
+        lines = [line for job in jobs for line in _render_planned_job(job)]
         show_result({"jobs": jobs, "message": message}, filter(None, (*lines, message)))
         parts.check_programs()
-    return FINE
+    return EXIT_OK
 
 
-async def _planned(parts: RunnerParts, job: runs.Job, context: ContextEntry) -> dict[str, Any]:
+async def _describe_planned_job(
+    parts: RunnerParts, job: runs.Job, context: ContextEntry
+) -> dict[str, Any]:
+    """Return the workspace, the branch, the commands and the prompt that ``job`` would be started with."""
     workspace = await parts.get_workspace(job)
-    quiet = replace(parts, report=lambda _: None)  # With --json, the output is one object.
-    siblings = await SiblingFetcher(quiet, job.repository).list_folder_names([job.number])
+    quiet_parts = replace(parts, report=lambda _: None)  # With --json, the output is one object.
+    siblings = await SiblingFetcher(quiet_parts, job.repository).list_folder_names([job.number])
     folders = tuple(workspace.path.with_name(name) for name in siblings)
     launch = replace(parts.launch(job, workspace), siblings=folders)
     profile = parts.profile
@@ -313,8 +345,8 @@ async def _planned(parts: RunnerParts, job: runs.Job, context: ContextEntry) -> 
     }
 
 
-def _lines(job: Mapping[str, Any]) -> Iterator[str]:
-    yield f"Would start {job['item']}, attempt {job['attempt']}: {one_line(job['title'])}"
+def _render_planned_job(job: Mapping[str, Any]) -> Iterator[str]:
+    yield f"Would start {job['item']}, attempt {job['attempt']}: {collapse_whitespace(job['title'])}"
     yield f"  folder   {job['workspace']}"
     yield f"  branch   {job['branch']}"
     yield from (f"  set-up   {shell_join(command)}" for command in job["setup"])

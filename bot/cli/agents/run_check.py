@@ -1,4 +1,4 @@
-"""``ecos run check``: tries a profile without an issue, and says what works."""
+"""The command ``ecos run check``, which tries a profile on a trivial task, without an issue, and reports what works."""
 
 import asyncio
 import re
@@ -8,7 +8,7 @@ from tempfile import TemporaryDirectory
 
 import click
 
-from bot.cli.output.formatting import show, show_result
+from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import Terminal, json_option, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
@@ -44,19 +44,23 @@ def check_command(
     It checks the program, its model, its tools, whether it reports a cost, and whether your token may push.
     The model is called, which may cost money. Nothing is written on GitHub, and no bot needs to run.
     """
-    target = None if repository is None else _read_repository(repository)
-    chosen = load_profile(profile, profiles, environment)
+    target = None if repository is None else _parse_repository_option(repository)
+    loaded_profile = load_profile(profile, profiles, environment)
     check_git_version()
-    show(f"Giving {chosen.name} a trivial task. This may take a few minutes.", err=True)
+    print_safe_text(
+        f"Giving {loaded_profile.name} a trivial task. This may take a few minutes.", err=True
+    )
     with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
-        findings = asyncio.run(_check(environment, chosen, target, Path(scratch).resolve()))
+        findings = asyncio.run(
+            _check_profile(environment, loaded_profile, target, Path(scratch).resolve())
+        )
     works = all(finding.verdict != "failed" for finding in findings)
     lines = [line for finding in findings for line in _format_finding(finding)]
     show_result({"ok": works, "checks": [to_plain(finding) for finding in findings]}, lines)
     return 0 if works else 1
 
 
-def _read_repository(text: str) -> RepoName:
+def _parse_repository_option(text: str) -> RepoName:
     if not re.fullmatch(r"[\w-]+/[\w.-]+", text, re.ASCII):
         raise click.BadParameter(
             "write it with its owner, such as acme/api", param_hint="--repository"
@@ -64,18 +68,20 @@ def _read_repository(text: str) -> RepoName:
     return RepoName(*text.split("/"))
 
 
-async def _check(
+async def _check_profile(
     environment: Mapping[str, str], profile: Profile, repository: RepoName | None, scratch: Path
 ) -> list[ProfileFinding]:
+    """Check that the user's token may push and that the profile's agent works, and return the findings."""
     terminal: Terminal = click.get_current_context().obj
     # First, so that the agent cannot have changed the folder in which git gets the token.
-    push = await _check_token(environment, repository, scratch)
-    return [*await check_agent(profile, terminal.environment, scratch), push]
+    push_finding = await _check_push_access(environment, repository, scratch)
+    return [*await check_agent(profile, terminal.environment, scratch), push_finding]
 
 
-async def _check_token(
+async def _check_push_access(
     environment: Mapping[str, str], repository: RepoName | None, scratch: Path
 ) -> ProfileFinding:
+    """Check that the user has a GitHub token that may push to ``repository``."""
     terminal: Terminal = click.get_current_context().obj
     settings = read_settings(environment, complete=False)
     refuse_token_redirect(settings, terminal.environment)

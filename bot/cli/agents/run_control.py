@@ -1,4 +1,4 @@
-"""The subcommands of ``ecos run``: they show and change runs, from any terminal."""
+"""The subcommands of ``ecos run``, which show and control the agent runs from any terminal."""
 
 import json
 import re
@@ -14,15 +14,15 @@ import click
 from bot.cli.agents.run_check import check_command
 from bot.cli.agents.run_tests import tests_command
 from bot.cli.client import remote
-from bot.cli.client.loopback import speak
-from bot.cli.operations import arguments, exit_code
+from bot.cli.client.loopback import send_operator_request
+from bot.cli.operations import build_operation_arguments, show_and_get_exit_code
 from bot.cli.output.formatting import (
-    bare,
-    counted,
-    minute,
-    show,
+    format_count,
+    print_safe_text,
     show_json,
     show_result,
+    strip_punctuation,
+    truncate_to_minute,
     wants_json,
 )
 from bot.cli.output.markdown import show_markdown, show_table
@@ -37,8 +37,8 @@ from bot.runner.agents.log import LogReader
 from bot.runner.folder import Folder
 from bot.system.places import get_state_folder
 
-NO_RUNS = "No runner has started yet: `ecos run --agent PROFILE` starts one."
-_LIMITS = {
+NO_RUNS_MESSAGE = "No runner has started yet: `ecos run --agent PROFILE` starts one."
+_HELP_BY_LIMIT = {
     "slots": "Agents at a time, for each runner.",
     "attempts": "For each issue.",
     "minutes": "For each issue.",
@@ -49,7 +49,7 @@ _LIMITS = {
     "slots_per_repository": "Agents at a time in one repository.",
     "open_pull_requests": "Start no new issue while so many wait for review.",
 }
-_ENDINGS: dict[str | None, str] = {
+_TEXT_BY_ENDING: dict[str | None, str] = {
     AttemptEnding.PULL_REQUEST: "its work is in the pull request",
     AttemptEnding.NO_CHANGE: "the agent changed nothing",
     AttemptEnding.TESTS_FAILED: "the tests failed",
@@ -73,8 +73,9 @@ _ENDINGS: dict[str | None, str] = {
     AttemptEnding.SETUP_FAILED: "the set-up failed",
     AttemptEnding.PUSH_FAILED: "the push or the pull request failed",
 }
-_USED_UP = ("attempts", "turns", "minutes", "dollars")
-_NAMES = [name.replace("_", "-") for name in get_args(runs.LimitName)]
+_EXHAUSTIBLE_LIMITS = ("attempts", "turns", "minutes", "dollars")
+"""The values of a run's ``needs`` which mean that it has used up a limit. ``ecos run retry`` releases these runs."""
+_LIMIT_OPTION_NAMES = [name.replace("_", "-") for name in get_args(runs.LimitName)]
 
 folder_option = click.option(
     "--folder",
@@ -83,14 +84,17 @@ folder_option = click.option(
 )
 
 
-def folder_of(environment: Mapping[str, str], given: Path | None) -> Folder:
-    """Each GitHub has its own, since the ids of repositories repeat."""
-    if given is not None:
-        return Folder(given.absolute())
+def locate_runner_folder(environment: Mapping[str, str], chosen_path: Path | None) -> Folder:
+    """Return the runner's folder for clones, workspaces and logs: ``chosen_path``, or one in the user's state folder.
+
+    Each GitHub server has its own default folder, since the ids of repositories repeat across servers.
+    """
+    if chosen_path is not None:
+        return Folder(chosen_path.absolute())
     api = read_variables_with_defaults(environment)["ECOS_GITHUB_API_URL"].rstrip("/")
-    host = "" if api == GITHUB_API else re.sub(r"[^\w.]+", "-", f"-{urlsplit(api).netloc}")
+    host_suffix = "" if api == GITHUB_API else re.sub(r"[^\w.]+", "-", f"-{urlsplit(api).netloc}")
     try:
-        return Folder(get_state_folder(environment) / "ecos" / f"run{host}")
+        return Folder(get_state_folder(environment) / "ecos" / f"run{host_suffix}")
     except OSError as error:
         raise Misconfigured(f"{error}: name a folder for workspaces with --folder") from None
 
@@ -100,19 +104,23 @@ def folder_of(environment: Mapping[str, str], given: Path | None) -> Folder:
 @pass_settings
 def status_command(environment: Mapping[str, str]) -> None:
     """List the profiles with their limits and today's use, and the runs of open issues."""
-    listing = remote.request(environment, LIST, runs.List())
+    listing = remote.call_operation(environment, LIST, runs.List())
     if wants_json():
         show_json({"profiles": to_plain(listing.profiles), "runs": to_plain(listing.runs)})
         return
-    show("\n".join(line for one in listing.profiles for line in _profile(one)) or NO_RUNS)
+    print_safe_text(
+        "\n".join(line for profile in listing.profiles for line in _render_profile(profile))
+        or NO_RUNS_MESSAGE
+    )
     if listing.runs:
-        show("")
-        head = ("item", "agent", "attempts", "minutes", "cost", "pull request", "state")
-        show_table(head, [*map(_run, listing.runs)])
+        print_safe_text("")
+        header = ("item", "agent", "attempts", "minutes", "cost", "pull request", "state")
+        show_table(header, [*map(_format_run_row, listing.runs)])
 
 
-def _profile(row: runs.ProfileRow) -> Iterator[str]:
-    until = f" until {minute(row.paused_until)}" if row.paused_until else ""
+def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
+    """Yield the lines that show a profile's state, its use today and its limits."""
+    until = f" until {truncate_to_minute(row.paused_until)}" if row.paused_until else ""
     cause = "" if row.paused == "paused" else f" ({row.paused})"
     state = f"paused{until}{cause}" if row.paused else f"{row.running} running"
     limits = (
@@ -122,36 +130,44 @@ def _profile(row: runs.ProfileRow) -> Iterator[str]:
     )
     cost = f", ${row.dollars:.2f}" if row.dollars else ""
     yield f"{row.name}: {state}"
-    yield f"  today: {counted(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
+    yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     yield f"  limits: {', '.join(limits) or 'none'}"
 
 
-def _state(row: runs.RunRow) -> str:
+def _describe_run_state(row: runs.RunRow) -> str:
+    """Return a phrase that says whether the agent is running, whether a person is needed, or how the last
+    attempt ended.
+    """
     if row.slot:
         return f"running in slot {row.slot.rpartition('-')[2]}"
     if row.needs == "stopped":
         return "stopped until `/ecos release`"
-    last = _ENDINGS.get(row.exact_ending) or _ENDINGS.get(row.ending, "")
-    return f"needs a person: {runs.HOLD_REASON_TEXTS.get(row.needs, last)}" if row.needs else last
+    last_ending = _TEXT_BY_ENDING.get(row.exact_ending) or _TEXT_BY_ENDING.get(row.ending, "")
+    return (
+        f"needs a person: {runs.HOLD_REASON_TEXTS.get(row.needs, last_ending)}"
+        if row.needs
+        else last_ending
+    )
 
 
-def _run(row: runs.RunRow) -> tuple[str, ...]:
+def _format_run_row(row: runs.RunRow) -> tuple[str, ...]:
     return (
         *(row.item, row.profile, str(row.attempts), f"{row.seconds / 60:.0f}"),
         f"${row.dollars:.2f}" if row.dollars else "",
         row.pull_request or "",
-        _state(row),
+        _describe_run_state(row),
     )
 
 
-def _change(environment: Mapping[str, str], **change: Any) -> None:
-    asked = arguments(runs.Set, change)
-    row = remote.request(environment, SET, asked)
-    show_result(to_plain(row), _profile(row))
+def _update_profile(environment: Mapping[str, str], **change: Any) -> None:
+    """Have the bot change a profile's limits or its pause, and print the updated profile."""
+    request = build_operation_arguments(runs.Set, change)
+    row = remote.call_operation(environment, SET, request)
+    show_result(to_plain(row), _render_profile(row))
 
 
-class Amount(click.FloatRange):
-    """click takes ``nan`` to be in every range."""
+class FloatRangeWithoutNan(click.FloatRange):
+    """A range of floats that also rejects ``nan``, which click accepts as being in every range."""
 
     def convert(
         self, value: Any, param: click.Parameter | None, ctx: click.Context | None
@@ -162,20 +178,28 @@ class Amount(click.FloatRange):
         return amount
 
 
-def _limit_option(name: str) -> click.Option:
-    amount = name.endswith(("minutes", "dollars"))
-    most = runs.MAX_SLOTS if name == "slots" else 1_000_000
+def _build_limit_option(name: str) -> click.Option:
+    is_fractional = name.endswith(("minutes", "dollars"))
+    maximum = runs.MAX_SLOTS if name == "slots" else 1_000_000
     per_issue = name in ("attempts", "minutes", "dollars")
-    least = 0.001 if per_issue else 0
-    kind = Amount(least, most) if amount else click.IntRange(int(per_issue), most)
-    return click.Option([f"--{name.replace('_', '-')}"], type=kind, metavar="N", help=_LIMITS[name])
+    minimum = 0.001 if per_issue else 0
+    value_type = (
+        FloatRangeWithoutNan(minimum, maximum)
+        if is_fractional
+        else click.IntRange(int(per_issue), maximum)
+    )
+    return click.Option(
+        [f"--{name.replace('_', '-')}"], type=value_type, metavar="N", help=_HELP_BY_LIMIT[name]
+    )
 
 
-@click.command("set", params=[*map(_limit_option, _LIMITS)], short_help="Change slots and limits.")
+@click.command(
+    "set", params=[*map(_build_limit_option, _HELP_BY_LIMIT)], short_help="Change slots and limits."
+)
 @click.argument("profile")
 @click.option(
     "--unset",
-    type=click.Choice(_NAMES),
+    type=click.Choice(_LIMIT_OPTION_NAMES),
     metavar="LIMIT",
     multiple=True,
     help="Go back to the profile's value.",
@@ -189,7 +213,7 @@ def set_command(
     if not unset and all(value is None for value in limits.values()):
         raise click.UsageError("Name what to change, such as --slots 4")
     names = tuple(name.replace("-", "_") for name in unset)
-    _change(environment, profile=profile, limits=limits, unset=names)
+    _update_profile(environment, profile=profile, limits=limits, unset=names)
 
 
 @click.command("pause", short_help="Stop a profile's agents, and start no more.")
@@ -198,7 +222,7 @@ def set_command(
 @pass_settings
 def pause_command(environment: Mapping[str, str], profile: str) -> None:
     """Stop the agents of PROFILE, and start no more. Their work is kept."""
-    _change(environment, profile=profile, paused=True)
+    _update_profile(environment, profile=profile, paused=True)
 
 
 @click.command("resume", short_help="End a pause.")
@@ -207,7 +231,7 @@ def pause_command(environment: Mapping[str, str], profile: str) -> None:
 @pass_settings
 def resume_command(environment: Mapping[str, str], profile: str) -> None:
     """End the pause of PROFILE, and its waits after a failure, so that it is tried now."""
-    _change(environment, profile=profile, paused=False)
+    _update_profile(environment, profile=profile, paused=False)
 
 
 @click.command("retry", short_help="Release all issues that failed attempts have put on hold.")
@@ -219,12 +243,18 @@ def retry_command(environment: Mapping[str, str], profile: str) -> None:
 
     Each gets its limits again. An agent's own question, a rejected pull request and a stop still wait for you.
     """
-    remote.request(environment, SET, arguments(runs.Set, {"profile": profile, "paused": False}))
-    listing = remote.request(environment, LIST, runs.List())
-    held = [row.item for row in listing.runs if row.profile == profile and row.needs in _USED_UP]
+    remote.call_operation(
+        environment, SET, build_operation_arguments(runs.Set, {"profile": profile, "paused": False})
+    )
+    listing = remote.call_operation(environment, LIST, runs.List())
+    items_on_hold = [
+        row.item
+        for row in listing.runs
+        if row.profile == profile and row.needs in _EXHAUSTIBLE_LIMITS
+    ]
     released = []
-    for item in held:
-        answer = speak(environment, {"words": ["release", item]})
+    for item in items_on_hold:
+        answer = send_operator_request(environment, {"words": ["release", item]})
         if not answer.get("done"):
             raise UserMistake(f"{item} was not released: {answer.get('text', '')}")
         released.append(item)
@@ -238,9 +268,9 @@ def retry_command(environment: Mapping[str, str], profile: str) -> None:
 @pass_settings
 def stop_command(environment: Mapping[str, str], item: str) -> int:
     """Stop the agent on ITEM, as `/ecos stop` does. No other starts there until `/ecos release`."""
-    answer = speak(environment, {"words": ["stop", item]})
+    answer = send_operator_request(environment, {"words": ["stop", item]})
     reply = {"ok": bool(answer.get("done")), "message": answer.get("text", "")}
-    return exit_code(reply, lambda _: show_markdown(str(reply["message"])))
+    return show_and_get_exit_code(reply, lambda _: show_markdown(str(reply["message"])))
 
 
 @click.command("logs", short_help="Print the output for an issue.")
@@ -253,8 +283,8 @@ def logs_command(
     environment: Mapping[str, str], item: str, follow: bool, folder: Path | None
 ) -> None:
     """Print what the agent, the set-up and the tests wrote for ITEM on this machine."""
-    found = folder_of(environment, folder)
-    log = LogReader(found.get_issue_files(_logged(found, item)).log)
+    runner_folder = locate_runner_folder(environment, folder)
+    log = LogReader(runner_folder.get_issue_files(_find_logged_issue(runner_folder, item)).log)
     while True:
         if lines := log.read_new_lines():
             click.echo("\n".join(map(json.dumps, lines) if wants_json() else lines))
@@ -263,20 +293,25 @@ def logs_command(
         time.sleep(0.2)
 
 
-def _logged(folder: Folder, item: str) -> str:
-    """Without the bot, which need not run."""
-    name = re.sub(r"^https?://[^/]+/(.+)/issues/([0-9]+).*", r"\1#\2", bare(item).lower())
+def _find_logged_issue(folder: Folder, item: str) -> str:
+    """Return the full name of the one issue with logs in ``folder`` that ``item`` refers to. Raises UserMistake.
+
+    The name is resolved without the bot, which need not be running.
+    """
+    name = re.sub(
+        r"^https?://[^/]+/(.+)/issues/([0-9]+).*", r"\1#\2", strip_punctuation(item).lower()
+    )
     if name.isdigit():
         name = f"#{name}"
     logged = folder.list_issues_with_logs()
     suffix = name if name.startswith("#") else f"/{name}"
-    found = [one for one in logged if f"/{one}".endswith(suffix)]
-    if len(found) > 1:
-        raise UserMistake(f"{item} may be {' or '.join(found)}: name one")
-    if not found:
+    matches = [issue for issue in logged if f"/{issue}".endswith(suffix)]
+    if len(matches) > 1:
+        raise UserMistake(f"{item} may be {' or '.join(matches)}: name one")
+    if not matches:
         others = f"There are logs of {', '.join(logged[:10])}" if logged else "It has no logs"
         raise UserMistake(f"No agent has run for {item} in {folder.root}. {others}.")
-    return found[0]
+    return matches[0]
 
 
 SUBCOMMANDS = (

@@ -1,10 +1,12 @@
-"""What ``ecos run ISSUE`` and ``ecos run PLAN`` settle with the operator before the first attempt."""
+"""Asks the operator for the labels and approvals that ``ecos run ISSUE`` and ``ecos run PLAN`` need before
+the first attempt.
+"""
 
 from textwrap import indent
 
 import click
 
-from bot.cli.output.formatting import counted, one_line, show
+from bot.cli.output.formatting import collapse_whitespace, format_count, print_safe_text
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import INSPECT, REQUEST
 from bot.features.claims.runs.service.issue_text import hash_issue_text
@@ -14,58 +16,68 @@ from bot.text.hidden import strip_hidden_text
 from bot.vocabulary import IssueRef, RepoName
 
 
-async def request_work(parts: RunnerParts, asked: runs.Next) -> None:
+async def request_work(parts: RunnerParts, request: runs.Next) -> None:
     """Let the named issue start without a label, or offer to label the issues of the named plan."""
-    if asked.issue:
-        await _request_issue(parts, asked.issue)
-    elif asked.plan:
-        await _offer_labels(parts, asked.plan)
+    if request.issue:
+        await _request_issue(parts, request.issue)
+    elif request.plan:
+        await _offer_labels(parts, request.plan)
 
 
-async def describe_questions(parts: RunnerParts, asked: runs.Next) -> str:
-    """Say what the real run would ask first. It is empty if there is nothing to ask."""
-    if (item := asked.issue or asked.plan) is None:
+async def describe_questions(parts: RunnerParts, request: runs.Next) -> str:
+    """Return a sentence for a dry run that says what the real run would ask the operator first.
+
+    The result is empty if there is nothing to ask.
+    """
+    if (item := request.issue or request.plan) is None:
         return ""
     inspection = await parts.bot.call(INSPECT, runs.Inspect(item))
-    unlabelled = sum(issue.lacks_label for issue in inspection.issues) if asked.plan else 0
+    unlabelled = sum(issue.lacks_label for issue in inspection.issues) if request.plan else 0
     unapproved = sum(issue.unapproved is not None for issue in inspection.issues)
     offers = []
     if unapproved:
-        offers.append(f"to approve the text of {counted(unapproved, 'issue')}")
+        offers.append(f"to approve the text of {format_count(unapproved, 'issue')}")
     if unlabelled:
-        offers.append(f"to label {counted(unlabelled, 'issue')} {inspection.label}")
+        offers.append(f"to label {format_count(unlabelled, 'issue')} {inspection.label}")
     return f"On a terminal, the real run first offers {' and '.join(offers)}." if offers else ""
 
 
 async def _request_issue(parts: RunnerParts, item: str) -> None:
+    """Let one issue start although it lacks the label or an approval. An unapproved text is shown for
+    approval first.
+    """
     for issue in (await parts.bot.call(INSPECT, runs.Inspect(item))).issues:
         if (issue.lacks_label or issue.unapproved) and _ask_for_approval(issue):
-            await _send_request(parts, issue, parts.profile.name)
+            await _send_start_request(parts, issue, parts.profile.name)
 
 
 async def _offer_labels(parts: RunnerParts, plan: str) -> None:
-    """A label approves the text, so no issue gets it unread. The request spares the wait for the next poll."""
+    """Offer the operator to label and approve those issues of ``plan`` that cannot start yet.
+
+    A label approves the issue's text, so no issue gets it before an unapproved text has been shown. Each
+    issue is also requested from the bot directly, which spares the wait for the next poll.
+    """
     inspection = await parts.bot.call(INSPECT, runs.Inspect(plan))
-    barred = [issue for issue in inspection.issues if issue.lacks_label or issue.unapproved]
-    if not barred:
+    waiting_issues = [issue for issue in inspection.issues if issue.lacks_label or issue.unapproved]
+    if not waiting_issues:
         return
     if not has_terminal():
-        show(
-            f"{counted(len(barred), 'issue')} of {plan} cannot start without a label or an approval. "
+        print_safe_text(
+            f"{format_count(len(waiting_issues), 'issue')} of {plan} cannot start without a label or an approval. "
             "Run this command on a terminal to give them.",
             err=True,
         )
         return
-    unlabelled = [issue for issue in barred if issue.lacks_label]
+    unlabelled = [issue for issue in waiting_issues if issue.lacks_label]
     for issue in unlabelled:
-        show(f"  {issue.item}  {one_line(issue.title)}", err=True)
+        print_safe_text(f"  {issue.item}  {collapse_whitespace(issue.title)}", err=True)
     question = (
-        f"Label {counted(len(unlabelled), 'issue')} {inspection.label}, so that agents start?"
+        f"Label {format_count(len(unlabelled), 'issue')} {inspection.label}, so that agents start?"
     )
     if unlabelled and not click.confirm(question, err=True):
-        barred = [issue for issue in barred if not issue.lacks_label]
-    for issue in filter(_ask_for_approval, barred):
-        await _send_request(parts, issue, "")
+        waiting_issues = [issue for issue in waiting_issues if not issue.lacks_label]
+    for issue in filter(_ask_for_approval, waiting_issues):
+        await _send_start_request(parts, issue, "")
         if inspection.label and issue.lacks_label:
             await _label_if_unchanged(parts, issue, inspection.label)
 
@@ -75,12 +87,12 @@ async def _label_if_unchanged(parts: RunnerParts, issue: runs.Candidate, label: 
 
     An edit after this check is so close to the label that the label does not approve it.
     """
-    ref = _parse_name(issue.item)
+    ref = _parse_issue_ref(issue.item)
     current = await parts.pulls.fetch_issue(ref)
     if current and hash_issue_text(current.title, current.body or "") == issue.text_digest:
         await parts.pulls.add_label(ref, label)
         return
-    show(
+    print_safe_text(
         f"{issue.item} is not labelled: it has changed on GitHub since ecos read it. "
         "Run this command again in a few minutes.",
         err=True,
@@ -88,26 +100,34 @@ async def _label_if_unchanged(parts: RunnerParts, issue: runs.Candidate, label: 
 
 
 def _ask_for_approval(issue: runs.Candidate) -> bool:
-    """Show an outsider's text as the agent would get it. Returns whether an agent may read the issue."""
+    """Return whether an agent may read the issue, asking the operator if its text is not approved yet.
+
+    An outsider's text is shown as the agent would get it.
+    """
     if issue.unapproved is None:
         return True
     author = issue.unapproved.author or "a deleted account"
-    text = f"{one_line(issue.title)}\n\n{strip_hidden_text(issue.unapproved.body)}".strip()
-    show(
+    text = (
+        f"{collapse_whitespace(issue.title)}\n\n{strip_hidden_text(issue.unapproved.body)}".strip()
+    )
+    print_safe_text(
         f"{issue.item} is by {author}. Nobody with triage rights has approved this text:", err=True
     )
-    show(indent(text, "  | ", lambda _: True), err=True)
+    print_safe_text(indent(text, "  | ", lambda _: True), err=True)
     if not has_terminal():
-        show("To approve it, run this command on a terminal.", err=True)
+        print_safe_text("To approve it, run this command on a terminal.", err=True)
         return False
     return click.confirm("An agent will follow it, with your rights. Approve it?", err=True)
 
 
-async def _send_request(parts: RunnerParts, issue: runs.Candidate, profile: str) -> None:
-    approved = issue.unapproved.digest if issue.unapproved else ""
-    await parts.bot.call(REQUEST, runs.Request(issue.item, profile, approved))
+async def _send_start_request(parts: RunnerParts, issue: runs.Candidate, profile: str) -> None:
+    """Tell the bot that the operator wants ``issue`` to run, with the digest of the text that the operator
+    approved, if any.
+    """
+    approved_digest = issue.unapproved.digest if issue.unapproved else ""
+    await parts.bot.call(REQUEST, runs.Request(issue.item, profile, approved_digest))
 
 
-def _parse_name(item: str) -> IssueRef:
+def _parse_issue_ref(item: str) -> IssueRef:
     repository, _, number = item.partition("#")
     return IssueRef(RepoName(*repository.split("/")), int(number))

@@ -1,4 +1,4 @@
-"""What ``ecos run`` shows: a line for each event, and below them on a terminal the table of slots."""
+"""The output of ``ecos run``: a line for each event and, on a terminal, a live table of the slots below these lines."""
 
 import asyncio
 import json
@@ -12,9 +12,14 @@ from rich.constrain import Constrain
 from rich.live import Live
 from rich.table import Table
 
-from bot.cli.output.formatting import one_line, plain, visible, wants_json
-from bot.cli.output.markdown import on_terminal
-from bot.cli.output.styled import cell, console
+from bot.cli.output.formatting import (
+    collapse_whitespace,
+    replace_hidden_characters,
+    to_json_value,
+    wants_json,
+)
+from bot.cli.output.markdown import is_stdout_terminal
+from bot.cli.output.styled import build_cell, create_console
 from bot.record.clients import AttemptEnding
 from bot.runner.attempt import Attempt
 from bot.runner.parts import RunnerEvent
@@ -23,10 +28,10 @@ from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
 
 REFRESH_SECONDS = 0.5
-_MARGIN = 4
-"""Room for the ``^C`` that a terminal prints. If that wraps, rich erases one line too few."""
-_HEAD = ("slot", "item", "attempt", "state", "time", "cost")
-_SEE_LOG = (
+_RIGHT_MARGIN_COLUMNS = 4
+"""The columns that are kept free for the ``^C`` that a terminal prints. If that wraps, rich erases one line too few."""
+_COLUMN_NAMES = ("slot", "item", "attempt", "state", "time", "cost")
+_ENDINGS_WITH_LOG_HINT = (
     *(
         AttemptEnding.NO_CHANGE,
         AttemptEnding.TESTS_FAILED,
@@ -36,64 +41,83 @@ _SEE_LOG = (
     *(AttemptEnding.SIGN_IN, AttemptEnding.QUOTA, AttemptEnding.SETUP_FAILED),
     *(AttemptEnding.AGENT_FAILED, AttemptEnding.BASE_FAILED),
 )
+"""The endings of an attempt whose line points the user to ``ecos run logs``."""
 
 
 def print_event(redact: Callable[[str], str], event: RunnerEvent) -> None:
-    """With ``print``, whose lines rich keeps above the table."""
+    """Print one event of the runner as text or JSON, with secrets redacted.
+
+    It uses ``print``, since rich keeps those lines above the live table.
+    """
     event = replace(event, detail=redact(event.detail))
-    print(json.dumps(plain(event)) if wants_json() else visible(_line(event)), flush=True)
+    print(
+        json.dumps(to_json_value(event))
+        if wants_json()
+        else replace_hidden_characters(_format_event(event)),
+        flush=True,
+    )
 
 
-def _line(event: RunnerEvent) -> str:
-    at = datetime.fromtimestamp(event.at / 1000, UTC).astimezone().strftime("%H:%M:%S")
-    detail = one_line(event.detail)
+def _format_event(event: RunnerEvent) -> str:
+    clock_time = datetime.fromtimestamp(event.at / 1000, UTC).astimezone().strftime("%H:%M:%S")
+    detail = collapse_whitespace(event.detail)
     if event.event in ("idle", "notice"):
-        return f"{at}  {substitute_program_name(detail)}"
-    words = {
+        return f"{clock_time}  {substitute_program_name(detail)}"
+    description = {
         "claimed": f"claimed for attempt {event.attempt} in slot {event.slot}",
         "resumed": f"resumed in slot {event.slot}",
         "started": "the agent started",
         "ended": detail,
     }[event.event]
-    see = (
+    log_hint = (
         substitute_program_name(f" (`ecos run logs '{event.item}'`)")
-        if event.ending in _SEE_LOG
+        if event.ending in _ENDINGS_WITH_LOG_HINT
         else ""
     )
-    return f"{at}  {event.item}  {words}{see}"
+    return f"{clock_time}  {event.item}  {description}{log_hint}"
 
 
 @asynccontextmanager
-async def screen(runner: AgentRunner) -> AsyncIterator[None]:
-    if wants_json() or not on_terminal():
+async def show_slot_table(runner: AgentRunner) -> AsyncIterator[None]:
+    """Show a live table of the runner's slots while the block runs. Nothing is shown with ``--json`` or
+    without a terminal.
+    """
+    if wants_json() or not is_stdout_terminal():
         yield
         return
 
-    async def refresh() -> None:
+    async def refresh_forever() -> None:
         while True:
-            live.update(Constrain(table_of(runner), live.console.width - _MARGIN), refresh=True)
+            live.update(
+                Constrain(build_slot_table(runner), live.console.width - _RIGHT_MARGIN_COLUMNS),
+                refresh=True,
+            )
             await asyncio.sleep(REFRESH_SECONDS)
 
-    with Live(console=console(), auto_refresh=False, transient=True) as live:
-        refreshing = asyncio.create_task(refresh())
+    with Live(console=create_console(), auto_refresh=False, transient=True) as live:
+        refresh_task = asyncio.create_task(refresh_forever())
         try:
             yield
         finally:
-            await cancel_and_wait(refreshing)
+            await cancel_and_wait(refresh_task)
 
 
-def table_of(runner: AgentRunner) -> Table:
+def build_slot_table(runner: AgentRunner) -> Table:
     table = Table(box=None, pad_edge=False, header_style="dim", expand=True)
-    for name in _HEAD:
+    for name in _COLUMN_NAMES:
         table.add_column(name.upper(), no_wrap=True)
     table.add_column("LAST OUTPUT", no_wrap=True, overflow="ellipsis", ratio=1)
     for slot, attempt in sorted(runner.attempts.items()):
-        row = _row(attempt) if attempt else ("", "", "waiting", "", "", runner.idle_message)
-        table.add_row(*map(cell, (str(slot), *row)))
+        row = (
+            _format_attempt_row(attempt)
+            if attempt
+            else ("", "", "waiting", "", "", runner.idle_message)
+        )
+        table.add_row(*map(build_cell, (str(slot), *row)))
     return table
 
 
-def _row(attempt: Attempt) -> tuple[str, ...]:
+def _format_attempt_row(attempt: Attempt) -> tuple[str, ...]:
     job = attempt.job
     (minutes, seconds) = divmod(int(time.monotonic() - attempt.started_at), 60)
     return (

@@ -1,4 +1,4 @@
-"""``ecos run tests``: proposes a test command for a repository, and saves it if the user accepts."""
+"""The command ``ecos run tests``, which proposes a test command for a repository and saves it if the user accepts."""
 
 import asyncio
 import os
@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 
 import click
 
-from bot.cli.output.formatting import columns, show
+from bot.cli.output.formatting import align_columns, print_safe_text
 from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
@@ -32,31 +32,34 @@ def tests_command(
     """
     accepted = load_accepted_tests(environment)
     file = locate_accepted_tests(environment)
-    names = [*dict.fromkeys(_read_name(word.casefold()) for word in repositories)]
+    names = [*dict.fromkeys(_parse_repository_name(word.casefold()) for word in repositories)]
     for name in names:
         if str(name) in accepted:
             raise UserMistake(f"{name} has a test command already: change it in {file}")
-    proposals = fetch_proposals(click.get_current_context().obj, environment, names)
+    proposals = fetch_test_proposals(click.get_current_context().obj, environment, names)
     if missing := [str(name) for name in names if str(name) not in proposals]:
         raise UserMistake(
             f"No test command fits both the files of {', '.join(missing)} and the programs on the PATH. "
             f"Check the name, or write a line such as `{missing[0]}: {{test: [make, check]}}` into {file}"
         )
-    if not confirm_proposals(proposals, environment, accept=accept):
+    if not confirm_test_proposals(proposals, environment, accept=accept):
         raise UserMistake("Nothing was saved. To accept without a question, add --accept.")
 
 
-def _read_name(word: str) -> RepoName:
+def _parse_repository_name(word: str) -> RepoName:
     if not re.fullmatch(r"[\w-]+/(?!\.\.?$)[\w.-]+", word, re.ASCII):
         raise click.UsageError(f"{word!r} is no repository: write OWNER/REPO")
     return RepoName(*word.split("/"))
 
 
-def fetch_proposals(
+def fetch_test_proposals(
     terminal: Terminal, environment: Mapping[str, str], repositories: Sequence[RepoName]
 ) -> dict[str, RepositorySteps]:
-    """Return a proposal for each repository that has one whose program is installed. Raises Outage."""
-    listings = asyncio.run(_list_files(terminal, environment, repositories))
+    """Return proposed set-up and test commands by repository name, based on each repository's files on GitHub.
+
+    A repository is left out if nothing fits it, or if the test program is not installed. Raises Outage.
+    """
+    listings = asyncio.run(_fetch_file_lists(terminal, environment, repositories))
     folders = os.get_exec_path(environment)
     proposals = {}
     for repository, files in zip(repositories, listings, strict=True):
@@ -66,9 +69,10 @@ def fetch_proposals(
     return proposals
 
 
-async def _list_files(
+async def _fetch_file_lists(
     terminal: Terminal, environment: Mapping[str, str], repositories: Sequence[RepoName]
 ) -> list[set[str]]:
+    """Fetch the names of the top-level files of each repository from GitHub, with the user's token."""
     from bot.runner.github import RunnerGitHub  # noqa: PLC0415 githubkit takes long to import
     from bot.runner.pulls import PullRequestClient  # noqa: PLC0415
 
@@ -82,22 +86,22 @@ async def _list_files(
         return await asyncio.gather(*map(pulls.list_root_files, repositories))
 
 
-def confirm_proposals(
+def confirm_test_proposals(
     proposals: Mapping[str, RepositorySteps],
     environment: Mapping[str, str],
     *,
     accept: bool = False,
 ) -> bool:
-    """Show them, and save them if the user accepts. Returns whether they were saved."""
-    show(
+    """Show the proposed test commands, and save them if the user accepts. Return whether they were saved."""
+    print_safe_text(
         "These commands would test an agent's work before it is pushed. They run the repository's code."
     )
     rows = [(f"  {name}", _format_steps(steps)) for name, steps in proposals.items()]
-    show("\n".join(columns(rows)))
+    print_safe_text("\n".join(align_columns(rows)))
     if not (accept or (has_terminal() and click.confirm("Use them?", default=True))):
         return False
     accept_tests(proposals, environment)
-    show(f"Saved in {locate_accepted_tests(environment)}")
+    print_safe_text(f"Saved in {locate_accepted_tests(environment)}")
     return True
 
 

@@ -1,4 +1,4 @@
-"""``ecos session``: the tools for sessions as one command. A refusal exits with 1."""
+"""The command ``ecos session``, which offers all tools for sessions. It exits with 1 if the bot refuses a request."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -12,10 +12,20 @@ from bot.api.arguments import JsonObject
 from bot.api.operation import Tool
 from bot.cli.client import remote
 from bot.cli.client.checkout import complete_item
-from bot.cli.client.default_issue import chosen, first_master
-from bot.cli.index import LOST_ITEM, starting
-from bot.cli.operations import answer, arguments, read_text
-from bot.cli.output.formatting import counted, marked, minute, one_line, show
+from bot.cli.client.default_issue import announce_default_issue, find_first_open_master
+from bot.cli.index import UNQUOTED_ITEM_HINT, build_prefix_completer
+from bot.cli.operations import (
+    build_operation_arguments,
+    call_tool_and_show_result,
+    read_text_argument,
+)
+from bot.cli.output.formatting import (
+    collapse_whitespace,
+    format_count,
+    print_safe_text,
+    quote_lines,
+    truncate_to_minute,
+)
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import confirm_erasure, json_option, pass_settings
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -23,30 +33,32 @@ from bot.features.sessions import operations
 from bot.record.session import NoteKind, Strategy
 from bot.state.feature_tables.sessions import parse_iso_time
 
-Given = dict[str, Any]
-"""The options that were typed, by their names without the two dashes."""
+TypedOptions = dict[str, Any]
+"""The options that the user typed, by their names without the two dashes."""
 
-CREATE = "create-distributed"
-RESTORE = "restore-from-events"
-KINDS = tuple(kind.value for kind in NoteKind)
-ACTIONS = (CREATE, "join", *KINDS, "show", "list", "close", "erase", RESTORE)
-VERBS = {one.partition("-")[0]: one for one in ACTIONS}
-"""Each action can also be the first word: ``ecos session list``."""
-WITH_TEXT = (*KINDS, "erase")
-GOES_WITH = {
-    "replicas": (CREATE,),
-    "sync-strategy": (CREATE,),
-    "timestamp": (RESTORE, "show"),
-    "as-new": (RESTORE,),
-    "size": ("show", "join", RESTORE),
+CREATE_ACTION = "create-distributed"
+RESTORE_ACTION = "restore-from-events"
+NOTE_KINDS = tuple(kind.value for kind in NoteKind)
+ACTIONS = (CREATE_ACTION, "join", *NOTE_KINDS, "show", "list", "close", "erase", RESTORE_ACTION)
+ACTION_BY_VERB = {action.partition("-")[0]: action for action in ACTIONS}
+"""The actions by their short names, which can be the command's first word, as in ``ecos session list``."""
+ACTIONS_WITH_TEXT = (*NOTE_KINDS, "erase")
+ACTIONS_BY_OPTION = {
+    "replicas": (CREATE_ACTION,),
+    "sync-strategy": (CREATE_ACTION,),
+    "timestamp": (RESTORE_ACTION, "show"),
+    "as-new": (RESTORE_ACTION,),
+    "size": ("show", "join", RESTORE_ACTION),
     "yes": ("erase",),
 }
-LARGEST = 10_000_000
-LISTS = ("tasks", "decisions", "findings", "notes")
-_BOARD = ("doing", "todo", "done")
-_NAME = re.compile(r"[0-9a-fA-F]{8}|\S*[#/]\S*")
-_START = "Start one with `ecos session --create-distributed --issue 'REPO#12'`."
-_MEANINGS = {
+"""For each option that does not suit every action, the actions that allow it."""
+MAX_SIZE_CHARACTERS = 10_000_000
+NOTE_LIST_KEYS = ("tasks", "decisions", "findings", "notes")
+_TASK_STATUS_ORDER = ("doing", "todo", "done")
+_SESSION_NAME_PATTERN = re.compile(r"[0-9a-fA-F]{8}|\S*[#/]\S*")
+"""Matches a word that can name a session: its id, or an issue."""
+_START_HINT = "Start one with `ecos session --create-distributed --issue 'REPO#12'`."
+_STRATEGY_DESCRIPTIONS = {
     Strategy.EVENTUAL: "every replica accepts notes, also while it is cut off, and Yjs clients can join",
     Strategy.STRONG: "every note goes through the log, so all see one order. A replica that is cut off accepts none",
 }
@@ -54,11 +66,16 @@ _MEANINGS = {
 
 @click.command("session")
 @click.argument(
-    "session", required=False, metavar="[ACTION] [SESSION]", shell_complete=starting(VERBS)
+    "session",
+    required=False,
+    metavar="[ACTION] [SESSION]",
+    shell_complete=build_prefix_completer(ACTION_BY_VERB),
 )
 @click.argument("more", nargs=-1, metavar="[TEXT]")
 @click.option("--issue", metavar="ITEM", help="The session's issue, in place of SESSION.")
-@click.option(f"--{CREATE}", is_flag=True, help="Start a session, or join the issue's open one.")
+@click.option(
+    f"--{CREATE_ACTION}", is_flag=True, help="Start a session, or join the issue's open one."
+)
 @click.option("--replicas", type=click.IntRange(1, 100), metavar="N", help="Copies, at least.")
 @click.option(
     "--sync-strategy",
@@ -73,12 +90,17 @@ _MEANINGS = {
 @click.option("--doing", multiple=True, help="Take the task with this text.")
 @click.option("--done", multiple=True, help="Finish the task with this text.")
 @click.option("--show", is_flag=True, help="Read it, and see which replica is ahead.")
-@click.option("--size", type=click.IntRange(2_000, LARGEST), metavar="N", help="Characters: 16000.")
+@click.option(
+    "--size",
+    type=click.IntRange(2_000, MAX_SIZE_CHARACTERS),
+    metavar="N",
+    help="Characters: 16000.",
+)
 @click.option("--list", is_flag=True, help="List all sessions, or those of an issue.")
 @click.option("--close", is_flag=True, help="Close it, and propose its findings for the issue.")
 @click.option("--erase", metavar="ID|pad|all", multiple=True, help="Erase permanently.")
 @click.option("--yes", is_flag=True, help="Erase without a question.")
-@click.option(f"--{RESTORE}", is_flag=True, help="Read it as it was at --timestamp.")
+@click.option(f"--{RESTORE_ACTION}", is_flag=True, help="Read it as it was at --timestamp.")
 @click.option("--timestamp", metavar="TIME", help="Such as 2025-11-05T20:00:00Z.")
 @click.option("--as-new", is_flag=True, help="Copy what is restored into a new session.")
 @json_option()
@@ -99,108 +121,128 @@ def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
 
     An agent sets ECOS_TOKEN, and on another machine ECOS_URL.
     """  # noqa: D301 click's mark for lines that stay as they are
-    given = _typed(options)
-    if "session" in given:
-        given["session"] = complete_item(given["session"], environment)
-    explains = given.keys() - {"session", "replicas"} == {"sync-strategy"}
-    action = "" if explains else _action(given)
+    typed = _normalize_options(options)
+    if "session" in typed:
+        typed["session"] = complete_item(typed["session"], environment)
+    only_explains_strategy = typed.keys() - {"session", "replicas"} == {"sync-strategy"}
+    action = "" if only_explains_strategy else _choose_action(typed)
 
-    def request() -> JsonObject:
-        return _run(environment, action, given) if action else _explained(environment, given)
+    def send_request() -> JsonObject:
+        return (
+            _run_action(environment, action, typed)
+            if action
+            else _explain_strategy(environment, typed)
+        )
 
     def show_text(result: JsonObject) -> None:
-        show("\n".join(_lines(environment, action, result)))
+        print_safe_text("\n".join(_render_result(environment, action, result)))
         if result.get("sessions"):
             show_sessions(result["sessions"])
 
-    return answer(request, show_text)
+    return call_tool_and_show_result(send_request, show_text)
 
 
-def call(environment: Mapping[str, str], tool: Tool[Any, Any], **given: Any) -> JsonObject:
-    return dict(remote.request(environment, tool, arguments(tool.params, given)))
+def call_tool(environment: Mapping[str, str], tool: Tool[Any, Any], **values: Any) -> JsonObject:
+    """Call one of the bot's tools with ``values`` as its arguments, and return the JSON result."""
+    return dict(
+        remote.call_operation(environment, tool, build_operation_arguments(tool.params, values))
+    )
 
 
-def accepted(result: JsonObject) -> JsonObject:
-    """Raises UserMistake for a refusal."""
+def require_ok(result: JsonObject) -> JsonObject:
+    """Return ``result`` if the bot accepted the request. Raises UserMistake with the bot's message for a refusal."""
     if not result["ok"]:
         raise UserMistake(result["message"])
     return result
 
 
-def _typed(options: Mapping[str, Any]) -> Given:
-    given = {
-        name.replace("_", "-"): one for name, one in options.items() if one not in (None, False, ())
+def _normalize_options(options: Mapping[str, Any]) -> TypedOptions:
+    """Return the options that the user typed, with the positional words and ``--issue`` turned into their
+    equivalents.
+    """
+    typed = {
+        name.replace("_", "-"): value
+        for name, value in options.items()
+        if value not in (None, False, ())
     }
-    if "session" in given:
-        _read_words(given, given.pop("session"), *given.pop("more", ()))
-    for name in given.keys() & {*WITH_TEXT}:
-        given[name], *more = given[name]
-        if more:
+    if "session" in typed:
+        _parse_positional_words(typed, typed.pop("session"), *typed.pop("more", ()))
+    for name in typed.keys() & {*ACTIONS_WITH_TEXT}:
+        typed[name], *repeats = typed[name]
+        if repeats:
             raise click.UsageError(f"Give --{name} once, and run the command again for the next.")
-    if "issue" in given:
-        if "session" in given:
+    if "issue" in typed:
+        if "session" in typed:
             raise click.UsageError("Give SESSION or --issue, not both. Put quotes around a text.")
-        given["session"] = given.pop("issue")
-    return given
+        typed["session"] = typed.pop("issue")
+    return typed
 
 
-def _read_words(given: Given, *words: str) -> None:
-    """Add to ``given`` the options that the words stand for."""
+def _parse_positional_words(typed: TypedOptions, *words: str) -> None:
+    """Add to ``typed`` the options that the positional words ``[ACTION] [SESSION] [TEXT]`` stand for."""
     rest = [*words]
-    if action := VERBS.get(verb := rest[0].lower()):
+    if action := ACTION_BY_VERB.get(verb := rest[0].lower()):
         del rest[0]
-        if action not in WITH_TEXT:
-            given[action] = True
-        elif not rest or (len(rest) == 1 and "issue" not in given and _is_issue(rest[0])):
-            text = "ID" if action == "erase" else "'TEXT'"
+        if action not in ACTIONS_WITH_TEXT:
+            typed[action] = True
+        elif not rest or (len(rest) == 1 and "issue" not in typed and _is_issue_reference(rest[0])):
+            placeholder = "ID" if action == "erase" else "'TEXT'"
             raise click.UsageError(
-                f"Something is missing: write `ecos session {verb} [SESSION] {text}`."
+                f"Something is missing: write `ecos session {verb} [SESSION] {placeholder}`."
             )
         else:
-            given[action] = (*given.get(action, ()), rest.pop())
-        if action in WITH_TEXT and rest and not _NAME.fullmatch(rest[0]):
+            typed[action] = (*typed.get(action, ()), rest.pop())
+        if action in ACTIONS_WITH_TEXT and rest and not _SESSION_NAME_PATTERN.fullmatch(rest[0]):
             raise click.UsageError("Put quotes around a text.")
-    elif not _NAME.fullmatch(rest[0]) and not given.keys() & {*ACTIONS}:
-        near = " or ".join(get_close_matches(rest[0].lower(), VERBS, 2))
-        advice = f"Did you mean {near}?" if near else f"Use one of {', '.join(VERBS)}."
+    elif not _SESSION_NAME_PATTERN.fullmatch(rest[0]) and not typed.keys() & {*ACTIONS}:
+        close_matches = " or ".join(get_close_matches(rest[0].lower(), ACTION_BY_VERB, 2))
+        advice = (
+            f"Did you mean {close_matches}?"
+            if close_matches
+            else f"Use one of {', '.join(ACTION_BY_VERB)}."
+        )
         raise click.UsageError(f"{rest[0]!r} is no action and no session. {advice}")
     if rest[1:]:
         raise click.UsageError("Give one SESSION. Put quotes around a text.")
     if rest:
-        given["session"] = rest[0]
+        typed["session"] = rest[0]
 
 
-def _is_issue(word: str) -> bool:
+def _is_issue_reference(word: str) -> bool:
     return re.fullmatch(r"\S+#[0-9]+", word) is not None
 
 
-def _action(given: Given) -> str:
-    default = "show" if given.keys() & {"session", "timestamp"} else "list"
-    action, *others = [one for one in ACTIONS if one in given] or [default]
+def _choose_action(typed: TypedOptions) -> str:
+    """Return the one action that the options select, by default "show" or "list".
+
+    Raises a usage error if the options do not fit together.
+    """
+    default = "show" if typed.keys() & {"session", "timestamp"} else "list"
+    action, *others = [candidate for candidate in ACTIONS if candidate in typed] or [default]
     if others:
         raise click.UsageError(f"Give --{action} or --{others[0]}, one at a time.")
-    for name, actions in GOES_WITH.items():
-        if name in given and action not in actions:
+    for name, actions in ACTIONS_BY_OPTION.items():
+        if name in typed and action not in actions:
             raise click.UsageError(f"--{name} goes with --{' or --'.join(actions)}.")
-    if action == RESTORE and "timestamp" not in given:
+    if action == RESTORE_ACTION and "timestamp" not in typed:
         raise click.UsageError("Add the time, such as --timestamp 2025-11-05T20:00:00Z.")
     return action
 
 
-def _explained(environment: Mapping[str, str], given: Given) -> JsonObject:
-    """With the open sessions, if a bot runs."""
-    strategy = given["sync-strategy"]
-    issue = given.get("session", "")
-    replicas = f" --replicas {given['replicas']}" if "replicas" in given else ""
+def _explain_strategy(environment: Mapping[str, str], typed: TypedOptions) -> JsonObject:
+    """Return a result that explains the chosen sync strategy. If a bot runs, it also lists the open sessions."""
+    strategy = typed["sync-strategy"]
+    issue = typed.get("session", "")
+    replicas = f" --replicas {typed['replicas']}" if "replicas" in typed else ""
     message = (
-        f"{strategy}: {_MEANINGS[strategy]}.\n"
+        f"{strategy}: {_STRATEGY_DESCRIPTIONS[strategy]}.\n"
         "Nothing was changed: a session keeps the strategy that it starts with. To start one:\n"
-        f"  ecos session --{CREATE}{replicas} --sync-strategy {strategy} "
+        f"  ecos session --{CREATE_ACTION}{replicas} --sync-strategy {strategy} "
         f"--issue '{issue if '#' in issue else 'REPO#12'}'"
     )
     with suppress(Misconfigured, Outage, UserMistake):
-        sessions = accepted(
-            call(environment, operations.LIST, item=issue if "#" in issue else None)
+        sessions = require_ok(
+            call_tool(environment, operations.LIST, item=issue if "#" in issue else None)
         )["sessions"]
         return {"ok": True, "message": message, "sessions": [*filter(_is_open, sessions)]}
     return {"ok": True, "message": message, "sessions": []}
@@ -210,168 +252,218 @@ def _is_open(session: JsonObject) -> bool:
     return bool(session["status"] == "open")
 
 
-def _run(environment: Mapping[str, str], action: str, given: Given) -> JsonObject:
-    name, time, size = map(given.get, ("session", "timestamp", "size"))
+def _run_action(environment: Mapping[str, str], action: str, typed: TypedOptions) -> JsonObject:
+    """Call the session tool that carries out ``action``, and return its result."""
+    name, time, size = map(typed.get, ("session", "timestamp", "size"))
     if action == "list":
-        return call(environment, operations.LIST, item=name)
-    if action == CREATE:
-        strategy = given.get("sync-strategy")
-        replicas = given.get("replicas")
-        name = name or _default_issue(environment)
-        return call(
+        return call_tool(environment, operations.LIST, item=name)
+    if action == CREATE_ACTION:
+        strategy = typed.get("sync-strategy")
+        replicas = typed.get("replicas")
+        name = name or _choose_default_issue(environment)
+        return call_tool(
             environment, operations.CREATE, item=name, sync_strategy=strategy, replicas=replicas
         )
     if name is None:
-        name = _only(environment, time, reading=action in ("show", RESTORE))
-    if action in KINDS:
-        return call(
-            environment, operations.NOTE, session=name, kind=action, text=read_text(given[action])
+        name = _choose_default_session(
+            environment, time, reading=action in ("show", RESTORE_ACTION)
+        )
+    if action in NOTE_KINDS:
+        return call_tool(
+            environment,
+            operations.NOTE,
+            session=name,
+            kind=action,
+            text=read_text_argument(typed[action]),
         )
     if action == "erase":
-        if "yes" not in given:
-            name = _confirmed(environment, name, given["erase"])
-        return call(environment, operations.ERASE, session=name, note=given["erase"])
-    if "as-new" in given:
-        return call(environment, operations.RESTORE, session=name, timestamp=time)
+        if "yes" not in typed:
+            name = _confirm_session_erasure(environment, name, typed["erase"])
+        return call_tool(environment, operations.ERASE, session=name, note=typed["erase"])
+    if "as-new" in typed:
+        return call_tool(environment, operations.RESTORE, session=name, timestamp=time)
     if action == "close":
-        return call(environment, operations.CLOSE, session=name)
+        return call_tool(environment, operations.CLOSE, session=name)
     tool = operations.JOIN if action == "join" else operations.SHOW
-    return call(environment, tool, session=name, timestamp=time, size=size)
+    return call_tool(environment, tool, session=name, timestamp=time, size=size)
 
 
-def _default_issue(environment: Mapping[str, str]) -> str:
-    remote.address(environment)  # raises if no bot runs, which is to be corrected first
-    if master := first_master(environment):
-        return chosen(master)
-    raise click.UsageError(f"A session needs an issue: add --issue 'REPO#12'.\n{LOST_ITEM}")
+def _choose_default_issue(environment: Mapping[str, str]) -> str:
+    """Return the first master issue, for a new session that names no issue. Raises a usage error if there is none."""
+    remote.resolve_address(environment)  # raises if no bot runs, which is to be corrected first
+    if master := find_first_open_master(environment):
+        return announce_default_issue(master)
+    raise click.UsageError(
+        f"A session needs an issue: add --issue 'REPO#12'.\n{UNQUOTED_ITEM_HINT}"
+    )
 
 
-def _only(environment: Mapping[str, str], time: str | None, *, reading: bool) -> str:
-    """The only open session. Raises UserMistake.
+def _choose_default_session(
+    environment: Mapping[str, str], time: str | None, *, reading: bool
+) -> str:
+    """Return the session to use when the user names none, which is the only open one. Raises UserMistake.
 
-    For ``reading`` also an only closed one, or that of the first master issue; if it can, one that existed at ``time``.
+    For ``reading``, the only closed session or that of the first master issue will do as well. If any
+    sessions existed at ``time``, only those are considered.
     """
-    sessions = accepted(call(environment, operations.LIST))["sessions"]
-    if time and (at := parse_iso_time(time)) is not None:
+    sessions = require_ok(call_tool(environment, operations.LIST))["sessions"]
+    if time and (instant := parse_iso_time(time)) is not None:
         sessions = [
-            one for one in sessions if (parse_iso_time(one["opened"]) or 0) <= at
+            session for session in sessions if (parse_iso_time(session["opened"]) or 0) <= instant
         ] or sessions
-    fit = [*filter(_is_open, sessions)] or (sessions if reading else [])
-    if len(fit) == 1:
-        return str(fit[0]["session"])
-    master = first_master(environment) if fit and reading else None
-    if master and any(one["item"] == master for one in fit):
-        return chosen(master)
+    candidates = [*filter(_is_open, sessions)] or (sessions if reading else [])
+    if len(candidates) == 1:
+        return str(candidates[0]["session"])
+    master = find_first_open_master(environment) if candidates and reading else None
+    if master and any(session["item"] == master for session in candidates):
+        return announce_default_issue(master)
     if not sessions:
-        raise UserMistake(f"There is no session. {_START}")
-    head = "Which session? Add its id or its issue:" if fit else f"No session is open. {_START}"
-    raise UserMistake("\n  ".join((head, *listed(fit or sessions))))
+        raise UserMistake(f"There is no session. {_START_HINT}")
+    heading = (
+        "Which session? Add its id or its issue:"
+        if candidates
+        else f"No session is open. {_START_HINT}"
+    )
+    raise UserMistake("\n  ".join((heading, *render_session_list(candidates or sessions))))
 
 
-def _confirmed(environment: Mapping[str, str], name: str, what: str) -> str:
-    """Show what would be erased, and ask. Returns the id: an issue may have another session by then."""
-    seen = accepted(call(environment, operations.SHOW, session=name, size=LARGEST))
-    texts = {one["id"]: one["text"] for kind in LISTS for one in seen[kind]}
-    texts["pad"] = seen.get("pad")
-    meant = {"all": contents(seen) or "no notes", "pad": "the pad"}.get(what, f"the note {what}")
-    show(f"Session {seen['session']} of {seen['item']}: {meant}", err=True)
-    if texts.get(what):
-        show(marked(texts[what], "  "), err=True)
+def _confirm_session_erasure(environment: Mapping[str, str], name: str, target: str) -> str:
+    """Show what would be erased, ask for confirmation, and return the session's id.
+
+    The caller needs the id, since the issue may have another session by the time the user has answered.
+    """
+    session = require_ok(
+        call_tool(environment, operations.SHOW, session=name, size=MAX_SIZE_CHARACTERS)
+    )
+    texts = {note["id"]: note["text"] for kind in NOTE_LIST_KEYS for note in session[kind]}
+    texts["pad"] = session.get("pad")
+    description = {"all": summarize_contents(session) or "no notes", "pad": "the pad"}.get(
+        target, f"the note {target}"
+    )
+    print_safe_text(f"Session {session['session']} of {session['item']}: {description}", err=True)
+    if texts.get(target):
+        print_safe_text(quote_lines(texts[target], "  "), err=True)
     confirm_erasure()
-    return str(seen["session"])
+    return str(session["session"])
 
 
-def _lines(environment: Mapping[str, str], action: str, result: JsonObject) -> Iterator[str]:
+def _render_result(
+    environment: Mapping[str, str], action: str, result: JsonObject
+) -> Iterator[str]:
     if result["ok"] and action == "list":
-        yield result["message"] if result["sessions"] else f"There is no session. {_START}"
+        yield result["message"] if result["sessions"] else f"There is no session. {_START_HINT}"
     elif result["ok"] and "tasks" in result:
         if action != "show" and "as_of" not in result:
             yield result["message"]
-        yield from shown(result, remote.address(environment).url)
+        yield from render_session(result, remote.resolve_address(environment).url)
     else:
-        yield from lines_of(result)
+        yield from render_message(result)
         if result.get("sessions"):
             yield "\nOpen sessions, with their strategies:"
 
 
-def lines_of(result: JsonObject) -> Iterator[str]:
+def render_message(result: JsonObject) -> Iterator[str]:
+    """Yield the message of a tool's result, and then its warnings."""
     yield result["message"]
-    yield from _warnings(result)
+    yield from _render_warnings(result)
 
 
-def listed(sessions: list[JsonObject]) -> Iterator[str]:
-    width = max((len(one["item"]) for one in sessions), default=0)
-    for one in sessions:
+def render_session_list(sessions: list[JsonObject]) -> Iterator[str]:
+    width = max((len(session["item"]) for session in sessions), default=0)
+    for session in sessions:
         yield (
-            f"{one['session']}  {one['item']:<{width}}  {one['status']:<6}  {one['sync_strategy']:<20}  "
-            f"opened {minute(one['opened'])}  {', '.join(one['participants'])}"
+            f"{session['session']}  {session['item']:<{width}}  {session['status']:<6}  {session['sync_strategy']:<20}  "
+            f"opened {truncate_to_minute(session['opened'])}  {', '.join(session['participants'])}"
         ).rstrip()
 
 
 def show_sessions(sessions: list[JsonObject]) -> None:
     keys = ("session", "item", "status", "sync_strategy")
     rows = [
-        (*(one[key] for key in keys), one["opened"][:10], ", ".join(one["participants"]))
-        for one in sessions
+        (
+            *(session[key] for key in keys),
+            session["opened"][:10],
+            ", ".join(session["participants"]),
+        )
+        for session in sessions
     ]
-    head = (*keys[:-1], "strategy", "opened", "participants")
-    show_table(head, rows, "\n".join(listed(sessions)))
+    header = (*keys[:-1], "strategy", "opened", "participants")
+    show_table(header, rows, "\n".join(render_session_list(sessions)))
 
 
-def shown(result: JsonObject, url: str) -> Iterator[str]:
-    """``url``: where the caller reaches ecos. No text of a participant can pass for a line of ecos."""
-    end = "open until" if result["status"] == "open" else "closed, kept until"
-    status = f"as of {result['as_of']}" if "as_of" in result else f"{end} {result['ends'][:10]}"
+def render_session(result: JsonObject, url: str) -> Iterator[str]:
+    """Yield the lines that show one session: its header, its tasks, its notes and its pad.
+
+    ``url`` is the address at which the caller reaches ecos. The texts of participants are marked, so that
+    none can pass for a line of ecos.
+    """
+    end_label = "open until" if result["status"] == "open" else "closed, kept until"
+    status = (
+        f"as of {result['as_of']}" if "as_of" in result else f"{end_label} {result['ends'][:10]}"
+    )
     yield f"Session {result['session']} of {result['item']}, {status}"
-    yield from (f"  {name:<14}{text}" for name, text in _head(result, url))
+    yield from (f"  {name:<14}{text}" for name, text in _list_header_fields(result, url))
     if "since" in result:
         yield result["since"]
-    yield from _warnings(result)
+    yield from _render_warnings(result)
     if result["tasks"]:
         yield "\nTasks"
     width = max((len(task["by"]) for task in result["tasks"]), default=0)
-    for task in sorted(result["tasks"], key=lambda task: _BOARD.index(task["status"])):
-        yield f"  {task['id']}  {task['status']:<5}  {task['by']:<{width}}  > {one_line(task['text'])}"
-    for name in filter(result.get, LISTS[1:]):
+    for task in sorted(result["tasks"], key=lambda task: _TASK_STATUS_ORDER.index(task["status"])):
+        yield f"  {task['id']}  {task['status']:<5}  {task['by']:<{width}}  > {collapse_whitespace(task['text'])}"
+    for name in filter(result.get, NOTE_LIST_KEYS[1:]):
         yield f"\n{name.capitalize()}"
-        for one in result[name]:
-            yield f"  {one['id']}  {one['by']}, {one['at']}\n{marked(one['text'], '  ')}"
+        for note in result[name]:
+            yield f"  {note['id']}  {note['by']}, {note['at']}\n{quote_lines(note['text'], '  ')}"
     if result.get("pad"):
-        yield f"\nPad\n{marked(result['pad'], '  ')}"
-    if left := "; ".join(f"{name}: {count}" for name, count in result["left_out"].items()):
-        yield f"\nLeft out (see --size): {left}"
-    elif not any(map(result.get, (*LISTS, "pad"))):
+        yield f"\nPad\n{quote_lines(result['pad'], '  ')}"
+    if left_out := "; ".join(f"{name}: {count}" for name, count in result["left_out"].items()):
+        yield f"\nLeft out (see --size): {left_out}"
+    elif not any(map(result.get, (*NOTE_LIST_KEYS, "pad"))):
         yield "\nNo notes."
 
 
-def contents(result: JsonObject) -> str:
-    """How much a session has, such as "2 tasks, 1 note, the pad"; empty if it has nothing."""
+def summarize_contents(result: JsonObject) -> str:
+    """Return a summary of what a session holds, such as "2 tasks, 1 note, the pad". It is empty for an empty
+    session.
+    """
     counts = result["counts"]
-    parts = [counted(counts[name], name[:-1]) for name in LISTS if counts.get(name)]
+    parts = [format_count(counts[name], name[:-1]) for name in NOTE_LIST_KEYS if counts.get(name)]
     pad = result.get("pad") or result["left_out"].get("pad")
     return ", ".join([*parts, "the pad"] if pad else parts)
 
 
-def _head(result: JsonObject, url: str) -> Iterator[tuple[str, str]]:
+def _list_header_fields(result: JsonObject, url: str) -> Iterator[tuple[str, str]]:
+    """Yield the label and the text of each header line of a session: strategy, replicas, participants and Yjs
+    address.
+    """
     sync = result.get("sync", {})
     yield "strategy", ": ".join(filter(None, (result["sync_strategy"], sync.get("meaning"))))
-    for nth, replica in enumerate(sync.get("replicas", ())):
-        yield "" if nth else "replicas", _replica(replica)
-    names = (one["name"] + " (present)" * one["present"] for one in result["participants"])
+    for position, replica in enumerate(sync.get("replicas", ())):
+        yield "" if position else "replicas", _describe_replica_sync(replica)
+    names = (
+        participant["name"] + " (present)" * participant["present"]
+        for participant in result["participants"]
+    )
     yield "participants", ", ".join(names) or "none"
     if result.get("path") and "as_of" not in result:
         yield "Yjs", f"ws{url[len('http') :].rstrip('/')}{result['path']}"
 
 
-def _replica(one: JsonObject) -> str:
-    if one["heard_ms"] is None:
-        return f"{one['name']}: not heard yet"
-    gaps = (f"{counted(one[way], 'update')} {way}" for way in ("ahead", "behind") if one[way])
-    line = f"{one['name']}: {' and '.join(gaps) or 'in sync'}"
-    if one["health"] == "alive":
+def _describe_replica_sync(replica: JsonObject) -> str:
+    """Return a line that says how far a replica's copy of the session is ahead or behind."""
+    if replica["heard_ms"] is None:
+        return f"{replica['name']}: not heard yet"
+    gaps = (
+        f"{format_count(replica[direction], 'update')} {direction}"
+        for direction in ("ahead", "behind")
+        if replica[direction]
+    )
+    line = f"{replica['name']}: {' and '.join(gaps) or 'in sync'}"
+    if replica["health"] == "alive":
         return line
-    return f"{line} when last heard, {one['heard_ms'] // 1000:,} s ago ({one['health']})"
+    return f"{line} when last heard, {replica['heard_ms'] // 1000:,} s ago ({replica['health']})"
 
 
-def _warnings(result: JsonObject) -> Iterator[str]:
-    return (f"Warning: {one}" for one in result.get("warnings", ()))
+def _render_warnings(result: JsonObject) -> Iterator[str]:
+    return (f"Warning: {warning}" for warning in result.get("warnings", ()))

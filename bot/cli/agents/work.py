@@ -1,6 +1,7 @@
-"""The tools of agents as commands: ``ecos ready``, ``ecos claim`` and so on. A refusal exits with 1.
+"""Offers the agents' tools as commands: ``ecos ready``, ``ecos claim`` and so on. They exit with 1 if the bot refuses.
 
-An agent starts a process for each call, so what only some of them need is imported there.
+An agent starts a process for each call, so a module that only some commands need is imported inside their
+functions.
 """
 
 import asyncio
@@ -12,260 +13,310 @@ from typing import Any
 import click
 
 from bot.api.operation import Operation
-from bot.cli.agents.pull_lines import about_pull
+from bot.cli.agents.pull_lines import describe_pull_fields
 from bot.cli.client import remote
-from bot.cli.operations import answer, arguments, parameters
-from bot.cli.output.formatting import marked, minute, one_line, show, wants_json, warn_if_stale
-from bot.cli.output.markdown import on_terminal, show_table
+from bot.cli.operations import (
+    build_click_parameters,
+    build_operation_arguments,
+    call_tool_and_show_result,
+)
+from bot.cli.output.formatting import (
+    collapse_whitespace,
+    print_safe_text,
+    quote_lines,
+    truncate_to_minute,
+    wants_json,
+    warn_if_stale,
+)
+from bot.cli.output.markdown import is_stdout_terminal, show_table
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Outage
 from bot.features.claims import operations as claims
 from bot.features.claims.tools.arguments import Ready
 
-Result = Mapping[str, Any]
+ToolResult = Mapping[str, Any]
 
-WITHHELD = "Titles by people without known triage rights are shown only on a terminal: an agent may read this."
-FOLLOW = click.Option(
+TITLES_WITHHELD_NOTE = "Titles by people without known triage rights are shown only on a terminal: an agent may read this."
+FOLLOW_OPTION = click.Option(
     ["-f", "--follow"], is_flag=True, help="Wait for new events. No sign of life."
 )
 
 
-def tool_command(name: str) -> click.Command | None:
-    """The command for the operation ``work.NAME``, if there is one."""
-    tool = next((tool for tool in LINES if tool.name == f"work.{name}"), None) or _other(name)
+def build_tool_command(name: str) -> click.Command | None:
+    """Build the click command for the operation ``work.NAME``, or return None if there is no such operation."""
+    tool = next(
+        (tool for tool in RENDERER_BY_TOOL if tool.name == f"work.{name}"), None
+    ) or _find_in_all_operations(name)
     if tool is None:
         return None
 
-    def run(environment: Mapping[str, str], /, **given: Any) -> int:
-        if given.pop("follow", False):
-            _follow(environment, given["after"])
-        request = partial(_asked, environment, tool, arguments(tool.params, given))
-        return answer(request, partial(_show, environment, tool))
+    def run_tool(environment: Mapping[str, str], /, **options: Any) -> int:
+        if options.pop("follow", False):
+            _follow_inbox(environment, options["after"])
+        request = partial(
+            _call_tool, environment, tool, build_operation_arguments(tool.params, options)
+        )
+        return call_tool_and_show_result(request, partial(_print_result, environment, tool))
 
-    params = [*parameters(tool.params), *([FOLLOW] if tool is claims.INBOX else [])]
-    plan = (
+    params = [
+        *build_click_parameters(tool.params),
+        *([FOLLOW_OPTION] if tool is claims.INBOX else []),
+    ]
+    plan_hint = (
         "With PLAN, an issue, only work for it. "
-        if any(each.name == "plan" for each in params)
+        if any(param.name == "plan" for param in params)
         else ""
     )
-    about = (
-        f"{tool.params.__doc__}\n\n{plan}An agent sets ECOS_TOKEN, and on another machine ECOS_URL."
-    )
+    help_text = f"{tool.params.__doc__}\n\n{plan_hint}An agent sets ECOS_TOKEN, and on another machine ECOS_URL."
     return json_option()(
-        click.Command(name, callback=pass_settings(run), params=params, help=about)
+        click.Command(name, callback=pass_settings(run_tool), params=params, help=help_text)
     )
 
 
-def _other(name: str) -> Operation[Any, Any] | None:
+def _find_in_all_operations(name: str) -> Operation[Any, Any] | None:
+    """Look up ``work.NAME`` in the table of all operations, which is imported only now."""
     from bot.operations import OPERATIONS  # noqa: PLC0415
 
     return OPERATIONS.get(f"work.{name}")
 
 
-def _show(environment: Mapping[str, str], tool: Operation[Any, Any], result: Result) -> None:
+def _print_result(
+    environment: Mapping[str, str], tool: Operation[Any, Any], result: ToolResult
+) -> None:
     if tool is not claims.NEXT:  # The message of `next` has this warning already.
         warn_if_stale(result.get("stale"))
     rows = result["ready"] if tool is claims.READY and _is_operator(environment) else []
-    if on_terminal() and tool is claims.READY:
-        _add_titles(environment, rows)
-        _ready_table(result)
+    if is_stdout_terminal() and tool is claims.READY:
+        _fill_withheld_titles(environment, rows)
+        _print_ready_tables(result)
         return
-    show("\n".join(LINES.get(tool, _text_lines)(result)))
+    print_safe_text("\n".join(RENDERER_BY_TOOL.get(tool, _render_message_result)(result)))
     if any(row["title"] is None for row in rows):
-        show(WITHHELD, err=True)
+        print_safe_text(TITLES_WITHHELD_NOTE, err=True)
 
 
 def _is_operator(environment: Mapping[str, str]) -> bool:
-    """Whether this is the person at the data folder's terminal; an agent has a token."""
+    """Return whether the caller is the operator at the data folder's terminal, and not an agent, which has a token."""
     return not any(
         read_variables_with_defaults(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN")
     )
 
 
-def _asked(environment: Mapping[str, str], tool: Operation[Any, Result], asked: object) -> Result:
-    """The bot's answer; for ``ready`` after a scan, that of the data folder."""
+def _call_tool(
+    environment: Mapping[str, str], tool: Operation[Any, ToolResult], params: object
+) -> ToolResult:
+    """Call ``tool`` on the bot, and return its result.
+
+    If no bot runs and a scan has filled the data folder, the operator's ``ready`` is answered from that
+    folder.
+    """
     try:
-        return remote.request(environment, tool, remote.mask_in_run(asked, environment))
+        return remote.call_operation(
+            environment, tool, remote.mask_secrets_in_agent_run(params, environment)
+        )
     except Outage:
-        from bot.cli.client.ledger import is_scanned, opened  # noqa: PLC0415
+        from bot.cli.client.ledger import is_scanned, open_ledger_view  # noqa: PLC0415
 
-        if not (isinstance(asked, Ready) and _is_operator(environment) and is_scanned(environment)):
+        if not (
+            isinstance(params, Ready) and _is_operator(environment) and is_scanned(environment)
+        ):
             raise
-    from bot.cli.scan.offline import ready_in  # noqa: PLC0415
+    from bot.cli.scan.offline import list_ready_offline  # noqa: PLC0415
 
-    with opened(environment) as found:
-        return ready_in(found, asked)
-
-
-def _add_titles(environment: Mapping[str, str], rows: list[dict[str, Any]]) -> None:
-    """A person may read the titles of outsiders, which are withheld from agents."""
-    if untitled := [one for one in rows if one["title"] is None]:
-        from bot.cli.client.ledger import opened  # noqa: PLC0415
-
-        with opened(environment, quiet=True) as found:
-            for one in untitled:
-                one["title"] = found.audience().get_title_text(found.meant(one["item"]))
+    with open_ledger_view(environment) as ledger_view:
+        return list_ready_offline(ledger_view, params)
 
 
-def _follow(environment: Mapping[str, str], after: str | None) -> None:
+def _fill_withheld_titles(environment: Mapping[str, str], rows: list[dict[str, Any]]) -> None:
+    """Fill in the missing titles of ``rows`` from the ledger.
+
+    The titles of outsiders are withheld from agents, but a person may read them.
+    """
+    if untitled := [row for row in rows if row["title"] is None]:
+        from bot.cli.client.ledger import open_ledger_view  # noqa: PLC0415
+
+        with open_ledger_view(environment, quiet=True) as ledger_view:
+            for row in untitled:
+                row["title"] = ledger_view.build_audience().get_title_text(
+                    ledger_view.resolve_item(row["item"])
+                )
+
+
+def _follow_inbox(environment: Mapping[str, str], after: str | None) -> None:
+    """Print the events of the caller's inbox as they arrive, beginning after the cursor ``after``, or now."""
     from bot.api.event_client import Follower  # noqa: PLC0415
     from bot.messaging.events.event import Event  # noqa: PLC0415
     from bot.messaging.events.inbox import brief  # noqa: PLC0415
 
-    def handle(event: Event) -> None:
+    def print_event(event: Event) -> None:
         if wants_json():
             click.echo(json.dumps(brief(event)))
         else:
-            show(_event(brief(event)))
+            print_safe_text(_format_event(brief(event)))
 
-    follower = Follower(handle, partial(click.echo, err=True), follow=True)
+    follower = Follower(print_event, partial(click.echo, err=True), follow=True)
     query = (("inbox", "true"), ("after", after or "now"))
-    asyncio.run(follower.stream(partial(remote.address, environment), query))
+    asyncio.run(follower.stream(partial(remote.resolve_address, environment), query))
 
 
-def _text_lines(result: Result) -> Iterator[str]:
+def _render_message_result(result: ToolResult) -> Iterator[str]:
+    """Yield the lines for a tool that answers with a message, such as ``claim``, ``next`` or ``done``."""
     yield result["message"]
     if "why" in result:
-        yield _ranked(result)
+        yield _format_ranked_item(result)
     if result["ok"] and "until" in result:
-        yield f"Without a sign of life, the claim ends at {minute(result['until'])}."
-    yield from _overlaps(result)
+        yield f"Without a sign of life, the claim ends at {truncate_to_minute(result['until'])}."
+    yield from _render_overlaps(result)
     if result.get("next"):
-        yield f"Next best: {_ranked(result['next'])}"
+        yield f"Next best: {_format_ranked_item(result['next'])}"
 
 
-def _overlaps(claim: Result) -> Iterator[str]:
+def _render_overlaps(claim: ToolResult) -> Iterator[str]:
+    """Yield a line for each other claim whose holder changes the same paths as ``claim``."""
     for overlap in claim.get("overlaps", ()):
         paths = ", ".join(overlap["paths"])
         yield f"  {overlap['holder']} also changes {paths} for {overlap['item']}"
 
 
-def _ready_table(result: Result) -> None:
-    show(_counts(result))
-    ready = [(one["item"], _title(one), _why(one)) for one in result["ready"]]
-    taken = [(one["item"], _status({**one, "item": ""})) for one in result["taken"]]
-    for name, head, rows in (("ready", ("title", "why"), ready), ("taken", ("taken",), taken)):
+def _print_ready_tables(result: ToolResult) -> None:
+    print_safe_text(_format_counts(result))
+    ready = [(row["item"], _format_title(row), _format_rank_reason(row)) for row in result["ready"]]
+    taken = [(row["item"], _format_status({**row, "item": ""})) for row in result["taken"]]
+    for name, header, rows in (("ready", ("title", "why"), ready), ("taken", ("taken",), taken)):
         if rows:
-            show("")
-            show_table(("item", *head), rows)
-        if more := result["counts"][name] - len(rows):
-            show(f"… and {more} more (--limit)")
+            print_safe_text("")
+            show_table(("item", *header), rows)
+        if omitted := result["counts"][name] - len(rows):
+            print_safe_text(f"… and {omitted} more (--limit)")
 
 
-def _counts(result: Result) -> str:
+def _format_counts(result: ToolResult) -> str:
     counts = (f"{count} {key.replace('_', ' ')}" for key, count in result["counts"].items())
     return ", ".join(counts) + (f". {result['message']}" if "message" in result else "")
 
 
-def _ready(result: Result) -> Iterator[str]:
-    yield _counts(result)
-    for name, line in (("ready", _ranked), ("taken", _status)):
+def _render_ready(result: ToolResult) -> Iterator[str]:
+    """Yield the result of ``ecos ready`` as plain lines: the counts, the ready items and the taken items."""
+    yield _format_counts(result)
+    for name, format_row in (("ready", _format_ranked_item), ("taken", _format_status)):
         if result[name]:
             yield f"\n{name.capitalize()}"
-            yield from (f"  {line(one)}" for one in result[name])
-        if more := result["counts"][name] - len(result[name]):
-            yield f"  … and {more} more (--limit)"
+            yield from (f"  {format_row(row)}" for row in result[name])
+        if omitted := result["counts"][name] - len(result[name]):
+            yield f"  … and {omitted} more (--limit)"
 
 
-def _inbox(result: Result) -> Iterator[str]:
+def _render_inbox(result: ToolResult) -> Iterator[str]:
     for claim in result["claims"]:
-        yield from (_status(claim), *_overlaps(claim))
+        yield from (_format_status(claim), *_render_overlaps(claim))
     if not result["claims"]:
         yield "You hold no claims."
-    for one in result.get("offers", ()):
-        yield f"{one['item']}  {_title(one)}  offered to you until {minute(one['offered_until'])}"
+    for offer in result.get("offers", ()):
+        yield f"{offer['item']}  {_format_title(offer)}  offered to you until {truncate_to_minute(offer['offered_until'])}"
     for name in ("pull_requests", "failed_checks", "reviews"):
-        yield from (line for one in result.get(name, ()) for line in _entry(one))
-    yield from [*map(_event, result["events"])] or ["Nothing new."]
+        yield from (line for entry in result.get(name, ()) for line in _render_entry(entry))
+    yield from [*map(_format_event, result["events"])] or ["Nothing new."]
     if result["more"]:
         yield "There is more: ask again."
 
 
-def _context(result: Result) -> Iterator[str]:
+def _render_context(result: ToolResult) -> Iterator[str]:
     from textwrap import indent  # noqa: PLC0415
 
-    yield from _entry(result)
-    yield "  ".join((result["url"], *map(one_line, result.get("labels", ()))))
+    yield from _render_entry(result)
+    yield "  ".join((result["url"], *map(collapse_whitespace, result.get("labels", ()))))
     if result["status"] or result.get("reasons"):
-        yield _status(result)
+        yield _format_status(result)
     for name, entries in result.items():
         if isinstance(entries, list) and entries and name not in ("reasons", "labels", "decisions"):
             yield f"\n{name.replace('_', ' ').capitalize()}"
-            yield from (indent(line, "  ") for one in entries for line in _entry(one))
+            yield from (indent(line, "  ") for entry in entries for line in _render_entry(entry))
     if result["left_out"]:
         counts = "; ".join(f"{name}: {count}" for name, count in result["left_out"].items())
         yield f"\nLeft out (see --size and --untrusted): {counts}"
 
 
-def _entry(one: Result) -> Iterator[str]:
-    kind = None if "session" in one else one.get("kind")
-    approval = f"approved by {one['approved_by']}" if "approved_by" in one else None
-    writer = (one.get("on"), one.get("by"), one.get("origin"), approval)
-    about = ", ".join(filter(None, (kind or one.get("state"), *writer, minute(one.get("at", "")))))
-    about = ", ".join(filter(None, (about, *about_pull(one))))
-    if "pull_request" in one and "item" not in one:
-        yield f"{one['pull_request']}  {about}"
-    elif "title" not in one and "branch" in one:
-        yield f"{one['item']}  {about}"
-    elif "session" in one:
-        yield f"{one['session']}  {one.get('kind') or one['item']}  ({about or one['status']})"
+def _render_entry(entry: ToolResult) -> Iterator[str]:
+    """Yield the lines for one entry of a context or an inbox, such as an item, a pull request, a session or a note."""
+    kind = None if "session" in entry else entry.get("kind")
+    approval = f"approved by {entry['approved_by']}" if "approved_by" in entry else None
+    writer = (entry.get("on"), entry.get("by"), entry.get("origin"), approval)
+    details = ", ".join(
+        filter(None, (kind or entry.get("state"), *writer, truncate_to_minute(entry.get("at", ""))))
+    )
+    details = ", ".join(filter(None, (details, *describe_pull_fields(entry))))
+    if "pull_request" in entry and "item" not in entry:
+        yield f"{entry['pull_request']}  {details}"
+    elif "title" not in entry and "branch" in entry:
+        yield f"{entry['item']}  {details}"
+    elif "session" in entry:
+        yield f"{entry['session']}  {entry.get('kind') or entry['item']}  ({details or entry['status']})"
     else:
-        yield f"{one['item']}  {_title(one)}  ({about})" if "item" in one else about
-    if "pull_request" in one and "item" in one and "ok" not in one:
-        yield f"Finished by {one['pull_request']}"
-    if "last_note" in one:
-        yield from _entry(one["last_note"])
-    if one.get("hunk"):
-        yield marked(one["hunk"])
-    if one.get("text"):
-        yield marked(one["text"] + (" … (cut)" if one.get("cut") else ""))
+        yield (
+            f"{entry['item']}  {_format_title(entry)}  ({details})" if "item" in entry else details
+        )
+    if "pull_request" in entry and "item" in entry and "ok" not in entry:
+        yield f"Finished by {entry['pull_request']}"
+    if "last_note" in entry:
+        yield from _render_entry(entry["last_note"])
+    if entry.get("hunk"):
+        yield quote_lines(entry["hunk"])
+    if entry.get("text"):
+        yield quote_lines(entry["text"] + (" … (cut)" if entry.get("cut") else ""))
 
 
-def _ranked(one: Result) -> str:
-    return f"{one['item']}  {_title(one)}  ({_why(one)})"
+def _format_ranked_item(row: ToolResult) -> str:
+    """Return one line with a ready item's name, its title and the reason for its rank."""
+    return f"{row['item']}  {_format_title(row)}  ({_format_rank_reason(row)})"
 
 
-def _why(one: Result) -> str:
-    offer = f"offered to {one['offered_to']}, " if "offered_to" in one else ""
-    return f"{offer}{one['why']}"
+def _format_rank_reason(row: ToolResult) -> str:
+    offer = f"offered to {row['offered_to']}, " if "offered_to" in row else ""
+    return f"{offer}{row['why']}"
 
 
-def _title(one: Result) -> str:
-    marked_as = f"[{one['origin']}] " if one.get("origin") in ("agent", "outsider") else ""
-    return marked_as + one_line(one["title"]) if one.get("title") else "[untrusted title]"
+def _format_title(row: ToolResult) -> str:
+    """Return an item's title, marked if an agent or an outsider wrote it, or a placeholder if it is withheld."""
+    origin_prefix = f"[{row['origin']}] " if row.get("origin") in ("agent", "outsider") else ""
+    return (
+        origin_prefix + collapse_whitespace(row["title"])
+        if row.get("title")
+        else "[untrusted title]"
+    )
 
 
-def _status(one: Result) -> str:
-    words = [
-        one[name]
+def _format_status(row: ToolResult) -> str:
+    """Return one line with an item's status and, if it is claimed, the holder, the token and the times of the claim."""
+    fields = [
+        row[name]
         for name in ("item", "status", "holder", "instance", "pull_request")
-        if one.get(name)
+        if row.get(name)
     ]
-    if not one.get("status") and one.get("reasons"):
-        words += [one["work_status"], "; ".join(one["reasons"])]
-    words += [f"token {one['token']}"] if "token" in one else []
-    words += [
-        f"{name.replace('_', ' ')} {minute(one[name])}"
+    if not row.get("status") and row.get("reasons"):
+        fields += [row["work_status"], "; ".join(row["reasons"])]
+    fields += [f"token {row['token']}"] if "token" in row else []
+    fields += [
+        f"{name.replace('_', ' ')} {truncate_to_minute(row[name])}"
         for name in ("last_seen", "until")
-        if name in one
+        if name in row
     ]
-    return "  ".join(words)
+    return "  ".join(fields)
 
 
-def _event(one: Result) -> str:
-    rest = (
+def _format_event(event: ToolResult) -> str:
+    extra_fields = (
         f"{key}={value}"
-        for key, value in one.items()
+        for key, value in event.items()
         if key not in ("id", "time", "type", "item", "message")
     )
-    return f"{minute(one['time'])}  {one['type']}  {one['item']}  {' '.join(rest)}  {one.get('message', '')}".rstrip()
+    return f"{truncate_to_minute(event['time'])}  {event['type']}  {event['item']}  {' '.join(extra_fields)}  {event.get('message', '')}".rstrip()
 
 
-LINES: dict[Operation[Any, Any], Callable[[Result], Iterator[str]]] = {
-    claims.READY: _ready,
-    claims.CONTEXT: _context,
-    claims.INBOX: _inbox,
+RENDERER_BY_TOOL: dict[Operation[Any, Any], Callable[[ToolResult], Iterator[str]]] = {
+    claims.READY: _render_ready,
+    claims.CONTEXT: _render_context,
+    claims.INBOX: _render_inbox,
     **dict.fromkeys(
         (
             claims.NEXT,
@@ -277,7 +328,10 @@ LINES: dict[Operation[Any, Any], Callable[[Result], Iterator[str]]] = {
             claims.BLOCK,
             claims.ASK,
         ),
-        _text_lines,
+        _render_message_result,
     ),
 }
-"""How results are printed. For a tool that is not listed, the whole table is imported."""
+"""The function that renders the result of each common tool as lines.
+
+A command for a tool that is not listed here has to import the table of all operations.
+"""

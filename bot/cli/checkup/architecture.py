@@ -1,4 +1,7 @@
-"""Describes a set-up for ``ecos wazaa``. It needs no secret, and asks only the bot of the data folder."""
+"""Gathers the description of a set-up that ``ecos wazaa`` checks.
+
+It needs no secret, and sends requests only to the bot of the data folder.
+"""
 
 import re
 from collections import Counter
@@ -8,13 +11,19 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from bot.cli.agents.session import accepted, call
-from bot.cli.checkup.design.model import Finding, Group, Queues, Setup, unchecked
-from bot.cli.checkup.design.plans import divergent
-from bot.cli.client.ledger import opened_or_empty
-from bot.cli.client.remote import as_operator
+from bot.cli.agents.session import call_tool, require_ok
+from bot.cli.checkup.design.model import (
+    DesignFinding,
+    GroupLayout,
+    QueueOverview,
+    Setup,
+    report_unchecked,
+)
+from bot.cli.checkup.design.plans import list_sessions_that_can_diverge
+from bot.cli.client.ledger import open_ledger_view_or_empty
+from bot.cli.client.remote import call_as_operator
 from bot.cli.client.running_demo import is_demo
-from bot.cli.client.service import bot_report
+from bot.cli.client.service import fetch_bot_report
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.group.roster import Roster
 from bot.cluster.group.status import UP, GroupStatus
@@ -41,107 +50,126 @@ from bot.record.session import NoteKind, SessionId
 from bot.system.clock import wall_clock
 from bot.system.small_files import MAX_SMALL_FILE_BYTES, read_small_file
 
-_Files = Mapping[Path, GroupFile | PbftFile]
-_UNUSED = dict.fromkeys(
+_MemberFiles = Mapping[Path, GroupFile | PbftFile]
+_CLEARED_VARIABLES = dict.fromkeys(
     (KEY_FILE_VARIABLE, "ECOS_LLM_RECORD", "ECOS_LLM_REPLAY", "ECOS_URL", "ECOS_TOKEN"), ""
 )
+"""The environment variables that are overridden with an empty value while the set-up is read."""
 
 
 @dataclass(frozen=True, slots=True)
-class Described:
-    """``read``: where ``setup`` comes from. ``doubts``: why it may not be that of the bot.
-
-    ``empty``: nothing was found, so ``setup`` has only defaults.
-    """
+class SetupDescription:
+    """A set-up, together with the sources that it was read from and any doubts about them."""
 
     setup: Setup
     read: list[str]
-    doubts: list[Finding]
+    """The sources that ``setup`` was read from, as they are shown to the user."""
+    doubts: list[DesignFinding]
+    """Findings that say why ``setup`` may differ from the set-up that the bot really has."""
     empty: bool
+    """Whether nothing was found, so that ``setup`` has only defaults."""
 
 
-def describe(environment: Mapping[str, str], folder: Path | None, parties: int | None) -> Described:
-    """``folder``: with the files of a group. Raises Misconfigured."""
-    environment = {**environment, **_UNUSED}
-    text = read_variables_with_defaults(environment)
-    data = get_data_dir(environment)
-    report = bot_report(environment)
-    policy = text["ECOS_ECOSYSTEM"]
-    with opened_or_empty(environment) as found:
-        state = found.state
-        ledger = found.state.applied > 0
-        owner = found.history.meta("group") if isinstance(found.history, LedgerReader) else None
-        roster = Roster(str(owner).split()[-1], found.history) if owner else None
-        tokens = _tokens(found.history, data)
-    files = _named_files(folder, roster) if folder else _usual_files(data, roster, ledger=ledger)
-    in_redis = text["ECOS_REDIS_URL"] or report.get("messaging", {}).get("bus") == "Redis"
+def describe_setup(
+    environment: Mapping[str, str], folder: Path | None, parties: int | None
+) -> SetupDescription:
+    """Describe the set-up from the settings, the ledger, the group's files and the running bot.
+
+    ``folder`` is the folder with the files of a group, if the user named one. Raises Misconfigured.
+    """
+    environment = {**environment, **_CLEARED_VARIABLES}
+    setting_texts = read_variables_with_defaults(environment)
+    data_folder = get_data_dir(environment)
+    report = fetch_bot_report(environment)
+    policy_path = setting_texts["ECOS_ECOSYSTEM"]
+    with open_ledger_view_or_empty(environment) as ledger_view:
+        state = ledger_view.state
+        ledger = ledger_view.state.applied > 0
+        owner = (
+            ledger_view.history.meta("group")
+            if isinstance(ledger_view.history, LedgerReader)
+            else None
+        )
+        roster = Roster(str(owner).split()[-1], ledger_view.history) if owner else None
+        tokens = _read_token_grants(ledger_view.history, data_folder)
+    files = (
+        _read_group_folder(folder, roster)
+        if folder
+        else _read_default_group_folder(data_folder, roster, ledger=ledger)
+    )
+    in_redis = setting_texts["ECOS_REDIS_URL"] or report.get("messaging", {}).get("bus") == "Redis"
     unread = (
         None
         if in_redis
-        else unread_in(get_bus_path(find_ledger_to_read(data).parent), wall_clock())
+        else unread_in(get_bus_path(find_ledger_to_read(data_folder).parent), wall_clock())
     )
     running = report.get("running", True)
-    idle = _idle(environment) if running else None
+    idle = _count_jobs_in_idle_queues(environment) if running else None
     setup = Setup(
-        state=replace(state, policy=read_policy(Path(policy))) if policy else state,
+        state=replace(state, policy=read_policy(Path(policy_path))) if policy_path else state,
         ledger=ledger,
-        group=_group(files, roster, report),
+        group=_describe_group(files, roster, report),
         parties=parties,
-        request_deadline=read_remote_settings(text).deadline,
-        crews=read_crew_settings(text, environment),
+        request_deadline=read_remote_settings(setting_texts).deadline,
+        crews=read_crew_settings(setting_texts, environment),
         tokens=tokens,
-        queues=Queues(parse_local_queues(text["ECOS_LOCAL_QUEUES"]), idle, unread),
+        queues=QueueOverview(parse_local_queues(setting_texts["ECOS_LOCAL_QUEUES"]), idle, unread),
         deciders={},
     )
-    read = ["the settings", policy, *{str(one.parent) for one in files}]
-    read += [str(find_ledger_to_read(data))] if ledger else []
+    sources = ["the settings", policy_path, *{str(path.parent) for path in files}]
+    sources += [str(find_ledger_to_read(data_folder))] if ledger else []
     if running:
-        read.append("the running bot")
-        setup = replace(setup, deciders=dict(_deciders(environment, setup)))
-    empty = not (ledger or files or running or parties or _has_settings(environment))
-    return Described(setup, [*filter(None, read)], [*_doubts(environment, ledger=ledger)], empty)
+        sources.append("the running bot")
+        setup = replace(setup, deciders=dict(_fetch_session_deciders(environment, setup)))
+    empty = not (ledger or files or running or parties or _has_checked_settings(environment))
+    return SetupDescription(
+        setup, [*filter(None, sources)], [*_list_doubts(environment, ledger=ledger)], empty
+    )
 
 
-def _has_settings(environment: Mapping[str, str]) -> bool:
-    """Whether one is set that a check reads."""
+def _has_checked_settings(environment: Mapping[str, str]) -> bool:
+    """Return whether any of the settings that the design checks read is set."""
     names = ("ECOSYSTEM", "REQUEST_DEADLINE", "CREW_DEADLINE", "LLM", "LOCAL_QUEUES")
     return any(environment.get(f"ECOS_{name}", "").strip() for name in names)
 
 
-def _doubts(environment: Mapping[str, str], *, ledger: bool) -> Iterator[Finding]:
-    text = read_variables_with_defaults(environment)
-    if ledger and not text["ECOS_APP_ID"] and not is_demo(environment):
+def _list_doubts(environment: Mapping[str, str], *, ledger: bool) -> Iterator[DesignFinding]:
+    """Yield a finding for each reason why the description may not match the bot, such as a missing ledger."""
+    setting_texts = read_variables_with_defaults(environment)
+    if ledger and not setting_texts["ECOS_APP_ID"] and not is_demo(environment):
         reason = "ECOS_APP_ID is not set, so the bot may have other settings than this terminal."
-        yield unchecked(
+        yield report_unchecked(
             "settings", reason, "Run this with the bot's variables. It needs no secret."
         )
     if not ledger:
-        yield unchecked("ledger", f"There is no ledger in {get_data_dir(environment)}.")
-    if not ledger and not text["ECOS_ECOSYSTEM"]:
-        yield unchecked("policy", "No ecosystem.yml was read.", "Name it in ECOS_ECOSYSTEM.")
+        yield report_unchecked("ledger", f"There is no ledger in {get_data_dir(environment)}.")
+    if not ledger and not setting_texts["ECOS_ECOSYSTEM"]:
+        yield report_unchecked("policy", "No ecosystem.yml was read.", "Name it in ECOS_ECOSYSTEM.")
     for name, advice in find_misspelt_variables(environment):
-        yield unchecked(name, f"{name} {advice}", "Correct its name.")
+        yield report_unchecked(name, f"{name} {advice}", "Correct its name.")
 
 
-def _idle(environment: Mapping[str, str]) -> dict[str, int] | None:
+def _count_jobs_in_idle_queues(environment: Mapping[str, str]) -> dict[str, int] | None:
+    """Count the waiting jobs of each queue in which no job runs. Return None if the bot does not list its jobs."""
     try:
-        jobs = as_operator(environment, LIST_JOBS, Nothing())
+        jobs = call_as_operator(environment, LIST_JOBS, Nothing())
     except (Outage, UserMistake):
         return None
-    busy = {one.queue for one in jobs if one.state is JobState.RUNNING}
+    busy = {job.queue for job in jobs if job.state is JobState.RUNNING}
     return Counter(
-        one.queue for one in jobs if one.state is JobState.WAITING and one.queue not in busy
+        job.queue for job in jobs if job.state is JobState.WAITING and job.queue not in busy
     )
 
 
-def _tokens(history: Reading, data: Path) -> tuple[Grant, ...]:
+def _read_token_grants(history: Reading, data_folder: Path) -> tuple[Grant, ...]:
+    """Return the grants of all tokens: from the log if it has them, and otherwise from the data folder's token file."""
     logged = Grants(history)
     logged.read()
-    return tuple(logged.grants() if history.by_key(KEY) else tokens_of_file(data).values())
+    return tuple(logged.grants() if history.by_key(KEY) else tokens_of_file(data_folder).values())
 
 
-def _files_in(folder: Path) -> _Files:
-    """Other YAML files may be in the folder."""
+def _read_member_files(folder: Path) -> _MemberFiles:
+    """Read the member files of a group that are in ``folder``, and skip any other YAML files there."""
     try:
         return {
             path: read_member_file(path)
@@ -162,13 +190,18 @@ def _is_member_file(path: Path) -> bool:
     return bool(re.search(rb"(?m)^(founder|listen|certificate):", without_utf16))
 
 
-def _named_files(folder: Path, roster: Roster | None) -> _Files:
-    files = _files_in(folder)
-    groups = {one.group for one in files.values()}
+def _read_group_folder(folder: Path, roster: Roster | None) -> _MemberFiles:
+    """Read the member files in ``folder``, which must all belong to one group, and to that of ``roster`` if
+    there is one.
+
+    Raises Misconfigured otherwise.
+    """
+    files = _read_member_files(folder)
+    groups = {file.group for file in files.values()}
     if len(groups) != 1:
-        wrong = "files of several groups" if groups else "no file of a member"
+        problem = "files of several groups" if groups else "no file of a member"
         raise Misconfigured(
-            f"{folder} has {wrong}: give --group the folder that `ecos group init` made"
+            f"{folder} has {problem}: give --group the folder that `ecos group init` made"
         )
     if roster and roster.group not in groups:
         raise Misconfigured(
@@ -177,69 +210,98 @@ def _named_files(folder: Path, roster: Roster | None) -> _Files:
     return files
 
 
-def _usual_files(data: Path, roster: Roster | None, *, ledger: bool) -> _Files:
+def _read_default_group_folder(
+    data_folder: Path, roster: Roster | None, *, ledger: bool
+) -> _MemberFiles:
+    """Read the member files from the first of the default folders that has files of the right group.
+
+    The result is empty if none has, or if the ledger belongs to no group.
+    """
     if ledger and roster is None:
         return {}
-    own = [data] if roster else []  # it has the file of one member only
-    for folder in (LocalGroup(get_local_group_path(data)).files.path, Path("ecos-group"), *own):
-        files = _files_in(folder).values()
-        if files and (roster is None or all(one.group == roster.group for one in files)):
-            return _named_files(folder, roster)
+    own_folders = [data_folder] if roster else []  # it has the file of one member only
+    for folder in (
+        LocalGroup(get_local_group_path(data_folder)).files.path,
+        Path("ecos-group"),
+        *own_folders,
+    ):
+        files = _read_member_files(folder).values()
+        if files and (roster is None or all(file.group == roster.group for file in files)):
+            return _read_group_folder(folder, roster)
     return {}
 
 
-def _group(files: _Files, roster: Roster | None, report: Mapping[str, Any]) -> Group | None:
-    """The ledger knows the members better than the files: those of a removed member stay."""
-    pbft = next((one for one in files.values() if isinstance(one, PbftFile)), None)
+def _describe_group(
+    files: _MemberFiles, roster: Roster | None, report: Mapping[str, Any]
+) -> GroupLayout | None:
+    """Describe the group's members, machines and consensus engine, or return None if there is no group.
+
+    The members in the ledger take precedence over the files, since the files of a removed member stay.
+    """
+    pbft = next((file for file in files.values() if isinstance(file, PbftFile)), None)
     if pbft or (roster and roster.group.startswith(PBFT_GROUP_PREFIX)):
-        return _pbft_group(pbft, report if roster else {})
-    hosts = {path.stem: one.listen[0] for path, one in files.items()}
+        return _describe_pbft_group(pbft, report if roster else {})
+    hosts = {path.stem: file.listen[0] for path, file in files.items()}
     if roster and roster.seats:
-        hosts = {name: parse_host_and_port(one.address)[0] for name, one in roster.seats.items()}
-    etcd = next((one.etcd for one in files.values() if isinstance(one, GroupFile)), None)
+        hosts = {name: parse_host_and_port(seat.address)[0] for name, seat in roster.seats.items()}
+    etcd = next((file.etcd for file in files.values() if isinstance(file, GroupFile)), None)
     engine: str | None = None
     if etcd:
         engine = "etcd"
     elif files:
         engine = "raft"
-    group = Group(
-        {name: _machine(host.lower()) for name, host in hosts.items()},
+    group = GroupLayout(
+        {name: _normalize_host(host.lower()) for name, host in hosts.items()},
         engine,
         etcd.endpoints if etcd else (),
     )
     if "group" in report and hosts:
         status = from_plain(GroupStatus, report["group"])
-        voting = frozenset(one.name for one in status.members if one.role in UP)
+        voting = frozenset(member.name for member in status.members if member.role in UP)
         return replace(group, engine=status.engine, voting=voting)
     return group if hosts or roster else None
 
 
-def _pbft_group(file: PbftFile | None, report: Mapping[str, Any]) -> Group:
-    """Each file lists all members, as does each running member."""
+def _describe_pbft_group(file: PbftFile | None, report: Mapping[str, Any]) -> GroupLayout:
+    """Describe a PBFT group from the running member's report, or else from one member's file.
+
+    Either source is enough, since each lists all members.
+    """
     status = from_plain(GroupStatus, report["group"]) if "group" in report else None
     members = status.members if status else file.members if file else ()
-    hosts = {one.name: _machine(parse_host_and_port(one.address)[0].lower()) for one in members}
+    hosts = {
+        member.name: _normalize_host(parse_host_and_port(member.address)[0].lower())
+        for member in members
+    }
     executor = hosts.pop(EXECUTOR_NAME, None)
-    group = Group(hosts, "pbft", executor=executor)
+    group = GroupLayout(hosts, "pbft", executor=executor)
     if status is None:
         return group
-    voting = frozenset(one.name for one in status.members if one.role in UP)
-    return replace(group, voting=voting, liars=tuple(one.name for one in status.lies))
+    voting = frozenset(member.name for member in status.members if member.role in UP)
+    return replace(group, voting=voting, liars=tuple(lie.name for lie in status.lies))
 
 
-def _machine(host: str) -> str | None:
+def _normalize_host(host: str) -> str | None:
+    """Return the machine that ``host`` names: "localhost" for any loopback address, and None for a wildcard address."""
     if host in ("0.0.0.0", "::"):  # noqa: S104 it is only read
         return None
     return "localhost" if host in LOOPBACK_HOSTS or host.startswith("127.") else host
 
 
-def _deciders(
+def _fetch_session_deciders(
     environment: Mapping[str, str], setup: Setup
 ) -> Iterator[tuple[SessionId, frozenset[str]]]:
+    """Yield each session whose copies can differ, with the participants who took tasks or wrote decisions in it.
+
+    A session is left out if the bot does not show enough of it to tell whether there are several such
+    participants.
+    """
     with suppress(Outage, UserMistake):  # the check names the sessions that are missing
-        for name in divergent(setup):
-            shown = accepted(call(environment, operations.SHOW, session=name, size=200_000))
-            doing = [one for one in shown["tasks"] if one["status"] != NoteKind.TODO]
-            writers = frozenset(one["by"] for one in (*doing, *shown["decisions"]))
-            if len(writers) > 1 or not {"tasks", "decisions"} & {*shown.get("left_out", ())}:
+        for name in list_sessions_that_can_diverge(setup):
+            session = require_ok(
+                call_tool(environment, operations.SHOW, session=name, size=200_000)
+            )
+            taken_tasks = [task for task in session["tasks"] if task["status"] != NoteKind.TODO]
+            writers = frozenset(note["by"] for note in (*taken_tasks, *session["decisions"]))
+            if len(writers) > 1 or not {"tasks", "decisions"} & {*session.get("left_out", ())}:
                 yield name, writers

@@ -1,12 +1,15 @@
-"""Checks crews: their interpreter, their model, and what is left of today's budget. No key is ever shown."""
+"""Checks what crews need: their Python interpreter, their model, and what is left of today's budget.
+
+No key is ever shown.
+"""
 
 import os
 import subprocess
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from bot.cli.checkup.finding import Finding, Status, ok, skip, warn
-from bot.cli.checkup.model import asked
+from bot.cli.checkup.finding import Finding, Status, report_ok, report_skipped, report_warning
+from bot.cli.checkup.model import probe_model
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.missing import build_install_command, explain_missing_crewai
@@ -16,110 +19,124 @@ from bot.state.feature_tables.spent import get_model_usage_today
 from bot.state.model import State
 from bot.vocabulary import Instant
 
-OLDEST = (1, 15, 30)
-TOO_NEW = (1, 16)
-"""Versions of CrewAI that crews work with: from the first, and below the second; as in ``pyproject.toml``."""
-TIMEOUT = 30.0
-"""Seconds for an interpreter to start and to report what is installed."""
-_ASK = "from importlib.metadata import version; print(version('crewai'))"
-_LOCAL = ("OLLAMA", "OLLAMA_CHAT", "HOSTED_VLLM")
+MIN_CREWAI_VERSION = (1, 15, 30)
+"""The oldest version of CrewAI that crews work with, as in ``pyproject.toml``."""
+FIRST_UNSUPPORTED_CREWAI_VERSION = (1, 16)
+"""The first version of CrewAI that is too new for crews, as in ``pyproject.toml``."""
+INTERPRETER_TIMEOUT_SECONDS = 30.0
+"""The time that an interpreter gets to start and to report its version of CrewAI."""
+_PRINT_VERSION_SCRIPT = "from importlib.metadata import version; print(version('crewai'))"
+_SELF_HOSTED_PROVIDERS = ("OLLAMA", "OLLAMA_CHAT", "HOSTED_VLLM")
 
 
-def crews(environment: Mapping[str, str], state: State | None, now: Instant) -> Iterator[Finding]:
-    """One line for each check. There are only warnings: if no crew works, drafts are made without a model.
+def check_crews(
+    environment: Mapping[str, str], state: State | None, now: Instant
+) -> Iterator[Finding]:
+    """Yield a finding each for the crews' interpreter, model, key and budget.
 
-    ``state``: ``None`` if the ledger could not be read.
+    Problems are only warnings, since drafts are made without a model if no crew works. ``state`` is None if
+    the ledger could not be read; the budget is then not checked.
     """
     try:
         crew_settings = read_crew_settings(read_variables_with_defaults(environment), environment)
-    except Misconfigured as wrong:
-        yield warn("crews", f"not checked: {wrong}")
+    except Misconfigured as error:
+        yield report_warning("crews", f"not checked: {error}")
         return
     if crew_settings.model.name == EXTRACTIVE:
-        interpreter = skip("crews, interpreter", "not needed without a model")
+        interpreter = report_skipped("crews, interpreter", "not needed without a model")
     else:
-        interpreter = _interpreter(crew_settings.python)
-    budget = [] if state is None else [_budget(crew_settings, state, now)]
+        interpreter = _check_interpreter(crew_settings.python)
+    budget = [] if state is None else [_check_daily_budget(crew_settings, state, now)]
     yield interpreter
-    sound = all(one.verdict is Status.OK for one in (interpreter, *budget))
-    yield from _model(crew_settings, may_ask=sound)
+    others_passed = all(finding.verdict is Status.OK for finding in (interpreter, *budget))
+    yield from _check_model(crew_settings, may_ask=others_passed)
     yield from budget
 
 
-def _interpreter(python: Path) -> Finding:
-    about = "crews, interpreter"
-    instead = "so drafts are made without a model"
+def _check_interpreter(python: Path) -> Finding:
+    """Check that the interpreter ``python`` runs and has a supported version of CrewAI."""
+    subject = "crews, interpreter"
+    consequence = "so drafts are made without a model"
     remedy = explain_missing_crewai(python)
     if not os.access(python, os.F_OK):  # false, too, in a folder that is closed to this user
-        return warn(about, f"not found at {python}, {instead}. {remedy}")
+        return report_warning(subject, f"not found at {python}, {consequence}. {remedy}")
     try:
-        answer = subprocess.run(  # noqa: S603 the interpreter that the settings name
-            [python, "-I", "-c", _ASK],
+        process = subprocess.run(  # noqa: S603 the interpreter that the settings name
+            [python, "-I", "-c", _PRINT_VERSION_SCRIPT],
             capture_output=True,
             encoding="utf-8",
             errors="replace",
-            timeout=TIMEOUT,
+            timeout=INTERPRETER_TIMEOUT_SECONDS,
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired) as error:
-        return warn(about, f"{python} does not answer ({error}), {instead}: check ECOS_CREW_PYTHON")
-    found = answer.stdout.strip()
-    if answer.returncode != 0 or not found:
-        return warn(about, f"{python} has no CrewAI, {instead}. {remedy}")
-    bound = f"from {_spelled(OLDEST)} on and before {_spelled(TOO_NEW)}"
-    if not OLDEST <= _version(found) < TOO_NEW:
-        wrong_version = f"{python} has CrewAI {found}, and crews need one {bound}"
-        return warn(about, f"{wrong_version}; {instead}: run `{build_install_command(python)}`")
-    return ok(about, f"{python} has CrewAI {found}, which is {bound}")
+        return report_warning(
+            subject, f"{python} does not answer ({error}), {consequence}: check ECOS_CREW_PYTHON"
+        )
+    version = process.stdout.strip()
+    if process.returncode != 0 or not version:
+        return report_warning(subject, f"{python} has no CrewAI, {consequence}. {remedy}")
+    supported_range = f"from {_format_version(MIN_CREWAI_VERSION)} on and before {_format_version(FIRST_UNSUPPORTED_CREWAI_VERSION)}"
+    if not MIN_CREWAI_VERSION <= _parse_version(version) < FIRST_UNSUPPORTED_CREWAI_VERSION:
+        wrong_version = f"{python} has CrewAI {version}, and crews need one {supported_range}"
+        return report_warning(
+            subject, f"{wrong_version}; {consequence}: run `{build_install_command(python)}`"
+        )
+    return report_ok(subject, f"{python} has CrewAI {version}, which is {supported_range}")
 
 
-def _model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
+def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
+    """Yield the findings on the model and its key. The model gets a test question only if ``may_ask`` is true."""
     model = settings.model
-    about = "crews, model"
+    subject = "crews, model"
     if model.name == EXTRACTIVE:
-        yield ok(about, "extractive: no model is asked, words are compared")
+        yield report_ok(subject, "extractive: no model is asked, words are compared")
         return
     if model.replay:
-        yield ok(about, f"not used: answers are replayed from {model.replay}")
+        yield report_ok(subject, f"not used: answers are replayed from {model.replay}")
         return
     name = model.name + (f" at {model.url_without_credentials}" if model.base_url else "")
-    key = _key(model)
-    if may_ask and key.verdict is not Status.WARN:
-        yield asked(settings, about, name)
+    key_finding = _check_model_key(model)
+    if may_ask and key_finding.verdict is not Status.WARN:
+        yield probe_model(settings, subject, name)
     else:
-        yield skip(about, f"{name} is asked a question once the other checks of crews pass")
-    yield key
+        yield report_skipped(
+            subject, f"{name} is asked a question once the other checks of crews pass"
+        )
+    yield key_finding
 
 
-def _key(model: ModelSettings) -> Finding:
-    about = "crews, key"
+def _check_model_key(model: ModelSettings) -> Finding:
+    subject = "crews, key"
     provider = model.name.partition("/")[0].upper().replace("-", "_")
     if model.key:
-        return ok(about, "set")
-    if model.base_url or provider in _LOCAL:
-        return skip(about, "not set; a server of your own may not need one")
-    return warn(about, f"not set: name its file in ECOS_LLM_KEY_FILE, or set {provider}_API_KEY")
+        return report_ok(subject, "set")
+    if model.base_url or provider in _SELF_HOSTED_PROVIDERS:
+        return report_skipped(subject, "not set; a server of your own may not need one")
+    return report_warning(
+        subject, f"not set: name its file in ECOS_LLM_KEY_FILE, or set {provider}_API_KEY"
+    )
 
 
-def _budget(crew_settings: CrewSettings, state: State, now: Instant) -> Finding:
-    """From the use of today (UTC) that is in the log."""
+def _check_daily_budget(crew_settings: CrewSettings, state: State, now: Instant) -> Finding:
+    """Check how much of the crews' daily budget is left, based on today's (UTC) use in the log."""
     spent = get_model_usage_today(state, now)
     left = crew_settings.day.subtract(spent)
     money = (
         "" if crew_settings.day.micros == UNBOUNDED else f", {left.micros / 1_000_000:.2f} dollars"
     )
-    rest = f"{left.calls} calls, {left.tokens} tokens, {left.millis // 1000} s{money}"
+    remaining_text = f"{left.calls} calls, {left.tokens} tokens, {left.millis // 1000} s{money}"
     if 0 in (left.calls, left.tokens, left.millis, left.micros):
-        return warn(
+        return report_warning(
             "crews, budget",
-            f"used up: {rest} left until midnight UTC; until then drafts are made without a model. "
+            f"used up: {remaining_text} left until midnight UTC; until then drafts are made without a model. "
             "ECOS_LLM_DAY_BUDGET sets the budget",
         )
-    return ok("crews, budget", f"left for today: {rest}")
+    return report_ok("crews, budget", f"left for today: {remaining_text}")
 
 
-def _version(text: str) -> tuple[int, ...]:
-    """The numbers of a version, up to the first part that is not a number."""
+def _parse_version(text: str) -> tuple[int, ...]:
+    """Return the numbers of a version string, up to the first part that is not a number."""
     parts: list[int] = []
     for part in text.split("."):
         if not part.isascii() or not part.isdigit():
@@ -128,5 +145,5 @@ def _version(text: str) -> tuple[int, ...]:
     return tuple(parts)
 
 
-def _spelled(version: tuple[int, ...]) -> str:
+def _format_version(version: tuple[int, ...]) -> str:
     return ".".join(map(str, version))

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator, Mapping
 
-from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
-from bot.cli.checkup.registration import Registered
-from bot.cli.new_app.manifest import sign_in_limit
+from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.registration import RegisteredApp
+from bot.cli.new_app.manifest import describe_sign_in_limit
 from bot.config.dashboard import (
     LOOPBACK_HOSTS,
     OPEN_VARIABLE,
@@ -18,41 +18,47 @@ from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 
 
-def dashboard(environment: Mapping[str, str], app: Registered | None = None) -> Iterator[Finding]:
+def check_dashboard(
+    environment: Mapping[str, str], app: RegisteredApp | None = None
+) -> Iterator[Finding]:
+    """Yield the findings on the dashboard's address, sign-in and access settings, or none if there is no dashboard."""
     try:
-        own = read_dashboard_settings(read_variables_with_defaults(environment))
+        settings = read_dashboard_settings(read_variables_with_defaults(environment))
     except Misconfigured as error:
-        yield wrong("dashboard", str(error))
+        yield report_wrong("dashboard", str(error))
         return
-    if own is None:
+    if settings is None:
         return
-    url = own.url or f"http://127.0.0.1:{own.port or 'PORT'}"
-    key = ": `ecos serve` prints an address with a key" if own.accepts_key else ""
-    without = "" if own.client_id else f"; no sign-in{key}"
-    yield ok("dashboard", f"the settings for {url} are valid{without}")
-    if own.client_id:
-        yield skip(
+    url = settings.url or f"http://127.0.0.1:{settings.port or 'PORT'}"
+    key_hint = ": `ecos serve` prints an address with a key" if settings.accepts_key else ""
+    sign_in_note = "" if settings.client_id else f"; no sign-in{key_hint}"
+    yield report_ok("dashboard", f"the settings for {url} are valid{sign_in_note}")
+    if settings.client_id:
+        yield report_skipped(
             "sign-in", f"not tried: the App's callback URL must be {url}{SIGN_IN_CALLBACK_PATH}"
         )
-        if app is None or not app.public:
-            yield skip("sign-in", _if_private(app))
-    if own.host not in LOOPBACK_HOSTS and not own.url:
-        yield warn("dashboard", f"browsers on other machines are refused: set {URL_VARIABLE}")
-    if own.open is AnonymousAccess.EVERYTHING:
-        yield warn(
+        if app is None or not app.is_known_public:
+            yield report_skipped("sign-in", _describe_private_app_limit(app))
+    if settings.host not in LOOPBACK_HOSTS and not settings.url:
+        yield report_warning(
+            "dashboard", f"browsers on other machines are refused: set {URL_VARIABLE}"
+        )
+    if settings.open is AnonymousAccess.EVERYTHING:
+        yield report_warning(
             "dashboard",
             f"all who reach it see private repositories: keep others out, or unset {OPEN_VARIABLE}",
         )
-    elif own.client_id and not own.operators:
-        yield warn(
+    elif settings.client_id and not settings.operators:
+        yield report_warning(
             "dashboard", f"nobody may see queues and replicas: put logins into {OPERATORS_VARIABLE}"
         )
 
 
-def _if_private(app: Registered | None) -> str:
+def _describe_private_app_limit(app: RegisteredApp | None) -> str:
+    """Return the advice that a private App limits who can sign in to the dashboard."""
     limit = (
-        sign_in_limit(app.owner, personal=app.personal)
+        describe_sign_in_limit(app.owner, personal=app.personal)
         if app
-        else sign_in_limit("", personal=False)
+        else describe_sign_in_limit("", personal=False)
     )
     return f"if the App is private, {limit}: make it public in its settings, under Advanced"

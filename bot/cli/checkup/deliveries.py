@@ -1,11 +1,11 @@
-"""Checks that what GitHub lists as sent is in the log."""
+"""Checks that the webhooks that GitHub lists as sent have arrived in the log."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from bot.cli.checkup.finding import Finding, ok, skip, warn
-from bot.cli.checkup.registration import Ask, answered
-from bot.cli.output.formatting import counted
+from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning
+from bot.cli.checkup.registration import AskViaBot, require_answer_body
+from bot.cli.output.formatting import format_count
 from bot.errors import Outage
 from bot.github.port import GitHubAnswer
 from bot.github.reconcile import IGNORED_DELIVERY_STATUS, DeliveryAttempt, read_delivery_attempts
@@ -21,75 +21,102 @@ from bot.state.model import State
 from bot.vocabulary import Index, Instant
 from bot.webhooks.translate.table import has_translator
 
-ABOUT = "deliveries"
-SHOWN = 5
-"""How many missing deliveries are listed."""
-_MEND = "check that GitHub can reach this server"
+SUBJECT = "deliveries"
+MAX_DELIVERIES_SHOWN = 5
+"""The number of missing deliveries that a finding names."""
+_REMEDY = "check that GitHub can reach this server"
 
 
-def noted(state: State, report: Mapping[str, Any]) -> Iterator[Finding]:
-    """What the bot found out itself: deliveries that the log has as missing, and why it cannot look for more."""
+def check_known_missing_deliveries(state: State, report: Mapping[str, Any]) -> Iterator[Finding]:
+    """Warn of the deliveries that the bot itself has logged as missing, and of what keeps it from looking for more."""
     if state.missed:
-        named = _named([(one.at, cause, one.event) for cause, one in state.missed.items()])
-        yield warn(
-            ABOUT, f"{len(state.missed)} did not arrive, and are requested again: {named}; {_MEND}"
+        listing = _format_missing_deliveries(
+            [(delivery.at, cause, delivery.event) for cause, delivery in state.missed.items()]
         )
-    if delay := report.get("delays", {}).get(ABOUT):
-        yield warn(ABOUT, f"the bot cannot look for missing ones: {delay['why']}")
+        yield report_warning(
+            SUBJECT,
+            f"{len(state.missed)} did not arrive, and are requested again: {listing}; {_REMEDY}",
+        )
+    if delay := report.get("delays", {}).get(SUBJECT):
+        yield report_warning(SUBJECT, f"the bot cannot look for missing ones: {delay['why']}")
 
 
-def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Finding]:
-    """Compares the newest page of GitHub's list with the log."""
+def compare_deliveries_with_log(
+    ask: AskViaBot, app: int, history: Reading, state: State
+) -> Iterator[Finding]:
+    """Compare the newest page of GitHub's list of webhook deliveries with the log, and report those that are
+    missing.
+    """
     answer = ask(DELIVERIES_PATH, None)
     try:
-        attempts = read_delivery_attempts(GitHubAnswer(200, {}, answered(answer))) or ()
+        attempts = read_delivery_attempts(GitHubAnswer(200, {}, require_answer_body(answer))) or ()
     except Outage as outage:
-        yield warn(ABOUT, f"cannot be checked, so some may be missing: {outage}")
+        yield report_warning(SUBJECT, f"cannot be checked, so some may be missing: {outage}")
         return
     now = answer["at"]
-    begun = get_entry_time(history, Index(1)) if history.head().index else now
+    log_start = get_entry_time(history, Index(1)) if history.head().index else now
     # GitHub gives whole seconds, and what was sent before the log began is not expected in it.
-    since = max(begun - begun % 1000, now - get_redelivery_window(state))
-    ignored = {one.delivery for one in attempts if one.status == IGNORED_DELIVERY_STATUS}
-    sent = {one.delivery: one for one in reversed(attempts) if one.at >= since}
+    since = max(log_start - log_start % 1000, now - get_redelivery_window(state))
+    ignored = {
+        attempt.delivery for attempt in attempts if attempt.status == IGNORED_DELIVERY_STATUS
+    }
+    sent = {attempt.delivery: attempt for attempt in reversed(attempts) if attempt.at >= since}
     absent = {
-        cause: one
-        for one in sent.values()
-        if one.delivery not in ignored and has_translator(one.event, one.action)
-        if not _arrived(cause := make_webhook_cause(app, one.delivery), history)
+        cause: attempt
+        for attempt in sent.values()
+        if attempt.delivery not in ignored and has_translator(attempt.event, attempt.action)
+        if not _has_arrived(cause := make_webhook_cause(app, attempt.delivery), history)
     }
     if not sent:
-        yield skip(
-            ABOUT, "GitHub lists none to compare with the log; it may list them minutes late"
+        yield report_skipped(
+            SUBJECT, "GitHub lists none to compare with the log; it may list them minutes late"
         )
     elif absent:
-        yield from _absent({cause: absent[cause] for cause in absent.keys() - state.missed}, now)
+        yield from _report_newly_missing(
+            {cause: absent[cause] for cause in absent.keys() - state.missed}, now
+        )
     elif not state.missed:
-        first = format_timestamp(min(one.at for one in sent.values()))
-        yield ok(ABOUT, f"none missing of the newest {len(sent)} that GitHub lists, since {first}")
+        first = format_timestamp(min(attempt.at for attempt in sent.values()))
+        yield report_ok(
+            SUBJECT, f"none missing of the newest {len(sent)} that GitHub lists, since {first}"
+        )
 
 
-def _absent(new: Mapping[str, DeliveryAttempt], now: Instant) -> Iterator[Finding]:
-    """``new``: those that the log does not have as missing yet."""
-    if not new:
+def _report_newly_missing(
+    missing: Mapping[str, DeliveryAttempt], now: Instant
+) -> Iterator[Finding]:
+    """Yield a finding for the ``missing`` deliveries, which the log does not record as missing yet.
+
+    It is no warning if all of them were sent only seconds ago.
+    """
+    if not missing:
         return
-    named = _named([(one.at, cause, one.event) for cause, one in new.items()])
-    words = f"the log lacks {counted(len(new), 'webhook')} that GitHub sent: {named}"
-    if min(one.at for one in new.values()) > now - Limits().grace:
-        yield skip(ABOUT, f"{words}; that was seconds ago, so run this again")
+    listing = _format_missing_deliveries(
+        [(attempt.at, cause, attempt.event) for cause, attempt in missing.items()]
+    )
+    message = f"the log lacks {format_count(len(missing), 'webhook')} that GitHub sent: {listing}"
+    if min(attempt.at for attempt in missing.values()) > now - Limits().grace:
+        yield report_skipped(SUBJECT, f"{message}; that was seconds ago, so run this again")
     else:
-        yield warn(ABOUT, f"{words}; {_MEND}")
+        yield report_warning(SUBJECT, f"{message}; {_REMEDY}")
 
 
-def _arrived(cause: str, history: Reading) -> bool:
+def _has_arrived(cause: str, history: Reading) -> bool:
+    """Return whether the log has an entry for the delivery ``cause`` other than the note that it is missing."""
     return any(
-        one.entry.kind != codec.get_kind_name(DeliveryMissed) for one in history.by_key(cause)
+        committed.entry.kind != codec.get_kind_name(DeliveryMissed)
+        for committed in history.by_key(cause)
     )
 
 
-def _named(missing: Sequence[tuple[Instant, str, str]]) -> str:
-    """The oldest, each given with its time, cause and event."""
-    first = (
-        f"{cause} ({event}, {format_timestamp(at)})" for at, cause, event in sorted(missing)[:SHOWN]
+def _format_missing_deliveries(missing: Sequence[tuple[Instant, str, str]]) -> str:
+    """Return a list of the oldest missing deliveries as text. Each is passed as a tuple of its time, cause
+    and event.
+    """
+    oldest = (
+        f"{cause} ({event}, {format_timestamp(sent_at)})"
+        for sent_at, cause, event in sorted(missing)[:MAX_DELIVERIES_SHOWN]
     )
-    return ", ".join(first) + (f" and {len(missing) - SHOWN} more" if missing[SHOWN:] else "")
+    return ", ".join(oldest) + (
+        f" and {len(missing) - MAX_DELIVERIES_SHOWN} more" if missing[MAX_DELIVERIES_SHOWN:] else ""
+    )

@@ -1,4 +1,4 @@
-"""``ecos doctor``: what is wrong and how to fix it, one line each. It only reads."""
+"""The command ``ecos doctor``, which prints one line for each problem and how to fix it. It only reads."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -9,22 +9,34 @@ from typing import Any
 import click
 
 from bot.cli.checkup import deliveries, machine, polling, registration
-from bot.cli.checkup.crews import crews
-from bot.cli.checkup.dashboard import dashboard
-from bot.cli.checkup.finding import Finding, Status, ok, skip, warn, wrong
-from bot.cli.checkup.gates import gates
-from bot.cli.checkup.group import first_start, group
+from bot.cli.checkup.crews import check_crews
+from bot.cli.checkup.dashboard import check_dashboard
+from bot.cli.checkup.finding import (
+    Finding,
+    Status,
+    report_ok,
+    report_skipped,
+    report_warning,
+    report_wrong,
+)
+from bot.cli.checkup.gates import check_gates
+from bot.cli.checkup.group import check_first_start, check_group
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.cli.checkup.network import check_network
-from bot.cli.checkup.policy import check_privacy, policy
+from bot.cli.checkup.policy import check_policy, check_privacy
 from bot.cli.checkup.profiles import check_profiles
 from bot.cli.checkup.reach import check_reach
-from bot.cli.checkup.registration import Ask, Registered, registered
-from bot.cli.checkup.runtime import before_start, messaging, runtime
-from bot.cli.client.ledger import is_scanned, opened_ledger, pbft_member
-from bot.cli.client.loopback import speak
-from bot.cli.client.service import bot_report, has_token, served, unserved
-from bot.cli.output.formatting import counted, show_result
+from bot.cli.checkup.registration import AskViaBot, RegisteredApp, fetch_registered_app
+from bot.cli.checkup.runtime import check_messaging, check_runtime, check_start_obstacles
+from bot.cli.client.ledger import find_pbft_member_name, is_scanned, open_ledger_reader
+from bot.cli.client.loopback import send_operator_request
+from bot.cli.client.service import (
+    explain_why_nobody_is_served,
+    fetch_bot_report,
+    list_served_accounts,
+    runs_with_user_token,
+)
+from bot.cli.output.formatting import format_count, show_result
 from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import get_ledger_path, get_settings_path
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
@@ -47,11 +59,12 @@ from bot.system.clock import wall_clock
 from bot.system.terminal import substitute_program_name
 from bot.vocabulary import Duration
 
-_NEED_A_START = ("ledger", "replica", "service", "waits")
-_ALWAYS = ("polling", "writes")
-"""These are shown even if they are in order."""
-STALLED = Duration(15 * 60_000)
-"""Work that has waited for longer, for no known reason, gives a warning."""
+_SUBJECTS_NEEDING_A_START = ("ledger", "replica", "service", "waits")
+"""The subjects whose findings mean nothing for a PBFT member that has never run."""
+_ALWAYS_SHOWN_SUBJECTS = ("polling", "writes")
+"""The subjects whose findings are printed even if the check passed."""
+STALLED_AFTER_MS = Duration(15 * 60_000)
+"""The time after which work that waits for no known reason gives a warning."""
 
 
 @click.command("doctor")
@@ -74,221 +87,292 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
     """
     terminal.use_installation("doctor")
     environment = terminal.environment
-    fault = None
+    settings_fault = None
     try:
-        environment = terminal.settings()
+        environment = terminal.load_settings()
     except Misconfigured as error:
-        fault = wrong("settings", str(error))
-    own = None if file is None else read_member_file(Path(file))
-    member = own.name if isinstance(own, PbftFile) else pbft_member(environment)
-    found = list(_findings(environment, fault, member))
-    if isinstance(own, PbftFile) and not pbft_member(environment):  # it has never run here
-        found = [one for one in found if one.about not in _NEED_A_START]
-        found += first_start(own, Path(str(file)), get_ledger_path(get_data_dir(environment)))
-    passed = all(finding.verdict is not Status.WRONG for finding in found)
-    hide = terminal.redaction
-    rows = [{"level": row.verdict, "check": row.about, "message": hide(row.words)} for row in found]
-    text = substitute_program_name(hide("\n".join(_lines(found, everything=everything))))
+        settings_fault = report_wrong("settings", str(error))
+    member_file = None if file is None else read_member_file(Path(file))
+    member = (
+        member_file.name
+        if isinstance(member_file, PbftFile)
+        else find_pbft_member_name(environment)
+    )
+    findings = list(_run_checks(environment, settings_fault, member))
+    if isinstance(member_file, PbftFile) and not find_pbft_member_name(
+        environment
+    ):  # it has never run here
+        findings = [
+            finding for finding in findings if finding.about not in _SUBJECTS_NEEDING_A_START
+        ]
+        findings += check_first_start(
+            member_file, Path(str(file)), get_ledger_path(get_data_dir(environment))
+        )
+    passed = all(finding.verdict is not Status.WRONG for finding in findings)
+    redact = terminal.redaction
+    rows = [
+        {"level": row.verdict, "check": row.about, "message": redact(row.words)} for row in findings
+    ]
+    text = substitute_program_name(
+        redact("\n".join(_render_findings(findings, everything=everything)))
+    )
     show_result({"passed": passed, "findings": rows}, [text])
     return 0 if passed else 1
 
 
-def _lines(found: Sequence[Finding], *, everything: bool) -> Iterator[str]:
-    """The worst first."""
+def _render_findings(findings: Sequence[Finding], *, everything: bool) -> Iterator[str]:
+    """Yield one line for each finding, the worst first. Unless ``everything`` is set, most passed checks are
+    only counted.
+    """
     for status in Status:
-        lines = [str(one) for one in found if one.verdict is status]
+        lines = [str(finding) for finding in findings if finding.verdict is status]
         if status is Status.OK and lines and not everything:
-            yield from (str(row) for row in found if row.verdict is status and row.about in _ALWAYS)
-            yield f"{status:<5}  {counted(len(lines), 'check')} passed: `ecos doctor --all` shows them"
+            yield from (
+                str(row)
+                for row in findings
+                if row.verdict is status and row.about in _ALWAYS_SHOWN_SUBJECTS
+            )
+            yield f"{status:<5}  {format_count(len(lines), 'check')} passed: `ecos doctor --all` shows them"
         else:
             yield from lines
 
 
-def _findings(
-    environment: Mapping[str, str], fault: Finding | None, member: str | None
+def _run_checks(
+    environment: Mapping[str, str], settings_fault: Finding | None, member: str | None
 ) -> Iterator[Finding]:
-    """``fault``: why the settings file cannot be used. Most settings would only seem to be missing then.
+    """Run all checks that suit this installation, and yield their findings.
 
-    ``member``: its name in a PBFT group.
+    ``settings_fault`` says why the settings file cannot be used, if so. It replaces the findings on single
+    settings, most of which would only seem to be missing. ``member`` is this member's name in a PBFT group.
     """
-    yield machine.disk(environment)
-    report = bot_report(environment)
+    yield machine.check_disk(environment)
+    report = fetch_bot_report(environment)
     yield from check_network(environment, is_running=bool(report.get("running")))
-    if "polling" not in report and _needs_no_app(environment):
-        yield from _of_scan(environment)
+    if "polling" not in report and _is_scan_without_app(environment):
+        yield from _check_scanned_folder(environment)
         return
     keyless = member not in (None, EXECUTOR_NAME)
-    replica = list(machine.replica(environment))
-    running = all(one.verdict is Status.OK for one in replica)
-    way = polling.way_of(environment, report)
-    asks = running and not report.get("polling", {}).get("unreachable")
-    if fault:
-        yield fault
+    replica_findings = list(machine.check_replica(environment))
+    running = all(finding.verdict is Status.OK for finding in replica_findings)
+    run_mode = polling.detect_run_mode(environment, report)
+    can_ask_github = running and not report.get("polling", {}).get("unreachable")
+    if settings_fault:
+        yield settings_fault
     else:
-        yield from machine.settings(environment, running, keyless=keyless, unused=way.unused)
-    ask = cache(partial(_ask, environment))
+        yield from machine.check_settings(
+            environment, running, keyless=keyless, unused=run_mode.unused_variables
+        )
+    ask = cache(partial(_ask_github_via_bot, environment))
     app = None
     with suppress(Outage, UserMistake):  # `_check_github` reports the reason.
-        app = registered(ask, keyless=keyless) if asks and not way.token else None
-    yield from dashboard(environment, app)
+        app = (
+            fetch_registered_app(ask, keyless=keyless)
+            if can_ask_github and not run_mode.token
+            else None
+        )
+    yield from check_dashboard(environment, app)
     state = None
     grouped = False
-    file = environment.get("ECOS_ECOSYSTEM", "").strip()
+    policy_path = environment.get("ECOS_ECOSYSTEM", "").strip()
     try:
-        with opened_ledger(environment) as history:
+        with open_ledger_reader(environment) as history:
             state = recover_state(history)
             grouped = history.meta("group") is not None and not member
-            yield from machine.ledger(history, state)
-            yield from _service(state, report, app)
-            yield from _report(state, history, report, running=running)
+            yield from machine.check_ledger(history, state)
+            yield from _check_served_accounts(state, report, app)
+            yield from _check_bot_report(state, history, report, running=running)
             yield from check_reach(state)
-            yield from check_privacy(state, history, file)
+            yield from check_privacy(state, history, policy_path)
             yield from check_leftovers(state)
     except (Misconfigured, Outage) as error:
-        yield wrong("ledger", str(error))
-    yield from machine.files(environment)
-    yield from replica
-    yield from runtime(environment)
-    yield from polling.progress(report)
-    if asks:
-        yield from _github(environment, ask, state, way, keyless)
+        yield report_wrong("ledger", str(error))
+    yield from machine.check_file_permissions(environment)
+    yield from replica_findings
+    yield from check_runtime(environment)
+    yield from polling.check_polling_progress(report)
+    if can_ask_github:
+        yield from _check_github(environment, ask, state, run_mode, keyless)
     elif not running:
-        yield from before_start(environment)
-        if way.token and not fault:
-            yield from polling.token_to_start(environment)
+        yield from check_start_obstacles(environment)
+        if run_mode.token and not settings_fault:
+            yield from polling.check_token_available(environment)
     if keyless:
-        there = "deliveries, webhook, installations, policy and crews"
-        yield skip("executor", f"run `ecos doctor` there for {there}")
+        executor_subjects = "deliveries, webhook, installations, policy and crews"
+        yield report_skipped("executor", f"run `ecos doctor` there for {executor_subjects}")
         return
-    found = policy(state or State(), file, running=running, grouped=grouped, app=app)
-    yield from _problems(found) if fault or state is None else found
+    policy_findings = check_policy(
+        state or State(), policy_path, running=running, grouped=grouped, app=app
+    )
+    yield from (
+        _drop_passed_findings(policy_findings)
+        if settings_fault or state is None
+        else policy_findings
+    )
     if state:
         yield from check_profiles(environment, state)
-    if not fault:
-        yield from crews(environment, state, wall_clock())
+    if not settings_fault:
+        yield from check_crews(environment, state, wall_clock())
 
 
-def _problems(found: Iterable[Finding]) -> Iterator[Finding]:
-    """For checks that lacked the settings or the log: what they find in order may not be."""
-    return (one for one in found if one.verdict is not Status.OK)
+def _drop_passed_findings(findings: Iterable[Finding]) -> Iterator[Finding]:
+    """Return the findings without those that passed.
+
+    This is for checks that lacked the settings or the log, where a pass cannot be trusted.
+    """
+    return (finding for finding in findings if finding.verdict is not Status.OK)
 
 
-def _github(
-    environment: Mapping[str, str], ask: Ask, state: State | None, way: polling.Way, keyless: bool
+def _check_github(
+    environment: Mapping[str, str],
+    ask: AskViaBot,
+    state: State | None,
+    run_mode: polling.RunMode,
+    keyless: bool,
 ) -> Iterator[Finding]:
+    """Run the checks that ask GitHub: the user's token or the App, the required checks, and the webhook deliveries."""
     owners = name_lookup.list_ecosystem_owners(state or State())
     try:
-        if way.token:
-            yield from polling.user(ask, state or State())
-            yield from gates(ask, None, state or State())
+        if run_mode.token:
+            yield from polling.check_user_token(ask, state or State())
+            yield from check_gates(ask, None, state or State())
             return
-        yield from registration.registration(
-            ask, owners, wall_clock, keyless=keyless, polls=way.polls
+        yield from registration.check_app_registration(
+            ask, owners, wall_clock, keyless=keyless, polls=run_mode.polls
         )
-        app = registered(ask, keyless=keyless)
+        app = fetch_registered_app(ask, keyless=keyless)
         if app is not None and state is not None and not keyless:
-            yield from gates(ask, app.number, state)
-            if not way.polls:
-                with opened_ledger(environment) as history:
-                    yield from deliveries.listed(ask, app.number, history, state)
+            yield from check_gates(ask, app.number, state)
+            if not run_mode.polls:
+                with open_ledger_reader(environment) as history:
+                    yield from deliveries.compare_deliveries_with_log(
+                        ask, app.number, history, state
+                    )
     except (Misconfigured, Outage, UserMistake) as error:
-        yield warn("GitHub", f"not all was checked: {error}")
+        yield report_warning("GitHub", f"not all was checked: {error}")
 
 
-def _needs_no_app(environment: Mapping[str, str]) -> bool:
+def _is_scan_without_app(environment: Mapping[str, str]) -> bool:
+    """Return whether only a scan has filled the data folder, and no App is configured."""
     with suppress(Misconfigured, Outage):  # the usual checks say what is wrong
         return not environment.get("ECOS_APP_ID") and is_scanned(environment)
     return False
 
 
-def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
+def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[Finding]:
+    """Run the checks that suit a data folder which a scan has filled and no bot has used yet."""
     if get_settings_path(get_data_dir(environment)).exists():
-        start = "start it with `ecos up`, or with `ecos serve --poll`"
-        yield skip("service", f"ecos is set up, and has not run yet: {start}")
+        start_advice = "start it with `ecos up`, or with `ecos serve --poll`"
+        yield report_skipped("service", f"ecos is set up, and has not run yet: {start_advice}")
     else:
-        yield skip("App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
+        yield report_skipped(
+            "App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it"
+        )
     try:
-        with opened_ledger(environment) as history:
+        with open_ledger_reader(environment) as history:
             state = recover_state(history)
             if state.imports:
-                yield warn(
+                yield report_warning(
                     "scan", "only a part was read; `ecos scan` of the repositories reads all"
                 )
-            yield from machine.ledger(history, state)
-            if file := environment.get("ECOS_ECOSYSTEM", "").strip():
-                yield from check_privacy(state, history, file)
+            yield from machine.check_ledger(history, state)
+            if policy_path := environment.get("ECOS_ECOSYSTEM", "").strip():
+                yield from check_privacy(state, history, policy_path)
     except (Misconfigured, Outage) as error:
-        yield wrong("log", str(error))
-    yield from machine.files(environment)
+        yield report_wrong("log", str(error))
+    yield from machine.check_file_permissions(environment)
 
 
-def _service(state: State, report: Mapping[str, Any], app: Registered | None) -> Iterator[Finding]:
-    """Those whom the log names are served only if GitHub lists them too."""
-    nobody = unserved(state, report)
+def _check_served_accounts(
+    state: State, report: Mapping[str, Any], app: RegisteredApp | None
+) -> Iterator[Finding]:
+    """Check that ecos works for at least one account, and does not stand back for another installation.
+
+    With an App, an account in the log counts as served only if GitHub lists its installation too.
+    """
+    unserved_reason = explain_why_nobody_is_served(state, report)
     if is_standing_back(state):
-        yield wrong("service", f"it stands back: {STANDING_BACK_MESSAGE}")
-    elif nobody is not None:
-        say = warn if report.get("surveyed") is False else wrong
-        yield say("service", f"nobody is served: {nobody}")
-    elif report.get("running") and has_token(state, report):
-        yield ok("service", f"for {', '.join(served(state))}")
+        yield report_wrong("service", f"it stands back: {STANDING_BACK_MESSAGE}")
+    elif unserved_reason is not None:
+        make_finding = report_warning if report.get("surveyed") is False else report_wrong
+        yield make_finding("service", f"nobody is served: {unserved_reason}")
+    elif report.get("running") and runs_with_user_token(state, report):
+        yield report_ok("service", f"for {', '.join(list_served_accounts(state))}")
     elif app is not None and app.installed is not None:
-        gone = ", ".join(one for one in served(state) if one.casefold() not in app.installed)
-        if gone:
-            yield warn("service", f"GitHub lists no working installation for {gone} any more")
+        uninstalled = ", ".join(
+            account
+            for account in list_served_accounts(state)
+            if account.casefold() not in app.installed
+        )
+        if uninstalled:
+            yield report_warning(
+                "service", f"GitHub lists no working installation for {uninstalled} any more"
+            )
         else:
-            yield ok("service", f"for {', '.join(served(state))}")
+            yield report_ok("service", f"for {', '.join(list_served_accounts(state))}")
 
 
-def _report(
+def _check_bot_report(
     state: State, history: Reading, report: Mapping[str, Any], *, running: bool
 ) -> Iterator[Finding]:
-    """``report``: the report of the running bot."""
+    """Check what the running bot says in its ``report``: deliveries, signatures, its group, messaging and
+    waiting work.
+    """
     if running and report in ({}, STOPPED_BOT_REPORT):
-        yield warn(
+        yield report_warning(
             "replica",
             "it gave no report, so signatures, events, queues and its group were not checked",
         )
-    yield from deliveries.noted(state, report)
-    yield from _signatures(report)
-    yield from group(report)
-    yield from messaging(report)
+    yield from deliveries.check_known_missing_deliveries(state, report)
+    yield from _check_webhook_signatures(report)
+    yield from check_group(report)
+    yield from check_messaging(report)
     if report.get("ending"):
-        yield warn("GitHub", report["ending"])
-    for what, problem in report.get("missing", {}).items():
-        yield warn("GitHub", describe_missing_feature(what, problem))
+        yield report_warning("GitHub", report["ending"])
+    for missing_name, problem in report.get("missing", {}).items():
+        yield report_warning("GitHub", describe_missing_feature(missing_name, problem))
     for wait in list_pending_work(state, history, report):
         if wait.what is not BacklogKind.PARKED:  # they have a line of their own
-            yield _wait(wait, wall_clock())
+            yield _check_waiting_work(wait, wall_clock())
 
 
-def _wait(wait: Wait, now: int) -> Finding:
+def _check_waiting_work(wait: Wait, now: int) -> Finding:
+    """Return the finding for work that waits. It passes only if the bot is working on it and it has not stalled."""
     if wait.why != IN_PROGRESS_REASON:
-        return warn("waits", str(wait))
-    if now - wait.since > STALLED:
-        return warn("waits", f"{wait}; if `ecos status` shows no progress, read the bot's log")
-    return ok("waits", str(wait))
+        return report_warning("waits", str(wait))
+    if now - wait.since > STALLED_AFTER_MS:
+        return report_warning(
+            "waits", f"{wait}; if `ecos status` shows no progress, read the bot's log"
+        )
+    return report_ok("waits", str(wait))
 
 
-def _signatures(report: Mapping[str, Any]) -> Iterator[Finding]:
-    known = report.get("signatures")
-    if known is None or "polling" in report:
+def _check_webhook_signatures(report: Mapping[str, Any]) -> Iterator[Finding]:
+    signatures = report.get("signatures")
+    if signatures is None or "polling" in report:
         return
-    if not known["valid"] and not known["wrong"]:
-        yield skip("signatures", "no webhook came since the start, so the secret was not tried")
+    if not signatures["valid"] and not signatures["wrong"]:
+        yield report_skipped(
+            "signatures", "no webhook came since the start, so the secret was not tried"
+        )
         return
-    if known["last_valid"]:
-        yield ok("signatures", f"{known['valid']} valid since the start, {known['wrong']} wrong")
+    if signatures["last_valid"]:
+        yield report_ok(
+            "signatures",
+            f"{signatures['valid']} valid since the start, {signatures['wrong']} wrong",
+        )
         return
-    refused = f"{known['wrong']} webhooks had a wrong signature since the start"
-    compare = "compare ECOS_WEBHOOK_SECRET with the webhook secret in the App's settings"
-    if known["valid"]:
-        yield warn(
-            "signatures", f"{refused}: anybody can send such; if others are missing, {compare}"
+    refused = f"{signatures['wrong']} webhooks had a wrong signature since the start"
+    advice = "compare ECOS_WEBHOOK_SECRET with the webhook secret in the App's settings"
+    if signatures["valid"]:
+        yield report_warning(
+            "signatures", f"{refused}: anybody can send such; if others are missing, {advice}"
         )
     else:
-        yield wrong("signatures", f"{refused}, and none a valid one: {compare}")
+        yield report_wrong("signatures", f"{refused}, and none a valid one: {advice}")
 
 
-def _ask(environment: Mapping[str, str], path: str, installation: int | None) -> Mapping[str, Any]:
-    return speak(environment, {"ask": path, "installation": installation})
+def _ask_github_via_bot(
+    environment: Mapping[str, str], path: str, installation: int | None
+) -> Mapping[str, Any]:
+    """Have the running bot request ``path`` from GitHub, as the App or as one of its installations."""
+    return send_operator_request(environment, {"ask": path, "installation": installation})

@@ -1,43 +1,51 @@
-"""One line of ``ecos doctor``: what was checked, the result, and how to fix it."""
+"""Defines a finding, which is one line of ``ecos doctor``: what was checked, the result, and how to fix it."""
 
 from dataclasses import dataclass
 from enum import StrEnum
 
 
 class Status(StrEnum):
-    """In the order in which the lines are printed."""
+    """The result of one check. The members are in the order in which findings are printed."""
 
     WRONG = "wrong"
-    """It cannot work like this."""
+    """Ecos cannot work like this."""
     WARN = "warn"
-    """It works, or its check failed; somebody should look at it."""
+    """Ecos works, or the check itself failed, and somebody should look at it."""
     SKIP = "skip"
-    """It cannot be checked from here, or not yet; nothing points to a fault."""
+    """The check cannot be made from here, or not yet, and nothing points to a fault."""
     OK = "ok"
-    """This run has seen that it is so."""
+    """This run of ``ecos doctor`` has verified that the subject is in order."""
 
 
 @dataclass(frozen=True, slots=True)
 class Finding:
+    """The result of one check of ``ecos doctor``, which is printed as one line."""
+
     verdict: Status
     about: str
+    """The subject that was checked, such as "disk"."""
     words: str
+    """The message: what was found and, for a problem, how to fix it."""
 
     def __str__(self) -> str:
         return f"{self.verdict:<5}  {self.about}: {self.words}"
 
 
-def ok(about: str, words: str) -> Finding:
-    return Finding(Status.OK, about, words)
+def report_ok(subject: str, message: str) -> Finding:
+    """Return a finding for a check that passed."""
+    return Finding(Status.OK, subject, message)
 
 
-def skip(about: str, words: str) -> Finding:
-    return Finding(Status.SKIP, about, words)
+def report_skipped(subject: str, message: str) -> Finding:
+    """Return a finding for a check that cannot be made from here, or not yet."""
+    return Finding(Status.SKIP, subject, message)
 
 
-def warn(about: str, words: str) -> Finding:
-    return Finding(Status.WARN, about, words)
+def report_warning(subject: str, message: str) -> Finding:
+    """Return a finding that somebody should look at, although ecos works."""
+    return Finding(Status.WARN, subject, message)
 
 
-def wrong(about: str, words: str) -> Finding:
-    return Finding(Status.WRONG, about, words)
+def report_wrong(subject: str, message: str) -> Finding:
+    """Return a finding for a problem that keeps ecos from working."""
+    return Finding(Status.WRONG, subject, message)

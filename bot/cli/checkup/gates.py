@@ -1,10 +1,13 @@
-"""Checks whether GitHub requires the check of dependencies where ecos lets it fail: otherwise it stops nobody."""
+"""Checks that GitHub requires the dependency check in each repository with ``checks: gate``.
+
+A failing check that is not required stops no merge.
+"""
 
 from collections.abc import Iterator
 from urllib.parse import quote
 
-from bot.cli.checkup.finding import Finding, ok, warn
-from bot.cli.checkup.registration import Ask, answered, message_in
+from bot.cli.checkup.finding import Finding, report_ok, report_warning
+from bot.cli.checkup.registration import AskViaBot, extract_error_message, require_answer_body
 from bot.errors import Outage
 from bot.github.objects import Shape, parse_shape
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
@@ -13,7 +16,7 @@ from bot.state.model import State
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, InstallationId, RepoName
 
-_FREE_PLAN = (
+_FREE_PLAN_WARNING = (
     "on GitHub's free plan a private repository cannot require checks, so a failing check stops nobody: "
     "make the repository public, upgrade its owner's plan, or set `checks: advise`"
 )
@@ -23,73 +26,91 @@ class _Repository(Shape):
     default_branch: str
 
 
-class _Check(Shape):
+class _RequiredCheck(Shape):
     context: str
     integration_id: int | None = None
 
 
-class _Parameters(Shape):
-    required_status_checks: tuple[_Check, ...] = ()
+class _RuleParameters(Shape):
+    required_status_checks: tuple[_RequiredCheck, ...] = ()
 
 
-class _Rule(Shape):
+class _BranchRule(Shape):
     type: str
-    parameters: _Parameters | None = None
+    parameters: _RuleParameters | None = None
 
 
-def gates(ask: Ask, app: int | None, state: State) -> Iterator[Finding]:
-    """A line for each repository with ``checks: gate``. ``app``: the number of ecos's App, if it has one."""
-    for repo, known in sorted(state.repositories.items()):
-        if known.installation is not None and get_check_level(state, repo) is CheckLevel.GATE:
-            name = known.snapshot.name
+def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Finding]:
+    """Yield a finding for each repository with ``checks: gate``, on whether GitHub requires the dependency check there.
+
+    ``app`` is the id of ecos's App, or None if it has none.
+    """
+    for repo, repository in sorted(state.repositories.items()):
+        if repository.installation is not None and get_check_level(state, repo) is CheckLevel.GATE:
+            name = repository.snapshot.name
             if is_adopted(repo, state):
-                yield _gate(ask, app, name, known.installation)
+                yield _check_gate(ask, app, name, repository.installation)
             else:
-                yield warn(
+                yield report_warning(
                     f"gate {name}",
                     "ecos is not adopted there, so it writes no checks: write `/ecos adopt` in an issue there first. "
                     f"If a ruleset requires {DEPENDENCIES_CHECK_NAME!r} before that, no pull request can merge",
                 )
 
 
-def _gate(ask: Ask, app: int | None, name: RepoName, installation: InstallationId) -> Finding:
-    about = f"gate {name}"
+def _check_gate(
+    ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId
+) -> Finding:
+    """Check that a ruleset requires the dependency check on the repository's default branch, with ecos as its
+    source.
+    """
+    subject = f"gate {name}"
     try:
-        home = parse_shape(
-            answered(ask(f"/repos/{name}", installation)), _Repository, "a repository"
+        repository = parse_shape(
+            require_answer_body(ask(f"/repos/{name}", installation)), _Repository, "a repository"
         )
-        branch = home.default_branch
+        branch = repository.default_branch
         path = f"/repos/{name}/rules/branches/{quote(branch, safe='')}"
         answer = ask(path, installation)
-        if answer.get("status") == 403 and message_in(answer).startswith("Upgrade to GitHub"):
-            return warn(about, _FREE_PLAN)
-        apps = [*_required(parse_shape(answered(answer), list[_Rule], "rules"))]
+        if answer.get("status") == 403 and extract_error_message(answer).startswith(
+            "Upgrade to GitHub"
+        ):
+            return report_warning(subject, _FREE_PLAN_WARNING)
+        required_apps = [
+            *_list_required_app_ids(
+                parse_shape(require_answer_body(answer), list[_BranchRule], "rules")
+            )
+        ]
     except Outage as outage:
-        return warn(about, f"cannot be checked: {outage}")
-    if not apps:
-        return warn(
-            about,
+        return report_warning(subject, f"cannot be checked: {outage}")
+    if not required_apps:
+        return report_warning(
+            subject,
             f"no ruleset requires the check {DEPENDENCIES_CHECK_NAME!r} on {branch}, so it stops nobody, unless a branch "
             "protection rule does: add it in the repository's settings, under Rules",
         )
-    if None in apps and app is not None:
-        return warn(
-            about,
+    if None in required_apps and app is not None:
+        return report_warning(
+            subject,
             f"{DEPENDENCIES_CHECK_NAME!r} may come from any App: choose ecos as its source in the ruleset",
         )
-    if others := ", ".join(str(one) for one in apps if one not in (app, None)):
+    if other_apps := ", ".join(
+        str(app_id) for app_id in required_apps if app_id not in (app, None)
+    ):
         ecos = f"is {app}" if app else "has none"
         source = "ecos" if app else '"any source"'
-        return warn(
-            about,
-            f"{DEPENDENCIES_CHECK_NAME!r} must come from the App {others}, and ecos {ecos}, so no pull request can merge: "
+        return report_warning(
+            subject,
+            f"{DEPENDENCIES_CHECK_NAME!r} must come from the App {other_apps}, and ecos {ecos}, so no pull request can merge: "
             f"choose {source} as its source in the ruleset",
         )
-    return ok(about, f"{branch} requires {DEPENDENCIES_CHECK_NAME!r}")
+    return report_ok(subject, f"{branch} requires {DEPENDENCIES_CHECK_NAME!r}")
 
 
-def _required(rules: list[_Rule]) -> Iterator[int | None]:
-    """The App that each rule for the check expects, if it names one."""
+def _list_required_app_ids(rules: list[_BranchRule]) -> Iterator[int | None]:
+    """For each rule that requires the dependency check, yield the id of the App that must report it, or None
+    for any App.
+    """
     for rule in rules:
         if rule.type == "required_status_checks" and rule.parameters:
             checks = rule.parameters.required_status_checks

@@ -1,4 +1,4 @@
-"""What ``ecos doctor`` says about the group of a member."""
+"""The checks of ``ecos doctor`` for the group that a member belongs to."""
 
 import shlex
 from collections.abc import Iterator, Mapping
@@ -7,7 +7,7 @@ from typing import Any
 
 import apsw
 
-from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
+from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cluster.group.status import GroupStatus, Lie, summary
 from bot.cluster.untrusted.advice import HOW_TO_VERIFY, after_lies
 from bot.cluster.untrusted.founding import check_start, credentials_of
@@ -18,28 +18,30 @@ from bot.log.reader import LedgerReader
 from bot.record.plain import from_plain
 
 
-def group(report: Mapping[str, Any]) -> Iterator[Finding]:
-    """``report``: the report of the running bot."""
+def check_group(report: Mapping[str, Any]) -> Iterator[Finding]:
+    """Yield findings on the group's health, its members and any proven lies, from the running bot's ``report``."""
     if "group" not in report:
         return
     status = from_plain(GroupStatus, report["group"])
     if status.healthy:
-        yield ok("group", summary(status))
+        yield report_ok("group", summary(status))
     elif status.acting:
-        yield warn("group", summary(status))
+        yield report_warning("group", summary(status))
     else:
-        yield wrong("group", summary(status))
+        yield report_wrong("group", summary(status))
     for row in status.members:
         if row.note and not row.lied:
-            yield warn(f"group, {row.name}", f"{row.role}: {row.note}")
+            yield report_warning(f"group, {row.name}", f"{row.role}: {row.note}")
     for lie in status.lies:
-        yield wrong(f"group, {lie.name}", "\n       ".join(proof(lie)))
+        yield report_wrong(f"group, {lie.name}", "\n       ".join(render_lie_proof(lie)))
     if status.lies:
-        yield wrong("group, lies", after_lies(status))
+        yield report_wrong("group, lies", after_lies(status))
 
 
-def first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Finding]:
-    """Whether the member with ``file`` at ``path`` would start with this ``ledger``."""
+def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Finding]:
+    """Check whether a PBFT member would start with this ``ledger`` and its member ``file``, which was read
+    from ``path``.
+    """
     try:
         credentials_of(file)
         head = Head()
@@ -48,22 +50,22 @@ def first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Finding]:
                 head = history.head()
         check_start(file, head, ledger)
     except (Misconfigured, apsw.Error) as error:
-        yield wrong("group", str(error))
+        yield report_wrong("group", str(error))
     else:
         command = (
             f"ecos {'executor' if file.is_executor else 'serve'} --group {shlex.quote(str(path))}"
         )
-        yield skip(
+        yield report_skipped(
             "group", f"the files fit: start it with `{command}`, then run this again to ask GitHub"
         )
 
 
-def proof(lie: Lie) -> Iterator[str]:
-    """Lines with all that it takes to verify it."""
+def render_lie_proof(lie: Lie) -> Iterator[str]:
+    """Yield lines with everything that is needed to verify that a replica lied: its public key and its signed votes."""
     yield f"{lie.what}."
     yield HOW_TO_VERIFY
     yield f"public key   {lie.public_key}"
-    for nth, vote in enumerate(lie.votes, 1):
-        yield f"digest {nth}     {vote.digest}"
-        yield f"message {nth}    {vote.message}"
-        yield f"signature {nth}  {vote.signature}"
+    for number, vote in enumerate(lie.votes, 1):
+        yield f"digest {number}     {vote.digest}"
+        yield f"message {number}    {vote.message}"
+        yield f"signature {number}  {vote.signature}"

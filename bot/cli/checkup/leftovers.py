@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from bot.cli.checkup.finding import Finding, skip
+from bot.cli.checkup.finding import Finding, report_skipped
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link
@@ -13,7 +13,7 @@ from bot.state.views import get_issue_ref
 from bot.text.skills import hash_label
 from bot.vocabulary import IssueId, ItemState, Relation
 
-LISTED = 50
+MAX_NAMES_SHOWN = 50
 _ADVICE = (
     "so it leaves them. After a restore or with a new data folder they may be its own: "
     "remove those that are out of date on GitHub"
@@ -21,18 +21,24 @@ _ADVICE = (
 
 
 def check_leftovers(state: State) -> Iterator[Finding]:
-    """These are no warnings: without a loss, people made them."""
+    """Report the blocked labels and the relations on GitHub that ecos cannot prove to be its own.
+
+    These findings are no warnings: unless ecos has lost data, people made those labels and relations.
+    """
     items = sorted(item for item in state.items if _has_unproven_label(item, state))
     if items:
-        names = _join([str(get_issue_ref(state, item)) for item in items])
-        yield skip("labels", f"ecos cannot tell who set its blocked label on {names}, {_ADVICE}")
+        names = _join_first_names([str(get_issue_ref(state, item)) for item in items])
+        yield report_skipped(
+            "labels", f"ecos cannot tell who set its blocked label on {names}, {_ADVICE}"
+        )
     links = sorted(link for link in state.links if _is_unproven_relation(link, state))
     if links:
-        names = _join([_describe(link, state) for link in links])
-        yield skip("relations", f"ecos cannot tell who made {names}, {_ADVICE}")
+        names = _join_first_names([_describe_relation(link, state) for link in links])
+        yield report_skipped("relations", f"ecos cannot tell who made {names}, {_ADVICE}")
 
 
 def _has_unproven_label(item: IssueId, state: State) -> bool:
+    """Return whether an open item has the blocked label although the state has no record that ecos set it."""
     if not _is_open_and_adopted(item, state) or (item, BLOCKED_LABEL) in state.own:
         return False
     label = get_blocked_label(state, item.repo)
@@ -40,7 +46,10 @@ def _has_unproven_label(item: IssueId, state: State) -> bool:
 
 
 def _is_unproven_relation(link: Link, state: State) -> bool:
-    """Ecos makes a relation only for a link that a text or a command states."""
+    """Return whether GitHub has a relation for ``link`` that ecos would have made, but has no record of making.
+
+    Ecos makes a relation only for a link that a text or a command states.
+    """
     record = state.links[link]
     is_stated = record.declaration is not None or bool(record.active_proofs)
     return (
@@ -49,15 +58,20 @@ def _is_unproven_relation(link: Link, state: State) -> bool:
 
 
 def _is_open_and_adopted(item: IssueId, state: State) -> bool:
-    known = state.items.get(item)
-    return known is not None and known.state is ItemState.OPEN and is_adopted(item.repo, state)
+    record = state.items.get(item)
+    return record is not None and record.state is ItemState.OPEN and is_adopted(item.repo, state)
 
 
-def _describe(link: Link, state: State) -> str:
+def _describe_relation(link: Link, state: State) -> str:
     relation = "a sub-issue of" if link.relation is Relation.PART_OF else "blocked by"
     return f"{get_issue_ref(state, link.source)} {relation} {get_issue_ref(state, link.target)}"
 
 
-def _join(names: Sequence[str]) -> str:
-    listed = ", ".join(names[:LISTED])
-    return f"{listed} and {len(names) - LISTED} more" if len(names) > LISTED else listed
+def _join_first_names(names: Sequence[str]) -> str:
+    """Join the names with commas, and only count those beyond ``MAX_NAMES_SHOWN``."""
+    listed = ", ".join(names[:MAX_NAMES_SHOWN])
+    return (
+        f"{listed} and {len(names) - MAX_NAMES_SHOWN} more"
+        if len(names) > MAX_NAMES_SHOWN
+        else listed
+    )

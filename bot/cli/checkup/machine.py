@@ -1,14 +1,17 @@
-"""Checks this machine: the settings of this terminal, the ledger with its log, the disk, who may read files with
-people's texts or a secret, and whether the bot runs."""
+"""The checks of ``ecos doctor`` for this machine.
+
+They cover the settings of this terminal, the ledger with its log, the disk, who may read the files with
+people's texts or a secret, and whether the bot runs.
+"""
 
 import os
 import shutil
 from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 
-from bot.cli.checkup.finding import Finding, ok, warn, wrong
-from bot.cli.client.loopback import ready
-from bot.cli.output.formatting import counted
+from bot.cli.checkup.finding import Finding, report_ok, report_warning, report_wrong
+from bot.cli.client.loopback import fetch_readiness_checks
+from bot.cli.output.formatting import format_count
 from bot.config.crews import KEY_FILE_VARIABLE
 from bot.config.folder import find_ledger_to_read, list_private_files
 from bot.config.settings import find_misspelt_variables, read_settings
@@ -30,145 +33,179 @@ from bot.system.private_files import (
     is_exposed,
 )
 
-MB = 1_000_000
-FULL = 10 * MB
-LOW = 500 * MB
-"""With less free space the next writes fail; with less than the second, they soon may."""
-_SOUND = {"ECOS_APP_ID": "1", PRIVATE_KEY_VARIABLE: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
-"""Valid settings, to test one variable at a time."""
+BYTES_PER_MB = 1_000_000
+DISK_FULL_BYTES = 10 * BYTES_PER_MB
+"""The free disk space below which the next writes fail."""
+DISK_LOW_BYTES = 500 * BYTES_PER_MB
+"""The free disk space below which writes may soon fail."""
+_VALID_SETTINGS = {
+    "ECOS_APP_ID": "1",
+    PRIVATE_KEY_VARIABLE: "a key",
+    "ECOS_WEBHOOK_SECRET": "a secret",
+}
+"""Valid stand-ins for the required settings, so that one variable can be tested at a time."""
 
 
-def settings(
+def check_settings(
     environment: Mapping[str, str],
     running: bool,
     *,
     keyless: bool = False,
     unused: Collection[str] = (),
 ) -> Iterator[Finding]:
-    """One line for each setting. A running bot has its own settings, so missing ones are only a warning then.
+    """Yield a finding for each setting of this terminal.
 
-    ``keyless``: for a PBFT replica. ``unused``: the variables that the bot does without.
+    A running bot has its own settings, so missing ones are only a warning if it is ``running``. ``keyless``
+    is true for a PBFT replica, which must not have the App's key. ``unused`` names the variables that the bot
+    does not need.
     """
-    say = warn if running else wrong
+    make_finding = report_warning if running else report_wrong
     for name in (
         row.name for row in VARIABLES if row.name not in (PRIVATE_KEY_PATH_VARIABLE, *unused)
     ):
         if name.startswith(("ECOS_DASHBOARD_", "ECOS_CLIENT_")):
             continue  # see dashboard.py
-        given = (
+        variables = (
             (PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
             if name == PRIVATE_KEY_VARIABLE
             else (name,)
         )
-        has = [one for one in given if environment.get(one, "").strip()]
-        fault = _fault(environment, given)
+        set_variables = [
+            variable for variable in variables if environment.get(variable, "").strip()
+        ]
+        fault = _find_setting_error(environment, variables)
         if keyless and name == PRIVATE_KEY_VARIABLE:
-            only = "only the executor may have the App's key"
+            key_rule = "only the executor may have the App's key"
             yield (
-                wrong(has[0], f"{only}: unset it here")
-                if has
-                else ok(PRIVATE_KEY_VARIABLE, f"not set: {only}")
+                report_wrong(set_variables[0], f"{key_rule}: unset it here")
+                if set_variables
+                else report_ok(PRIVATE_KEY_VARIABLE, f"not set: {key_rule}")
             )
         elif fault is None:
-            yield ok(name, "set" if has else "default")
+            yield report_ok(name, "set" if set_variables else "default")
         else:
             elsewhere = " (on this terminal; the running bot has its own)" if running else ""
-            about, _, words = fault.partition(" ")
-            yield say(about.removesuffix(":"), f"{words}{elsewhere}")
-    yield from (warn(name, advice) for name, advice in find_misspelt_variables(environment))
+            subject, _, message = fault.partition(" ")
+            yield make_finding(subject.removesuffix(":"), f"{message}{elsewhere}")
+    yield from (
+        report_warning(name, advice) for name, advice in find_misspelt_variables(environment)
+    )
 
 
-def _fault(environment: Mapping[str, str], given: tuple[str, ...]) -> str | None:
-    sound = {name: value for name, value in _SOUND.items() if name not in given}
-    tried = {name: environment[name] for name in given if name in environment}
+def _find_setting_error(environment: Mapping[str, str], variables: tuple[str, ...]) -> str | None:
+    """Validate ``variables`` apart from all other settings, and return the error message, or None if they are valid."""
+    valid_settings = {
+        name: value for name, value in _VALID_SETTINGS.items() if name not in variables
+    }
+    tested_settings = {name: environment[name] for name in variables if name in environment}
     try:
-        read = read_settings(sound | tried)
-        if PRIVATE_KEY_VARIABLE in given:
-            load_private_key(read.private_key, read.key_variable)
-    except Misconfigured as wrong_:
-        return str(wrong_)
+        parsed = read_settings(valid_settings | tested_settings)
+        if PRIVATE_KEY_VARIABLE in variables:
+            load_private_key(parsed.private_key, parsed.key_variable)
+    except Misconfigured as error:
+        return str(error)
     return None
 
 
-def replica(environment: Mapping[str, str]) -> Iterator[Finding]:
-    """Whether the bot runs, and the results of its own checks."""
+def check_replica(environment: Mapping[str, str]) -> Iterator[Finding]:
+    """Check that the bot runs, and yield the results of its own readiness checks."""
     try:
-        checks = ready(environment)
+        checks = fetch_readiness_checks(environment)
     except (Misconfigured, Outage) as error:
-        yield wrong("replica", f"{error}; so GitHub was not asked")
+        yield report_wrong("replica", f"{error}; so GitHub was not asked")
         return
     for name, check in checks.items():
-        say: Callable[[str, str], Finding] = ok if check.get("ok") is True else wrong
-        yield say(f"replica, {name}", str(check.get("detail", "")))
+        make_finding: Callable[[str, str], Finding] = (
+            report_ok if check.get("ok") is True else report_wrong
+        )
+        yield make_finding(f"replica, {name}", str(check.get("detail", "")))
     if not all(check.get("ok") is True for check in checks.values()):
-        yield warn("GitHub", "not asked, since the bot is not ready")
+        yield report_warning("GitHub", "not asked, since the bot is not ready")
 
 
-def ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
+def check_ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
+    """Check that the log is intact and that no event is parked."""
     head = history.head()
-    verdict = history.verify()
-    if not verdict.holds:
-        yield wrong(
+    log_check = history.verify()
+    if not log_check.holds:
+        yield report_wrong(
             "log",
-            f"entry {verdict.bad} is damaged: {verdict.reason}; restore the ledger from a backup",
+            f"entry {log_check.bad} is damaged: {log_check.reason}; restore the ledger from a backup",
         )
     elif head.recorded_at is None:
-        yield warn("log", "empty: nothing was received yet")
+        yield report_warning("log", "empty: nothing was received yet")
     else:
-        yield ok(
+        yield report_ok(
             "log",
-            f"{verdict.checked} entries, all intact, the last at {format_timestamp(head.recorded_at)}",
+            f"{log_check.checked} entries, all intact, the last at {format_timestamp(head.recorded_at)}",
         )
-    stuck = list_parked_causes(state)
-    if stuck:
-        yield warn(
+    parked_causes = list_parked_causes(state)
+    if parked_causes:
+        yield report_warning(
             "parked",
-            f"{counted(len(stuck), 'event')} could not be handled: `ecos parked` lists them",
+            f"{format_count(len(parked_causes), 'event')} could not be handled: `ecos parked` lists them",
         )
     else:
-        yield ok("parked", "nothing")
+        yield report_ok("parked", "nothing")
 
 
-def disk(environment: Mapping[str, str]) -> Finding:
-    """The free space where the ledger is, or will be. A backup needs as much as the ledger takes."""
+def check_disk(environment: Mapping[str, str]) -> Finding:
+    """Check the free disk space where the ledger is, or will be.
+
+    There must also be room for a backup, which is as large as the ledger.
+    """
     path = find_ledger_to_read(get_data_dir(environment)).absolute()
-    there = next(filter(os.path.exists, (path, *path.parents)))
+    existing_path = next(filter(os.path.exists, (path, *path.parents)))
     try:
-        free = shutil.disk_usage(there).free
-        taken = path.stat().st_size if there == path else 0
+        free_bytes = shutil.disk_usage(existing_path).free
+        ledger_bytes = path.stat().st_size if existing_path == path else 0
     except OSError as error:
-        return warn("disk", f"cannot be checked: {there}: {error.strerror}")
-    words = f"{free // MB:,} MB free for {path.parent}, where the ledger takes {taken // MB:,} MB"
-    if free >= max(LOW, taken):
-        return ok("disk", words)
-    say = wrong if free < FULL else warn
-    return say("disk", f"only {words}: make room, since ecos stops when the disk is full")
+        return report_warning("disk", f"cannot be checked: {existing_path}: {error.strerror}")
+    message = f"{free_bytes // BYTES_PER_MB:,} MB free for {path.parent}, where the ledger takes {ledger_bytes // BYTES_PER_MB:,} MB"
+    if free_bytes >= max(DISK_LOW_BYTES, ledger_bytes):
+        return report_ok("disk", message)
+    make_finding = report_wrong if free_bytes < DISK_FULL_BYTES else report_warning
+    return make_finding(
+        "disk", f"only {message}: make room, since ecos stops when the disk is full"
+    )
 
 
-def files(environment: Mapping[str, str]) -> Iterator[Finding]:
-    """Files that other users may read, with the command that prevents it."""
-    named = [
+def check_file_permissions(environment: Mapping[str, str]) -> Iterator[Finding]:
+    """Warn of ledger and key files that other users may read, and name the command that prevents it."""
+    key_paths = [
         environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE)
     ]
-    keys = [Path(path) for path in named if os.path.isfile(path)]  # noqa: PTH113 false for a key given as its path
+    keys = [Path(path) for path in key_paths if os.path.isfile(path)]  # noqa: PTH113 false for a key given as its path
     try:
-        ledger = list_private_files(get_data_dir(environment))
-        exposed = [*filter(is_exposed, ledger)]
-        found = (
-            [_readable(", ".join(map(str, exposed)), format_restrict_command(*exposed))]
+        ledger_files = list_private_files(get_data_dir(environment))
+        exposed = [*filter(is_exposed, ledger_files)]
+        warnings = (
+            [
+                _report_readable_files(
+                    ", ".join(map(str, exposed)), format_restrict_command(*exposed)
+                )
+            ]
             if exposed
             else []
         )
-        commands = {key: format_restrict_key_command(key, next(iter(ledger), None)) for key in keys}
-        found += [_readable(str(key), command) for key, command in commands.items() if command]
+        commands = {
+            key: format_restrict_key_command(key, next(iter(ledger_files), None)) for key in keys
+        }
+        warnings += [
+            _report_readable_files(str(key), command)
+            for key, command in commands.items()
+            if command
+        ]
     except OSError as error:
-        yield warn("files", f"not all could be checked ({error.strerror}): run this as ecos's user")
+        yield report_warning(
+            "files", f"not all could be checked ({error.strerror}): run this as ecos's user"
+        )
         return
-    yield from found
-    if not found and (ledger or keys):
-        seen = ["the ledger"] * bool(ledger) + [*map(str, keys)]
-        yield ok("files", f"no other user may read {' or '.join(seen)}")
+    yield from warnings
+    if not warnings and (ledger_files or keys):
+        checked = ["the ledger"] * bool(ledger_files) + [*map(str, keys)]
+        yield report_ok("files", f"no other user may read {' or '.join(checked)}")
 
 
-def _readable(named: str, mend: str) -> Finding:
-    return warn("files", f"other users may read {named}: run `{mend}`")
+def _report_readable_files(file_names: str, fix_command: str) -> Finding:
+    return report_warning("files", f"other users may read {file_names}: run `{fix_command}`")

@@ -1,9 +1,12 @@
-"""Asks the model one small question, in the same way as a draft does. The question has no text of any repository."""
+"""Tests the language model with one small question, asked in the same way as for a draft.
+
+The question contains no text of any repository.
+"""
 
 import asyncio
 from dataclasses import replace
 
-from bot.cli.checkup.finding import Finding, ok, warn
+from bot.cli.checkup.finding import Finding, report_ok, report_warning
 from bot.crews.answers import parse_matched_pairs
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
@@ -23,8 +26,8 @@ from bot.vocabulary import (
     Visibility,
 )
 
-_RIGHT = Pair(FactId("T2"), FactId("W1"))
-_QUESTION = Brief(
+_CORRECT_MATCH = Pair(FactId("T2"), FactId("W1"))
+_TEST_QUESTION = Brief(
     purpose=DraftPurpose.LINK_THEORY,
     target=IssueId(RepoId(1), 1),
     ref="shop#1",
@@ -33,11 +36,11 @@ _QUESTION = Brief(
     language=Language.ENGLISH,
     theory=(
         TheoryFact(FactId("T1"), Theory.TASK, "Export invoices as PDF"),
-        TheoryFact(_RIGHT.theory, Theory.TASK, "Let customers sign in"),
+        TheoryFact(_CORRECT_MATCH.theory, Theory.TASK, "Let customers sign in"),
     ),
     work=(
         WorkFact(
-            id=_RIGHT.work,
+            id=_CORRECT_MATCH.work,
             item=IssueId(RepoId(1), 2),
             ref="shop#2",
             title="Add the login with a password",
@@ -50,36 +53,45 @@ _QUESTION = Brief(
 )
 
 
-def asked(settings: CrewSettings, about: str, name: str) -> Finding:
-    """``name``: how the finding calls the model."""
+def probe_model(settings: CrewSettings, subject: str, model_name: str) -> Finding:
+    """Ask the model the test question, and return a finding on whether it answered correctly.
+
+    ``model_name`` is the name by which the finding calls the model.
+    """
     model = replace(settings.model, attempts=1, record=None)
     with asyncio.Runner(loop_factory=new_event_loop) as runner:
-        step = runner.run(_first_step(replace(settings, model=model, background=False)))
+        step = runner.run(_run_first_crew_step(replace(settings, model=model, background=False)))
     if isinstance(step, Finished):
-        why = explain_crew_fault(step.fault or CrewFault.UNANSWERED)
+        reason = explain_crew_fault(step.fault or CrewFault.UNANSWERED)
         error = str(step.trouble).removeprefix("matching: ")
-        return warn(about, f"{name} failed a small question: {why}. The error: {error}")
-    took = f"in {step.spent.millis / 1000:.1f} s"
-    if parse_matched_pairs(step.answer) != {_RIGHT}:
-        return warn(
-            about, f"{name} answered a small question {took}, but wrongly: use a larger model"
+        return report_warning(
+            subject, f"{model_name} failed a small question: {reason}. The error: {error}"
         )
-    return ok(about, f"{name} answered a small question correctly {took}")
+    duration_text = f"in {step.spent.millis / 1000:.1f} s"
+    if parse_matched_pairs(step.answer) != {_CORRECT_MATCH}:
+        return report_warning(
+            subject,
+            f"{model_name} answered a small question {duration_text}, but wrongly: use a larger model",
+        )
+    return report_ok(subject, f"{model_name} answered a small question correctly {duration_text}")
 
 
-async def _first_step(settings: CrewSettings) -> Step | Finished:
-    """The matcher's answer, or why there is none. The run is stopped before the reviewer's call."""
+async def _run_first_crew_step(settings: CrewSettings) -> Step | Finished:
+    """Run a crew on the test question, and return the matcher's answer, or the result that says why there is none.
+
+    The crew is stopped before the reviewer calls the model.
+    """
     pool = CrewPool(settings)
     steps = list[Step]()
 
-    def stepped(step: Step) -> None:
+    def record_step_and_stop(step: Step) -> None:
         steps.append(step)
-        run.cancel()
+        crew_task.cancel()
 
-    job = Job(DraftId("00000000"), _QUESTION, allowance=settings.run)
-    run = asyncio.create_task(pool.run(job, stepped))
+    job = Job(DraftId("00000000"), _TEST_QUESTION, allowance=settings.run)
+    crew_task = asyncio.create_task(pool.run(job, record_step_and_stop))
     try:
-        await asyncio.wait({run})
+        await asyncio.wait({crew_task})
     finally:
         await pool.close()
-    return steps[0] if steps else run.result()
+    return steps[0] if steps else crew_task.result()

@@ -6,7 +6,7 @@ from contextlib import suppress
 
 import httpx
 
-from bot.cli.checkup.finding import Finding, wrong
+from bot.cli.checkup.finding import Finding, report_wrong
 from bot.config.settings import Settings, read_settings
 from bot.config.user_token import build_user_auth
 from bot.errors import Misconfigured
@@ -17,7 +17,10 @@ TIMEOUT_SECONDS = 5
 
 
 def check_network(environment: Mapping[str, str], *, is_running: bool) -> Iterator[Finding]:
-    """Check the proxy and the authorities that are set. With a user's token and no running bot, also connect."""
+    """Check the configured proxy and certificate authorities.
+
+    With a user's token and no running bot, also try to connect to GitHub.
+    """
     try:
         settings = read_settings(environment, complete=False)
     except Misconfigured:
@@ -26,30 +29,30 @@ def check_network(environment: Mapping[str, str], *, is_running: bool) -> Iterat
     try:
         client = create_client(api, timeout=TIMEOUT_SECONDS)
     except Misconfigured as mistake:
-        yield wrong("network", str(mistake))
+        yield report_wrong("network", str(mistake))
         return
-    if is_running or not api.startswith("https:") or not _has_token(settings, environment):
+    if is_running or not api.startswith("https:") or not _has_user_token(settings, environment):
         return
-    if obstacle := find_obstacle(client, api):
-        yield wrong("network", f"{settings.github_host} cannot be reached: {obstacle}")
+    if obstacle := find_connection_obstacle(client, api):
+        yield report_wrong("network", f"{settings.github_host} cannot be reached: {obstacle}")
 
 
-def find_obstacle(client: httpx.AsyncClient, api: str) -> str | None:
-    """Make a request that needs no token. Returns the cause and the remedy if it is blocked."""
+def find_connection_obstacle(client: httpx.AsyncClient, api: str) -> str | None:
+    """Send GitHub a request that needs no token. If the connection is blocked, return the cause and the remedy."""
 
-    async def request() -> None:
+    async def send_request() -> None:
         async with client:
             await client.get(f"{api}/rate_limit")
 
     with suppress(httpx.HTTPError):  # being offline is no fault of the settings
         try:
-            asyncio.run(request())
+            asyncio.run(send_request())
         except ConnectionBlocked as blocked:
             return str(blocked)
     return None
 
 
-def _has_token(settings: Settings, environment: Mapping[str, str]) -> bool:
+def _has_user_token(settings: Settings, environment: Mapping[str, str]) -> bool:
     try:
         build_user_auth(settings.github_host, environment)
     except Misconfigured:

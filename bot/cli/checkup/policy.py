@@ -1,12 +1,12 @@
-"""Compares the policy file with the log: owners without ecos, and names that ecos does not know."""
+"""Compares the policy file with the log, to find owners that ecos does not serve and names that it does not know."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
+from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.hidden_links import list_privacy_warnings
-from bot.cli.checkup.registration import Registered
+from bot.cli.checkup.registration import RegisteredApp
 from bot.config.policy import (
     compute_policy_hash,
     describe_policy_deletions,
@@ -20,88 +20,108 @@ from bot.state.imports import is_token_installation
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef
 
-_MEND = "check the name, and that the App or the token reaches it"
+_REMEDY = "check the name, and that the App or the token reaches it"
 
 
-def policy(
-    state: State, file: str, *, running: bool, grouped: bool = False, app: Registered | None = None
+def check_policy(
+    state: State,
+    file: str,
+    *,
+    running: bool,
+    grouped: bool = False,
+    app: RegisteredApp | None = None,
 ) -> Iterator[Finding]:
-    """``file``: its path, if there is one. ``app``: what GitHub said of it, if it was asked."""
+    """Check that the policy is valid and in force, and that ecos knows its owners, repositories and master issues.
+
+    ``file`` is the path of the policy file, or empty if there is none. ``app`` is what GitHub said about the
+    App, if it was asked.
+    """
     current = state.policy
-    now = None
+    file_policy = None
     try:
-        now = read_policy(Path(file)) if file else None
-        if now is not None:
-            refuse_emptied_policy(state.policy, now)
+        file_policy = read_policy(Path(file)) if file else None
+        if file_policy is not None:
+            refuse_emptied_policy(state.policy, file_policy)
     except Misconfigured as error:
-        kept = ", and goes on with the last good one" if running else ""
-        yield wrong("policy", f"ecos will not start with this file{kept}: {error}")
-    if now is not None and compute_policy_hash(now) != state.policy_hash:
-        current = now
+        fallback_note = ", and goes on with the last good one" if running else ""
+        yield report_wrong("policy", f"ecos will not start with this file{fallback_note}: {error}")
+    if file_policy is not None and compute_policy_hash(file_policy) != state.policy_hash:
+        current = file_policy
         if grouped:
-            yield warn("policy", "this file is not in force: restart most members with it")
+            yield report_warning(
+                "policy", "this file is not in force: restart most members with it"
+            )
         elif running:
-            yield warn(
+            yield report_warning(
                 "policy", "this file is not in force yet: if that lasts, restart ecos with it"
             )
         yield from (
-            warn("policy", f"at the next start, {loss}")
-            for loss in describe_policy_deletions(state.policy, now)
+            report_warning("policy", f"at the next start, {loss}")
+            for loss in describe_policy_deletions(state.policy, file_policy)
         )
     if not file and state.policy_hash:
-        yield ok(
+        yield report_ok(
             "policy", "ECOS_ECOSYSTEM is not set: ecos goes on with the last policy that it had"
         )
-    if now is not None or state.policy_hash:
-        yield from (warn("policy", doubt) for doubt in find_policy_warnings(current))
+    if file_policy is not None or state.policy_hash:
+        yield from (report_warning("policy", doubt) for doubt in find_policy_warnings(current))
     elif not current.owners:
         owner = state.first_owner or "the owner of the first installation"
-        yield ok("policy", f"none: ecos serves {owner}, and no issue gets a roll-up")
+        yield report_ok("policy", f"none: ecos serves {owner}, and no issue gets a roll-up")
     if app is None and not state.applied:
         if current.owners:
-            yield skip("policy", "its owners and master issues are checked once ecos has run")
+            yield report_skipped(
+                "policy", "its owners and master issues are checked once ecos has run"
+            )
         return
-    yield from _owners(current.owners, state, app)
+    yield from _check_owners(current.owners, state, app)
     for repo in dict.fromkeys(row.repo for row in current.aliases):
         if state.resolve_repository_name(repo) is None:
-            yield warn(f"repository {repo}", "not known, so its aliases mean nothing: " + _MEND)
+            yield report_warning(
+                f"repository {repo}", "not known, so its aliases mean nothing: " + _REMEDY
+            )
     for ref in current.masters:
-        yield _master(ref, state)
-    for what, problem in mistaken_files(state):
-        yield warn(what, problem)
+        yield _check_master_issue(ref, state)
+    for subject, problem in list_invalid_config_files(state):
+        yield report_warning(subject, problem)
 
 
 def check_privacy(state: State, history: Reading, file: str) -> Iterator[Finding]:
     """Warn of hidden links and of public trust under the policy in ``file``, or else the one in force."""
-    written = None
+    file_policy = None
     with suppress(Misconfigured):  # `check_policy` reports an invalid file.
-        written = read_policy(Path(file)) if file else None
-    if written is not None and compute_policy_hash(written) == state.policy_hash:
-        written = None  # Use the policy in force, which has followed renamed repositories.
-    for warning in list_privacy_warnings(state, history.text, written):
-        yield warn("privacy", warning)
+        file_policy = read_policy(Path(file)) if file else None
+    if file_policy is not None and compute_policy_hash(file_policy) == state.policy_hash:
+        file_policy = None  # Use the policy in force, which has followed renamed repositories.
+    for warning in list_privacy_warnings(state, history.text, file_policy):
+        yield report_warning("privacy", warning)
 
 
-def _owners(owners: Sequence[str], state: State, app: Registered | None) -> Iterator[Finding]:
-    """Without GitHub's list, only those that the log does not know get a line."""
-    listed = app.installed if app else None
-    logged = {account.login.casefold() for account in state.installations.values()}
+def _check_owners(
+    owners: Sequence[str], state: State, app: RegisteredApp | None
+) -> Iterator[Finding]:
+    """Check that ecos is installed for each owner in the policy.
+
+    Without GitHub's list of installations, only the owners that the log does not know get a finding.
+    """
+    listed_by_github = app.installed if app else None
+    in_log = {account.login.casefold() for account in state.installations.values()}
     for owner in owners:
-        if owner.casefold() not in logged and any(map(is_token_installation, state.installations)):
-            yield warn(f"owner {owner}", "not served: check the name")
-        elif owner.casefold() not in (logged if listed is None else listed):
-            words = (
+        if owner.casefold() not in in_log and any(map(is_token_installation, state.installations)):
+            yield report_warning(f"owner {owner}", "not served: check the name")
+        elif owner.casefold() not in (in_log if listed_by_github is None else listed_by_github):
+            message = (
                 "ecos is not installed there, or suspended: install the App, or unlist the owner"
             )
-            if app and not app.public and app.owner.casefold() != owner.casefold():
-                words += f". The App belongs to {app.owner}: only a public one can be installed for others"
-            yield warn(f"owner {owner}", words)
-        elif listed is not None:
-            yield ok(f"owner {owner}", "ecos is installed there")
+            if app and not app.is_known_public and app.owner.casefold() != owner.casefold():
+                message += f". The App belongs to {app.owner}: only a public one can be installed for others"
+            yield report_warning(f"owner {owner}", message)
+        elif listed_by_github is not None:
+            yield report_ok(f"owner {owner}", "ecos is installed there")
 
 
-def mistaken_files(state: State) -> Iterator[tuple[str, str]]:
-    """The configuration files of repositories that have mistakes, each with what to do."""
+def list_invalid_config_files(state: State) -> Iterator[tuple[str, str]]:
+    """Yield the name of each repository's configuration file that has mistakes, together with advice on what to do."""
     for place, file in sorted(state.files.items(), key=lambda row: row[0]):
         if file.wrong:
             name = state.repositories[place.repo].snapshot.name
@@ -111,13 +131,14 @@ def mistaken_files(state: State) -> Iterator[tuple[str, str]]:
             yield f"{place.path} of {name}", advice
 
 
-def _master(ref: IssueRef, state: State) -> Finding:
-    about = f"master {ref}"
-    home = state.resolve_repository_name(ref.repo)
-    if home is None:
-        return warn(about, f"its repository is not known: {_MEND}")
-    if IssueId(home.snapshot.id, ref.number) not in state.items:
-        return warn(
-            about, "not known yet: it gets its roll-up once something happens there or links to it"
+def _check_master_issue(ref: IssueRef, state: State) -> Finding:
+    subject = f"master {ref}"
+    repository = state.resolve_repository_name(ref.repo)
+    if repository is None:
+        return report_warning(subject, f"its repository is not known: {_REMEDY}")
+    if IssueId(repository.snapshot.id, ref.number) not in state.items:
+        return report_warning(
+            subject,
+            "not known yet: it gets its roll-up once something happens there or links to it",
         )
-    return ok(about, "known")
+    return report_ok(subject, "known")

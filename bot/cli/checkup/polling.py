@@ -1,4 +1,6 @@
-"""Checks an ecos that polls: how far it is, as whom it writes, and what the user's token lacks."""
+"""The checks for an ecos that polls: how far it has read, under which account it writes, and what the user's
+token lacks.
+"""
 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
@@ -7,10 +9,15 @@ from typing import Any
 
 import click
 
-from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
-from bot.cli.checkup.registration import Ask, answered, clock, rate
-from bot.cli.client.ledger import opened_ledger
-from bot.cli.client.service import as_whom, has_token, how_far
+from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.registration import (
+    AskViaBot,
+    check_clock_skew,
+    check_rate_limit,
+    require_answer_body,
+)
+from bot.cli.client.ledger import open_ledger_reader
+from bot.cli.client.service import describe_polling_progress, describe_writer, runs_with_user_token
 from bot.config.given import WEBHOOK_SECRET_VARIABLE
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
@@ -27,107 +34,139 @@ from bot.github.registration import RATE_LIMIT_PATH, SCOPES_HEADER, TOKEN_EXPIRY
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.state.model import State
 
-FINE_GRAINED = (
+FINE_GRAINED_PERMISSIONS = (
     "write access to Issues, Pull requests and Commit statuses, and read access to Contents and Actions. "
     "For agents, it needs write access to Contents too"
 )
+"""The permissions that a fine-grained token needs, worded for a message."""
 
 
 @dataclass(frozen=True, slots=True)
-class Way:
-    """How ecos runs: whether it ``polls``, and then whether with a user's ``token``."""
+class RunMode:
+    """How the bot runs: with webhooks or by polling, and as an App or with a user's token."""
 
     polls: bool = False
+    """Whether the bot polls GitHub instead of receiving webhooks."""
     token: bool = False
+    """Whether the polling bot uses a user's token instead of an App."""
 
     @property
-    def unused(self) -> tuple[str, ...]:
-        """The variables that it does not need."""
+    def unused_variables(self) -> tuple[str, ...]:
+        """The environment variables that the bot does not need in this mode."""
         return (WEBHOOK_SECRET_VARIABLE,) * self.polls + (
             "ECOS_APP_ID",
             PRIVATE_KEY_VARIABLE,
         ) * self.token
 
 
-def way_of(environment: Mapping[str, str], report: Mapping[str, Any]) -> Way:
-    """That of the running bot; else as the settings say, or as it last ran. This terminal may lack ``--poll``."""
+def detect_run_mode(environment: Mapping[str, str], report: Mapping[str, Any]) -> RunMode:
+    """Return the mode of the running bot, or else the mode that the settings say, or else the mode of the last run.
+
+    The settings alone are not enough, since this terminal does not know whether the bot is started with
+    ``--poll``.
+    """
     if report.get("running"):
-        return Way("polling" in report, has_token(State(), report))
-    text = read_variables_with_defaults(environment)
-    app = any(
-        text[name] for name in ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
+        return RunMode("polling" in report, runs_with_user_token(State(), report))
+    setting_texts = read_variables_with_defaults(environment)
+    has_app = any(
+        setting_texts[name]
+        for name in ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
     )
     with suppress(Misconfigured, Outage):  # other checks say what is wrong
-        if parse_yes_or_no("ECOS_POLL", text["ECOS_POLL"]):
-            return Way(polls=True, token=not app)
-        with opened_ledger(environment) as history:
+        if parse_yes_or_no("ECOS_POLL", setting_texts["ECOS_POLL"]):
+            return RunMode(polls=True, token=not has_app)
+        with open_ledger_reader(environment) as history:
             state = recover_state(history)
             marks = history.by_key(POLLING_PROGRESS_KEY)
             if marks and marks[-1].entry.term == state.term:
-                return Way(polls=True, token=not app and (has_token(state, {}) or not state.app))
-    return Way()
+                return RunMode(
+                    polls=True,
+                    token=not has_app and (runs_with_user_token(state, {}) or not state.app),
+                )
+    return RunMode()
 
 
-def progress(report: Mapping[str, Any]) -> Iterator[Finding]:
+def check_polling_progress(report: Mapping[str, Any]) -> Iterator[Finding]:
+    """Report how far the bot has polled and under which account it writes, and warn of failed reads and
+    forbidden writes.
+    """
     polling = report.get("polling")
     if polling is None:
         return
-    if why := polling["unreachable"]:
-        say = wrong if TOKEN_REFUSED_PHRASE in why else warn
-        yield say("polling", f"{how_far(polling)}; ecos keeps trying, and then catches up")
-        yield skip("GitHub", "not asked, since it does not answer the bot")
+    if problem := polling["unreachable"]:
+        make_finding = report_wrong if TOKEN_REFUSED_PHRASE in problem else report_warning
+        yield make_finding(
+            "polling",
+            f"{describe_polling_progress(polling)}; ecos keeps trying, and then catches up",
+        )
+        yield report_skipped("GitHub", "not asked, since it does not answer the bot")
         return
-    yield ok("polling", f"ecos asks GitHub for changes, and {how_far(polling)}")
-    yield ok("writes", as_whom(polling))
-    for name, why in polling["failing"].items():
-        yield warn(f"polling of {name}", f"{why}; its changes are read once that works again")
+    yield report_ok(
+        "polling", f"ecos asks GitHub for changes, and {describe_polling_progress(polling)}"
+    )
+    yield report_ok("writes", describe_writer(polling))
+    for name, problem in polling["failing"].items():
+        yield report_warning(
+            f"polling of {name}", f"{problem}; its changes are read once that works again"
+        )
     refused = {(kind, reason): count for kind, reason, count in report["refused"]}
     if polling["token"] and (count := refused.get(("write", "forbidden"))):
-        yield warn(
-            "token", f"writes that GitHub forbade since the start: {count}. It needs {FINE_GRAINED}"
+        yield report_warning(
+            "token",
+            f"writes that GitHub forbade since the start: {count}. It needs {FINE_GRAINED_PERMISSIONS}",
         )
 
 
-def user(ask: Ask, state: State) -> Iterator[Finding]:
-    """What GitHub says of the user's token. Raises Outage."""
+def check_user_token(ask: AskViaBot, state: State) -> Iterator[Finding]:
+    """Ask GitHub about the user's token, and check its scopes, its rate limit, the clock, and the owners that
+    it reaches.
+
+    Raises Outage if GitHub does not accept the token or does not answer.
+    """
     answer = ask(USER_PATH, None)
-    answered(answer)
-    ends = (
+    require_answer_body(answer)
+    expiry_note = (
         f" until {answer['headers'][TOKEN_EXPIRY_HEADER]}"
         if TOKEN_EXPIRY_HEADER in answer["headers"]
         else ""
     )
-    yield ok("GitHub", f"it accepts the token{ends}")
-    yield _scopes(answer["headers"].get(SCOPES_HEADER))
-    yield clock(answer, answer["at"], signs=False)
-    yield rate("rate limit", ask(RATE_LIMIT_PATH, None))
-    reached = {known.installation for known in state.repositories.values()}
+    yield report_ok("GitHub", f"it accepts the token{expiry_note}")
+    yield _check_token_scopes(answer["headers"].get(SCOPES_HEADER))
+    yield check_clock_skew(answer, answer["at"], signs=False)
+    yield check_rate_limit("rate limit", ask(RATE_LIMIT_PATH, None))
+    reached = {repository.installation for repository in state.repositories.values()}
     for installation, account in sorted(state.installations.items()):
         if installation not in reached:
-            none = (
+            message = (
                 "no repository is served: the token must reach them, and you need the right to push"
             )
-            yield warn(f"owner {account.login}", none)
+            yield report_warning(f"owner {account.login}", message)
 
 
-def _scopes(scopes: str | None) -> Finding:
+def _check_token_scopes(scopes: str | None) -> Finding:
     if scopes is None:
-        return skip("token", f"GitHub does not say what it may do. It needs {FINE_GRAINED}")
-    held = scopes.replace(",", " ").split()
-    if "repo" in held:
-        return ok("token", "it has the scope `repo`")
-    add = "add it to the token, or run `gh auth refresh --scopes repo`"
-    if "public_repo" in held:
-        return warn("token", f"without the scope `repo`, private repositories are left out: {add}")
-    return wrong("token", f"without the scope `repo`, ecos cannot write: {add}")
+        return report_skipped(
+            "token", f"GitHub does not say what it may do. It needs {FINE_GRAINED_PERMISSIONS}"
+        )
+    granted = scopes.replace(",", " ").split()
+    if "repo" in granted:
+        return report_ok("token", "it has the scope `repo`")
+    advice = "add it to the token, or run `gh auth refresh --scopes repo`"
+    if "public_repo" in granted:
+        return report_warning(
+            "token", f"without the scope `repo`, private repositories are left out: {advice}"
+        )
+    return report_wrong("token", f"without the scope `repo`, ecos cannot write: {advice}")
 
 
-def token_to_start(environment: Mapping[str, str]) -> Iterator[Finding]:
-    """Whether a start from this terminal would find a token."""
+def check_token_available(environment: Mapping[str, str]) -> Iterator[Finding]:
+    """Check whether a bot started from this terminal would find a user's token."""
     with suppress(Misconfigured):  # the settings have their own lines
         settings = read_settings(environment, complete=False)
         try:
             refuse_token_redirect(settings, click.get_current_context().obj.environment)
-            yield ok("token", f"from {build_user_auth(settings.github_host, environment).source}")
+            yield report_ok(
+                "token", f"from {build_user_auth(settings.github_host, environment).source}"
+            )
         except Misconfigured as error:
-            yield wrong("token", str(error))
+            yield report_wrong("token", str(error))

@@ -1,9 +1,9 @@
-"""Checks the user's profiles against the repositories that ecos serves."""
+"""Checks the user's agent profiles against the repositories that ecos serves."""
 
 from collections.abc import Iterator, Mapping
 from fnmatch import filter as filter_names
 
-from bot.cli.checkup.finding import Finding, warn
+from bot.cli.checkup.finding import Finding, report_warning
 from bot.errors import Misconfigured
 from bot.runner.agents.profiles import (
     load_accepted_tests,
@@ -15,12 +15,15 @@ from bot.state.model import State
 
 
 def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Finding]:
-    """Warn of each name or pattern that matches no repository, since its commands would never run."""
+    """Warn of each repository name or pattern in the profiles and accepted tests that matches no served repository.
+
+    The commands that are configured for it would never run.
+    """
     try:
         profiles = load_profiles(None, environment).values()
         files = dict.fromkeys(load_accepted_tests(environment), locate_accepted_tests(environment))
     except Misconfigured as error:
-        yield warn("profiles", str(error))
+        yield report_warning("profiles", str(error))
         return
     files |= {
         name: locate_user_profiles(environment)
@@ -34,7 +37,7 @@ def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Fin
     ]
     for pattern, file in files.items():
         if served and not filter_names(served, pattern):
-            yield warn(
+            yield report_warning(
                 "profiles",
                 f"{pattern} matches no repository that ecos serves: correct it in {file}",
             )

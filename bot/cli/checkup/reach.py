@@ -1,9 +1,9 @@
-"""Says which repositories are out of the token's reach, and until when ecos keeps their data."""
+"""Reports the repositories that the token can no longer reach, and until when ecos keeps their data."""
 
 from collections.abc import Iterator
 from datetime import UTC, datetime
 
-from bot.cli.checkup.finding import Finding, warn
+from bot.cli.checkup.finding import Finding, report_warning
 from bot.state.model import State
 from bot.state.reach import list_retention_deadlines
 
@@ -13,7 +13,7 @@ def check_reach(state: State) -> Iterator[Finding]:
     for repo, deadline in sorted(list_retention_deadlines(state).items()):
         name = state.repositories[repo].snapshot.name
         day = datetime.fromtimestamp(deadline / 1000, UTC).date()
-        yield warn(
+        yield report_warning(
             f"repository {name}",
             "out of the token's reach, so it is hidden, and what it blocks waits. ecos keeps its links, claims, "
             f"notes and waiting writes until {day} (UTC). Use a token that may push to it; if it is gone for "

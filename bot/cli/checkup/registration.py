@@ -1,4 +1,7 @@
-"""Checks the App on GitHub: permissions, events, webhook, installations, rate limits and clock. The bot asks GitHub."""
+"""Checks the App on GitHub: its permissions, events, webhook, installations and rate limits, and the clock.
+
+The requests to GitHub go through the running bot.
+"""
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
@@ -6,7 +9,7 @@ from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
 from typing import Any
 
-from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
+from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
 from bot.errors import Outage
 from bot.github.app_auth import JWT_BACKDATING, MIN_CLOCK_CORRECTION
 from bot.github.grant import (
@@ -27,39 +30,48 @@ from bot.github.registration import (
 )
 from bot.vocabulary import Instant
 
-FEW = 0.1
-"""A rate limit of which less than this share is left gives a warning."""
+LOW_RATE_LIMIT_SHARE = 0.1
+"""The share of a rate limit below which the remaining requests give a warning."""
 
-QUOTED = 200
-"""Characters of GitHub's message in a line."""
+MAX_QUOTED_CHARACTERS = 200
+"""The number of characters of GitHub's error message that a finding quotes."""
 
 GitHubAnswer = Mapping[str, Any]
 """GitHub's answer as the bot returns it: ``status``, ``headers`` and ``body``, or ``reason``."""
-Ask = Callable[[str, int | None], GitHubAnswer]
-"""Lets the bot request a path from GitHub, as the App or as one of its installations."""
-Events = Collection[str]
-"""Those of the App that an installation has to accept."""
+AskViaBot = Callable[[str, int | None], GitHubAnswer]
+"""A function that has the bot request a path from GitHub, as the App or as one of its installations."""
+EventNames = Collection[str]
+"""The webhook events that the App subscribes to, which each installation has to accept."""
 
 
 @dataclass(frozen=True, slots=True)
-class Registered:
-    """The App as GitHub shows it now. ``installed``: the accounts, case-folded; ``None`` if they were not listed."""
+class RegisteredApp:
+    """The App as GitHub shows it now."""
 
     number: int
+    """The App's id."""
     owner: str
     personal: bool
+    """Whether the App's owner is a user and not an organization."""
     installed: frozenset[str] | None
+    """The case-folded logins of the accounts with a working installation, or None if GitHub did not list them."""
 
     @property
-    def public(self) -> bool:
-        """GitHub does not say so, but a private App is installed only for its owner. False means unknown."""
+    def is_known_public(self) -> bool:
+        """Whether the App is certainly public. False means that this is unknown.
+
+        GitHub does not say whether an App is public, but a private App can be installed only for its owner.
+        """
         return bool((self.installed or frozenset()) - {self.owner.casefold()})
 
 
-def registered(ask: Ask, *, keyless: bool) -> Registered | None:
-    """``None`` if GitHub does not show it; :func:`registration` says why."""
+def fetch_registered_app(ask: AskViaBot, *, keyless: bool) -> RegisteredApp | None:
+    """Fetch the App and its installations from GitHub, or return None if GitHub does not show the App.
+
+    :func:`check_app_registration` reports the reason in that case.
+    """
     try:
-        app = parse_shape(answered(ask(APP_PATH, None)), App, "the App")
+        app = parse_shape(require_answer_body(ask(APP_PATH, None)), App, "the App")
     except Outage:
         return None
     if app.owner is None:
@@ -67,212 +79,250 @@ def registered(ask: Ask, *, keyless: bool) -> Registered | None:
     installed = None
     if not keyless:
         with suppress(Outage):
-            listed = parse_shape(
-                answered(ask(INSTALLATIONS_PATH, None)), list[Installation], "installations"
+            installations = parse_shape(
+                require_answer_body(ask(INSTALLATIONS_PATH, None)),
+                list[Installation],
+                "installations",
             )
-            working = (to_actor(each.account) for each in listed if each.suspended_at is None)
-            installed = frozenset(account.login.casefold() for account in working if account.login)
-    return Registered(app.id, to_actor(app.owner).login, app.owner.type == "User", installed)
+            active_accounts = (
+                to_actor(installation.account)
+                for installation in installations
+                if installation.suspended_at is None
+            )
+            installed = frozenset(
+                account.login.casefold() for account in active_accounts if account.login
+            )
+    return RegisteredApp(app.id, to_actor(app.owner).login, app.owner.type == "User", installed)
 
 
-def registration(
-    ask: Ask,
+def check_app_registration(
+    ask: AskViaBot,
     owners: frozenset[str],
     now: Callable[[], Instant],
     *,
     keyless: bool = False,
     polls: bool = False,
 ) -> Iterator[Finding]:
-    """All lines about the App. ``owners``: those whose events are handled, case-folded; if empty, all are.
+    """Yield all findings about the App on GitHub.
 
-    ``keyless``: the bot is a PBFT replica, for which the executor asks only about the App itself. An App that
+    ``owners`` are the case-folded owners whose events are handled; if it is empty, all are. ``keyless`` says
+    that the bot is a PBFT replica, for which the executor asks only about the App itself. An App that
     ``polls`` needs no webhook and no events.
     """
     answer = ask(APP_PATH, None)
-    at = Instant(answer.get("at", now()))  # the bot signs by its own clock
+    bot_time = Instant(answer.get("at", now()))  # the bot signs by its own clock
     try:
-        app = parse_shape(answered(answer), App, "the App")
+        app = parse_shape(require_answer_body(answer), App, "the App")
     except Outage as outage:
-        where = " at the executor" if keyless else ""
+        executor_note = " at the executor" if keyless else ""
         causes = "the network" if "reason" in answer else "ECOS_APP_ID, the private key"
-        yield wrong("GitHub", f"{outage}: check {causes} and ECOS_GITHUB_API_URL{where}")
-        yield skip("App", "its permissions, events, webhook and deliveries were not checked")
+        yield report_wrong(
+            "GitHub", f"{outage}: check {causes} and ECOS_GITHUB_API_URL{executor_note}"
+        )
+        yield report_skipped(
+            "App", "its permissions, events, webhook and deliveries were not checked"
+        )
         if "date" in answer.get("headers", ()):  # a wrong clock is one cause of a refusal
-            yield clock(answer, at)
+            yield check_clock_skew(answer, bot_time)
         return
-    yield ok("GitHub", f"the App is {app.slug}, number {app.id}")
-    yield clock(answer, at)
-    yield from _permissions(app.permissions or {})
+    yield report_ok("GitHub", f"the App is {app.slug}, number {app.id}")
+    yield check_clock_skew(answer, bot_time)
+    yield from _check_permissions(app.permissions or {})
     if not polls:
-        yield from _events(app.events or ())
+        yield from _check_event_subscriptions(app.events or ())
     if not keyless:
         if not polls:
-            yield from _hook(ask(WEBHOOK_CONFIG_PATH, None))
-        yield from _installations(ask, owners, app, () if polls else app.events or ())
+            yield from _check_webhook_config(ask(WEBHOOK_CONFIG_PATH, None))
+        yield from _check_installations(ask, owners, app, () if polls else app.events or ())
 
 
-def _permissions(held: Mapping[str, str]) -> Iterator[Finding]:
-    short = set(find_missing_permissions(held))
+def _check_permissions(granted: Mapping[str, str]) -> Iterator[Finding]:
+    insufficient = set(find_missing_permissions(granted))
     for name, level in PERMISSIONS.items():
-        has = held.get(name, "none")
-        if name not in short:
-            yield ok(f"permission {name}", has)
+        granted_level = granted.get(name, "none")
+        if name not in insufficient:
+            yield report_ok(f"permission {name}", granted_level)
         elif name in OPTIONAL_GRANTS:
-            yield warn(
+            yield report_warning(
                 f"permission {name}",
-                f"{has}, so {EFFECT_IF_MISSING[f'{name}: {level}']}; to change that, give {level} in the App's settings",
+                f"{granted_level}, so {EFFECT_IF_MISSING[f'{name}: {level}']}; to change that, give {level} in the App's settings",
             )
         else:
-            yield wrong(
+            yield report_wrong(
                 f"permission {name}",
-                f"{has}, and {level} is needed: give it in the App's settings",
+                f"{granted_level}, and {level} is needed: give it in the App's settings",
             )
 
 
-def _events(subscribed: Iterable[str]) -> Iterator[Finding]:
-    heard = set(subscribed)
+def _check_event_subscriptions(subscribed: Iterable[str]) -> Iterator[Finding]:
+    subscribed_names = set(subscribed)
     for name in EVENTS:
-        if name in heard:
-            yield ok(f"event {name}", "subscribed")
+        if name in subscribed_names:
+            yield report_ok(f"event {name}", "subscribed")
         elif name in OPTIONAL_GRANTS:
-            yield warn(
+            yield report_warning(
                 f"event {name}",
                 f"not subscribed, so {EFFECT_IF_MISSING[name]}; to change that, tick it in the App's settings",
             )
         else:
-            yield wrong(f"event {name}", "not subscribed: tick it in the App's settings")
+            yield report_wrong(f"event {name}", "not subscribed: tick it in the App's settings")
 
 
-def _hook(answer: GitHubAnswer) -> Iterator[Finding]:
+def _check_webhook_config(answer: GitHubAnswer) -> Iterator[Finding]:
     try:
-        hook = parse_shape(answered(answer), dict[str, object], "the webhook")
+        hook = parse_shape(require_answer_body(answer), dict[str, object], "the webhook")
     except Outage as outage:
-        yield warn("webhook", f"cannot be checked: {outage}")
+        yield report_warning("webhook", f"cannot be checked: {outage}")
         return
     url = hook.get("url")
-    kind = hook.get("content_type")
+    content_type = hook.get("content_type")
     if not url:
-        yield wrong(
+        yield report_wrong(
             "webhook", "has no address: give https://your.host/webhooks in the App's settings"
         )
     elif not str(url).endswith("/webhooks"):
-        yield wrong("webhook", f"goes to {url}, where ecos does not listen: its path is /webhooks")
+        yield report_wrong(
+            "webhook", f"goes to {url}, where ecos does not listen: its path is /webhooks"
+        )
     else:
-        yield ok("webhook", f"goes to {url}")
-    if kind == "json":
-        yield ok("webhook, content type", "json")
+        yield report_ok("webhook", f"goes to {url}")
+    if content_type == "json":
+        yield report_ok("webhook, content type", "json")
     else:
-        yield wrong(
-            "webhook, content type", f"{kind}: choose application/json in the App's settings"
+        yield report_wrong(
+            "webhook, content type",
+            f"{content_type}: choose application/json in the App's settings",
         )
     if not str(url).startswith("https:"):
-        yield skip("webhook, certificate", "the address has none")
+        yield report_skipped("webhook, certificate", "the address has none")
     elif str(hook.get("insecure_ssl")) == "0":
-        yield ok("webhook, certificate", "GitHub checks it")
+        yield report_ok("webhook, certificate", "GitHub checks it")
     else:
-        yield warn("webhook, certificate", "GitHub does not check it: enable SSL verification")
+        yield report_warning(
+            "webhook, certificate", "GitHub does not check it: enable SSL verification"
+        )
 
 
-def _installations(ask: Ask, owners: frozenset[str], app: App, events: Events) -> Iterator[Finding]:
+def _check_installations(
+    ask: AskViaBot, owners: frozenset[str], app: App, events: EventNames
+) -> Iterator[Finding]:
     answer = ask(INSTALLATIONS_PATH, None)
     try:
-        grants = parse_shape(answered(answer), list[InstallationGrant], "installations")
+        grants = parse_shape(require_answer_body(answer), list[InstallationGrant], "installations")
     except Outage as outage:
-        yield warn("installations", f"cannot be checked: {outage}")
+        yield report_warning("installations", f"cannot be checked: {outage}")
         return
     if not grants:
-        yield wrong("installations", "none: install the App")
+        yield report_wrong("installations", "none: install the App")
     for grant in grants:
-        yield from _installation(grant, ask, owners, app, events)
+        yield from _check_installation(grant, ask, owners, app, events)
 
 
-def _installation(
-    grant: InstallationGrant, ask: Ask, owners: frozenset[str], app: App, events: Events
+def _check_installation(
+    grant: InstallationGrant, ask: AskViaBot, owners: frozenset[str], app: App, events: EventNames
 ) -> Iterator[Finding]:
+    """Check that one installation is active, is in the policy, has accepted all that ecos needs, and has
+    requests left.
+    """
     login = to_actor(grant.account).login
-    about = f"installation {login}"
+    subject = f"installation {login}"
     if grant.suspended_at is not None:
-        yield warn(
-            about, "suspended: nothing comes from there until somebody unsuspends it on GitHub"
+        yield report_warning(
+            subject, "suspended: nothing comes from there until somebody unsuspends it on GitHub"
         )
         return
     if owners and login.casefold() not in owners:
-        yield warn(about, "the policy does not list this owner: its events are ignored")
+        yield report_warning(subject, "the policy does not list this owner: its events are ignored")
         return
-    pending = tuple(_not_accepted(grant, app, events))
+    pending = tuple(_list_unaccepted(grant, app, events))
     for name in pending:
-        say = warn if name.partition(":")[0] in OPTIONAL_GRANTS else wrong
+        make_finding = report_warning if name.partition(":")[0] in OPTIONAL_GRANTS else report_wrong
         kind = "permission" if ":" in name else "event"
-        yield say(
-            about,
+        yield make_finding(
+            subject,
             f"has not accepted the {kind} {name}, so {EFFECT_IF_MISSING[name]}: its owner accepts it on GitHub",
         )
     if not pending:
-        yield ok(about, "has accepted all that the App asks for")
-    yield rate(f"rate limit of {login}", ask(RATE_LIMIT_PATH, grant.id))
+        yield report_ok(subject, "has accepted all that the App asks for")
+    yield check_rate_limit(f"rate limit of {login}", ask(RATE_LIMIT_PATH, grant.id))
 
 
-def _not_accepted(grant: InstallationGrant, app: App, subscribed: Events) -> Iterator[str]:
-    """What ecos needs and the App asks for, and the installation does not give yet."""
+def _list_unaccepted(grant: InstallationGrant, app: App, subscribed: EventNames) -> Iterator[str]:
+    """Yield the permissions and events that ecos needs and the App asks for, but the installation has not
+    accepted yet.
+    """
     for name in find_missing_permissions(grant.permissions):
         if name not in find_missing_permissions(app.permissions or {}):
             yield f"{name}: {PERMISSIONS[name]}"
-    heard = grant.events
-    if heard is not None:
-        yield from (event for event in EVENTS if event in subscribed and event not in heard)
+    accepted_events = grant.events
+    if accepted_events is not None:
+        yield from (
+            event for event in EVENTS if event in subscribed and event not in accepted_events
+        )
 
 
-class _Limit(Shape):
+class _RateLimit(Shape):
     remaining: int
     limit: int
 
 
-class _Resources(Shape):
-    core: _Limit
+class _RateLimitResources(Shape):
+    core: _RateLimit
 
 
-class _Limits(Shape):
-    resources: _Resources
+class _RateLimitResponse(Shape):
+    resources: _RateLimitResources
 
 
-def rate(about: str, answer: GitHubAnswer) -> Finding:
+def check_rate_limit(subject: str, answer: GitHubAnswer) -> Finding:
     try:
-        core = parse_shape(answered(answer), _Limits, "the rate limit").resources.core
+        core = parse_shape(
+            require_answer_body(answer), _RateLimitResponse, "the rate limit"
+        ).resources.core
     except Outage as outage:
-        return warn(about, f"cannot be checked: {outage}")
-    say = ok if core.remaining >= core.limit * FEW else warn
-    return say(about, f"{core.remaining} of {core.limit} requests left this hour")
+        return report_warning(subject, f"cannot be checked: {outage}")
+    make_finding = (
+        report_ok if core.remaining >= core.limit * LOW_RATE_LIMIT_SHARE else report_warning
+    )
+    return make_finding(subject, f"{core.remaining} of {core.limit} requests left this hour")
 
 
-def clock(answer: GitHubAnswer, at: Instant, *, signs: bool = True) -> Finding:
-    """Only an App ``signs`` with the time."""
+def check_clock_skew(answer: GitHubAnswer, local_time: Instant, *, signs: bool = True) -> Finding:
+    """Compare ``local_time`` with the date in GitHub's answer.
+
+    A large skew is an error only if ecos ``signs`` its requests with the time, as an App does.
+    """
     try:
-        theirs = parsedate_to_datetime(answer["headers"].get("date", ""))
+        github_time = parsedate_to_datetime(answer["headers"].get("date", ""))
     except ValueError:
-        return warn("clock", "cannot be checked: GitHub named no date")
-    off = (at - round(theirs.timestamp() * 1000)) / 1000
-    words = f"{off:+.0f} s from GitHub's"
-    if signs and abs(off) * 1000 >= JWT_BACKDATING:
-        return wrong(
+        return report_warning("clock", "cannot be checked: GitHub named no date")
+    skew_seconds = (local_time - round(github_time.timestamp() * 1000)) / 1000
+    message = f"{skew_seconds:+.0f} s from GitHub's"
+    if signs and abs(skew_seconds) * 1000 >= JWT_BACKDATING:
+        return report_wrong(
             "clock",
-            f"{words}: GitHub rejects ecos's signatures; set the clock, and keep it right with NTP",
+            f"{message}: GitHub rejects ecos's signatures; set the clock, and keep it right with NTP",
         )
-    if abs(off) * 1000 >= MIN_CLOCK_CORRECTION:
-        return warn("clock", f"{words}: keep it right with NTP")
-    return ok("clock", words)
+    if abs(skew_seconds) * 1000 >= MIN_CLOCK_CORRECTION:
+        return report_warning("clock", f"{message}: keep it right with NTP")
+    return report_ok("clock", message)
 
 
-def answered(answer: GitHubAnswer) -> Any:
-    """The body of GitHub's answer. Raises Outage if there is no answer, or an error."""
+def require_answer_body(answer: GitHubAnswer) -> Any:
+    """Return the body of GitHub's answer. Raises Outage if there is no answer, or if its status is not 200."""
     if "reason" in answer:
         raise Outage(f"GitHub gave no answer ({answer['reason']})")
     if answer.get("status") != 200:
-        quote = f" ({message[:QUOTED]})" if (message := message_in(answer)) else ""
+        quote = (
+            f" ({message[:MAX_QUOTED_CHARACTERS]})"
+            if (message := extract_error_message(answer))
+            else ""
+        )
         raise Outage(f"GitHub answered {answer.get('status')}{quote}")
     return answer.get("body")
 
 
-def message_in(answer: GitHubAnswer) -> str:
-    """GitHub's own words about an error; empty if there are none."""
+def extract_error_message(answer: GitHubAnswer) -> str:
+    """Return the error message in GitHub's answer, or an empty string if it has none."""
     body = answer.get("body")
     return str(body.get("message", "")) if isinstance(body, dict) else ""

@@ -1,13 +1,13 @@
-"""What ``ecos doctor`` says about the bot's background tasks, events, queues, time, and a ledger that was lost."""
+"""The checks of ``ecos doctor`` for the bot's background tasks, events, queues and time, and for a lost ledger."""
 
 import asyncio
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
-from bot.cli.checkup.finding import Finding, ok, warn, wrong
-from bot.cli.client.ledger import opened_ledger
-from bot.cli.client.service import bot_report
+from bot.cli.checkup.finding import Finding, report_ok, report_warning, report_wrong
+from bot.cli.client.ledger import open_ledger_reader
+from bot.cli.client.service import fetch_bot_report
 from bot.config.folder import find_ledger_to_read
 from bot.config.messaging import parse_redis_url
 from bot.config.programs import refuse_git_tracked_folder
@@ -23,11 +23,16 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
 
 
-def runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
-    """Only problems. That all tasks run is one of the bot's own checks, which have their lines."""
-    report = bot_report(environment)
-    yield from tasks(report)
-    yield from clock(report)
+def check_runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
+    """Yield the problems with the bot's background tasks, its clock, a lost ledger, and log entries dated in
+    the future.
+
+    Nothing is yielded for what is in order. That all tasks run is one of the bot's readiness checks, which
+    have their own findings.
+    """
+    report = fetch_bot_report(environment)
+    yield from check_background_tasks(report)
+    yield from check_clock_jump(report)
     with suppress(Misconfigured, Outage):  # the check of the ledger says why it cannot be read
         refuse_git_tracked_folder(get_data_dir(environment))
         try:
@@ -36,67 +41,78 @@ def runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
             if find_ledger_to_read(
                 get_data_dir(environment)
             ).exists():  # else the ledger's check says it
-                yield wrong("ledger", str(lost))
-        with opened_ledger(environment) as history:
-            yield from future(history, report.get("clock", {}).get("now") or wall_clock())
+                yield report_wrong("ledger", str(lost))
+        with open_ledger_reader(environment) as history:
+            yield from check_future_entries(
+                history, report.get("clock", {}).get("now") or wall_clock()
+            )
 
 
-def tasks(report: Mapping[str, Any]) -> Iterator[Finding]:
-    """Without the parts of messaging, which have lines of their own."""
-    named = report.get("messaging", {}).get("faults", {})
+def check_background_tasks(report: Mapping[str, Any]) -> Iterator[Finding]:
+    """Report each background task that fails, except the tasks of messaging, which have findings of their own."""
+    messaging_faults = report.get("messaging", {}).get("faults", {})
     for name, fault in report.get("background", {}).get("faults", {}).items():
-        if name not in named:
-            yield wrong(f"task {name}", f"{fault}; ecos keeps restarting it")
+        if name not in messaging_faults:
+            yield report_wrong(f"task {name}", f"{fault}; ecos keeps restarting it")
 
 
-def clock(bot_state: Mapping[str, Any]) -> Iterator[Finding]:
-    report = bot_state.get("clock")
-    if not report or not report["ahead"]:
+def check_clock_jump(full_report: Mapping[str, Any]) -> Iterator[Finding]:
+    """Report if the machine's clock differs from the time that the running bot goes by."""
+    clock_report = full_report.get("clock")
+    if not clock_report or not clock_report["ahead"]:
         return
-    machine = format_timestamp(report["now"] + report["ahead"])
-    own = format_timestamp(report["now"])
-    times = f"the machine's clock says {machine}, and ecos goes by {own}"
-    if report["refuted"]:
-        yield wrong("time", f"{times}, since GitHub disagrees: set the machine's clock")
-    elif not bot_state.get("polling", {}).get("unreachable"):  # else it has slept, and is offline
-        yield warn("time", f"{times} until GitHub confirms it: check the clock and the network")
+    machine_time = format_timestamp(clock_report["now"] + clock_report["ahead"])
+    bot_time = format_timestamp(clock_report["now"])
+    times = f"the machine's clock says {machine_time}, and ecos goes by {bot_time}"
+    if clock_report["refuted"]:
+        yield report_wrong("time", f"{times}, since GitHub disagrees: set the machine's clock")
+    elif not full_report.get("polling", {}).get("unreachable"):  # else it has slept, and is offline
+        yield report_warning(
+            "time", f"{times} until GitHub confirms it: check the clock and the network"
+        )
 
 
-def future(history: Reading, now: Instant) -> Iterator[Finding]:
-    last = history.head().recorded_at
-    if last is None or not is_beyond_clock_skew(last, now):
+def check_future_entries(history: Reading, now: Instant) -> Iterator[Finding]:
+    """Warn if the log ends with entries that are dated after ``now``."""
+    last_recorded_at = history.head().recorded_at
+    if last_recorded_at is None or not is_beyond_clock_skew(last_recorded_at, now):
         return
-    first = history.at(Instant(now + MAX_CLOCK_SKEW)) + 1
-    yield warn(
+    first_future_index = history.at(Instant(now + MAX_CLOCK_SKEW)) + 1
+    yield report_warning(
         "log",
-        f"from entry {first} on it is dated in the future, up to {format_timestamp(last)}. If it is not {format_timestamp(now)} now, set "
+        f"from entry {first_future_index} on it is dated in the future, up to {format_timestamp(last_recorded_at)}. If it is not {format_timestamp(now)} now, set "
         "this machine's clock. Else a clock was ahead, and may have closed or deleted sessions: restore a backup "
         "from before that entry, or go on, and new entries get that date until it has come",
     )
 
 
-def messaging(bot_state: Mapping[str, Any]) -> Iterator[Finding]:
-    """``bot_state``: the report of the running bot."""
-    report = bot_state.get("messaging")
-    if report is None:
+def check_messaging(full_report: Mapping[str, Any]) -> Iterator[Finding]:
+    """Check the publishing of events and the job queues, from the report of the running bot."""
+    messaging_report = full_report.get("messaging")
+    if messaging_report is None:
         return
-    faults = report["faults"]
+    faults = messaging_report["faults"]
     for fault in dict.fromkeys(faults.values()):
-        yield wrong(", ".join(name for name in faults if faults[name] == fault), fault)
+        yield report_wrong(", ".join(name for name in faults if faults[name] == fault), fault)
     if not faults:
-        yield ok("events", f"published in {report['bus']}")
-    for name, jobs in report["jobs"].items():
+        yield report_ok("events", f"published in {messaging_report['bus']}")
+    for name, jobs in messaging_report["jobs"].items():
         if jobs["dead"]:
-            yield warn(f"queue {name}", f"{jobs['dead']} dead: `ecos jobs` says why")
+            yield report_warning(f"queue {name}", f"{jobs['dead']} dead: `ecos jobs` says why")
         if jobs["waiting"] and not jobs["running"]:
             advice = "start `ecos worker`, or see ECOS_LOCAL_QUEUES"
-            yield warn(f"queue {name}", f"{jobs['waiting']} waiting, none running: {advice}")
+            yield report_warning(
+                f"queue {name}", f"{jobs['waiting']} waiting, none running: {advice}"
+            )
 
 
-def before_start(environment: Mapping[str, str]) -> Iterator[Finding]:
-    """What would keep the bot from starting. A Redis address that is none has a line of its own."""
+def check_start_obstacles(environment: Mapping[str, str]) -> Iterator[Finding]:
+    """Report what would keep the bot from starting: an unusable token file, or a Redis that it cannot use.
 
-    async def connect(url: str | None) -> None:
+    A malformed Redis address is not reported here, since the check of the settings does that.
+    """
+
+    async def try_bus_connection(url: str | None) -> None:
         await (await open_bus(url, folder)).close()
 
     folder = get_data_dir(environment)
@@ -106,6 +122,6 @@ def before_start(environment: Mapping[str, str]) -> Iterator[Finding]:
     try:
         tokens_of_file(folder)
         if url is not None:
-            asyncio.run(connect(url))
+            asyncio.run(try_bus_connection(url))
     except Misconfigured as error:
-        yield wrong("start", str(error))
+        yield report_wrong("start", str(error))

@@ -1,4 +1,4 @@
-"""``ecos wazaa``: checks the design of a set-up. It only reads."""
+"""The command ``ecos wazaa``, which checks the design of a set-up. It only reads."""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -9,10 +9,10 @@ from typing import Any
 
 import click
 
-from bot.cli.checkup.architecture import Described, describe
+from bot.cli.checkup.architecture import SetupDescription, describe_setup
 from bot.cli.checkup.design import plans, replicas, work
-from bot.cli.checkup.design.model import SOURCES, Finding, Level, Setup
-from bot.cli.output.formatting import counted, show_result
+from bot.cli.checkup.design.model import SOURCE_BY_RULE, DesignFinding, FindingLevel, Setup
+from bot.cli.output.formatting import format_count, show_result
 from bot.cli.terminal import json_option, pass_settings
 from bot.state.feature_tables.agents import list_all_agents
 from bot.state.feature_tables.sessions import SESSIONS
@@ -21,18 +21,23 @@ from bot.state.repo_settings import find_master_issues
 # Runs all checks.
 
 _CHECKS = (
-    ("trust", replicas.trust, "One party or one machine runs ecos."),
-    ("deadlines", work.deadlines, "The deadlines leave time for the retries."),
+    ("trust", replicas.check_trust, "One party or one machine runs ecos."),
+    ("deadlines", work.check_deadlines, "The deadlines leave time for the retries."),
     (
         "single-points",
-        work.single_points,
+        work.check_single_points_of_failure,
         "Agents, issues and crews do not all depend on one person or token.",
     ),
-    ("circles", plans.master_cycles, "No master issue waits for itself."),
-    ("queues", work.queues, "Each queue has a worker, and no reader of events is far behind."),
-    ("sessions", plans.sessions, "No open session contradicts its strategy."),
+    ("circles", plans.check_master_cycles, "No master issue waits for itself."),
+    (
+        "queues",
+        work.check_queues,
+        "Each queue has a worker, and no reader of events is far behind.",
+    ),
+    ("sessions", plans.check_sessions, "No open session contradicts its strategy."),
 )
-THEORY = {
+"""The design checks, each with its name, its function, and the message to show if it finds nothing."""
+THEORY_BY_CHECK = {
     "tolerance": "Raft decides by majority: 2f + 1 members survive f crashes (Ongaro and Ousterhout, 2014).",
     "trust": "With PBFT, 3f + 1 replicas survive f that lie (Castro and Liskov, 1999). Raft survives no lie.",
     "deadlines": "A caller that gives up before the last retry gets an error for something that may still be done.",
@@ -41,30 +46,33 @@ THEORY = {
 }
 
 
-def scope(setup: Setup) -> dict[str, int]:
-    """How many of each thing the checks looked at."""
+def count_checked_objects(setup: Setup) -> dict[str, int]:
+    """Count the replicas, master issues, links, agents, tokens and open sessions that the checks looked at."""
     state = setup.state
     counts = {
         "master_issues": len(find_master_issues(state)),
         "links": len(state.links),
         "agents": len([*list_all_agents(state)]),
         "tokens": len(setup.tokens),
-        "open_sessions": sum(one.closed is None for one in SESSIONS.of(state).values()),
+        "open_sessions": sum(session.closed is None for session in SESSIONS.of(state).values()),
     }
     replicas = len(setup.group.machines) if setup.group else 1
     return {"replicas": replicas or 1} | {noun: count for noun, count in counts.items() if count}
 
 
-def validate(setup: Setup) -> Iterator[Finding]:
-    """A check is ok only if it found nothing and left nothing unchecked."""
-    yield from replicas.replicas(setup)
-    for name, check, fine in _CHECKS:
-        yield from [*check(setup)] or [Finding(name, fine, level=Level.OK)]
+def run_design_checks(setup: Setup) -> Iterator[DesignFinding]:
+    """Run all design checks on ``setup``, and yield their findings.
+
+    A check passes only if it found nothing and left nothing unchecked.
+    """
+    yield from replicas.check_fault_tolerance(setup)
+    for name, check, passed_message in _CHECKS:
+        yield from [*check(setup)] or [DesignFinding(name, passed_message, level=FindingLevel.OK)]
 
 
-_ORDER = (*Level, "accepted")
-_MARGIN = " " * 11
-_NOTHING = (
+_LABEL_ORDER = (*FindingLevel, "accepted")
+_LABEL_INDENT = " " * 11
+_NOTHING_CHECKED_MESSAGE = (
     "Nothing was checked: there is no ledger, no ecosystem.yml, no group and no deadline or queue setting here.\n"
     "Run this where your bot runs, or name your ecosystem.yml in ECOS_ECOSYSTEM. To try it, start `ecos demo` first."
 )
@@ -103,81 +111,102 @@ def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
     if not options["validate_architecture"]:
         raise click.UsageError("Add --validate-architecture.")
     for name in options["accept"]:
-        if name.partition(":")[0].casefold() not in SOURCES:
+        if name.partition(":")[0].casefold() not in SOURCE_BY_RULE:
             raise click.UsageError(
-                f"--accept {name} names no rule. Use one of {', '.join(SOURCES)}."
+                f"--accept {name} names no rule. Use one of {', '.join(SOURCE_BY_RULE)}."
             )
-    described = describe(environment, options["group"], options["parties"])
-    report = _report(described, options["accept"], strict=options["strict"])
+    description = describe_setup(environment, options["group"], options["parties"])
+    report = _build_report(description, options["accept"], strict=options["strict"])
     theory = options["theory_mode"]
-    background = _background(report, theory=theory) if report["checked"] else ()
-    show_result(report, chain(_lines(report, sources=theory), background))
+    background = _render_scope_and_theory(report, theory=theory) if report["checked"] else ()
+    show_result(report, chain(_render_report(report, sources=theory), background))
     return 0 if report["passed"] else 1
 
 
-def _report(described: Described, accept: Sequence[str], *, strict: bool) -> dict[str, Any]:
-    found = [*described.doubts, *validate(described.setup)]
-    if described.empty:  # ecos's own defaults say nothing about anybody's set-up
-        found = [one for one in found if one.level is not Level.OK]
-    failing = {*Level} - {Level.OK} if strict else {Level.WRONG}
+def _build_report(
+    description: SetupDescription, accept: Sequence[str], *, strict: bool
+) -> dict[str, Any]:
+    """Run the checks, and build the JSON report, with the findings that ``accept`` names marked as accepted."""
+    findings = [*description.doubts, *run_design_checks(description.setup)]
+    if description.empty:  # ecos's own defaults say nothing about anybody's set-up
+        findings = [finding for finding in findings if finding.level is not FindingLevel.OK]
+    failing_levels = {*FindingLevel} - {FindingLevel.OK} if strict else {FindingLevel.WRONG}
     rows = [
-        {"id": one.id, "level": one.level, "accepted": any(map(one.is_named, accept))}
-        | {"reason": one.reason, "source": SOURCES.get(one.rule, ""), "mend": one.mend}
-        for one in found
+        {
+            "id": finding.id,
+            "level": finding.level,
+            "accepted": any(map(finding.is_accepted_by, accept)),
+        }
+        | {
+            "reason": finding.reason,
+            "source": SOURCE_BY_RULE.get(finding.rule, ""),
+            "mend": finding.mend,
+        }
+        for finding in findings
     ]
     return {
-        "passed": not described.empty and failing.isdisjoint(map(_label, rows)),
-        "checked": {} if described.empty else scope(described.setup),
-        "read": described.read,
-        "findings": sorted(rows, key=_place),
-        "unused_accepts": [name for name in accept if not any(one.is_named(name) for one in found)],
+        "passed": not description.empty and failing_levels.isdisjoint(map(_choose_label, rows)),
+        "checked": {} if description.empty else count_checked_objects(description.setup),
+        "read": description.read,
+        "findings": sorted(rows, key=_build_sort_key),
+        "unused_accepts": [
+            name for name in accept if not any(finding.is_accepted_by(name) for finding in findings)
+        ],
     }
 
 
-def _label(row: Mapping[str, Any]) -> str:
+def _choose_label(row: Mapping[str, Any]) -> str:
+    """Return the label that is printed before a finding: "accepted", or else its level."""
     return "accepted" if row["accepted"] else str(row["level"])
 
 
-def _place(row: Mapping[str, Any]) -> tuple[int, str]:
-    return _ORDER.index(_label(row)), row["mend"]
+def _build_sort_key(row: Mapping[str, Any]) -> tuple[int, str]:
+    """Return the key that sorts findings by severity, and then by their remedy."""
+    return _LABEL_ORDER.index(_choose_label(row)), row["mend"]
 
 
-def _lines(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]:
+def _render_report(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]:
     yield f"Read: {', '.join(report['read'])}.\n"
     rows = report["findings"]
     for row, following in zip(rows, (*rows[1:], None), strict=True):
-        label = _label(row)
-        yield _wrapped(f"{row['id'].removeprefix(f'{label}:')}  {row['reason']}", label)
-        same_mend = label == Level.UNCHECKED and following and _place(following) == _place(row)
-        if row["mend"] and not row["accepted"] and not same_mend:
-            yield _wrapped(f"Fix: {row['mend']}")
-        if sources and label in (Level.WRONG, Level.WARN):
-            yield _wrapped(f"Source: {row['source']}")
+        label = _choose_label(row)
+        yield _wrap_with_label(f"{row['id'].removeprefix(f'{label}:')}  {row['reason']}", label)
+        next_has_same_fix = (
+            label == FindingLevel.UNCHECKED
+            and following
+            and _build_sort_key(following) == _build_sort_key(row)
+        )
+        if row["mend"] and not row["accepted"] and not next_has_same_fix:
+            yield _wrap_with_label(f"Fix: {row['mend']}")
+        if sources and label in (FindingLevel.WRONG, FindingLevel.WARN):
+            yield _wrap_with_label(f"Source: {row['source']}")
     yield ""
     for name in report["unused_accepts"]:
         yield f"--accept {name} matches no finding."
-    counts = Counter(map(_label, report["findings"]))
+    counts = Counter(map(_choose_label, report["findings"]))
     tally = ", ".join(f"{count} {label}" for label, count in counts.items())
     if not report["checked"]:
-        yield _NOTHING
+        yield _NOTHING_CHECKED_MESSAGE
     elif report["passed"]:
         yield f"Passed: {tally}."
     else:
         yield f"Failed: {tally}. To accept a finding, add its name: --accept '{report['findings'][0]['id']}'"
 
 
-def _background(report: Mapping[str, Any], *, theory: bool) -> Iterator[str]:
-    things = (
-        counted(count, key[:-1].replace("_", " ")) for key, count in report["checked"].items()
+def _render_scope_and_theory(report: Mapping[str, Any], *, theory: bool) -> Iterator[str]:
+    """Yield the line that says how much was checked and, with ``theory``, the theory behind the checks."""
+    counts = (
+        format_count(count, key[:-1].replace("_", " ")) for key, count in report["checked"].items()
     )
-    yield fill(f"Checked: {', '.join(things)}.", 120)
+    yield fill(f"Checked: {', '.join(counts)}.", 120)
     if theory:
         yield "\nThe theory behind the checks:"
-        yield from (_wrapped(text, name) for name, text in THEORY.items())
+        yield from (_wrap_with_label(text, name) for name, text in THEORY_BY_CHECK.items())
 
 
-def _wrapped(text: str, label: str = "") -> str:
-    line = label.ljust(len(_MARGIN)) + text
+def _wrap_with_label(text: str, label: str = "") -> str:
+    """Wrap ``text`` at 120 columns, with ``label`` in the left margin."""
+    line = label.ljust(len(_LABEL_INDENT)) + text
     return fill(
-        line, 120, subsequent_indent=_MARGIN, break_long_words=False, break_on_hyphens=False
+        line, 120, subsequent_indent=_LABEL_INDENT, break_long_words=False, break_on_hyphens=False
     )

@@ -1,1 +1,1 @@
-"""How commands reach their data: the ledger, the bot on this machine or another, or a running demo."""
+"""Gives commands access to their data: the ledger, the bot on this machine or another one, or a running demo."""

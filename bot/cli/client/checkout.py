@@ -1,4 +1,7 @@
-"""In a checkout, ``12`` and ``#12`` mean that repository's issue. Most commands import this, so it imports little."""
+"""Completes a bare ``12`` or ``#12`` to the issue of the repository whose git checkout is the current folder.
+
+Most commands import this module, so it imports little.
+"""
 
 import re
 from collections.abc import Mapping
@@ -8,26 +11,31 @@ from bot.errors import Misconfigured
 
 ITEM_PARAMETERS = ("item", "plan", "issue", "subject", "blocker", "pull", "pull_request")
 """The names of the arguments and options that take an item."""
-NUMBER = re.compile(r"#?([1-9][0-9]{0,6})")
-"""Eight digits may be the name of a draft."""
+BARE_NUMBER_PATTERN = re.compile(r"#?([1-9][0-9]{0,6})")
+"""Matches an issue number without a repository. It allows seven digits, since eight digits may be the name of
+a draft.
+"""
 
 
-def complete_item(words: str, environment: Mapping[str, str]) -> str:
-    """Put the repository of the checkout before a bare number. All other words, and all outside a checkout, stay."""
-    number = NUMBER.fullmatch(words.strip())
+def complete_item(reference: str, environment: Mapping[str, str]) -> str:
+    """Return ``reference`` with the checkout's repository in front, if it is a bare issue number.
+
+    Any other text is returned unchanged, and so is every text outside a checkout.
+    """
+    number = BARE_NUMBER_PATTERN.fullmatch(reference.strip())
     if number is None:
-        return words
-    from bot.cli.client.targets import of_checkout  # noqa: PLC0415
+        return reference
+    from bot.cli.client.targets import find_checkout_repository  # noqa: PLC0415
 
     try:
-        checkout = of_checkout(find_github_host(environment))
+        checkout = find_checkout_repository(find_github_host(environment))
     except Misconfigured:
-        return words
-    return f"{checkout.name}#{number[1]}" if checkout.repo else words
+        return reference
+    return f"{checkout.name}#{number[1]}" if checkout.repo else reference
 
 
 def find_github_host(environment: Mapping[str, str]) -> str:
-    """Find the host of the configured GitHub's pages. Raises Misconfigured."""
+    """Return the host name of the configured GitHub's web pages. Raises Misconfigured."""
     from bot.config.settings import read_settings  # noqa: PLC0415
 
     api = merge_settings_file(environment).get("ECOS_GITHUB_API_URL", "")

@@ -1,27 +1,30 @@
-"""The issue that a command means without ``--issue``."""
+"""Chooses the issue that a command uses when ``--issue`` is not given."""
 
 from collections.abc import Mapping
 
-from bot.cli.client.ledger import opened_or_empty
-from bot.cli.output.formatting import show
+from bot.cli.client.ledger import open_ledger_view_or_empty
+from bot.cli.output.formatting import print_safe_text
 from bot.state.repo_settings import list_masters_in_order
 from bot.state.views import get_issue_ref
 from bot.vocabulary import ItemState
 
 
-def first_master(environment: Mapping[str, str]) -> str | None:
-    """The first open master issue. There is none for a bot on another machine: the ledger here is not its own."""
+def find_first_open_master(environment: Mapping[str, str]) -> str | None:
+    """Return the name of the first open master issue, or None if there is none.
+
+    The result is also None for a bot on another machine, since the ledger here is not that bot's.
+    """
     if environment.get("ECOS_URL", "").strip():
         return None
-    with opened_or_empty(environment) as found:
-        for item in list_masters_in_order(found.state):
-            known = found.state.items.get(item)
-            if known is not None and known.state is ItemState.OPEN:
-                return str(get_issue_ref(found.state, item))
+    with open_ledger_view_or_empty(environment) as ledger_view:
+        for item in list_masters_in_order(ledger_view.state):
+            record = ledger_view.state.items.get(item)
+            if record is not None and record.state is ItemState.OPEN:
+                return str(get_issue_ref(ledger_view.state, item))
     return None
 
 
-def chosen(master: str) -> str:
-    """Say that ``master`` is used, and return it."""
-    show(f"Using {master}, the first master issue. --issue names another.", err=True)
+def announce_default_issue(master: str) -> str:
+    """Tell the user that ``master`` is used as the default issue, and return it."""
+    print_safe_text(f"Using {master}, the first master issue. --issue names another.", err=True)
     return master

@@ -1,4 +1,4 @@
-"""Decides a delivery without receiving it: gathers and decides as the bot does, but writes nothing.
+"""Decides a webhook delivery as the bot would, but only in memory, without writing anything.
 
 It runs the bot's own coroutines, one call at a time. It must never send a call that writes.
 """
@@ -34,13 +34,14 @@ from bot.state.model import State
 from bot.state.slice import build_slice, list_key_versions
 from bot.vocabulary import Index, Instant, TextId
 
-Ask = Callable[[Call], Outcome]
+SendCall = Callable[[Call], Outcome]
+"""A blocking function that sends one call to GitHub and returns the outcome."""
 Result = TypeVar("Result")
 
 
 @dataclass(slots=True)
 class OfflineGitHub:
-    """Replaces GitHub: answers 404 to every call, and records the calls."""
+    """A stand-in for GitHub that answers 404 to every call, and records the calls."""
 
     calls: list[Call] = field(default_factory=list)
 
@@ -50,35 +51,39 @@ class OfflineGitHub:
 
 
 @contextmanager
-def asking(client: HttpGitHub) -> Iterator[Ask]:
-    """Asks the real GitHub, one call at a time."""
+def open_read_only_github(client: HttpGitHub) -> Iterator[SendCall]:
+    """Yield a blocking function that sends one call at a time to the real GitHub, and refuses calls that write."""
     with asyncio.Runner() as runner:
 
-        def ask(call: Call) -> Outcome:
+        def send_call(call: Call) -> Outcome:
             if call.is_write:
                 raise BrokenInvariant(f"a dry run was about to {call.method} {call.path}")
             return runner.run(client.send(call))
 
         runner.run(client.__aenter__())
         try:
-            yield ask
+            yield send_call
         finally:
             runner.run(client.__aexit__(None, None, None))
 
 
 @dataclass(slots=True)
 class DryRun:
-    """What a decision needs. ``words``: reads a text of the ledger; ``app``: the App's own account, if known."""
+    """Makes decisions as the bot does, and applies them only to a state in memory."""
 
     state: State
     words: Callable[[TextId], str | None]
-    outcome: Ask
+    """Reads a text from the ledger by its id."""
+    outcome: SendCall
+    """Sends one call to GitHub, or to its offline stand-in."""
     now: Instant
     host: str
     app: AppSeen | None
+    """The App's own account, if it is known."""
     new: dict[TextId, str] = field(default_factory=dict)
+    """The texts that this dry run has come across, which it keeps only in memory."""
 
-    def survey(self, inbound: Inbound) -> None:
+    def survey_installation(self, inbound: Inbound) -> None:
         """If the installation of ``inbound`` is unknown, read its repositories from GitHub, as the bot does."""
         source = get_inbound_source(inbound)
         if (
@@ -88,25 +93,29 @@ class DryRun:
         ):
             return
         if source.installation not in self.state.installations:
-            for found in at_once(survey_installations(lambda: self.state, self.send)):
-                for piece in build_installation_changes(found, self.state):
-                    self.decide(f"survey:{found.installation.id}", piece, ())
+            for surveyed in run_without_event_loop(
+                survey_installations(lambda: self.state, self.send)
+            ):
+                for change in build_installation_changes(surveyed, self.state):
+                    self.decide(f"survey:{surveyed.installation.id}", change, ())
 
     def decide(self, cause: str, inbound: Inbound, texts: tuple[Text, ...]) -> Decided:
         """Decide ``inbound``, and apply the decision to the state in memory."""
         self.new |= {text.id: text.content for text in texts}
-        around = GatherDependencies(
+        dependencies = GatherDependencies(
             lambda: self.state, lambda: os.urandom(SALT_BYTES), self.host, self.app
         )
-        gathered = at_once(gather_inputs(cause, inbound, around, self))
+        gathered = run_without_event_loop(gather_inputs(cause, inbound, dependencies, self))
         self.app = gathered.app
         self.new |= {text.id: text.content for text in gathered.texts}
         observed = gathered.to_observed(self.now)
-        known = build_slice(self.state, gathered.wanted)
-        situation = build_situation_if_current(cause, inbound, observed, known, gathered.looked)
+        state_slice = build_slice(self.state, gathered.wanted)
+        situation = build_situation_if_current(
+            cause, inbound, observed, state_slice, gathered.looked
+        )
         if situation is None:
             raise BrokenInvariant("the state moved during a rehearsal, and nobody else holds it")
-        found = decide(inbound, situation)
+        decision = decide(inbound, situation)
         based_on = list_key_versions(self.state, gathered.wanted)
         policy = self.state.policy_hash
         decided = Decided(
@@ -115,13 +124,13 @@ class DryRun:
             observed=observed,
             policy=policy,
             rules=RULES_VERSION,
-            facts=found.facts,
-            actions=found.actions,
+            facts=decision.facts,
+            actions=decision.actions,
         )
-        self.record(cause, Received(inbound), decided)
+        self.apply_payloads(cause, Received(inbound), decided)
         return decided
 
-    def record(self, key: str, *payloads: Payload) -> None:
+    def apply_payloads(self, key: str, *payloads: Payload) -> None:
         """Apply ``payloads`` to the state in memory, as if they entered the log."""
         branch = self.state.create_branch()
         for payload in payloads:
@@ -129,36 +138,48 @@ class DryRun:
             evolve.apply_payload(branch, payload, key, branch.applied)
         self.state = branch
 
-    def text(self, text: TextId) -> str | None:
+    def read_text(self, text: TextId) -> str | None:
+        """Return a text by its id, from this dry run or else from the ledger."""
         return self.new.get(text) or self.words(text)
 
     async def send(self, call: Call) -> Outcome:
+        """Send one call to GitHub. This coroutine blocks and never suspends."""
         return self.outcome(call)
 
     async def send_calls(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
+        """Send the calls to GitHub one after the other, and return their outcomes."""
         return tuple(self.outcome(call) for call in calls)
 
     async def read_texts(self, look: TextRequest) -> ParsedTexts:
-        return fetch_and_parse_texts(look, self.text)
+        """Parse the texts that the request names."""
+        return fetch_and_parse_texts(look, self.read_text)
 
 
-def at_once(work: Coroutine[None, None, Result]) -> Result:
-    """Run a coroutine that never waits: everything that it awaits is answered at once."""
+def run_without_event_loop(coroutine: Coroutine[None, None, Result]) -> Result:
+    """Run a coroutine that never suspends, and return its result. Everything that it awaits must be answered
+    at once.
+    """
     try:
-        work.send(None)
-    except StopIteration as end:
-        result: Result = end.value
+        coroutine.send(None)
+    except StopIteration as stop:
+        result: Result = stop.value
         return result
     raise BrokenInvariant("a rehearsal waited")
 
 
-def says(decided: Decided, audience: Audience) -> Iterator[tuple[ActionId, str]]:
-    """The text that each action would write today; reactions have none."""
-    for place, action in enumerate(decided.actions):
-        known = audience.state.repositories.get(action.item.repo)
-        here = Audience(
-            audience.state, audience.words, audience.pages, known.snapshot if known else None
+def render_action_texts(decided: Decided, audience: Audience) -> Iterator[tuple[ActionId, str]]:
+    """Yield the id of each action of the decision with the text that it would write today.
+
+    Actions without a text, such as reactions, are left out.
+    """
+    for position, action in enumerate(decided.actions):
+        repository = audience.state.repositories.get(action.item.repo)
+        local_audience = Audience(
+            audience.state,
+            audience.words,
+            audience.pages,
+            repository.snapshot if repository else None,
         )
-        text = get_write_kind(action).shown(action, here)
+        text = get_write_kind(action).shown(action, local_audience)
         if text is not None:
-            yield make_action_id(decided.cause, place), text
+            yield make_action_id(decided.cause, position), text

@@ -1,4 +1,4 @@
-"""Opens the ledger for commands that read: read-only, whether the bot runs or not, now or at an earlier time."""
+"""Opens the ledger read-only for commands, whether the bot runs or not, with the state of now or of an earlier time."""
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
@@ -7,8 +7,8 @@ from pathlib import Path
 
 import apsw
 
-from bot.cli.index import FIRST_STEPS
-from bot.cli.output.formatting import bare, show
+from bot.cli.index import FIRST_STEPS_HINT
+from bot.cli.output.formatting import print_safe_text, strip_punctuation
 from bot.config.folder import find_ledger_to_read
 from bot.config.pbft import extract_pbft_member_name
 from bot.config.programs import refuse_git_tracked_folder
@@ -38,49 +38,55 @@ from bot.vocabulary import Index, Instant, IssueId, UserId
 
 
 @dataclass(frozen=True, slots=True)
-class Opened:
-    """A log and the state at one of its entries."""
+class LedgerView:
+    """A readable log, together with the state at one of its entries."""
 
     history: Reading
     state: State
     api_url: str = ""
 
     @property
-    def pages(self) -> str:
-        return build_github_web_url(app_of(self.state).host, self.api_url)
+    def pages_base_url(self) -> str:
+        """The base URL of GitHub's web pages."""
+        return build_github_web_url(get_app_or_default(self.state).host, self.api_url)
 
-    def audience(self) -> Audience:
-        """The terminal: its users may read everything."""
-        return Audience(self.state, self.history.text, self.pages)
+    def build_audience(self) -> Audience:
+        """Return the audience for output on the terminal, whose users may read everything."""
+        return Audience(self.state, self.history.text, self.pages_base_url)
 
-    def meant(self, words: str) -> IssueId:
-        """The item that ``words`` name: ``REPO#12``, ``ALIAS#12``, ``owner/repo#12`` or its URL. Raises UserMistake."""
-        grammar = name_lookup.get_thread_grammar(self.state, app_of(self.state), None)
-        mention = parse_reference(bare(words), 0, grammar)
+    def resolve_item(self, reference: str) -> IssueId:
+        """Return the item that ``reference`` names: ``REPO#12``, ``ALIAS#12``, ``owner/repo#12`` or a URL.
+
+        Raises UserMistake if it names no item of a repository that ecos knows.
+        """
+        grammar = name_lookup.get_thread_grammar(self.state, get_app_or_default(self.state), None)
+        mention = parse_reference(strip_punctuation(reference), 0, grammar)
         if mention is None:
             raise UserMistake(
-                f"{words!r} names no item of a repository that ecos knows: write REPO#12, owner/repo#12 or its URL"
+                f"{reference!r} names no item of a repository that ecos knows: write REPO#12, owner/repo#12 or its URL"
             )
         if mention.repo is None:
-            raise UserMistake(f"{words} names no repository: write REPO{bare(words)}")
-        found = name_lookup.look_up_mention(mention, None, self.state)
-        if found is None:
             raise UserMistake(
-                f"ecos knows no repository as {words} names it: check the name, or read it with `ecos scan OWNER/REPO`"
+                f"{reference} names no repository: write REPO{strip_punctuation(reference)}"
             )
-        return found[1]
+        resolved = name_lookup.look_up_mention(mention, None, self.state)
+        if resolved is None:
+            raise UserMistake(
+                f"ecos knows no repository as {reference} names it: check the name, or read it with `ecos scan OWNER/REPO`"
+            )
+        return resolved[1]
 
 
 @contextmanager
-def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
-    """The ledger in the data folder. Raises Misconfigured if there is none."""
+def open_ledger_reader(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
+    """Open the ledger in the data folder for reading. Raises Misconfigured if there is none."""
     path = find_ledger_to_read(get_data_dir(environment))
-    if not _exists(path):
+    if not _has_ledger_file(path):
         refuse_lost(path)
         raise Misconfigured(
-            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder. If you have none, {FIRST_STEPS}"
+            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder. If you have none, {FIRST_STEPS_HINT}"
             if environment.get("ECOS_DATA_DIR")
-            else f"ecos has no data in this folder: {FIRST_STEPS}. For a bot's folder elsewhere, set ECOS_DATA_DIR."
+            else f"ecos has no data in this folder: {FIRST_STEPS_HINT}. For a bot's folder elsewhere, set ECOS_DATA_DIR."
         )
     refuse_git_tracked_folder(get_data_dir(environment))
     with LedgerReader(path) as history:
@@ -91,64 +97,66 @@ def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
             raise Misconfigured(f"{path}: {damage(error)}") from error
 
 
-def pbft_member(environment: Mapping[str, str]) -> str | None:
-    """The name of the PBFT member that owns the ledger in the data folder, if one does."""
+def find_pbft_member_name(environment: Mapping[str, str]) -> str | None:
+    """Return the name of the PBFT member that owns the ledger in the data folder, or None if no such member does."""
     path = find_ledger_to_read(get_data_dir(environment))
     with suppress(Misconfigured, Outage, apsw.Error):
-        if _exists(path):
+        if _has_ledger_file(path):
             with LedgerReader(path) as history:
                 return extract_pbft_member_name(history.meta("group"))
     return None
 
 
 def is_scanned(environment: Mapping[str, str]) -> bool:
-    """Whether a scan filled the data folder, and no server has gone on with it."""
-    return (app := _last_app(environment)) is not None and app.is_scanning
+    """Return whether a scan filled the data folder, and no server has continued with it since."""
+    return (app := _read_last_app_account(environment)) is not None and app.is_scanning
 
 
 def is_served_as_user(environment: Mapping[str, str]) -> bool:
-    """Whether the last server on the data folder had a user's token."""
-    return (app := _last_app(environment)) is not None and app.as_user
+    """Return whether the last server on the data folder ran with a user's token."""
+    return (app := _read_last_app_account(environment)) is not None and app.as_user
 
 
-def _last_app(environment: Mapping[str, str]) -> AppSeen | None:
-    if not _exists(find_ledger_to_read(get_data_dir(environment))):
+def _read_last_app_account(environment: Mapping[str, str]) -> AppSeen | None:
+    """Return the account under which ecos made the newest decision in the ledger, or None if there is no decision."""
+    if not _has_ledger_file(find_ledger_to_read(get_data_dir(environment))):
         return None
-    with opened_ledger(environment) as history:
+    with open_ledger_reader(environment) as history:
         newest = history.newest("decided")
     decided = codec.decode(newest.entry) if newest else None
     return decided.observed.app if isinstance(decided, Decided) else None
 
 
 @contextmanager
-def opened(
+def open_ledger_view(
     environment: Mapping[str, str], at: Instant | None = None, *, quiet: bool = False
-) -> Iterator[Opened]:
-    """What ecos knows now, or what it knew ``at`` a time. Raises UserMistake for a time before the first entry.
+) -> Iterator[LedgerView]:
+    """Open the ledger, and yield it with the state of now, or of the time ``at``.
 
-    Unless ``quiet``, it says so if a scan has read only a part.
+    Raises UserMistake for a time before the first entry. Unless ``quiet`` is set, it prints a note if a scan
+    has read only a part of a repository.
     """
-    with opened_ledger(environment) as history:
+    with open_ledger_reader(environment) as history:
         index = None if at is None else history.at(at)
         if index == 0:
             raise UserMistake(
-                f"ecos had no data at that time: {_beginning(history)}. Give a later time"
+                f"ecos had no data at that time: {_describe_log_start(history)}. Give a later time"
             )
         with pause_garbage_collector():
             state = recover_state(history, index)
         if is_filled_by_scan(state) and state.imports and not quiet:
-            names = sorted(str(state.repositories[one].snapshot.name) for one in state.imports)
+            names = sorted(str(state.repositories[repo].snapshot.name) for repo in state.imports)
             more = f" and {len(names) - 1} more" if names[1:] else ""
-            show(
+            print_safe_text(
                 f"Only a part of {names[0]}{more} is scanned: `ecos scan {names[0]}` reads all.",
                 err=True,
             )
         api_url = environment.get("ECOS_GITHUB_API_URL", "").strip()
         state = add_filed_issues(add_missing_plan_entries(state, history), history.text)
-        yield Opened(history, build_scan_view(state), api_url)
+        yield LedgerView(history, build_scan_view(state), api_url)
 
 
-def _beginning(history: Reading) -> str:
+def _describe_log_start(history: Reading) -> str:
     first = next(iter(history.page(Index(0), 1)), None)
     return (
         f"its log starts at {format_timestamp(first.entry.recorded_at)}"
@@ -158,16 +166,17 @@ def _beginning(history: Reading) -> str:
 
 
 @contextmanager
-def opened_or_empty(environment: Mapping[str, str]) -> Iterator[Opened]:
-    """What ecos knows now; an empty state if it never ran."""
-    if _exists(find_ledger_to_read(get_data_dir(environment))):
-        with opened(environment) as found:
-            yield found
+def open_ledger_view_or_empty(environment: Mapping[str, str]) -> Iterator[LedgerView]:
+    """Open the ledger, and yield it with the current state. If ecos never ran, yield an empty log and state."""
+    if _has_ledger_file(find_ledger_to_read(get_data_dir(environment))):
+        with open_ledger_view(environment) as ledger_view:
+            yield ledger_view
     else:
-        yield Opened(Memory(), State())
+        yield LedgerView(Memory(), State())
 
 
-def _exists(ledger: Path) -> bool:
+def _has_ledger_file(ledger: Path) -> bool:
+    """Return whether the ledger file exists. Raises Misconfigured if its folder cannot be read."""
     try:
         return ledger.exists()
     except OSError as error:
@@ -176,6 +185,6 @@ def _exists(ledger: Path) -> bool:
         ) from None
 
 
-def app_of(state: State) -> AppSeen:
-    """The App's own account on GitHub, if it is in the log; else a default."""
+def get_app_or_default(state: State) -> AppSeen:
+    """Return the App's own account on GitHub if the log has it, and otherwise a default account."""
     return state.app or AppSeen("ecos", UserId(0), "github.com")

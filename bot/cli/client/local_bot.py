@@ -1,11 +1,11 @@
-"""Where the bot of the data folder listens, and the terminal's token for it."""
+"""Reads the address of the bot that uses the data folder, and the terminal's token for that bot."""
 
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
 
-from bot.cli.index import FIRST_STEPS
+from bot.cli.index import FIRST_STEPS_HINT
 from bot.config.folder import (
     find_ledger_to_read,
     get_bot_address_path,
@@ -17,23 +17,26 @@ from bot.config.installation import find_installation
 from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir
 from bot.errors import Misconfigured, Outage
 
-_ANY = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
+_LOOPBACK_BY_WILDCARD = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
 
 
-def address(environment: Mapping[str, str]) -> str:
-    """Where the bot of the data folder listens. Raises Outage if it does not run."""
-    parts = urlsplit(_read(get_bot_address_path(get_data_dir(environment)), environment).strip())
-    host = _ANY.get(parts.hostname or "")
+def read_bot_address(environment: Mapping[str, str]) -> str:
+    """Return the URL at which the bot of the data folder listens. Raises Outage if the bot does not run."""
+    parts = urlsplit(
+        _read_bot_file(get_bot_address_path(get_data_dir(environment)), environment).strip()
+    )
+    host = _LOOPBACK_BY_WILDCARD.get(parts.hostname or "")
     return urlunsplit(parts._replace(netloc=f"{host}:{parts.port}")) if host else parts.geturl()
 
 
-def token(environment: Mapping[str, str]) -> str:
-    """The terminal's token for the bot of the data folder. Raises Outage if it never ran."""
-    return _read(get_operator_token_path(get_data_dir(environment)), environment).strip()
+def read_terminal_token(environment: Mapping[str, str]) -> str:
+    """Return the terminal's token for the bot of the data folder. Raises Outage if the bot never ran."""
+    return _read_bot_file(get_operator_token_path(get_data_dir(environment)), environment).strip()
 
 
-def _advice(environment: Mapping[str, str]) -> str:
-    from bot.cli.client.ledger import is_scanned, pbft_member  # noqa: PLC0415 only this error needs the ledger
+def _choose_start_advice(environment: Mapping[str, str]) -> str:
+    """Return advice on how to start or find the bot, based on what the data folder contains."""
+    from bot.cli.client.ledger import find_pbft_member_name, is_scanned  # noqa: PLC0415 only this error needs the ledger
     from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
 
     folder = get_data_dir(environment)
@@ -42,7 +45,7 @@ def _advice(environment: Mapping[str, str]) -> str:
         return "start it with `ecos up`, or with `ecos serve`"
     if get_local_group_path(folder).exists():
         return "start it with `ecos orchestrate`"
-    if name := pbft_member({"ECOS_DATA_DIR": str(folder)}):
+    if name := find_pbft_member_name({"ECOS_DATA_DIR": str(folder)}):
         command = "executor" if name == EXECUTOR_NAME else "serve"
         return f"start it with `ecos {command} --group {name}.yml`"
     if installation and not (
@@ -60,16 +63,15 @@ def _advice(environment: Mapping[str, str]) -> str:
             ):
                 return "a scan only reads. Start the bot with `ecos up`, and then run this again"
         return "start it with `ecos serve`"
-    return (
-        f"start it with `ecos serve`, or set one up with `ecos init`. Without a bot, {FIRST_STEPS}"
-    )
+    return f"start it with `ecos serve`, or set one up with `ecos init`. Without a bot, {FIRST_STEPS_HINT}"
 
 
-def _read(path: Path, environment: Mapping[str, str]) -> str:
+def _read_bot_file(path: Path, environment: Mapping[str, str]) -> str:
+    """Read a file that the running bot writes into the data folder. Raises Outage or Misconfigured, with advice."""
     try:
         return path.read_text("ascii")
     except FileNotFoundError:
-        raise Outage(f"no bot runs in {path.parent}: {_advice(environment)}") from None
+        raise Outage(f"no bot runs in {path.parent}: {_choose_start_advice(environment)}") from None
     except PermissionError as error:
         raise Outage(
             f"{path}: {error.strerror}: only the bot's own user may speak to it; run this as that user"

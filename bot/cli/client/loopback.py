@@ -8,15 +8,15 @@ from urllib.parse import urlsplit
 
 import httpx
 
-from bot.cli.client.local_bot import address, token
+from bot.cli.client.local_bot import read_bot_address, read_terminal_token
 from bot.errors import Outage, UserMistake
 
-TIMEOUT = 40.0
-"""Seconds; longer than the bot itself waits for a decision."""
+REQUEST_TIMEOUT_SECONDS = 40.0
+"""The time to wait for the bot's answer. It is longer than the bot itself waits for a decision."""
 
 
-def post(
-    url: str, body: bytes, headers: Mapping[str, str], timeout: float = TIMEOUT
+def post_to_bot(
+    url: str, body: bytes, headers: Mapping[str, str], timeout: float = REQUEST_TIMEOUT_SECONDS
 ) -> httpx.Response:
     """Send one request to the running bot. Raises Outage if it does not answer."""
     try:
@@ -26,64 +26,77 @@ def post(
             headers=dict(headers),
             timeout=timeout,
             trust_env=False,
-            verify=_is_tls(url),
+            verify=_uses_tls(url),
         )
     except httpx.TransportError as error:
-        raise _silent(url, error) from None
+        raise _build_no_answer_error(url, error) from None
 
 
-def ready(environment: Mapping[str, str]) -> Mapping[str, Mapping[str, Any]]:
-    """The running bot's own checks, by name. Raises Outage if it does not run."""
-    url = f"{address(environment)}/readyz"
+def fetch_readiness_checks(environment: Mapping[str, str]) -> Mapping[str, Mapping[str, Any]]:
+    """Return the results of the running bot's own readiness checks, by name. Raises Outage if the bot does not run."""
+    url = f"{read_bot_address(environment)}/readyz"
     try:
-        answer = httpx.get(url, timeout=TIMEOUT, trust_env=False, verify=_is_tls(url))
+        response = httpx.get(
+            url, timeout=REQUEST_TIMEOUT_SECONDS, trust_env=False, verify=_uses_tls(url)
+        )
     except httpx.TransportError as error:
-        raise _silent(url, error) from None
+        raise _build_no_answer_error(url, error) from None
     with suppress(ValueError):
-        match answer.json():
+        match response.json():
             case {"checks": dict(checks)} if checks:
                 return checks
     raise Outage(
-        f"what answers at {url} (with {answer.status_code}) is not ecos: does `ecos serve` run?"
+        f"what answers at {url} (with {response.status_code}) is not ecos: does `ecos serve` run?"
     )
 
 
-def speak(
-    environment: Mapping[str, str], act: Mapping[str, Any], timeout: float = TIMEOUT
+def send_operator_request(
+    environment: Mapping[str, str],
+    request: Mapping[str, Any],
+    timeout: float = REQUEST_TIMEOUT_SECONDS,
 ) -> Mapping[str, Any]:
-    """Have the bot carry out ``act`` in this user's name, and return its answer."""
-    url = f"{address(environment)}/operator"
-    signed = {"authorization": f"Bearer {token(environment)}", "content-type": "application/json"}
-    body = httpx.Request("POST", url, json={**act, "operator": _operator()}).content
-    answer = post(url, body, signed, timeout)
-    document: Mapping[str, Any] = answer.json() if _is_json(answer) else {}
-    match answer.status_code:
+    """Have the local bot carry out ``request`` in this user's name, and return its JSON answer.
+
+    Raises UserMistake if the bot refuses, and Outage if it fails or does not answer.
+    """
+    url = f"{read_bot_address(environment)}/operator"
+    headers = {
+        "authorization": f"Bearer {read_terminal_token(environment)}",
+        "content-type": "application/json",
+    }
+    body = httpx.Request("POST", url, json={**request, "operator": _get_operator_name()}).content
+    response = post_to_bot(url, body, headers, timeout)
+    document: Mapping[str, Any] = response.json() if _is_json(response) else {}
+    match response.status_code:
         case 202:
             return document
         case 422:
             raise UserMistake(str(document.get("error", "the bot refused")))
         case _:
             raise Outage(
-                f"the bot answered {answer.status_code}: {document.get('error', 'see its log')}"
+                f"the bot answered {response.status_code}: {document.get('error', 'see its log')}"
             )
 
 
-def _is_tls(url: str) -> bool:
-    """Only then are the authorities loaded, which takes longer than the request."""
+def _uses_tls(url: str) -> bool:
+    """Return whether ``url`` is an HTTPS address.
+
+    Only then are the certificate authorities loaded, which takes longer than the request itself.
+    """
     return urlsplit(url).scheme == "https"
 
 
-def _silent(url: str, error: Exception) -> Outage:
+def _build_no_answer_error(url: str, error: Exception) -> Outage:
     reason = str(error) or type(error).__name__
     return Outage(f"the bot does not answer at {url} ({reason}): does `ecos serve` run?")
 
 
-def _is_json(answer: httpx.Response) -> bool:
-    return str(answer.headers.get("content-type", "")).startswith("application/json")
+def _is_json(response: httpx.Response) -> bool:
+    return str(response.headers.get("content-type", "")).startswith("application/json")
 
 
-def _operator() -> str:
-    """The login name of the user; some machines have none."""
+def _get_operator_name() -> str:
+    """Return the user's login name, or "operator" on a machine that has none."""
     try:
         return getpass.getuser()
     except (OSError, KeyError):

@@ -1,6 +1,7 @@
-"""Finds the bot for commands that also work on other machines, and sends their requests.
+"""Finds the bot for commands that also work from other machines, and sends their requests.
 
-httpx and the ledger are imported only where they are needed: an agent starts ``ecos`` for each call.
+httpx and the ledger are imported only where they are needed, since an agent starts ``ecos`` anew for each
+call.
 """
 
 import asyncio
@@ -12,7 +13,7 @@ from bot.api.operation import SLOW_SECONDS, Operation, Params, Result
 from bot.api.rpc.caller import Address
 from bot.api.rpc.local import LocalCaller
 from bot.cli.client import local_bot
-from bot.cli.client.worktree import worktree_name
+from bot.cli.client.worktree import derive_worktree_name
 from bot.config.installation import add_installation_to_environment
 from bot.config.messaging import read_remote_settings
 from bot.config.variables import read_variables_with_defaults
@@ -22,86 +23,100 @@ if TYPE_CHECKING:
     from bot.api.rpc.client import Client
 
 
-def address(environment: Mapping[str, str]) -> Address:
-    """``ECOS_URL`` and ``ECOS_TOKEN``; without them the bot of the data folder, and the terminal's own token."""
-    given = read_remote_settings(read_variables_with_defaults(environment))
-    if given.url and not given.token:
+def resolve_address(environment: Mapping[str, str]) -> Address:
+    """Return the bot's URL and the token for it, from ``ECOS_URL`` and ``ECOS_TOKEN``.
+
+    Without them, the result is the bot of the data folder with the terminal's own token.
+    """
+    remote_settings = read_remote_settings(read_variables_with_defaults(environment))
+    if remote_settings.url and not remote_settings.token:
         raise Misconfigured(
             "ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one"
         )
-    if not given.token:
-        return Address(local_bot.address(environment), local_bot.token(environment))
+    if not remote_settings.token:
+        return Address(
+            local_bot.read_bot_address(environment), local_bot.read_terminal_token(environment)
+        )
     # With a token, the user's installation gives its address and nothing else.
-    url = given.url or local_bot.address(
+    url = remote_settings.url or local_bot.read_bot_address(
         add_installation_to_environment({**environment, "ECOS_TOKEN": ""})
     )
-    return Address(url, given.token, worktree_name())
+    return Address(url, remote_settings.token, derive_worktree_name())
 
 
-def client(environment: Mapping[str, str]) -> "Client":
+def create_rpc_client(environment: Mapping[str, str]) -> "Client":
     from bot.api.rpc.client import Client  # noqa: PLC0415
 
-    given = read_remote_settings(read_variables_with_defaults(environment))
-    if not given.url:
-        _refuse_replica(environment)
-    return Client(address(environment), given.deadline)
+    remote_settings = read_remote_settings(read_variables_with_defaults(environment))
+    if not remote_settings.url:
+        _refuse_pbft_replica(environment)
+    return Client(resolve_address(environment), remote_settings.deadline)
 
 
-def _refuse_replica(environment: Mapping[str, str]) -> None:
-    from bot.cli.client.ledger import pbft_member  # noqa: PLC0415
+def _refuse_pbft_replica(environment: Mapping[str, str]) -> None:
+    """Raise UserMistake if the data folder belongs to a PBFT replica, since only the executor takes requests."""
+    from bot.cli.client.ledger import find_pbft_member_name  # noqa: PLC0415
     from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
 
-    if (name := pbft_member(environment)) not in (None, EXECUTOR_NAME):
+    if (name := find_pbft_member_name(environment)) not in (None, EXECUTOR_NAME):
         raise UserMistake(f"{name} is a replica of a PBFT group: run this at the executor")
 
 
 def with_long_deadline(environment: Mapping[str, str]) -> Mapping[str, str]:
-    """For requests that may take a minute."""
+    """Return ``environment`` with a deadline for requests that may take a minute, unless it sets a deadline itself."""
     return {"ECOS_REQUEST_DEADLINE": str(SLOW_SECONDS), **environment}
 
 
-def has_claim_of_run(environment: Mapping[str, str]) -> bool:
-    """Whether the caller is an agent that ``ecos run`` started for one issue."""
+def is_started_by_runner(environment: Mapping[str, str]) -> bool:
+    """Return whether the caller is an agent that ``ecos run`` started for one issue."""
     return "ECOS_CLAIM" in environment
 
 
-def mask_in_run(params: Params, environment: Mapping[str, str]) -> Params:
-    """Mask the secrets in a call if ``ecos run`` started this agent."""
-    if not has_claim_of_run(environment):
+def mask_secrets_in_agent_run(params: Params, environment: Mapping[str, str]) -> Params:
+    """Return ``params`` with secrets masked if ``ecos run`` started this agent, and otherwise unchanged."""
+    if not is_started_by_runner(environment):
         return params
     from bot.api.masking import mask_outgoing  # noqa: PLC0415
 
     return mask_outgoing(params, environment)
 
 
-def request(
+def call_operation(
     environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
 ) -> Result:
+    """Call ``operation`` on the bot at ``ECOS_URL``, or else on the local bot, and wait for its result."""
     if operation.slow:
         environment = with_long_deadline(environment)
 
-    async def elsewhere() -> Result:
-        async with aclosing(client(environment)) as bot:
+    async def call_remote_bot() -> Result:
+        async with aclosing(create_rpc_client(environment)) as bot:
             return await bot.call(operation, params)
 
-    given = read_remote_settings(read_variables_with_defaults(environment))
-    if given.url:
-        return asyncio.run(elsewhere())
+    remote_settings = read_remote_settings(read_variables_with_defaults(environment))
+    if remote_settings.url:
+        return asyncio.run(call_remote_bot())
     try:
         return asyncio.run(
-            LocalCaller(address(environment), given.deadline).call(operation, params)
+            LocalCaller(resolve_address(environment), remote_settings.deadline).call(
+                operation, params
+            )
         )
     except EcosError:
-        _refuse_replica(environment)  # A PBFT replica has no /rpc, which would explain the error.
+        _refuse_pbft_replica(
+            environment
+        )  # A PBFT replica has no /rpc, which would explain the error.
         raise
 
 
-def as_operator(
+def call_as_operator(
     environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
 ) -> Result:
-    """To the bot of the data folder."""
+    """Call ``operation`` on the bot of the data folder, with the operator's rights.
+
+    Raises Misconfigured if ``ECOS_TOKEN`` is set.
+    """
     if read_variables_with_defaults(environment)["ECOS_TOKEN"]:
         raise Misconfigured(
             "ECOS_TOKEN is set, and this is for the operator: use a terminal without it"
         )
-    return request({**environment, "ECOS_URL": ""}, operation, params)
+    return call_operation({**environment, "ECOS_URL": ""}, operation, params)

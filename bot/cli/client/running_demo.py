@@ -1,7 +1,8 @@
 """Lets commands in another terminal find a running ``ecos demo``.
 
-A demo holds a lock on a file in the user's state folder, so the file of a killed one counts for nothing. Nothing in the
-current folder can name a demo. Nearly every command imports this, so it imports little.
+A demo announces itself with a file in the user's state folder and holds a lock on it, so the file of a killed
+demo is ignored. Nothing in the current folder can name a demo. Nearly every command imports this module, so
+it imports little.
 """
 
 import json
@@ -32,191 +33,250 @@ from bot.system.private_files import (
     write_private_file,
 )
 
-NEVER = frozenset(
+COMMANDS_NEVER_USING_DEMO = frozenset(
     (
         *("serve", "executor", "mcp", "scan", "check", "demo", "sandbox", "run", "up"),
         *("erase", "backup", "log backup", "rebuild", "leave"),
         *("setup", "agent setup", "group init", "group add", "group remove"),
     )
 )
-"""They run an ecos of their own or real agents, destroy or save data, or write files that outlast the demo."""
-OF_A_SCAN = frozenset(("status", "ready", "brief", "graph", "plan", "why", "context"))
-"""They stay with a scan that is newer than the demo: its user has just been told to run them."""
-_HERE = Path(DEFAULT_DATA_DIR)
-_OF_A_SERVER = [
-    place(_HERE).name
-    for place in (
+"""The commands that never use a running demo.
+
+They run an ecos of their own or real agents, destroy or save data, or write files that outlast the demo.
+"""
+COMMANDS_PREFERRING_SCAN = frozenset(
+    ("status", "ready", "brief", "graph", "plan", "why", "context")
+)
+"""The commands that use a scan in place of the demo if the scan is newer, since its user has just been told
+to run them.
+"""
+_LOCAL_DATA_FOLDER = Path(DEFAULT_DATA_DIR)
+_SERVER_FILE_NAMES = [
+    locate(_LOCAL_DATA_FOLDER).name
+    for locate in (
         get_settings_path,
         get_app_key_path,
         get_operator_token_path,
         get_local_group_path,
     )
 ]
-_LEDGER = get_ledger_path(_HERE).name
-_READY = b"\n"
-"""Ends the file once the story is loaded."""
+"""The names in a data folder which show that a server has been set up there."""
+_LEDGER_FILE_NAME = get_ledger_path(_LOCAL_DATA_FOLDER).name
+_READY_MARKER = b"\n"
+"""The byte that a demo appends to its announcement file once its story is loaded."""
 
 
 class Demo(NamedTuple):
-    """``folder``: its data folder. ``url``: its simulated GitHub. ``story``: the file that it plays."""
+    """What a running demo tells other terminals about itself."""
 
     folder: str
+    """The demo's data folder."""
     url: str
+    """The address of the demo's simulated GitHub."""
     story: str
+    """The story file that the demo plays."""
 
 
-class _Found(NamedTuple):
+class _Announcement(NamedTuple):
+    """A running demo, the file that announces it, and whether its story is loaded."""
+
     demo: Demo
     file: Path
     ready: bool
 
 
 @contextmanager
-def announced(environment: Mapping[str, str], demo: Demo) -> Iterator[Callable[[], object]]:
-    """Commands find ``demo`` until the block or the process ends. They wait until the function is called.
+def announce_demo(environment: Mapping[str, str], demo: Demo) -> Iterator[Callable[[], object]]:
+    """Let other commands find ``demo`` until the block or the process ends, and yield a function that marks
+    it as ready.
 
-    If they cannot find it, it says what to do instead.
+    Those commands wait until that function is called. If the demo cannot be announced, the user is told what
+    to do instead.
     """
     with ExitStack() as stack:
-        ready: Callable[[], object] = lambda: None  # noqa: E731
+        mark_ready: Callable[[], object] = lambda: None  # noqa: E731
         try:
-            ready = _announce(stack, _folder(environment, make=True), demo)
+            mark_ready = _write_announcement(
+                stack, _locate_demos_folder(environment, make=True), demo
+            )
         except OSError as error:
-            _tell(
+            _print_to_stderr(
                 f"Other terminals cannot find this demo ({error}). Set ECOS_DATA_DIR={demo.folder} there."
             )
-        yield ready
+        yield mark_ready
 
 
-def beside_demo(environment: Mapping[str, str], command: str) -> Mapping[str, str]:
-    """``environment``, with the folder of a running demo if ``command``, such as ``log verify``, is to use that."""
-    demos = [] if command in NEVER else _meant(environment)
+def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[str, str]:
+    """Return ``environment`` with the data folder of a running demo, if ``command`` should use that demo.
+
+    ``command`` is the full name, such as ``log verify``. The call waits until the demo has loaded its story.
+    """
+    demos = [] if command in COMMANDS_NEVER_USING_DEMO else _list_usable_demos(environment)
     if not demos:
         return environment
     demo, file, ready = demos[-1]
-    if command in OF_A_SCAN and _changed(_HERE / _LEDGER) > _changed(file):
-        _tell(
-            f"Using your scan in {_HERE}, which is newer than the running demo. "
+    if command in COMMANDS_PREFERRING_SCAN and _read_mtime(
+        _LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME
+    ) > _read_mtime(file):
+        _print_to_stderr(
+            f"Using your scan in {_LOCAL_DATA_FOLDER}, which is newer than the running demo. "
             f"For the demo, set ECOS_DATA_DIR={demo.folder}"
         )
         return environment
-    which = f", the newest of {len(demos)}" if demos[1:] else ""
-    _tell(f"Using the demo at {demo.url}{which}.{'' if ready else ' Waiting until it is loaded.'}")
-    if command in OF_A_SCAN and _changed(_HERE / _LEDGER):
-        _tell(f"For your scan, set ECOS_DATA_DIR={_HERE}")
+    newest_note = f", the newest of {len(demos)}" if demos[1:] else ""
+    _print_to_stderr(
+        f"Using the demo at {demo.url}{newest_note}.{'' if ready else ' Waiting until it is loaded.'}"
+    )
+    if command in COMMANDS_PREFERRING_SCAN and _read_mtime(_LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME):
+        _print_to_stderr(f"For your scan, set ECOS_DATA_DIR={_LOCAL_DATA_FOLDER}")
     while not ready:
         time.sleep(0.1)
-        if (found := _read(file)) is None:
+        if (announcement := _read_announcement(file)) is None:
             raise Outage("the demo has ended: start it again with `ecos demo`")
-        ready = found.ready
+        ready = announcement.ready
     return {**environment, "ECOS_DATA_DIR": demo.folder}
 
 
-def demo_beside(environment: Mapping[str, str]) -> Demo | None:
-    """The newest running demo, if the user has no other ecos here."""
-    return next((one.demo for one in reversed(_meant(environment))), None)
+def find_running_demo(environment: Mapping[str, str]) -> Demo | None:
+    """Return the newest running demo, or None if there is none or the user has another ecos here."""
+    return next(
+        (announcement.demo for announcement in reversed(_list_usable_demos(environment))), None
+    )
 
 
 def is_demo(environment: Mapping[str, str]) -> bool:
     """Whether the data folder is that of a running demo."""
-    return any(one.demo.folder == environment.get("ECOS_DATA_DIR") for one in _running(environment))
+    return any(
+        announcement.demo.folder == environment.get("ECOS_DATA_DIR")
+        for announcement in _list_running_demos(environment)
+    )
 
 
-def _meant(environment: Mapping[str, str]) -> list[_Found]:
+def _list_usable_demos(environment: Mapping[str, str]) -> list[_Announcement]:
+    """Return the running demos, the oldest first, unless the user has named a bot or has a server in the
+    current folder.
+    """
     if any(environment.get(name, "").strip() for name in ("ECOS_DATA_DIR", "ECOS_URL")):
         return []
-    demos = _running(environment)
-    return demos if demos and not _has_server() else []
+    demos = _list_running_demos(environment)
+    return demos if demos and not _has_local_server() else []
 
 
-def _has_server() -> bool:
-    """A scan writes a ``.gitignore`` beside its ledger; a restored backup has none."""
+def _has_local_server() -> bool:
+    """Return whether the data folder in the current folder belongs to a server, and not just to a scan.
+
+    A scan writes a ``.gitignore`` beside its ledger. A ledger without one, such as a restored backup, counts
+    as a server's.
+    """
     try:
-        names = {one.name for one in _HERE.iterdir()}
+        names = {path.name for path in _LOCAL_DATA_FOLDER.iterdir()}
     except OSError as error:
         return not isinstance(error, FileNotFoundError)
-    return not names.isdisjoint(_OF_A_SERVER) or (_LEDGER in names and ".gitignore" not in names)
+    return not names.isdisjoint(_SERVER_FILE_NAMES) or (
+        _LEDGER_FILE_NAME in names and ".gitignore" not in names
+    )
 
 
-def _changed(path: Path) -> float:
+def _read_mtime(path: Path) -> float:
+    """Return the time at which the file was last modified, or 0 if that cannot be read."""
     try:
         return path.stat().st_mtime
     except OSError:
         return 0
 
 
-def _folder(environment: Mapping[str, str], *, make: bool = False) -> Path:
-    """Not ``XDG_RUNTIME_DIR``, which often differs between two terminals of one user. Raises OSError."""
+def _locate_demos_folder(environment: Mapping[str, str], *, make: bool = False) -> Path:
+    """Return the folder in which demos announce themselves, creating it if ``make`` is set. Raises OSError.
+
+    It is not in ``XDG_RUNTIME_DIR``, which often differs between two terminals of one user.
+    """
     folder = get_state_folder(environment) / "ecos" / "demos"
     if make:
         make_private_folder(folder)
-    if not _is_ours(folder):
+    if not _is_writable_only_by_user(folder):
         raise OSError(f"other users may write in {folder}")
     return folder
 
 
-def _is_ours(path: Path) -> bool:
+def _is_writable_only_by_user(path: Path) -> bool:
     return has_trusted_owner(path) and not is_writable_by_others(path)
 
 
-def _announce(stack: ExitStack, folder: Path, demo: Demo) -> Callable[[], object]:
-    """Returns what marks it as ready. The file is written only once its lock is held."""
+def _write_announcement(stack: ExitStack, folder: Path, demo: Demo) -> Callable[[], object]:
+    """Write the file that announces ``demo``, and return the function that marks the demo as ready.
+
+    The file is written only once its lock is held. The files of demos that have ended are removed first.
+    """
     for old in folder.glob("*.json"):
         with suppress(OSError):
-            if not _is_locked(old):
-                _remove(old)
+            if not _is_locked_by_demo(old):
+                _remove_announcement(old)
     path = folder / f"{time.time_ns()}-{os.getpid()}.json"
     text = json.dumps(demo._asdict())
-    stack.callback(_remove, path)
-    stack.enter_context(closing(FileLock(_lock_of(path))))
+    stack.callback(_remove_announcement, path)
+    stack.enter_context(closing(FileLock(_locate_lock_file(path))))
     write_private_file(path, text)
 
-    def ready() -> None:
+    def mark_ready() -> None:
         with path.open("ab") as file:
-            file.write(_READY)
+            file.write(_READY_MARKER)
 
-    return ready
+    return mark_ready
 
 
-def _lock_of(path: Path) -> Path:
-    """A file of its own: on Windows, nobody else can read what is locked."""
+def _locate_lock_file(path: Path) -> Path:
+    """Return the path of the lock file for an announcement.
+
+    The lock is a separate file, since on Windows nobody else can read a locked file.
+    """
     return path.with_suffix(".lock")
 
 
-def _remove(path: Path) -> None:
+def _remove_announcement(path: Path) -> None:
     with suppress(OSError):  # the next demo tries again
-        remove_file(_lock_of(path))
+        remove_file(_locate_lock_file(path))
         remove_file(path)
 
 
-def _running(environment: Mapping[str, str]) -> list[_Found]:
-    """The oldest first."""
+def _list_running_demos(environment: Mapping[str, str]) -> list[_Announcement]:
+    """Return the announcements of the user's running demos, the oldest first."""
     try:
-        return [*filter(None, map(_read, sorted(_folder(environment).glob("*.json"))))]
+        return [
+            *filter(
+                None,
+                map(_read_announcement, sorted(_locate_demos_folder(environment).glob("*.json"))),
+            )
+        ]
     except OSError:
         return []
 
 
-def _read(path: Path) -> _Found | None:
-    """With a home folder on a network, the demo may run on another machine: then its folder is not here."""
+def _read_announcement(path: Path) -> _Announcement | None:
+    """Read an announcement file, or return None if its demo does not run on this machine.
+
+    With a home folder on a network, the demo may run on another machine. Its data folder is then not here.
+    """
     with suppress(OSError, ValueError, TypeError):
-        if path.is_file() and _is_ours(path) and _is_locked(path):
+        if path.is_file() and _is_writable_only_by_user(path) and _is_locked_by_demo(path):
             demo = Demo(**json.loads(text := path.read_bytes()))
             if has_trusted_owner(Path(demo.folder)):
-                return _Found(demo, path, text.endswith(_READY))
+                return _Announcement(demo, path, text.endswith(_READY_MARKER))
     return None
 
 
-def _is_locked(path: Path) -> bool:
-    """One command tries the lock at a time; else it might take another one for the demo."""
+def _is_locked_by_demo(path: Path) -> bool:
+    """Return whether a running demo holds the lock of the announcement at ``path``.
+
+    Only one command tests the lock at a time. Otherwise it might mistake another command's test for the demo.
+    """
     with closing(FileLock(path.parent.with_suffix(".lock"), wait=True)):
         try:
-            if _lock_of(path).exists():
-                FileLock(_lock_of(path)).close()
+            if _locate_lock_file(path).exists():
+                FileLock(_locate_lock_file(path)).close()
         except BlockingIOError:
             return True
     return False
 
 
-def _tell(line: str) -> None:
+def _print_to_stderr(line: str) -> None:
     sys.stderr.write(f"{line}\n")

@@ -1,9 +1,9 @@
-"""Who is served, and what the running bot reports: for ``ecos status`` and ``ecos doctor``."""
+"""Finds out which accounts ecos serves and what the running bot reports, for ``ecos status`` and ``ecos doctor``."""
 
 from collections.abc import Mapping
 from typing import Any
 
-from bot.cli.client.loopback import speak
+from bot.cli.client.loopback import send_operator_request
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.log_text import format_timestamp
@@ -11,14 +11,19 @@ from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, SURVEY_WORK_NAME
 from bot.state.imports import is_filled_by_scan, is_token_installation
 from bot.state.model import State
 
-TIMEOUT = 5.0
-"""Seconds that these commands wait for the running bot: what the log says is shown without it, too."""
+REPORT_TIMEOUT_SECONDS = 5.0
+"""The time to wait for the running bot's report. It is short, since what the log says is shown without the
+report too.
+"""
 
 
-def bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
-    """What only the running bot knows: delays, limits, what GitHub refused. :data:`STOPPED` if it does not run."""
+def fetch_bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
+    """Fetch what only the running bot knows: its delays, its limits, and what GitHub refused.
+
+    The result is :data:`STOPPED` if the bot does not run, and empty for an older bot that has no report.
+    """
     try:
-        return speak(environment, {"report": True}, TIMEOUT)
+        return send_operator_request(environment, {"report": True}, REPORT_TIMEOUT_SECONDS)
     except UserMistake:  # an older one, which has no report
         return {}
     except (Outage, Misconfigured):
@@ -26,7 +31,10 @@ def bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
 
 
 def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None:
-    """Say why what the log knows may be out of date. A scan, and a look at the past, show their time anyway."""
+    """Return a sentence on why the log may be out of date, or None if there is no reason.
+
+    A scan and a view of the past need no such sentence, since they show their time anyway.
+    """
     if report is None or is_filled_by_scan(state):
         return None
     if report is STOPPED_BOT_REPORT:
@@ -34,8 +42,11 @@ def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None
     return report.get("stale")
 
 
-def as_whom(polling: Mapping[str, Any]) -> str:
-    """``polling``: that part of the running bot's report."""
+def describe_writer(polling: Mapping[str, Any]) -> str:
+    """Return a phrase that says under which account the bot writes, such as "as the App".
+
+    ``polling`` is the part of the running bot's report that is about polling.
+    """
     writer = polling["writer"]
     source = polling["token"]
     if source is None:
@@ -43,7 +54,8 @@ def as_whom(polling: Mapping[str, Any]) -> str:
     return f"{f'as @{writer}' if writer else 'in your name'}, with the token from {source}"
 
 
-def how_far(polling: Mapping[str, Any]) -> str:
+def describe_polling_progress(polling: Mapping[str, Any]) -> str:
+    """Return a phrase that says how far the bot has polled, such as "is catching up"."""
     if polling["unreachable"]:
         return f"waits since {format_timestamp(polling['unreachable_since'])}: {polling['unreachable']}"
     if polling["read_until"] is None:
@@ -52,40 +64,44 @@ def how_far(polling: Mapping[str, Any]) -> str:
     return f"has read {count} {'repository' if count == 1 else 'repositories'} up to {format_timestamp(polling['read_until'])}"
 
 
-def has_token(state: State, report: Mapping[str, Any]) -> bool:
-    """Whether ecos runs with a user's token, or last did."""
+def runs_with_user_token(state: State, report: Mapping[str, Any]) -> bool:
+    """Return whether ecos runs with a user's token or, if it is stopped, whether it last did."""
     if report.get("running"):
         return bool(report.get("polling", {}).get("token"))
     return any(map(is_token_installation, state.installations))
 
 
-def served(state: State) -> tuple[str, ...]:
-    """The accounts that ecos works for."""
+def list_served_accounts(state: State) -> tuple[str, ...]:
+    """Return the sorted logins of the accounts that ecos works for."""
     owners = name_lookup.list_ecosystem_owners(state)
-    accounts = (one for one in state.installations.values() if not one.suspended)
-    return tuple(sorted(one.login for one in accounts if one.login.casefold() in owners))
+    accounts = (account for account in state.installations.values() if not account.suspended)
+    return tuple(
+        sorted(account.login for account in accounts if account.login.casefold() in owners)
+    )
 
 
-def unserved(state: State, report: Mapping[str, Any]) -> str | None:
-    """Why ecos works for nobody, if so, and how to change that."""
-    if served(state):
+def explain_why_nobody_is_served(state: State, report: Mapping[str, Any]) -> str | None:
+    """Return why ecos works for no account and how to change that, or None if it works for one."""
+    if list_served_accounts(state):
         return None
     owners = name_lookup.list_ecosystem_owners(state)
     suspended = sorted(
-        one.login for one in state.installations.values() if one.login.casefold() in owners
+        account.login
+        for account in state.installations.values()
+        if account.login.casefold() in owners
     )
     if suspended:
         return f"ecos is suspended for {', '.join(suspended)}: unsuspend it in the settings of that account"
-    why = report.get("delays", {}).get(SURVEY_WORK_NAME)
-    if has_token(state, report):
-        if why is not None or report.get("surveyed") is False:
+    survey_delay = report.get("delays", {}).get(SURVEY_WORK_NAME)
+    if runs_with_user_token(state, report):
+        if survey_delay is not None or report.get("surveyed") is False:
             return "GitHub has not listed your repositories yet"
         return f"GitHub knows none of the policy's owners ({', '.join(state.policy.owners)}): correct `owners`"
-    if why is not None:
-        return f"GitHub did not say where the App is installed ({why['why']})"
+    if survey_delay is not None:
+        return f"GitHub did not say where the App is installed ({survey_delay['why']})"
     if report.get("surveyed") is False:
         return "GitHub is being asked where the App is installed"
     if state.policy.owners:
-        named = ", ".join(state.policy.owners)
-        return f"the App is installed for none of the policy's owners ({named}): install it there, or correct `owners`"
+        owner_names = ", ".join(state.policy.owners)
+        return f"the App is installed for none of the policy's owners ({owner_names}): install it there, or correct `owners`"
     return "the App is installed nowhere: install it on GitHub"

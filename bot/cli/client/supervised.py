@@ -1,4 +1,6 @@
-"""What a child of ``ecos orchestrate`` does. That command holds the other end of its standard input."""
+"""Ties a child process of ``ecos orchestrate`` to its parent, which holds the other end of the child's
+standard input.
+"""
 
 import os
 import signal
@@ -10,29 +12,34 @@ from threading import Thread
 from bot.api.shared_socket import Shared
 from bot.errors import Misconfigured
 
-STOP_S = 15.0
-"""Seconds that a member gets to stop."""
+STOP_TIMEOUT_SECONDS = 15.0
+"""The time that a member gets to stop before it is ended by force."""
 
 
-def supervised(descriptors: Sequence[int]) -> Shared:
-    """Take the sockets and the token. From now on this process stops when its parent ends, however that happens."""
+def attach_to_supervisor(descriptors: Sequence[int]) -> Shared:
+    """Take over the sockets and the token that ``ecos orchestrate`` passes to this process.
+
+    From now on this process stops when its parent ends, however that happens.
+    """
     try:
         sockets = [socket.socket(fileno=descriptor) for descriptor in descriptors]
     except (OSError, ValueError):
         raise Misconfigured("--shared is for `ecos orchestrate`: leave it out") from None
-    for one in sockets:
-        one.set_inheritable(False)
+    for inherited_socket in sockets:
+        inherited_socket.set_inheritable(False)
     shared = Shared(sockets[0], os.read(0, 256).decode(), *sockets[1:2])
     end_with_parent()
     return shared
 
 
 def end_with_parent() -> None:
-    Thread(target=_wait_for_parent, daemon=True).start()
+    """Start a thread that stops this process when its parent closes standard input, as it does by ending."""
+    Thread(target=_stop_after_parent_ends, daemon=True).start()
 
 
-def _wait_for_parent() -> None:
+def _stop_after_parent_ends() -> None:
+    """Wait for the end of standard input, send this process SIGTERM, and exit by force if it does not stop in time."""
     os.read(0, 1)
     os.kill(os.getpid(), signal.SIGTERM)
-    time.sleep(STOP_S)
+    time.sleep(STOP_TIMEOUT_SECONDS)
     os._exit(1)

@@ -9,20 +9,20 @@ from typing import Any
 
 import click
 
-from bot.cli.client.ledger import is_served_as_user, opened_or_empty
-from bot.cli.client.targets import Target, target_of
+from bot.cli.client.ledger import is_served_as_user, open_ledger_view_or_empty
+from bot.cli.client.targets import ScanTarget, parse_target
 from bot.cli.init import files
-from bot.cli.init.files import Answers
-from bot.cli.init.masters import ALL, NONE, Plans
+from bot.cli.init.files import InitAnswers
+from bot.cli.init.masters import ALL_PLANS, NO_PLANS, PlanMenu
 from bot.cli.init.options import Options, list_options
 from bot.cli.init.other_writer import warn_of_other_writer
-from bot.cli.init.preview import Preview, preview
+from bot.cli.init.preview import WritePreview, build_write_preview
 from bot.cli.init.privacy import explain_privacy, list_organizations
-from bot.cli.output.formatting import counted, show, show_result, wants_json
-from bot.cli.output.questions import ask
+from bot.cli.output.formatting import format_count, print_safe_text, show_result, wants_json
+from bot.cli.output.questions import prompt_until_valid
 from bot.cli.scan.repositories import Found
-from bot.cli.scan.running import Reader, problem_of, scan_environment
-from bot.cli.scan.session import Session
+from bot.cli.scan.running import ScanClient, describe_scan_problem, read_scan_environment
+from bot.cli.scan.session import ScanSession
 from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import get_settings_path
 from bot.config.installation import remember_installation
@@ -40,18 +40,21 @@ from bot.record.policy import RepositorySelection, is_selected
 from bot.system.terminal import format_program_invocation, get_program_name, has_terminal
 from bot.vocabulary import IssueRef
 
-POLICY = "ECOS_ECOSYSTEM"
-START = "serve --poll"
+POLICY_VARIABLE = "ECOS_ECOSYSTEM"
+START_ARGUMENTS = "serve --poll"
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
-    """What was set up. ``result`` is for ``--json``; ``warnings`` say what a replaced policy takes back."""
+class InitOutcome:
+    """What ``ecos init`` has set up."""
 
-    answers: Answers
+    answers: InitAnswers
     file: Path
+    """The policy file that was written."""
     warnings: list[str]
+    """What ecos will take back on GitHub because the new policy replaces an earlier one."""
     result: dict[str, Any]
+    """The output for ``--json``."""
 
 
 @click.command("init", params=list_options())
@@ -64,58 +67,66 @@ def init_command(terminal: Terminal, /, **chosen: Any) -> None:
     repeated. The token comes from GH_TOKEN, GITHUB_TOKEN or `gh auth token`, and is not stored. Nothing is written on
     GitHub before you run `ecos serve --poll`.
     """
-    outcome = set_up(terminal, Options(**chosen))
-    show_result(outcome.result, _next(outcome, terminal.environment))
+    outcome = set_up_installation(terminal, Options(**chosen))
+    show_result(outcome.result, _render_next_steps(outcome, terminal.environment))
 
 
-def set_up(terminal: Terminal, options: Options) -> Outcome:
+def set_up_installation(terminal: Terminal, options: Options) -> InitOutcome:
     """Scan, ask the questions, and write the policy and the settings. Raises Misconfigured, UserMistake and Outage."""
-    environment = scan_environment(terminal)
+    environment = read_scan_environment(terminal)
     selection = _read_selection(options)
-    file = _file(options, terminal, environment)
-    reader = Reader.of(terminal, read_settings({**environment, POLICY: ""}, complete=False))
+    file = _choose_policy_path(options, terminal, environment)
+    reader = ScanClient.from_terminal(
+        terminal, read_settings({**environment, POLICY_VARIABLE: ""}, complete=False)
+    )
     reader = replace(reader, reads_collaborators=True)
-    login = _login(reader, options)
+    login = _require_user_login(reader, options)
 
-    def wanted(repository: Found) -> bool:
+    def should_scan(repository: Found) -> bool:
         return not repository.read_only and is_selected(selection, repository.candidate)
 
-    with reader.folder() as folder:
-        session = _of_owners(options, reader, login, lambda some: reader.scan(folder, some, wanted))
-        if problem := problem_of(session):
+    with reader.choose_folder() as folder:
+        session = _choose_and_scan_owners(
+            options, reader, login, lambda targets: reader.scan(folder, targets, should_scan)
+        )
+        if problem := describe_scan_problem(session):
             raise UserMistake(
                 f"{problem} {file} is not written yet: run `ecos {options.command}` again."
             )
-        with reader.opened(folder) as ledger:
-            plans = Plans(ledger, session.repos)
-            show("\n".join(_scanned(session, plans)))
-            answers = Answers(
-                _logins(session),
+        with reader.open_ledger(folder) as ledger:
+            plans = PlanMenu(ledger, session.repos)
+            print_safe_text("\n".join(_render_scan_summary(session, plans)))
+            answers = InitAnswers(
+                _list_owner_logins(session),
                 selection,
-                _masters(options, plans),
+                _choose_master_issues(options, plans),
                 organizations=list_organizations(session),
             )
-            writes = preview(session, ledger, answers)
+            writes = build_write_preview(session, ledger, answers)
             privacy = [*explain_privacy(session, ledger, answers)]
-    others = [] if is_served_as_user(environment) else warn_of_other_writer(reader, session, login)
-    show("\n".join(("", *privacy, *writes.lines(login), *others, "")))
-    asks = options.adopt is None and not options.yes
-    adopt = click.confirm("Adopt ecos now?", err=wants_json()) if asks else options.adopt
+    other_installations = (
+        [] if is_served_as_user(environment) else warn_of_other_writer(reader, session, login)
+    )
+    print_safe_text(
+        "\n".join(("", *privacy, *writes.render_lines(login), *other_installations, ""))
+    )
+    needs_question = options.adopt is None and not options.yes
+    adopt = click.confirm("Adopt ecos now?", err=wants_json()) if needs_question else options.adopt
     answers = replace(answers, adopted=bool(adopt))
-    warnings = _losses(file, answers)
-    files.write(file, answers, reader.settings)
+    warnings = _list_policy_losses(file, answers)
+    files.write_policy_file(file, answers, reader.settings)
     remember_installation(terminal.environment, reader.settings.data_dir)
     paths = {"file": file, "settings_file": get_settings_path(reader.settings.data_dir)}
     result = (
-        _result(answers, session, plans, writes)
+        _build_json_result(answers, session, plans, writes)
         | paths
-        | {"warnings": warnings, "privacy": privacy, "other_installations": others}
+        | {"warnings": warnings, "privacy": privacy, "other_installations": other_installations}
     )
-    return Outcome(answers, file, warnings, result)
+    return InitOutcome(answers, file, warnings, result)
 
 
 def _read_selection(options: Options) -> RepositorySelection:
-    """Raises Misconfigured."""
+    """Build the selection of repositories from the options. Raises Misconfigured for an invalid pattern or topic."""
     return RepositorySelection(
         tuple(map(parse_repository_pattern, options.name)),
         tuple(map(parse_topic, options.topic)),
@@ -125,97 +136,130 @@ def _read_selection(options: Options) -> RepositorySelection:
     )
 
 
-def _file(options: Options, terminal: Terminal, environment: Mapping[str, str]) -> Path:
-    """Where the policy goes. Raises Misconfigured if it may not, or the server would read another."""
-    named = environment.get(POLICY, "").strip()
-    file = options.file or Path(Path(named).name if _is_near(named) else named or files.NAME)
-    exported = terminal.environment.get(POLICY, "").strip()
+def _choose_policy_path(
+    options: Options, terminal: Terminal, environment: Mapping[str, str]
+) -> Path:
+    """Return the path to write the policy to.
+
+    Raises Misconfigured if the policy may not be written there, or if the server would read another file.
+    """
+    configured_path = environment.get(POLICY_VARIABLE, "").strip()
+    file = options.file or Path(
+        Path(configured_path).name
+        if _is_in_current_folder(configured_path)
+        else configured_path or files.POLICY_FILE_NAME
+    )
+    exported = terminal.environment.get(POLICY_VARIABLE, "").strip()
     if exported and Path(exported).resolve() != file.resolve():
-        raise Misconfigured(f"{POLICY} names another file than --file, and comes first: unset it")
-    files.check_place(file, replace=options.replace)
+        raise Misconfigured(
+            f"{POLICY_VARIABLE} names another file than --file, and comes first: unset it"
+        )
+    files.check_policy_path(file, replace=options.replace)
     return file
 
 
-def _is_near(path: str) -> bool:
-    """Whether it names a file in the current folder."""
+def _is_in_current_folder(path: str) -> bool:
+    """Return whether ``path`` names a file directly in the current folder."""
     return bool(path) and Path(path).parent.resolve() == Path.cwd().resolve()
 
 
-def _login(reader: Reader, options: Options) -> str:
-    """In whose name ecos will write. Raises Misconfigured if `ecos init` cannot go on."""
+def _require_user_login(reader: ScanClient, options: Options) -> str:
+    """Return the login of the user in whose name ecos will write. Raises Misconfigured if ``ecos init``
+    cannot go on.
+    """
     if reader.settings.app_id:
         raise Misconfigured("ECOS_APP_ID is set, and `ecos init` is for your own token: unset it")
     if not reader.source:
         raise Misconfigured(
             f"ecos needs your token for {reader.settings.github_host}: {SIGN_IN_ADVICE}"
         )
-    if options.asks and not has_terminal():
+    if options.needs_questions and not has_terminal():
         raise Misconfigured(
             "There is no terminal to ask on: add --yes to take what ecos proposes, "
             "and --owner or --master to choose"
         )
-    if (login := reader.login()) is None:
+    if (login := reader.fetch_login()) is None:
         raise Misconfigured(
             f"The token from {reader.source} is no user's: {SIGN_IN_ADVICE} to yours"
         )
     return login
 
 
-def _of_owners(
-    options: Options, reader: Reader, login: str, scan: Callable[[list[Target]], Session]
-) -> Session:
-    """Ask whose repositories to ``scan``. Proposes the owners of an earlier scan or server, else the user."""
+def _choose_and_scan_owners(
+    options: Options,
+    reader: ScanClient,
+    login: str,
+    scan: Callable[[list[ScanTarget]], ScanSession],
+) -> ScanSession:
+    """Find out whose repositories to read, from the options or by asking, and ``scan`` them.
 
-    def scanned(words: Iterable[str]) -> Session:
-        named = [target_of(word, reader.settings.github_host) for word in words]
-        if not named or any(target.repo for target in named):
+    The proposed answer is the owners of an earlier scan or server, or else the user.
+    """
+
+    def scan_owners(words: Iterable[str]) -> ScanSession:
+        targets = [parse_target(word, reader.settings.github_host) for word in words]
+        if not targets or any(target.repo for target in targets):
             raise Misconfigured("Name a user or an organization; --name selects repositories")
-        return scan([*{target.owner.casefold(): target for target in named}.values()])
+        return scan([*{target.owner.casefold(): target for target in targets}.values()])
 
     if options.owner:
-        return scanned(options.owner)
-    with opened_or_empty({"ECOS_DATA_DIR": str(reader.settings.data_dir)}) as ledger:
+        return scan_owners(options.owner)
+    with open_ledger_view_or_empty({"ECOS_DATA_DIR": str(reader.settings.data_dir)}) as ledger:
         state = ledger.state
     logins = {account.login.casefold(): account.login for account in state.installations.values()}
     proposed = [
         logins.get(owner, owner) for owner in sorted(name_lookup.list_ecosystem_owners(state))
     ] or [login]
     if options.yes:
-        return scanned(proposed)
+        return scan_owners(proposed)
     if options.command == "up":  # Its five questions leave none for the owner.
-        show(f"Reading the repositories of {', '.join(proposed)}. For others, add --owner NAME.")
-        return scanned(proposed)
+        print_safe_text(
+            f"Reading the repositories of {', '.join(proposed)}. For others, add --owner NAME."
+        )
+        return scan_owners(proposed)
     question = "Whose repositories should ecos serve?"
-    return ask(question, " ".join(proposed), lambda text: scanned(text.replace(",", " ").split()))
+    return prompt_until_valid(
+        question, " ".join(proposed), lambda text: scan_owners(text.replace(",", " ").split())
+    )
 
 
-def _logins(session: Session) -> tuple[str, ...]:
-    """The owners as GitHub spells them."""
+def _list_owner_logins(session: ScanSession) -> tuple[str, ...]:
+    """Return the owners of the scanned repositories, as GitHub spells them."""
     names = (session.state.repositories[repo].snapshot.name for repo in session.repos)
     return tuple(dict.fromkeys(name.owner for name in names))
 
 
-def _masters(options: Options, plans: Plans) -> tuple[IssueRef, ...]:
+def _choose_master_issues(options: Options, plans: PlanMenu) -> tuple[IssueRef, ...]:
+    """Return the issues that should get a roll-up, from the options or by asking the user."""
     if options.master or options.yes:
-        return plans.named(options.master or [plan["item"] for plan in plans.proposed])
-    places = " ".join(map(str, range(1, len(plans.proposed) + 1)))
-    forms = f"rows of the list, REPO#12, {ALL} or {NONE}" if plans.listed else f"REPO#12 or {NONE}"
-    return ask(f"\nWhich issues should get a roll-up ({forms})?", places or NONE, plans.answered)
+        return plans.resolve_issues(options.master or [plan["item"] for plan in plans.proposed])
+    proposed_rows = " ".join(map(str, range(1, len(plans.proposed) + 1)))
+    answer_forms = (
+        f"rows of the list, REPO#12, {ALL_PLANS} or {NO_PLANS}"
+        if plans.listed
+        else f"REPO#12 or {NO_PLANS}"
+    )
+    return prompt_until_valid(
+        f"\nWhich issues should get a roll-up ({answer_forms})?",
+        proposed_rows or NO_PLANS,
+        plans.parse_answer,
+    )
 
 
-def _scanned(session: Session, plans: Plans) -> Iterator[str]:
+def _render_scan_summary(session: ScanSession, plans: PlanMenu) -> Iterator[str]:
+    """Yield the lines that say what was read, which repositories were left out, and which open plans were found."""
     count = len(session.repos)
     repos = {*session.repos}
     items = sum(item.repo in repos for item in session.state.items)
     yield f"Read {items:,} issues and pull requests in {count} repositor{'y' if count == 1 else 'ies'}."
-    reasons = Counter(map(_why_left_out, session.left_out))
+    reasons = Counter(map(_explain_why_left_out, session.left_out))
     if reasons:
-        yield f"Left out: {', '.join(f'{number} {why}' for why, number in sorted(reasons.items()))}."
-    yield f"\n{counted(len(plans.listed), 'open plan')}{':' if plans.listed else '.'}"
-    yield from plans.lines()
+        yield f"Left out: {', '.join(f'{number} {reason}' for reason, number in sorted(reasons.items()))}."
+    yield f"\n{format_count(len(plans.listed), 'open plan')}{':' if plans.listed else '.'}"
+    yield from plans.render_lines()
 
 
-def _why_left_out(repository: Found) -> str:
+def _explain_why_left_out(repository: Found) -> str:
     if repository.candidate.archived:
         return "archived"
     if repository.candidate.fork:
@@ -223,14 +267,16 @@ def _why_left_out(repository: Found) -> str:
     return "without your right to push" if repository.read_only else "not selected"
 
 
-def _losses(file: Path, answers: Answers) -> list[str]:
-    """What ecos takes back on GitHub, since the file that is replaced asked for it."""
+def _list_policy_losses(file: Path, answers: InitAnswers) -> list[str]:
+    """Return what ecos will take back on GitHub because only the replaced policy in ``file`` asked for it."""
     with suppress(Misconfigured):
-        return [*describe_policy_deletions(read_policy(file), answers.policy())]
+        return [*describe_policy_deletions(read_policy(file), answers.build_policy())]
     return []
 
 
-def _result(answers: Answers, session: Session, plans: Plans, writes: Preview) -> dict[str, Any]:
+def _build_json_result(
+    answers: InitAnswers, session: ScanSession, plans: PlanMenu, writes: WritePreview
+) -> dict[str, Any]:
     names = (session.state.repositories[repo].snapshot.name for repo in session.repos)
     return {
         "owners": answers.owners,
@@ -240,14 +286,14 @@ def _result(answers: Answers, session: Session, plans: Plans, writes: Preview) -
         "master_issues": answers.masters,
         "adopted": answers.adopted,
         "preview": writes,
-        "next": [f"{get_program_name()} {START}"],
+        "next": [f"{get_program_name()} {START_ARGUMENTS}"],
     }
 
 
-def _next(outcome: Outcome, exported: Mapping[str, str]) -> Iterator[str]:
+def _render_next_steps(outcome: InitOutcome, exported: Mapping[str, str]) -> Iterator[str]:
     yield f"Wrote {outcome.file}. Nothing is on GitHub yet."
     yield from (f"At the next start, {warning}." for warning in outcome.warnings)
     where = "with this ECOS_DATA_DIR" if exported.get("ECOS_DATA_DIR") else "in this folder"
-    yield f"Start ecos {where}: `{format_program_invocation()} {START}`"
+    yield f"Start ecos {where}: `{format_program_invocation()} {START_ARGUMENTS}`"
     if not outcome.answers.adopted:
         yield f"To adopt it later, run `{format_program_invocation()} adopt` while it runs."

@@ -1,4 +1,7 @@
-"""Writes ``ecosystem.yml``, and names it in the settings file: a file in the current folder counts only from there."""
+"""Writes the policy file ``ecosystem.yml``, and records its path in the settings file.
+
+A policy file in the current folder takes effect only if the settings file names it.
+"""
 
 import os
 import sys
@@ -21,8 +24,8 @@ from bot.system.files import remove_file, replace_file
 from bot.system.private_files import write_private_file
 from bot.vocabulary import IssueRef
 
-NAME = "ecosystem.yml"
-_TEMPLATE = """\
+POLICY_FILE_NAME = "ecosystem.yml"
+_POLICY_TEMPLATE = """\
 # A change applies when you save this file. All keys are in docs/reference/configuration.md of your copy of ecos.
 owners: {owners}
 
@@ -56,71 +59,84 @@ agent_rules:
   check_pull_request: true  # `done` refuses a pull request that closes only other issues
   publish_done_note: true   # the note of `done` is posted on the issue, also in a public repository
 """
-_SAME_READERS = """\
+_SAME_READERS_SECTION = """\
 # An item of a personal account's private repository may be named in another one whose readers can all read it too.
 # A collaborator whom you add later can read what ecos wrote until then, also in the history of edits.
 trust_same_readers: true"""
-_TRUST = """\
+_ORGANIZATION_TRUST_SECTION = """\
 # An organization's private repositories do not name each other's items. With this line they do, whoever reads them.
 # {line}"""
 
 
 @dataclass(frozen=True, slots=True)
-class Answers:
-    """What the user chose."""
+class InitAnswers:
+    """The choices that the user made in ``ecos init``, from which the policy file is written."""
 
     owners: tuple[str, ...]
     selection: RepositorySelection
     masters: tuple[IssueRef, ...] = ()
     adopted: bool = False
     organizations: tuple[str, ...] = ()
-    """The owners that are no personal accounts."""
+    """The owners that are organizations, not personal accounts."""
 
     def format_trust_line(self) -> str:
-        """Format the line that joins the private repositories of each organization."""
+        """Format the policy's ``trust`` line, which lets an organization's private repositories name each
+        other's items.
+        """
         return f"trust: [{', '.join(f'[{owner}/*]' for owner in self.organizations)}]"
 
-    def _format_privacy(self) -> Iterator[str]:
+    def _format_privacy_sections(self) -> Iterator[str]:
+        """Yield the privacy sections of the policy file: one for personal accounts and one for organizations,
+        as needed.
+        """
         if set(self.owners) - set(self.organizations):
-            yield _SAME_READERS
+            yield _SAME_READERS_SECTION
         if self.organizations:
-            yield _TRUST.format(line=self.format_trust_line())
+            yield _ORGANIZATION_TRUST_SECTION.format(line=self.format_trust_line())
 
-    def text(self) -> str:
-        owners = _list(self.owners)
-        return _TEMPLATE.format(
+    def render_policy_file(self) -> str:
+        """Return the text of ``ecosystem.yml`` for these answers."""
+        owners = _format_yaml_list(self.owners)
+        return _POLICY_TEMPLATE.format(
             owners=owners,
-            privacy="\n".join(self._format_privacy()),
-            selection="\n".join(f"  {line}" for line in _selection(self.selection)),
+            privacy="\n".join(self._format_privacy_sections()),
+            selection="\n".join(f"  {line}" for line in _format_selection(self.selection)),
             masters="".join(f"\n  - {master}" for master in self.masters) or " []",
             adopted=f"{'' if self.adopted else '# '}adopted: {owners}",
         )
 
-    def policy(self) -> Policy:
-        """As a server will read it."""
-        return parse_policy(parse_document(self.text(), NAME))
+    def build_policy(self) -> Policy:
+        """Return the policy that a server will get when it parses the file written from these answers."""
+        return parse_policy(parse_document(self.render_policy_file(), POLICY_FILE_NAME))
 
 
-def _selection(selection: RepositorySelection) -> Iterator[str]:
+def _format_selection(selection: RepositorySelection) -> Iterator[str]:
+    """Yield the YAML lines below the policy's ``select`` key. An empty list becomes a commented-out example."""
     lists = (
         ("names", selection.names, "api-*"),
         ("topics", selection.topics, "backend"),
         ("exclude", selection.exclude, "*-old"),
     )
-    for key, words, example in lists:
-        yield f"{key}: {_list(words)}" if words else f"# {key}: {_list([example])}"
+    for key, values, example in lists:
+        yield (
+            f"{key}: {_format_yaml_list(values)}"
+            if values
+            else f"# {key}: {_format_yaml_list([example])}"
+        )
     yield f"forks: {str(selection.forks).lower()}"
     yield f"archived: {str(selection.archived).lower()}"
 
 
-def _list(words: Sequence[str]) -> str:
-    return yaml.safe_dump([*words], default_flow_style=True, width=sys.maxsize).strip()
+def _format_yaml_list(values: Sequence[str]) -> str:
+    return yaml.safe_dump([*values], default_flow_style=True, width=sys.maxsize).strip()
 
 
-def check_place(file: Path, *, replace: bool) -> None:
+def check_policy_path(file: Path, *, replace: bool) -> None:
     """Raise Misconfigured unless the policy may be written to ``file``."""
     if os.path.isdir(file):  # noqa: PTH112 unlike Path's, it raises nothing
-        raise Misconfigured(f"{file} is a folder: name a file with --file, such as {file / NAME}")
+        raise Misconfigured(
+            f"{file} is a folder: name a file with --file, such as {file / POLICY_FILE_NAME}"
+        )
     if os.path.lexists(file) and not replace:
         raise Misconfigured(
             f"{file} exists already, and nothing was changed: replace it with --replace, or name another with --file. "
@@ -132,44 +148,54 @@ def check_place(file: Path, *, replace: bool) -> None:
         )
 
 
-def save_settings(folder: Path, saved: Mapping[str, str]) -> None:
-    """Change these lines of the settings file. Raises Misconfigured."""
-    renewed = Path(f"{get_settings_path(folder)}.{os.getpid()}.new")
+def save_settings(folder: Path, changes: Mapping[str, str]) -> None:
+    """Update the variables in ``changes`` in the settings file of ``folder``, and keep all others.
+
+    Raises Misconfigured if the file cannot be written.
+    """
+    temporary_file = Path(f"{get_settings_path(folder)}.{os.getpid()}.new")
     try:
-        write_private_file(renewed, render_updated_settings_file(folder, saved))
-        replace_file(renewed, get_settings_path(folder))
+        write_private_file(temporary_file, render_updated_settings_file(folder, changes))
+        replace_file(temporary_file, get_settings_path(folder))
     except OSError as error:
-        remove_file(renewed)
+        remove_file(temporary_file)
         raise Misconfigured(
             f"{get_settings_path(folder)} cannot be written ({error.strerror}): mend this, and try again"
         ) from None
 
 
-def _name_from(folder: Path, file: Path) -> str:
-    """Name a file in or beside ``folder`` by a relative path, so that the two can move together."""
-    near = {folder.resolve(): file.name, folder.resolve().parent: f"../{file.name}"}
-    return near.get(file.parent.resolve(), str(file.absolute()))
+def _format_policy_path(folder: Path, file: Path) -> str:
+    """Return the path by which the settings file in ``folder`` refers to ``file``.
+
+    A file in or beside ``folder`` gets a relative path, so that the two can move together.
+    """
+    relative_paths = {folder.resolve(): file.name, folder.resolve().parent: f"../{file.name}"}
+    return relative_paths.get(file.parent.resolve(), str(file.absolute()))
 
 
-def write(file: Path, answers: Answers, settings: Settings) -> None:
-    """A link in the place of ``file`` is replaced, not followed. A full disk changes nothing. Raises Misconfigured."""
+def write_policy_file(file: Path, answers: InitAnswers, settings: Settings) -> None:
+    """Write the policy for ``answers`` to ``file``, and record its path in the settings file.
+
+    A symbolic link at ``file`` is replaced, not followed. If the disk is full, neither file changes. Raises
+    Misconfigured if a file cannot be written.
+    """
     folder = settings.data_dir
-    fresh = file.with_name(f"{file.name}.{os.getpid()}.new")
-    saved = {"ECOS_ECOSYSTEM": _name_from(folder, file), "ECOS_POLL": "yes"}
+    temporary_policy = file.with_name(f"{file.name}.{os.getpid()}.new")
+    changes = {"ECOS_ECOSYSTEM": _format_policy_path(folder, file), "ECOS_POLL": "yes"}
     if settings.github_api_url != GITHUB_API:
-        saved["ECOS_GITHUB_API_URL"] = settings.github_api_url
+        changes["ECOS_GITHUB_API_URL"] = settings.github_api_url
     make_data_folder(folder)
-    text = render_updated_settings_file(folder, saved)
-    renewed = Path(f"{get_settings_path(folder)}.{os.getpid()}.new")
+    settings_text = render_updated_settings_file(folder, changes)
+    temporary_settings = Path(f"{get_settings_path(folder)}.{os.getpid()}.new")
     try:
         with ExitStack() as undo:
-            with fresh.open("x", encoding="utf-8") as opened:
-                undo.callback(remove_file, fresh)
-                opened.write(answers.text())
-            undo.callback(remove_file, renewed)
-            write_private_file(renewed, text)
-            replace_file(fresh, file)
-            replace_file(renewed, get_settings_path(folder))
+            with temporary_policy.open("x", encoding="utf-8") as stream:
+                undo.callback(remove_file, temporary_policy)
+                stream.write(answers.render_policy_file())
+            undo.callback(remove_file, temporary_settings)
+            write_private_file(temporary_settings, settings_text)
+            replace_file(temporary_policy, file)
+            replace_file(temporary_settings, get_settings_path(folder))
     except OSError as error:
         raise Misconfigured(
             f"{error.filename or file} cannot be written ({error.strerror}): mend this, and run `ecos init --replace`"

@@ -1,63 +1,85 @@
-"""The plans that a scan found, and which of them become master issues."""
+"""Lists the plans that a scan found, and parses the user's choice of which become master issues."""
 
 import re
 from collections.abc import Collection, Iterable, Iterator
 
-from bot.cli.client.ledger import Opened
-from bot.cli.output.formatting import columns, one_line
-from bot.cli.scan.report import Data, Report
+from bot.cli.client.ledger import LedgerView
+from bot.cli.output.formatting import align_columns, collapse_whitespace
+from bot.cli.scan.report import Data, PlanReport
 from bot.errors import UserMistake
 from bot.system.terminal import get_program_name
 from bot.vocabulary import IssueRef, ItemKind, RepoId
 
-LISTED = 20
-PROPOSED = 5
-TITLE = 60
-NONE = "none"
-ALL = "all"
-_NUMBER = re.compile("[0-9]{1,9}")
+MAX_LISTED_PLANS = 20
+MAX_PROPOSED_PLANS = 5
+MAX_TITLE_LENGTH = 60
+NO_PLANS = "none"
+ALL_PLANS = "all"
+_ROW_NUMBER = re.compile("[0-9]{1,9}")
 
 
-class Plans:
-    """``listed``: the open plans in ``repos``; first the ``proposed`` ones, then the newest."""
+class PlanMenu:
+    """The numbered list of open plans in ``repos``, from which the user chooses the master issues."""
 
-    def __init__(self, ledger: Opened, repos: Collection[RepoId]) -> None:
+    def __init__(self, ledger: LedgerView, repos: Collection[RepoId]) -> None:
         self._ledger = ledger
         self._repos = repos
-        plans = Report(ledger.audience(), repos).plans()
+        plans = PlanReport(ledger.build_audience(), repos).list_plans()
         self.listed = [plan for plan in plans if plan["state"] == "open"]
-        self.listed.sort(key=lambda plan: not _is_promising(plan))
-        self.proposed: list[Data] = [*filter(_is_promising, self.listed)][:PROPOSED]
+        """The open plans: first the proposed ones, then the newest."""
+        self.listed.sort(key=lambda plan: not _is_worth_proposing(plan))
+        self.proposed: list[Data] = [*filter(_is_worth_proposing, self.listed)][:MAX_PROPOSED_PLANS]
+        """The plans that ecos suggests as master issues."""
 
-    def lines(self) -> Iterator[str]:
+    def render_lines(self) -> Iterator[str]:
+        """Yield a numbered row for each of the first plans, and a line that counts the rest."""
         rows = [
-            (f"{place:>3}", plan["item"], f"{plan['done']} of {plan['total']} done", _title(plan))
-            for place, plan in enumerate(self.listed[:LISTED], start=1)
+            (
+                f"{row_number:>3}",
+                plan["item"],
+                f"{plan['done']} of {plan['total']} done",
+                _shorten_title(plan),
+            )
+            for row_number, plan in enumerate(self.listed[:MAX_LISTED_PLANS], start=1)
         ]
         if rows:
-            yield from columns(rows)
-        if more := len(self.listed[LISTED:]):
-            yield f"     and {more} more: `{get_program_name()} status` lists all"
+            yield from align_columns(rows)
+        if hidden_count := len(self.listed[MAX_LISTED_PLANS:]):
+            yield f"     and {hidden_count} more: `{get_program_name()} status` lists all"
 
-    def answered(self, answer: str) -> tuple[IssueRef, ...]:
-        """An answer may also have places in the list. Raises UserMistake."""
+    def parse_answer(self, answer: str) -> tuple[IssueRef, ...]:
+        """Return the issues that the user's typed answer names, by reference or by row number in the list.
+
+        Raises UserMistake if a word names no suitable issue.
+        """
         words = answer.replace(",", " ").split()
-        return self.named(self._at(int(w)) if _NUMBER.fullmatch(w) else w for w in words)
+        return self.resolve_issues(
+            self._get_item_in_row(int(word)) if _ROW_NUMBER.fullmatch(word) else word
+            for word in words
+        )
 
-    def named(self, words: Iterable[str]) -> tuple[IssueRef, ...]:
-        """The issues that ``words`` name. Raises UserMistake."""
-        groups = {NONE: [], ALL: [plan["item"] for plan in self.listed]}
+    def resolve_issues(self, words: Iterable[str]) -> tuple[IssueRef, ...]:
+        """Return the issues that ``words`` name, without duplicates. A word may also be ``all`` or ``none``.
+
+        Raises UserMistake if a word names no suitable issue.
+        """
+        groups = {NO_PLANS: [], ALL_PLANS: [plan["item"] for plan in self.listed]}
         items = (item for word in words for item in groups.get(word.casefold(), [word]))
-        return tuple(dict.fromkeys(map(self._issue, items)))
+        return tuple(dict.fromkeys(map(self._resolve_issue, items)))
 
-    def _at(self, place: int) -> str:
-        if not 1 <= place <= len(self.listed[:LISTED]):
-            raise UserMistake(f"The list has no row {place}: for an issue, write REPO#{place}")
-        return str(self.listed[place - 1]["item"])
+    def _get_item_in_row(self, row_number: int) -> str:
+        if not 1 <= row_number <= len(self.listed[:MAX_LISTED_PLANS]):
+            raise UserMistake(
+                f"The list has no row {row_number}: for an issue, write REPO#{row_number}"
+            )
+        return str(self.listed[row_number - 1]["item"])
 
-    def _issue(self, words: str) -> IssueRef:
+    def _resolve_issue(self, reference: str) -> IssueRef:
+        """Return the issue that ``reference`` names. Raises UserMistake unless it is an issue of a selected
+        repository.
+        """
         state = self._ledger.state
-        item = self._ledger.meant(words)
+        item = self._ledger.resolve_item(reference)
         ref = IssueRef(state.repositories[item.repo].snapshot.name, item.number)
         if item.repo not in self._repos:
             raise UserMistake(f"{ref.repo} is not among the selected repositories of the owners")
@@ -66,11 +88,11 @@ class Plans:
         return ref
 
 
-def _is_promising(plan: Data) -> bool:
-    """It has open work, and is not known to be an outsider's."""
+def _is_worth_proposing(plan: Data) -> bool:
+    """Return whether the plan has open work and is not known to be written by an outsider."""
     return bool(plan["trusted"] and plan["done"] < plan["total"])
 
 
-def _title(plan: Data) -> str:
-    title = one_line(plan["title"] or "")
-    return title if len(title) <= TITLE else f"{title[: TITLE - 1]}…"
+def _shorten_title(plan: Data) -> str:
+    title = collapse_whitespace(plan["title"] or "")
+    return title if len(title) <= MAX_TITLE_LENGTH else f"{title[: MAX_TITLE_LENGTH - 1]}…"

@@ -1,4 +1,4 @@
-"""The options of ``ecos init``, which ``ecos up`` has too. It imports little."""
+"""Defines the options that ``ecos init`` and ``ecos up`` share. The module has few imports, so that it loads fast."""
 
 from dataclasses import dataclass
 from pathlib import Path
@@ -9,7 +9,7 @@ import click
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """``command``: the one that the user typed."""
+    """The command-line options of ``ecos init``, which ``ecos up`` accepts too."""
 
     owner: tuple[str, ...] = ()
     master: tuple[str, ...] = ()
@@ -23,25 +23,27 @@ class Options:
     replace: bool = False
     yes: bool = False
     command: Literal["init", "up"] = "init"
+    """The command that the user typed."""
 
     @property
-    def asks(self) -> bool:
+    def needs_questions(self) -> bool:
+        """Whether the user must be prompted, because the options leave a choice open and ``--yes`` is not given."""
         return not (self.yes or (self.owner and self.master and self.adopt is not None))
 
 
 def list_options() -> list[click.Parameter]:
-    """Return an option for each field of :class:`Options` that the user sets."""
+    """Return a click option for each field of :class:`Options` that the user sets."""
     return [
-        _make_list_option("--owner", "NAME", "Serve this user or organization."),
-        _make_list_option("--master", "ITEM", "A master issue; or all, or none."),
+        _make_repeatable_option("--owner", "NAME", "Serve this user or organization."),
+        _make_repeatable_option("--master", "ITEM", "A master issue; or all, or none."),
         click.Option(
             ["--adopt/--no-adopt"],
             default=None,
             help="Let ecos keep all roll-ups, sub-issues, dependencies and checks. --yes alone does not.",
         ),
-        _make_list_option("--name", "PATTERN", "Select repositories: 'api-*'."),
-        _make_list_option("--topic", "TOPIC", "Select those with this topic."),
-        _make_list_option("--exclude", "PATTERN", "Leave these out."),
+        _make_repeatable_option("--name", "PATTERN", "Select repositories: 'api-*'."),
+        _make_repeatable_option("--topic", "TOPIC", "Select those with this topic."),
+        _make_repeatable_option("--exclude", "PATTERN", "Leave these out."),
         click.Option(["--forks"], is_flag=True, help="Select forks too."),
         click.Option(["--archived"], is_flag=True, help="Select archived repositories too."),
         click.Option(
@@ -54,5 +56,5 @@ def list_options() -> list[click.Parameter]:
     ]
 
 
-def _make_list_option(flag: str, metavar: str, help_text: str) -> click.Option:
+def _make_repeatable_option(flag: str, metavar: str, help_text: str) -> click.Option:
     return click.Option([flag], multiple=True, metavar=metavar, help=help_text)

@@ -1,12 +1,12 @@
-"""What ecos would write on GitHub under a policy, from the texts that the server would use."""
+"""Previews what ecos would write on GitHub under a new policy, using the same texts as the server."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from bot.cli.client.ledger import Opened
-from bot.cli.init.files import Answers
-from bot.cli.output.formatting import marked, unmarked
-from bot.cli.scan.session import Session
+from bot.cli.client.ledger import LedgerView
+from bot.cli.init.files import InitAnswers
+from bot.cli.output.formatting import quote_lines, strip_github_markup
+from bot.cli.scan.session import ScanSession
 from bot.features.rollup.wanted import choose_roll_up_renderer
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.say.audience import Audience
@@ -16,41 +16,57 @@ from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.vocabulary import IssueRef
 
-LINES = 8
-"""Of the comment; `ecos status` shows all."""
+MAX_COMMENT_LINES = 8
+"""The number of lines of the previewed comment that are printed. `ecos status` shows all of them."""
 
 
 @dataclass(frozen=True, slots=True)
-class Preview:
-    """``comment``: all that ecos posts until it is adopted, ``on`` a master issue. ``adopted``: what it keeps then."""
+class WritePreview:
+    """What ecos would write on GitHub before and after the user adopts it."""
 
     on: IssueRef | None
+    """The master issue on which ``comment`` would be posted."""
     comment: str | None
+    """The only comment that ecos posts unasked until it is adopted."""
     adopted: tuple[str, ...]
+    """Lines that describe what ecos keeps up to date once it is adopted."""
 
-    def lines(self, login: str) -> Iterator[str]:
+    def render_lines(self, login: str) -> Iterator[str]:
+        """Yield the preview as text for the terminal. ``login`` is the account that ecos would write as."""
         if self.comment is None:
             yield f"Once it runs, ecos answers commands as {login}, and posts nothing unasked."
         else:
             yield f"Once it runs, ecos answers commands as {login}, and posts this comment on {self.on}:\n"
-            rows = [row for row in unmarked(self.comment).splitlines() if row.strip()]
-            yield marked("\n".join([*rows[:LINES], *(["…"] if rows[LINES:] else [])]), "  ")
+            rows = [row for row in strip_github_markup(self.comment).splitlines() if row.strip()]
+            yield quote_lines(
+                "\n".join(
+                    [*rows[:MAX_COMMENT_LINES], *(["…"] if rows[MAX_COMMENT_LINES:] else [])]
+                ),
+                "  ",
+            )
         yield "\nIf you adopt it, it also makes these, and keeps them up to date:"
         yield from (f"  {line}" for line in self.adopted)
         yield "GitHub notifies the subscribers of each issue. ecos closes nothing, and holds back no pull request."
 
 
-def preview(session: Session, ledger: Opened, answers: Answers) -> Preview:
-    """Links count where rights are unknown, so ecos writes at most this."""
+def build_write_preview(
+    session: ScanSession, ledger: LedgerView, answers: InitAnswers
+) -> WritePreview:
+    """Work out what ecos would write on GitHub under the policy that ``answers`` describe.
+
+    A link counts even if its author's rights are unknown, so the result is the most that ecos would write.
+    """
     state = trust_unknown_writers(session.state)
-    state.policy = replace(answers, adopted=False).policy()
-    audience = Audience(state, ledger.history.text, ledger.pages, now=wall_clock())
+    state.policy = replace(answers, adopted=False).build_policy()
+    audience = Audience(state, ledger.history.text, ledger.pages_base_url, now=wall_clock())
     installations = {state.repositories[repo].installation for repo in session.repos}
-    adopted = tuple(unmarked(line) for line in render_adoption_previews(installations, audience))
-    if (item := adoption.find_proposal_issue(state)) is None:
-        return Preview(None, None, adopted)
-    home = state.repositories[item.repo].snapshot
-    render = choose_roll_up_renderer(
-        item, Audience(state, audience.words, ledger.pages, home, audience.now)
+    adopted = tuple(
+        strip_github_markup(line) for line in render_adoption_previews(installations, audience)
     )
-    return Preview(get_issue_ref(state, item), render(None) if render else None, adopted)
+    if (item := adoption.find_proposal_issue(state)) is None:
+        return WritePreview(None, None, adopted)
+    repository = state.repositories[item.repo].snapshot
+    render = choose_roll_up_renderer(
+        item, Audience(state, audience.words, ledger.pages_base_url, repository, audience.now)
+    )
+    return WritePreview(get_issue_ref(state, item), render(None) if render else None, adopted)

@@ -1,34 +1,44 @@
-"""What ``ecos init`` says about naming the items of private repositories."""
+"""Explains, for ``ecos init``, where ecos may mention the items of private repositories."""
 
 from collections.abc import Iterator
 
 from bot.cli.checkup.hidden_links import list_privacy_warnings
-from bot.cli.client.ledger import Opened
-from bot.cli.init.files import Answers
-from bot.cli.scan.session import Session
+from bot.cli.client.ledger import LedgerView
+from bot.cli.init.files import InitAnswers
+from bot.cli.scan.session import ScanSession
 from bot.vocabulary import Visibility
 
 
-def list_organizations(session: Session) -> tuple[str, ...]:
-    owners = {found.snapshot.name.owner for found in session.selected if not found.is_personal}
+def list_organizations(session: ScanSession) -> tuple[str, ...]:
+    owners = {
+        repository.snapshot.name.owner
+        for repository in session.selected
+        if not repository.is_personal
+    }
     return tuple(sorted(owners))
 
 
-def explain_privacy(session: Session, ledger: Opened, answers: Answers) -> Iterator[str]:
-    """Say what the new policy shows of private repositories, and what stays hidden."""
+def explain_privacy(
+    session: ScanSession, ledger: LedgerView, answers: InitAnswers
+) -> Iterator[str]:
+    """Yield sentences that say what the new policy reveals of private repositories, and what stays hidden."""
     private = [
-        found for found in session.selected if found.snapshot.visibility is Visibility.PRIVATE
+        repository
+        for repository in session.selected
+        if repository.snapshot.visibility is Visibility.PRIVATE
     ]
-    if any(found.is_personal for found in private):
+    if any(repository.is_personal for repository in private):
         yield (
             "ecos names a private item in another private repository if all readers there can read it too "
             "(`trust_same_readers`). A collaborator whom you add later can read what ecos wrote until then, "
             "also in the history of edits."
         )
-    if not all(found.is_personal for found in private):
+    if not all(repository.is_personal for repository in private):
         yield (
             "An organization's private repositories do not name each other's items. To let them, whoever reads "
             f"them, add `{answers.format_trust_line()}` to the policy."
         )
-    for warning in list_privacy_warnings(session.state, ledger.history.text, answers.policy()):
+    for warning in list_privacy_warnings(
+        session.state, ledger.history.text, answers.build_policy()
+    ):
         yield f"Warning: {warning}."

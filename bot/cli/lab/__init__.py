@@ -1,1 +1,1 @@
-"""The commands that try ecos without GitHub."""
+"""The commands that run ecos against simulations, without the real GitHub."""

@@ -17,17 +17,17 @@ import apsw
 import click
 import structlog
 
-from bot.cli.client.running_demo import Demo, announced
+from bot.cli.client.running_demo import Demo, announce_demo
 from bot.cli.lab.stories import (
-    AUDITED,
-    NIGHT,
-    RUN,
-    SHOWCASE,
-    TEAM,
-    TOGETHER,
+    AUDITED_STORY,
+    NIGHT_STORY,
+    RUNNER_STORY,
+    SHOWCASE_STORY,
+    TEAM_STORY,
+    TOGETHER_STORY,
+    build_story_error,
     read_story,
-    story_path,
-    wrong_story,
+    resolve_story_path,
 )
 from bot.cli.output.formatting import wants_json
 from bot.cli.terminal import json_option
@@ -57,14 +57,14 @@ from bot.system.terminal import WINDOWS, format_command_line, shell_quote
 
 Result = TypeVar("Result")
 
-PORT = 8029
-INTERRUPTED = 130
-"""Exit code if Ctrl-C ends the demo before the audit."""
+DEFAULT_PORT = 8029
+EXIT_INTERRUPTED = 130
+"""The exit code if Ctrl-C ends the demo before the audit."""
 
 
 @dataclass(frozen=True, slots=True)
 class DemoOptions:
-    """The options. ``keep``: the folder for ledger and journal; without it they are deleted at the end."""
+    """The command-line options of ``ecos demo``."""
 
     story: Path
     once: bool
@@ -72,36 +72,42 @@ class DemoOptions:
     chaos: int | None
     port: int
     keep: str | None
+    """The folder in which to keep the ledger and the journal. Without one, they are deleted at the end."""
     replicas: int
     pbft: bool
     poll: PollAs | None
     crews: CrewSettings | None
 
     @property
-    def compares(self) -> bool:
-        """Whether the story is first played on one bot without faults."""
+    def needs_baseline(self) -> bool:
+        """Whether the story is first played on one bot without faults, to get a result to compare with."""
         return self.chaos is not None or (self.pbft and not self.has_team)
 
     @property
     def has_team(self) -> bool:
-        return self.story.resolve() == story_path(TEAM).resolve()
+        """Whether the story is the one in which a team of agents works through a plan."""
+        return self.story.resolve() == resolve_story_path(TEAM_STORY).resolve()
 
     @property
     def has_runner(self) -> bool:
-        return self.has_laptop or self.story.resolve() == story_path(RUN).resolve()
+        """Whether the story is one in which ``ecos run`` starts agents."""
+        return (
+            self.polls_by_default
+            or self.story.resolve() == resolve_story_path(RUNNER_STORY).resolve()
+        )
 
     @property
-    def has_laptop(self) -> bool:
-        """Whether ecos polls with a personal token, unless --poll says otherwise."""
-        return self.is_night or self.is_together
+    def polls_by_default(self) -> bool:
+        """Whether ecos polls with a personal token in this story, unless ``--poll`` says otherwise."""
+        return self.is_night_story or self.is_together_story
 
     @property
-    def is_together(self) -> bool:
-        return self.story.resolve() == story_path(TOGETHER).resolve()
+    def is_together_story(self) -> bool:
+        return self.story.resolve() == resolve_story_path(TOGETHER_STORY).resolve()
 
     @property
-    def is_night(self) -> bool:
-        return self.story.resolve() == story_path(NIGHT).resolve()
+    def is_night_story(self) -> bool:
+        return self.story.resolve() == resolve_story_path(NIGHT_STORY).resolve()
 
 
 @click.command("demo")
@@ -125,7 +131,9 @@ class DemoOptions:
     flag_value=PollAs.TOKEN.value,
     help="Send no webhooks: ecos polls with a maintainer's token, or as the App.",
 )
-@click.option("--port", type=click.IntRange(0, 65_535), default=PORT, help="First port to try.")
+@click.option(
+    "--port", type=click.IntRange(0, 65_535), default=DEFAULT_PORT, help="First port to try."
+)
 @click.option("--keep", metavar="FOLDER", help="Keep ledger and journal there.")
 def demo_command(**chosen: Any) -> int:
     """Try ecos on a simulated GitHub with 22 repositories.
@@ -135,260 +143,290 @@ def demo_command(**chosen: Any) -> int:
 
     If ECOS_LLM is set in the environment, that model makes the drafts.
     """
-    calm = chosen["chaos"] is None and chosen["replicas"] == 1 and not chosen["pbft"]
-    level = logging.WARNING if calm else logging.CRITICAL
+    is_fault_free = chosen["chaos"] is None and chosen["replicas"] == 1 and not chosen["pbft"]
+    level = logging.WARNING if is_fault_free else logging.CRITICAL
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
-    plain = calm and not (chosen["once"] or wants_json() or chosen["sabotage"] or chosen["poll"])
-    story = story_path(chosen["story"] or (SHOWCASE if plain else AUDITED))
+    is_plain_demo = is_fault_free and not (
+        chosen["once"] or wants_json() or chosen["sabotage"] or chosen["poll"]
+    )
+    story = resolve_story_path(
+        chosen["story"] or (SHOWCASE_STORY if is_plain_demo else AUDITED_STORY)
+    )
     poll = chosen["poll"] and PollAs(chosen["poll"])
-    programme = DemoOptions(**(chosen | {"story": story, "poll": poll, "crews": _crews()}))
-    if programme.has_team and programme.chaos is not None:
+    options = DemoOptions(
+        **(chosen | {"story": story, "poll": poll, "crews": _read_demo_crew_settings()})
+    )
+    if options.has_team and options.chaos is not None:
         raise click.UsageError(
-            f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
+            f"--chaos compares two plays, and those of `{TEAM_STORY}` differ in who does what: choose another story"
         )
-    if programme.has_runner and (programme.sabotage or not calm):
+    if options.has_runner and (options.sabotage or not is_fault_free):
         raise click.UsageError(
-            f"`{programme.story.stem}` plays in real time on one replica: "
+            f"`{options.story.stem}` plays in real time on one replica: "
             "leave out --chaos, --sabotage, --replicas and --pbft."
         )
-    if WINDOWS and (programme.pbft or programme.replicas > 1):
+    if WINDOWS and (options.pbft or options.replicas > 1):
         raise Misconfigured("--replicas and --pbft need Linux or macOS: leave them out, or use WSL")
-    if programme.pbft and programme.replicas > 1:
+    if options.pbft and options.replicas > 1:
         raise click.UsageError("--pbft always runs four replicas: leave out --replicas.")
-    if (programme.replicas > 1 or programme.pbft) and programme.poll:
+    if (options.replicas > 1 or options.pbft) and options.poll:
         raise click.UsageError("--poll works with one replica: leave out --replicas and --pbft.")
-    if (programme.replicas > 1 or programme.pbft) and (
-        programme.sabotage or programme.chaos is not None
-    ):
+    if (options.replicas > 1 or options.pbft) and (options.sabotage or options.chaos is not None):
         raise click.UsageError(
             "--chaos and --sabotage work with one replica; `ecos simulate` injects faults into a group."
         )
     try:
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
-            if plain and story.resolve() == story_path(SHOWCASE).resolve():
-                return runner.run(_show(programme))
-            if programme.has_runner:
-                return runner.run(_run_agents(programme))
-            return runner.run(_give(programme))
+            if is_plain_demo and story.resolve() == resolve_story_path(SHOWCASE_STORY).resolve():
+                return runner.run(_serve_showcase(options))
+            if options.has_runner:
+                return runner.run(_play_and_audit_runner_story(options))
+            return runner.run(_play_and_audit(options))
     except UserMistake as mistake:
-        raise wrong_story(programme.story, mistake) from mistake
+        raise build_story_error(options.story, mistake) from mistake
 
 
-def _crews() -> CrewSettings | None:
-    """The user's model, if the environment names one. The demo reads no settings file. Raises Misconfigured."""
+def _read_demo_crew_settings() -> CrewSettings | None:
+    """Return the crew settings for the user's language model, or None if the environment names no model.
+
+    The demo reads no settings file. Raises Misconfigured if the settings are invalid.
+    """
     environment = click.get_current_context().obj.environment
-    given = read_variables_with_defaults(environment)
-    if given["ECOS_LLM"] == EXTRACTIVE:
+    variables = read_variables_with_defaults(environment)
+    if variables["ECOS_LLM"] == EXTRACTIVE:
         return None
-    crews = read_crew_settings(given, environment)
-    _tell(f"Model    {crews.model.name}, from ECOS_LLM. Its budgets start at zero here.")
+    crews = read_crew_settings(variables, environment)
+    _print_to_stderr(f"Model    {crews.model.name}, from ECOS_LLM. Its budgets start at zero here.")
     return replace(crews, background=False)
 
 
-async def _show(programme: DemoOptions) -> int:
+async def _serve_showcase(options: DemoOptions) -> int:
     """Print the addresses, load the showcase, and serve it until Ctrl-C."""
     stop = create_stop_event()
-    story = read_story(programme.story)
-    with _folder(programme.keep) as folder:
-        variant = Variant(dashboard=True, crews=programme.crews)
-        async with demo_run(story, folder, programme.port, variant) as audience:
+    story = read_story(options.story)
+    with _open_demo_folder(options.keep) as folder:
+        variant = Variant(dashboard=True, crews=options.crews)
+        async with demo_run(story, folder, options.port, variant) as demo:
 
-            async def serve() -> None:
-                with _announced(programme, folder, audience) as ready:
-                    _tell(f"{showcase.invitation(audience)}\nLoading…")
-                    await showcase.load(audience, story.acts)
-                    ready()
-                    _tell("Ready. Ctrl-C ends it.")
-                    await audience.bot.broken()
+            async def load_and_serve() -> None:
+                with _announce_demo(options, folder, demo) as mark_ready:
+                    _print_to_stderr(f"{showcase.invitation(demo)}\nLoading…")
+                    await showcase.load(demo, story.acts)
+                    mark_ready()
+                    _print_to_stderr("Ready. Ctrl-C ends it.")
+                    await demo.bot.broken()
 
-            await _unless(stop, serve())
+            await _run_until_stopped(stop, load_and_serve())
     return 0
 
 
-async def _give(programme: DemoOptions) -> int:
+async def _play_and_audit(options: DemoOptions) -> int:
     """Play and audit a story, and return the exit code. Raises UserMistake if the story is wrong."""
     stop = create_stop_event()
-    story = read_story(programme.story)
-    began = time.monotonic()
-    with _folder(programme.keep) as folder:
-        peace = await _unless(stop, _calm(programme, story, folder / "calm"))
-        if peace is None:
-            return INTERRUPTED
-        calm, amiss = peace
-        sabotage = Sabotage(programme.sabotage) if programme.sabotage else None
+    story = read_story(options.story)
+    started_at = time.monotonic()
+    with _open_demo_folder(options.keep) as folder:
+        baseline = await _run_until_stopped(stop, _play_baseline(options, story, folder / "calm"))
+        if baseline is None:
+            return EXIT_INTERRUPTED
+        baseline_projection, baseline_failures = baseline
+        sabotage = Sabotage(options.sabotage) if options.sabotage else None
         scenes = tuple(as_written(story))
         chaos = None
-        if programme.chaos is not None:
+        if options.chaos is not None:
             scenes = tuple(in_haste(story))
-            chaos = Chaos(programme.chaos, len(scenes))
+            chaos = Chaos(options.chaos, len(scenes))
         variant = Variant(
             sabotage=sabotage,
             chaos=chaos,
-            replicas=programme.replicas,
-            dashboard=not programme.once,
-            pbft=programme.pbft,
-            poll=programme.poll,
-            crews=programme.crews,
+            replicas=options.replicas,
+            dashboard=not options.once,
+            pbft=options.pbft,
+            poll=options.poll,
+            crews=options.crews,
         )
-        async with demo_run(story, folder, programme.port, variant) as audience:
-            doubted = sabotage is not None or chaos is not None
-            team = Team(audience, _tell, not programme.once) if programme.has_team else None
-            failures = await _unless(stop, _play(audience, scenes, team, doubted=doubted))
+        async with demo_run(story, folder, options.port, variant) as demo:
+            has_faults = sabotage is not None or chaos is not None
+            team = Team(demo, _print_to_stderr, not options.once) if options.has_team else None
+            failures = await _run_until_stopped(
+                stop, _play_scenes(demo, scenes, team, has_faults=has_faults)
+            )
             if failures is None:
-                return INTERRUPTED if programme.once else 0
-            failures = (*amiss, *failures)
+                return EXIT_INTERRUPTED if options.once else 0
+            failures = (*baseline_failures, *failures)
             if sabotage is not None and sabotage.victim is None:
                 failures = (*failures, f"{sabotage.name} found nothing to break in this story")
-            report = reckon(audience, story, folder, failures, calm)
-            seconds = time.monotonic() - began
-            show = report.as_json if wants_json() else report.as_table
-            click.echo(show(seconds))
-            if not programme.once:
-                with _announced(programme, folder, audience) as ready:
-                    ready()
-                    _tell(dashboard_line(audience.run.dashboard, audience.world.store))
-                    _tell(team.invitation() if team and team.tokens else audience.open())
-                    await _unless(stop, audience.bot.broken())
+            report = reckon(demo, story, folder, failures, baseline_projection)
+            seconds = time.monotonic() - started_at
+            render_report = report.as_json if wants_json() else report.as_table
+            click.echo(render_report(seconds))
+            if not options.once:
+                with _announce_demo(options, folder, demo) as mark_ready:
+                    mark_ready()
+                    _print_to_stderr(dashboard_line(demo.run.dashboard, demo.world.store))
+                    _print_to_stderr(team.invitation() if team and team.tokens else demo.open())
+                    await _run_until_stopped(stop, demo.bot.broken())
     return 0 if report.holds else 1
 
 
-async def _run_agents(programme: DemoOptions) -> int:
-    """Play and audit a story of ``ecos run``, and return the exit code."""
+async def _play_and_audit_runner_story(options: DemoOptions) -> int:
+    """Play and audit a story in which ``ecos run`` starts agents, and return the exit code."""
     stop = create_stop_event()
-    story = read_story(programme.story)
-    began = time.monotonic()
-    poll = programme.poll or (PollAs.TOKEN if programme.has_laptop else None)
-    variant = Variant(dashboard=not programme.once, poll=poll, crews=programme.crews)
-    with _folder(programme.keep) as folder, ExitStack() as stack:
-        async with run_lab(folder, story, variant, programme.port) as lab:
-            audience = lab.stage
-            plan, introduction = _choose_script(programme, lab)
-            _tell(introduction)
-            if not programme.once:
-                mark_ready = stack.enter_context(_announced(programme, folder, audience))
+    story = read_story(options.story)
+    started_at = time.monotonic()
+    poll = options.poll or (PollAs.TOKEN if options.polls_by_default else None)
+    variant = Variant(dashboard=not options.once, poll=poll, crews=options.crews)
+    with _open_demo_folder(options.keep) as folder, ExitStack() as stack:
+        async with run_lab(folder, story, variant, options.port) as lab:
+            demo = lab.stage
+            script, introduction = _choose_script(options, lab)
+            _print_to_stderr(introduction)
+            if not options.once:
+                mark_ready = stack.enter_context(_announce_demo(options, folder, demo))
                 mark_ready()
-                if not programme.is_night:
-                    page = page_of(audience.world.store, lab.issue(PLAN), audience.box.url)
-                    _tell(f"Look at  {page}")
-                _tell(dashboard_line(audience.run.dashboard, audience.world.store))
-                logs = f"run logs {shell_quote('shop/db#2')} --folder {shell_quote(str(lab.folder / MACHINE))}"
-                _tell(
-                    f"Try      {format_command_line('run status')}\n         {format_command_line(logs)}"
+                if not options.is_night_story:
+                    page = page_of(demo.world.store, lab.issue(PLAN), demo.box.url)
+                    _print_to_stderr(f"Look at  {page}")
+                _print_to_stderr(dashboard_line(demo.run.dashboard, demo.world.store))
+                logs_command = f"run logs {shell_quote('shop/db#2')} --folder {shell_quote(str(lab.folder / MACHINE))}"
+                _print_to_stderr(
+                    f"Try      {format_command_line('run status')}\n         {format_command_line(logs_command)}"
                 )
-            failures = await _unless(stop, plan.play())
+            failures = await _run_until_stopped(stop, script.play())
             if failures is None:
-                return INTERRUPTED if programme.once else 0
-            report = reckon(audience, story, folder, failures)
-            report = replace(report, group=report.group | plan.figures())
-            show = report.as_json if wants_json() else report.as_table
-            click.echo(show(time.monotonic() - began))
-            if not programme.once:
-                _tell("The pages stay open. Ctrl-C ends it.")
-                await _unless(stop, audience.bot.broken())
+                return EXIT_INTERRUPTED if options.once else 0
+            report = reckon(demo, story, folder, failures)
+            report = replace(report, group=report.group | script.figures())
+            render_report = report.as_json if wants_json() else report.as_table
+            click.echo(render_report(time.monotonic() - started_at))
+            if not options.once:
+                _print_to_stderr("The pages stay open. Ctrl-C ends it.")
+                await _run_until_stopped(stop, demo.bot.broken())
     return 0 if report.holds else 1
 
 
 def _choose_script(
-    programme: DemoOptions, lab: Lab
+    options: DemoOptions, lab: Lab
 ) -> tuple[Plan | night.Night | together.Together, str]:
-    """Return what plays the story, and the words that say which parts are scripted."""
-    if programme.is_night:
-        return night.Night(lab, _tell), night.SCRIPTED
-    if programme.is_together:
-        return together.Together(lab, _tell, not programme.once), together.SCRIPTED
-    return Plan(lab, _tell, not programme.once), SCRIPTED
+    """Return the script that plays the chosen story, and an introduction that says which parts are scripted."""
+    if options.is_night_story:
+        return night.Night(lab, _print_to_stderr), night.SCRIPTED
+    if options.is_together_story:
+        return together.Together(lab, _print_to_stderr, not options.once), together.SCRIPTED
+    return Plan(lab, _print_to_stderr, not options.once), SCRIPTED
 
 
-def _announced(
-    programme: DemoOptions, folder: Path, audience: DemoRun
+def _announce_demo(
+    options: DemoOptions, folder: Path, demo: DemoRun
 ) -> AbstractContextManager[Callable[[], object]]:
-    demo = Demo(str(folder.absolute()), audience.box.url, str(programme.story.absolute()))
-    return announced(click.get_current_context().obj.environment, demo)
+    """Return a context manager that lets commands in other terminals find this demo.
+
+    It yields a function to call when the demo is ready; those commands wait until then.
+    """
+    announcement = Demo(str(folder.absolute()), demo.box.url, str(options.story.absolute()))
+    return announce_demo(click.get_current_context().obj.environment, announcement)
 
 
-async def _calm(
-    programme: DemoOptions, story: Story, folder: Path
+async def _play_baseline(
+    options: DemoOptions, story: Story, folder: Path
 ) -> tuple[Projection | None, tuple[str, ...]]:
-    """The result of the story without faults, and its failures, if there is anything to compare."""
-    if not programme.compares:
+    """Play the story without faults, and return its result and its failures for a later comparison.
+
+    If the options need no comparison, nothing is played and the result is None.
+    """
+    if not options.needs_baseline:
         return None, ()
-    variant = Variant(poll=programme.poll, crews=programme.crews)
-    async with demo_run(story, folder, programme.port, variant) as audience:
-        failures = await _play(audience, tuple(as_written(story)))
-        return projection_of(audience, folder), tuple(f"the calm play: {one}" for one in failures)
+    variant = Variant(poll=options.poll, crews=options.crews)
+    async with demo_run(story, folder, options.port, variant) as demo:
+        failures = await _play_scenes(demo, tuple(as_written(story)))
+        return projection_of(demo, folder), tuple(
+            f"the calm play: {failure}" for failure in failures
+        )
 
 
-async def _play(
-    audience: DemoRun, scenes: tuple[Scene, ...], team: Team | None = None, *, doubted: bool = False
+async def _play_scenes(
+    demo: DemoRun, scenes: tuple[Scene, ...], team: Team | None = None, *, has_faults: bool = False
 ) -> tuple[str, ...]:
-    """Play all acts, and wait after each scene until nothing is left to do. Returns what failed.
+    """Play all acts, wait after each scene until the bot is idle, and return the failures.
 
-    ``doubted``: if an act is impossible, the sabotage or the injected faults may be the cause, and not the story.
+    With ``has_faults``, an impossible act is returned as a failure and not raised, since the sabotage or the
+    injected faults may be its cause, and not the story.
     """
     try:
-        await audience.rest()
+        await demo.rest()
         if team is not None:
             await team.gather(act for scene in scenes for act in scene)
-            await _arm(audience)
+            await _arm_group_fault(demo)
             failures = await team.play()
-            await _finish(audience)
+            await _finish_group_fault(demo)
             return failures
-        cast = Cast(audience, lambda line: _tell(f"    {line}"))
+        cast = Cast(demo, lambda line: _print_to_stderr(f"    {line}"))
         for number, scene in enumerate(scenes, start=1):
-            began = time.monotonic()
-            if audience.chaos is not None:
-                audience.chaos.enter(number)
+            started_at = time.monotonic()
+            if demo.chaos is not None:
+                demo.chaos.enter(number)
             if number == (len(scenes) + 1) // 2:
-                await _arm(audience)
+                await _arm_group_fault(demo)
             for act in scene:
                 await cast.perform(act)
-            await audience.rest()
-            count = f"{number:>{len(str(len(scenes)))}}/{len(scenes)}"
-            _tell(f"{count}  {_describe(scene):<36} {time.monotonic() - began:5.2f} s")
-        await _finish(audience)
-    except (Outage, BrokenInvariant, Misconfigured, apsw.Error) as stuck:
-        return (str(stuck),)
-    except UserMistake as refused:
-        if not doubted:
+            await demo.rest()
+            position = f"{number:>{len(str(len(scenes)))}}/{len(scenes)}"
+            _print_to_stderr(
+                f"{position}  {_describe_scene(scene):<36} {time.monotonic() - started_at:5.2f} s"
+            )
+        await _finish_group_fault(demo)
+    except (Outage, BrokenInvariant, Misconfigured, apsw.Error) as error:
+        return (str(error),)
+    except UserMistake as mistake:
+        if not has_faults:
             raise
-        return (str(refused),)
+        return (str(mistake),)
     return ()
 
 
-async def _arm(audience: DemoRun) -> None:
-    if audience.group is not None:
-        await audience.group.arm()
+async def _arm_group_fault(demo: DemoRun) -> None:
+    """If the demo runs a group of replicas, set up its fault: a leader that is killed, or a replica that lies."""
+    if demo.group is not None:
+        await demo.group.arm()
 
 
-async def _finish(audience: DemoRun) -> None:
-    if audience.group is not None:
-        await audience.group.finish()
-        await audience.rest()
+async def _finish_group_fault(demo: DemoRun) -> None:
+    """If the demo runs a group of replicas, let its fault play out, and wait until the bot is idle."""
+    if demo.group is not None:
+        await demo.group.finish()
+        await demo.rest()
 
 
-def _describe(scene: Scene) -> str:
-    first = scene[0]
-    more = len(scene) - 1
-    return f"{first.by}: {first.verb} {first.subject}" + (f" and {more} more" if more else "")
+def _describe_scene(scene: Scene) -> str:
+    first_act = scene[0]
+    other_count = len(scene) - 1
+    return f"{first_act.by}: {first_act.verb} {first_act.subject}" + (
+        f" and {other_count} more" if other_count else ""
+    )
 
 
-async def _unless(stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Result | None:
-    """The result of ``work``; ``None`` if ``stop`` was set first."""
-    working = asyncio.create_task(work)
-    stopping = asyncio.create_task(stop.wait())
-    await asyncio.wait({working, stopping}, return_when=asyncio.FIRST_COMPLETED)
-    stopping.cancel()
-    if working.done():
-        return working.result()
-    working.cancel()
-    await asyncio.gather(working, return_exceptions=True)
+async def _run_until_stopped(
+    stop: asyncio.Event, work: Coroutine[Any, Any, Result]
+) -> Result | None:
+    """Return the result of ``work``, or cancel it and return None if ``stop`` is set first."""
+    work_task = asyncio.create_task(work)
+    stop_task = asyncio.create_task(stop.wait())
+    await asyncio.wait({work_task, stop_task}, return_when=asyncio.FIRST_COMPLETED)
+    stop_task.cancel()
+    if work_task.done():
+        return work_task.result()
+    work_task.cancel()
+    await asyncio.gather(work_task, return_exceptions=True)
     return None
 
 
 @contextmanager
-def _folder(keep: str | None) -> Iterator[Path]:
-    """The folder for ledger and journal. Raises Misconfigured if it has some already: they are never overwritten."""
+def _open_demo_folder(keep: str | None) -> Iterator[Path]:
+    """Yield the folder for the ledger and the journal: ``keep``, or else a temporary one.
+
+    Raises Misconfigured if the folder already has a ledger or a journal, since they are never overwritten.
+    """
     if keep is None:
         with TemporaryDirectory(prefix="ecos-demo-", ignore_cleanup_errors=WINDOWS) as name:
             yield Path(name)
@@ -400,13 +438,13 @@ def _folder(keep: str | None) -> Iterator[Path]:
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
-        why = error.strerror
+        reason = error.strerror
         raise Misconfigured(
-            f"--keep: cannot make the folder {folder} ({why}), name another"
+            f"--keep: cannot make the folder {folder} ({reason}), name another"
         ) from None
     yield folder
-    _tell("Kept. Read it with: " + format_command_line("status", ECOS_DATA_DIR=keep))
+    _print_to_stderr("Kept. Read it with: " + format_command_line("status", ECOS_DATA_DIR=keep))
 
 
-def _tell(line: str) -> None:
+def _print_to_stderr(line: str) -> None:
     click.echo(line, err=True)

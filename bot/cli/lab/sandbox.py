@@ -1,4 +1,4 @@
-"""``ecos sandbox``: the simulated GitHub by itself, to try other tools with."""
+"""``ecos sandbox``: runs the simulated GitHub on its own, so that other tools can be tried against it."""
 
 import asyncio
 import json
@@ -17,8 +17,8 @@ import click
 from immutables import Map
 
 from bot.cli.lab import sandbox_folder as files
-from bot.cli.lab.stories import AUDITED, read_story, story_path, wrong_story
-from bot.cli.output.formatting import show
+from bot.cli.lab.stories import AUDITED_STORY, build_story_error, read_story, resolve_story_path
+from bot.cli.output.formatting import print_safe_text
 from bot.config.folder import get_app_key_path, get_ledger_path, get_local_group_path
 from bot.config.values import read_key_file, validate_http_url
 from bot.errors import Misconfigured, UserMistake
@@ -38,30 +38,34 @@ from bot.system.signals import create_stop_event
 from bot.system.terminal import WINDOWS, format_command_line
 from bot.vocabulary import Permission
 
-PORT = 8030
+DEFAULT_PORT = 8030
 
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """The options. ``secret``: the file of the webhook secret, if it is not the sandbox's own."""
+    """The command-line options of ``ecos sandbox``."""
 
     port: int
     data: Path
     webhook: str | None
     secret: str | None
+    """The file that holds the webhook secret, or None to use the sandbox's own secret."""
     app: bool = True
     git: bool = False
 
     @property
-    def dashboard(self) -> int:
+    def dashboard_port(self) -> int:
+        """The port for the dashboard of ecos, or 0 (any free port) if the webhook address uses that port."""
         port = port_beside(self.port)
         return 0 if port == urlsplit(self.webhook or "").port else port
 
 
 @click.command("sandbox")
-@click.option("--port", type=click.IntRange(0, 65_535), default=PORT, help="8030; 0 for any.")
 @click.option(
-    "--story", metavar="FILE", default=AUDITED, help="Take the accounts of another story."
+    "--port", type=click.IntRange(0, 65_535), default=DEFAULT_PORT, help="8030; 0 for any."
+)
+@click.option(
+    "--story", metavar="FILE", default=AUDITED_STORY, help="Take the accounts of another story."
 )
 @click.option(
     "--data", metavar="FOLDER", default=".ecos/sandbox", help="Folder of the key and the tokens."
@@ -86,122 +90,136 @@ def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
     )
     if options.webhook is not None:
         validate_http_url("--webhook", options.webhook, "http://127.0.0.1:8000/webhooks")
-    path = story_path(story)
+    path = resolve_story_path(story)
     try:
         parsed = read_story(path)
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
-            runner.run(_serve(parsed, options))
+            runner.run(_serve_sandbox(parsed, options))
     except UserMistake as mistake:
-        raise wrong_story(path, mistake) from mistake
+        raise build_story_error(path, mistake) from mistake
 
 
-async def _serve(story: Story, options: Options) -> None:
+async def _serve_sandbox(story: Story, options: Options) -> None:
+    """Start the simulated GitHub, write the settings for ecos, print instructions, and run until Ctrl-C."""
     stop = create_stop_event()
-    store = _store(story, options)
+    store = _build_initial_store(story, options)
     server = shell.running(World(store), options.webhook, None, wall_clock, options.port)
     async with AsyncExitStack() as stack:
         try:
-            box = await stack.enter_async_context(server)
+            sandbox = await stack.enter_async_context(server)
         except OSError as error:
             reason = error.strerror if WINDOWS else os.strerror(error.errno or 0)
             raise Misconfigured(
                 f"--port: cannot listen on port {options.port} ({reason}): name another port"
             ) from None
         if options.git:
-            serve_git(box, Path(stack.enter_context(TemporaryDirectory(prefix="ecos-git-"))))
+            serve_git(sandbox, Path(stack.enter_context(TemporaryDirectory(prefix="ecos-git-"))))
         policy = None if story.policy is None else story.policy.node
         files.write_settings(
-            options.data, box.world.store, options.dashboard, policy, options.webhook
+            options.data, sandbox.world.store, options.dashboard_port, policy, options.webhook
         )
-        show("\n".join(_instructions(box, options)))
+        print_safe_text("\n".join(_render_instructions(sandbox, options)))
         if options.webhook is not None:
-            box.delivered = partial(_warn, options.webhook)
+            sandbox.delivered = partial(_warn_of_failed_delivery, options.webhook)
         await stop.wait()
 
 
-def _warn(url: str, hook: Webhook, status: int) -> None:
-    """Say on the terminal that a webhook was not accepted."""
+def _warn_of_failed_delivery(url: str, hook: Webhook, status: int) -> None:
+    """Print a warning if the receiver at ``url`` did not accept a webhook."""
     if not 200 <= status < 300:
         name = ".".join(filter(None, (hook.event, hook.action)))
         answer = f"answered {status}" if status else "did not answer"
         click.echo(f"Webhook {name}: {url} {answer}", err=True)
 
 
-def _store(story: Story, options: Options) -> Store:
-    """The world at its start. It begins today, whatever date the story has."""
+def _build_initial_store(story: Story, options: Options) -> Store:
+    """Build the simulated GitHub's initial data from ``story``, with the App's key and people's tokens.
+
+    The simulation begins today, whatever date the story has.
+    """
     if not story.ecosystem.repositories:
         raise UserMistake("ecosystem: a sandbox needs a repository")
-    files.open_folder(options.data)
-    secret = files.secret(options.data)
+    files.prepare_folder(options.data)
+    secret = files.load_or_create_secret(options.data)
     if options.secret is not None:
         secret = read_key_file("--secret-file", options.secret, "the webhook secret").strip()
     if not secret:
         raise Misconfigured("--secret-file is empty: write the webhook secret into it")
     try:
-        public = public_half(files.key(options.data))
+        public_key = public_half(files.load_or_create_key(options.data))
     except ValueError:
         raise Misconfigured(
             f"--data: {get_app_key_path(options.data)} is no private key: delete it"
         ) from None
-    store = seed(replace(story, starts=wall_clock()), Identity(files.APP_ID, public, secret))
+    store = seed(replace(story, starts=wall_clock()), Identity(files.APP_ID, public_key, secret))
     persons = (owner for owner in story.ecosystem.owners if not owner.organization)
     logins = [*(user.login for user in story.ecosystem.users), *(owner.login for owner in persons)]
-    tokens = files.tokens(options.data, logins)
-    people = {text: store.logins[login.casefold()] for text, login in tokens.items()}
+    tokens = files.load_or_create_tokens(options.data, logins)
+    users_by_token = {token: store.logins[login.casefold()] for token, login in tokens.items()}
     installations = store.installations if options.app else Map()
-    return replace(store, user_tokens=Map(people), installations=installations)
+    return replace(store, user_tokens=Map(users_by_token), installations=installations)
 
 
-def _instructions(box: shell.Sandbox, options: Options) -> Iterator[str]:
-    store = box.world.store
+def _render_instructions(sandbox: shell.Sandbox, options: Options) -> Iterator[str]:
+    """Yield the lines that tell the user the sandbox's addresses and tokens, and what to try."""
+    store = sandbox.world.store
     repo = store.repositories[min(store.repositories)]
-    yield f"API       {box.api_url}"
-    yield f"Pages     {box.url}"
+    yield f"API       {sandbox.api_url}"
+    yield f"Pages     {sandbox.url}"
     if options.app:
-        yield from _of_the_app(store, options)
+        yield from _describe_app(store, options)
     yield f"Tokens    {options.data}, with these roles in {store.full_name(repo)}:"
-    people = _people(store, repo)
+    people = _list_token_holders(store, repo)
     for role, user in people:
-        yield f"          {files.token_in(options.data, user.login).name:<16} {role.name.lower()}"
+        yield f"          {files.get_token_path(options.data, user.login).name:<16} {role.name.lower()}"
     if options.app and get_ledger_path(options.data).exists():
         yield f"Delete {get_ledger_path(options.data)}* before `ecos serve`: it is about an earlier start."
     if options.app and (group := get_local_group_path(options.data)).exists():
         yield f"Delete {group} before `ecos orchestrate`: it is about an earlier start."
     if people:
-        token = files.token_in(options.data, people[0][1].login).absolute()
-        yield from _examples(box, repo, token)
+        token = files.get_token_path(options.data, people[0][1].login).absolute()
+        yield from _render_example_commands(sandbox, repo, token)
         if not options.app:
-            yield f"\nIn an empty folder, with ECOS_GITHUB_API_URL={box.api_url} and GH_TOKEN from {token}:"
+            yield f"\nIn an empty folder, with ECOS_GITHUB_API_URL={sandbox.api_url} and GH_TOKEN from {token}:"
             yield format_command_line(f"init --owner {store.users[repo.owner].login}")
     yield "\nCtrl-C ends it. What was written to it is lost then."
 
 
-def _of_the_app(store: Store, options: Options) -> Iterator[str]:
-    where = f"at http://127.0.0.1:{options.dashboard}" if options.dashboard else "on a free port"
+def _describe_app(store: Store, options: Options) -> Iterator[str]:
+    """Yield the lines about the sandbox's App: the dashboard, its key, its installations and its webhooks."""
+    location = (
+        f"at http://127.0.0.1:{options.dashboard_port}"
+        if options.dashboard_port
+        else "on a free port"
+    )
     serve = format_command_line("serve", ECOS_DATA_DIR=str(options.data))
-    yield f"Dashboard {where}, with {serve}"
+    yield f"Dashboard {location}, with {serve}"
     yield "Papers    stand-ins for arXiv and Crossref, with a few papers"
     yield f"App       {files.APP_ID}, private key: {get_app_key_path(options.data)}"
-    for one in sorted(store.installations.values(), key=lambda one: one.id):
-        yield f"          installation {one.id} on {store.users[one.account].login}"
+    for installation in sorted(
+        store.installations.values(), key=lambda installation: installation.id
+    ):
+        yield f"          installation {installation.id} on {store.users[installation.account].login}"
     hook = f"to {options.webhook}" if options.webhook else "to nowhere (--webhook URL)"
-    yield f"Webhooks  {hook}, secret: {options.secret or files.secret_in(options.data)}"
+    yield f"Webhooks  {hook}, secret: {options.secret or files.get_secret_path(options.data)}"
 
 
-def _people(store: Store, repo: Repository) -> list[tuple[Permission, User]]:
-    """Those with a token, the highest role first."""
-    users = (store.users[one] for one in store.user_tokens.values())
-    found = ((role_of(store, user, repo), user) for user in users)
-    return sorted(found, key=lambda one: (-one[0].value, one[1].id))
+def _list_token_holders(store: Store, repo: Repository) -> list[tuple[Permission, User]]:
+    """Return the users who have a token, each with their role in ``repo``, the highest role first."""
+    users = (store.users[user_id] for user_id in store.user_tokens.values())
+    holders = ((role_of(store, user, repo), user) for user in users)
+    return sorted(holders, key=lambda holder: (-holder[0].value, holder[1].id))
 
 
-def _examples(box: shell.Sandbox, repo: Repository, token: Path) -> Iterator[str]:
-    """Two commands that can be pasted into a shell."""
-    name = str(box.world.store.full_name(repo))
-    issues = shlex.quote(f"{box.api_url}/repos/{name}/issues")
+def _render_example_commands(
+    sandbox: shell.Sandbox, repo: Repository, token: Path
+) -> Iterator[str]:
+    """Yield a curl command and a Python command that use the sandbox's API and can be pasted into a shell."""
+    name = str(sandbox.world.store.full_name(repo))
+    issues = shlex.quote(f"{sandbox.api_url}/repos/{name}/issues")
     code = (
         "from github import Auth, Github; "
-        f"github = Github(auth=Auth.Token(open({json.dumps(str(token))}).read()), base_url={json.dumps(box.api_url)}); "
+        f"github = Github(auth=Auth.Token(open({json.dumps(str(token))}).read()), base_url={json.dumps(sandbox.api_url)}); "
         f'print(github.get_repo({json.dumps(name)}).create_issue("Made with PyGithub").html_url)'
     )
     yield f'\ncurl -H "Authorization: Bearer $(cat {shlex.quote(str(token))})" {issues}'

@@ -24,34 +24,34 @@ from bot.system.private_files import ensure_private_file, make_private_folder, w
 APP_ID = 29
 
 
-def open_folder(folder: Path) -> None:
-    """Make the folder. Raises Misconfigured if it cannot be used, or belongs to another App."""
+def prepare_folder(folder: Path) -> None:
+    """Create the sandbox's data folder. Raises Misconfigured if it cannot be used, or belongs to another App."""
     try:
         make_private_folder(folder)
-        theirs = list_private_files(folder) or get_app_key_path(folder).exists()
-        taken = theirs and not secret_in(folder).exists()
+        has_app_files = list_private_files(folder) or get_app_key_path(folder).exists()
+        is_foreign = has_app_files and not get_secret_path(folder).exists()
     except OSError as error:
         raise Misconfigured(
             f"--data: {folder} cannot be made ({error.strerror}): name a folder that you may fill"
         ) from None
-    if taken:
+    if is_foreign:
         raise Misconfigured(f"--data: {folder} has files of another App: name another folder")
 
 
-def kept(path: Path, make: Callable[[], str]) -> str:
-    """The text of a private file, which is written if it is not there."""
-    with _usable(path):
+def read_or_create_file(path: Path, make_text: Callable[[], str]) -> str:
+    """Return the text of the private file at ``path``. If it is missing or empty, first fill it from ``make_text``."""
+    with _report_file_errors(path):
         ensure_private_file(path)
         text = read_text(path).strip()
         if not text:
-            text = make()
+            text = make_text()
             write_private_file(path, text)
     return text
 
 
 @contextmanager
-def _usable(path: Path) -> Iterator[None]:
-    """Raises Misconfigured if the file at ``path`` cannot be read or written."""
+def _report_file_errors(path: Path) -> Iterator[None]:
+    """Turn a failure to read or write the file at ``path`` within the block into Misconfigured."""
     try:
         yield
     except (OSError, ValueError) as error:
@@ -59,33 +59,40 @@ def _usable(path: Path) -> Iterator[None]:
         raise Misconfigured(f"--data: {path} cannot be used ({reason}): delete it") from None
 
 
-def key(folder: Path) -> str:
-    return kept(get_app_key_path(folder), new_key)
+def load_or_create_key(folder: Path) -> str:
+    return read_or_create_file(get_app_key_path(folder), new_key)
 
 
-def secret_in(folder: Path) -> Path:
+def get_secret_path(folder: Path) -> Path:
     return folder / "webhook.secret"
 
 
-def secret(folder: Path) -> str:
-    return kept(secret_in(folder), lambda: token_hex(20))
+def load_or_create_secret(folder: Path) -> str:
+    return read_or_create_file(get_secret_path(folder), lambda: token_hex(20))
 
 
-def token_in(folder: Path, login: str) -> Path:
+def get_token_path(folder: Path, login: str) -> Path:
     return folder / f"{quote(login, safe='')}.token"
 
 
-def tokens(folder: Path, logins: Iterable[str]) -> dict[str, str]:
-    """The token of each of these people, in the format of GitHub's personal access tokens."""
+def load_or_create_tokens(folder: Path, logins: Iterable[str]) -> dict[str, str]:
+    """Return a map from token to login for these people, creating the token files that are missing.
+
+    The tokens have the format of GitHub's personal access tokens.
+    """
     return {
-        kept(token_in(folder, login), lambda: f"ghp_{token_hex(18)}"): login for login in logins
+        read_or_create_file(get_token_path(folder, login), lambda: f"ghp_{token_hex(18)}"): login
+        for login in logins
     }
 
 
 def write_settings(
-    folder: Path, store: Store, dashboard: int, policy: yaml.Node | None, webhook: str | None
+    folder: Path, store: Store, dashboard_port: int, policy: yaml.Node | None, webhook: str | None
 ) -> None:
-    """What ``ecos serve`` needs for the sandbox, and to listen at ``webhook``. ``policy`` is as the story has it."""
+    """Write the settings with which ``ecos serve`` uses the sandbox and listens at ``webhook``.
+
+    ``policy`` is the story's policy as a YAML node. If there is one, it is written to ``ecosystem.yml``.
+    """
     api = store.links.api
     app = store.app
     papers = build_sandbox_research_settings(api.removesuffix("/api"))
@@ -98,7 +105,7 @@ def write_settings(
         "ECOS_CROSSREF_URL": papers.crossref,
         "ECOS_CLIENT_ID": app.client_id,
         "ECOS_CLIENT_SECRET": app.client_secret,
-        "ECOS_DASHBOARD_PORT": str(dashboard),
+        "ECOS_DASHBOARD_PORT": str(dashboard_port),
         "ECOS_DASHBOARD_OPERATORS": ",".join(admins(store)),
     }
     if webhook is not None and (port := urlsplit(webhook).port):
@@ -106,10 +113,10 @@ def write_settings(
     if policy is not None:
         file = folder / "ecosystem.yml"
         settings["ECOS_ECOSYSTEM"] = file.name
-        with _usable(file):
+        with _report_file_errors(file):
             write_private_file(
                 file, yaml.serialize(policy, Dumper=yaml.SafeDumper, allow_unicode=True)
             )
     path = get_settings_path(folder)
-    with _usable(path):
+    with _report_file_errors(path):
         write_private_file(path, render_settings_file(settings))

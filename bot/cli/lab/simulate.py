@@ -1,4 +1,4 @@
-"""``ecos simulate``: a group of replicas on virtual time, from one seed, with all kinds of faults."""
+"""``ecos simulate``: runs a group of replicas on virtual time, with all kinds of faults drawn from one seed."""
 
 import logging
 from math import isfinite
@@ -18,8 +18,8 @@ from bot.lab.simulation.pbft.run import PbftRun
 from bot.lab.simulation.run import Run, Simulation
 
 
-class Minutes(click.FloatRange):
-    """A finite number of minutes."""
+class MinutesParamType(click.FloatRange):
+    """A click parameter type that accepts only a finite number of minutes."""
 
     def convert(
         self, value: Any, param: click.Parameter | None, ctx: click.Context | None
@@ -31,31 +31,36 @@ class Minutes(click.FloatRange):
 
 
 class Replicas(click.IntRange):
-    """PBFT needs more than the others."""
+    """A click parameter type for the number of replicas. PBFT needs more replicas than the other simulations."""
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
         size = int(click.INT.convert(value, param, ctx))
-        least = committee.SMALLEST
-        most = committee.LARGEST
-        if ctx and ctx.params.get("above") == PBFT and not least <= size <= most:
-            self.fail(f"PBFT needs {least} to {most} replicas, not {size}.", param, ctx)
+        minimum = committee.SMALLEST
+        maximum = committee.LARGEST
+        if ctx and ctx.params.get("above") == PBFT and not minimum <= size <= maximum:
+            self.fail(f"PBFT needs {minimum} to {maximum} replicas, not {size}.", param, ctx)
         return int(super().convert(size, param, ctx))
 
 
 PBFT = "pbft"
-ABOVE: dict[str, type[EcosSimulation | Run | GossipRun]] = {
+SIMULATIONS_BY_NAME: dict[str, type[EcosSimulation | Run | GossipRun]] = {
     "ecos": EcosSimulation,
     "registers": Run,
     "gossip": GossipRun,
 }
+"""The simulation class for each value of ``--above`` except ``pbft``."""
 
 
 @click.command("simulate")
 @click.option("--seed", type=int, required=True, help="The same seed gives the same run.")
-@click.option("--minutes", type=Minutes(0.1), default=1.0, show_default=True)
+@click.option("--minutes", type=MinutesParamType(0.1), default=1.0, show_default=True)
 @click.option("--replicas", type=Replicas(SMALLEST, LARGEST), help="Otherwise the seed decides.")
 @click.option(
-    "--above", type=click.Choice([*ABOVE, PBFT]), default="ecos", show_default=True, is_eager=True
+    "--above",
+    type=click.Choice([*SIMULATIONS_BY_NAME, PBFT]),
+    default="ecos",
+    show_default=True,
+    is_eager=True,
 )
 @click.option("--trace", is_flag=True, help="Show the whole run, not only the end of a failed one.")
 @json_option()
@@ -70,19 +75,21 @@ def simulate_command(
     `--above pbft`, 4 to 7 replicas and an executor run PBFT, and fewer than a third of the replicas lie. Exit code 1: a
     promise did not hold; the events that led to it are printed first.
     """
-    quiet = structlog.make_filtering_bound_logger(logging.CRITICAL)
+    quiet_logger = structlog.make_filtering_bound_logger(logging.CRITICAL)
     # Replicas log every failure, and here failures are intended.
-    structlog.configure(wrapper_class=quiet)
+    structlog.configure(wrapper_class=quiet_logger)
     seconds = round(minutes * 60)
-    run: Simulation = (
+    simulation: Simulation = (
         PbftRun(setup.drawn(seed, replicas, seconds), whole=trace)
         if above == PBFT
-        else ABOVE[above](drawn(seed, replicas, seconds), whole=trace)
+        else SIMULATIONS_BY_NAME[above](drawn(seed, replicas, seconds), whole=trace)
     )
-    verdict = run.verdict()
+    verdict = simulation.verdict()
     events = verdict.story if trace or not verdict.holds else ()
-    broken = [{"check": each.check, "message": each.found} for each in verdict.violations]
+    violations = [
+        {"check": violation.check, "message": violation.found} for violation in verdict.violations
+    ]
     figures = {"seed": seed, "counts": dict(verdict.counts), "digest": verdict.digest}
-    result = {"passed": verdict.holds, **figures, "violations": broken, "trace": events}
+    result = {"passed": verdict.holds, **figures, "violations": violations, "trace": events}
     show_result(result, (*events, *verdict.lines(above)))
     return 0 if verdict.holds else 1

@@ -7,38 +7,38 @@ import click
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.stories.story import Story, load_story
 
-SHOWCASE = "showcase"
-"""What a plain ``ecos demo`` shows."""
-AUDITED = "ecosystem"
-"""What is played to check ecos, and what ``ecos sandbox`` has."""
-TEAM = "agents"
-"""After the acts of this story, a team works through its plan."""
-RUN = "run"
-"""After the acts of this story, ``ecos run`` works through its plan."""
-NIGHT = "night"
-"""In the repositories of this story, ``ecos run`` works through outages."""
-TOGETHER = "together"
-"""After the acts of this story, its plan runs together and is merged."""
-_OURS = Path(__file__).parents[2] / "lab" / "sandbox" / "stories"
+SHOWCASE_STORY = "showcase"
+"""The story that ``ecos demo`` shows when it gets no options."""
+AUDITED_STORY = "ecosystem"
+"""The story that is played by default to check ecos. ``ecos sandbox`` takes its accounts from it too."""
+TEAM_STORY = "agents"
+"""The story after whose acts a team of agents works through the plan."""
+RUNNER_STORY = "run"
+"""The story after whose acts ``ecos run`` works through the plan."""
+NIGHT_STORY = "night"
+"""The story in whose repositories ``ecos run`` keeps working despite outages."""
+TOGETHER_STORY = "together"
+"""The story after whose acts the plan's issues run together and are merged."""
+_BUILT_IN_STORIES_DIR = Path(__file__).parents[2] / "lab" / "sandbox" / "stories"
 
 
-def story_path(story: str) -> Path:
-    """A story of ecos by its name, or a file."""
-    ours = _OURS / f"{story}.yml"
-    return ours if "/" not in story and ours.exists() else Path(story)
+def resolve_story_path(story: str) -> Path:
+    """Return the path of the built-in story with this name; otherwise treat ``story`` as the path of a file."""
+    built_in = _BUILT_IN_STORIES_DIR / f"{story}.yml"
+    return built_in if "/" not in story and built_in.exists() else Path(story)
 
 
 def read_story(path: Path) -> Story:
-    """Raises Misconfigured if the story is wrong."""
+    """Load the story at ``path`` and print its warnings. Raises Misconfigured if it is unreadable or invalid."""
     try:
         story = load_story(path)
     except OSError as error:
         raise Misconfigured(f"--story: {path} cannot be read: {error.strerror}") from error
-    for doubt in story.doubts:
-        click.echo(doubt, err=True)
+    for warning in story.doubts:
+        click.echo(warning, err=True)
     return story
 
 
-def wrong_story(path: Path, mistake: UserMistake) -> Misconfigured:
-    """``mistake`` with the name of the file."""
+def build_story_error(path: Path, mistake: UserMistake) -> Misconfigured:
+    """Return a Misconfigured error that reports ``mistake`` with the name of the story's file."""
     return Misconfigured(f"{path.name}, {mistake}")

@@ -1,39 +1,47 @@
-"""Asks GitHub whether an account is a person's or an organization's. There is no App yet, so it asks as a visitor."""
+"""Asks GitHub whether an account belongs to a person or an organization.
+
+No App exists yet, so the request is anonymous.
+"""
 
 from enum import Enum, auto
 from urllib.parse import quote
 
 import httpx
 
-from bot.cli.new_app.exchange import visitor
+from bot.cli.new_app.exchange import create_anonymous_client
 
-TIMEOUT = 10.0
-"""Seconds."""
+TIMEOUT_SECONDS = 10.0
+"""How long to wait for GitHub's answer about an account."""
 
 
-class Account(Enum):
+class AccountKind(Enum):
+    """What GitHub tells an anonymous client about an account."""
+
     PERSON = auto()
     ORGANIZATION = auto()
     HIDDEN = auto()
-    """There is none of this name, or an enterprise hides it."""
+    """No account has this name, or an enterprise hides it."""
     UNKNOWN = auto()
-    """GitHub gave no usable answer; some servers answer no visitor."""
+    """GitHub gave no usable answer. Some servers refuse all anonymous requests."""
 
 
-async def account_kind(api: str, login: str) -> Account:
-    """https://docs.github.com/rest/users/users#get-a-user."""
+async def fetch_account_kind(api: str, login: str) -> AccountKind:
+    """Ask GitHub anonymously whether ``login`` is a person or an organization.
+
+    See https://docs.github.com/rest/users/users#get-a-user.
+    """
     try:
-        async with visitor(api, TIMEOUT) as client:
-            answer = await client.get(f"{api}/users/{quote(login, safe='')}")
-        body = answer.json()
+        async with create_anonymous_client(api, TIMEOUT_SECONDS) as client:
+            response = await client.get(f"{api}/users/{quote(login, safe='')}")
+        body = response.json()
     except (httpx.HTTPError, ValueError):
-        return Account.UNKNOWN
-    match answer.status_code, body:
+        return AccountKind.UNKNOWN
+    match response.status_code, body:
         case 200, {"type": "User"}:
-            return Account.PERSON
+            return AccountKind.PERSON
         case 200, {"type": "Organization"}:
-            return Account.ORGANIZATION
+            return AccountKind.ORGANIZATION
         case 404, _:
-            return Account.HIDDEN
+            return AccountKind.HIDDEN
         case _:
-            return Account.UNKNOWN
+            return AccountKind.UNKNOWN

@@ -9,18 +9,20 @@ from bot.errors import Outage, UserMistake
 from bot.github.objects import Account, ObjectWithId, parse_shape, to_actor
 from bot.system.network.clients import create_client
 
-TIMEOUT = 30.0
-"""Seconds."""
+TIMEOUT_SECONDS = 30.0
+"""How long to wait for GitHub to exchange the code."""
 
 
 @dataclass(frozen=True, slots=True)
 class RegisteredApp:
-    """The App as GitHub registered it. GitHub gives the key this one time."""
+    """A newly registered GitHub App with its credentials. GitHub hands out the private key only this once."""
 
     number: int
+    """The App's id on GitHub."""
     name: str
     owner: str
     page: str
+    """The URL of the App's page on GitHub."""
     key: str = field(repr=False)
     webhook_secret: str = field(repr=False)
     client_id: str = ""
@@ -31,11 +33,13 @@ class RegisteredApp:
         return self.page.rpartition("/")[2]
 
     @property
-    def install(self) -> str:
+    def install_url(self) -> str:
         return f"{self.page}/installations/new"
 
 
-class _NewApp(ObjectWithId):
+class _ConversionResponse(ObjectWithId):
+    """The body of GitHub's response when a manifest's code is exchanged for the App."""
+
     name: str
     owner: Account
     html_url: str
@@ -45,37 +49,40 @@ class _NewApp(ObjectWithId):
     client_secret: str | None = None
 
 
-def visitor(api: str, timeout: float) -> httpx.AsyncClient:
-    """A client without credentials. It uses no proxy for a GitHub on this machine."""
+def create_anonymous_client(api: str, timeout: float) -> httpx.AsyncClient:
+    """Create an HTTP client for GitHub's API without credentials. It uses no proxy for a GitHub on this machine."""
     headers = {"accept": "application/vnd.github+json", "user-agent": "ecos"}
     return create_client(api, timeout=timeout, headers=headers)
 
 
-async def exchange(api: str, code: str) -> RegisteredApp:
-    """Raises UserMistake if the code is not valid, and Outage if it may be tried again."""
+async def exchange_code(api: str, code: str) -> RegisteredApp:
+    """Exchange the one-time ``code`` of GitHub's manifest flow for the new App and its credentials.
+
+    Raises UserMistake if the code is not valid, and Outage if the exchange may be tried again.
+    """
     host = urlsplit(api).hostname
     try:
-        async with visitor(api, TIMEOUT) as client:
-            answer = await client.post(f"{api}/app-manifests/{quote(code, safe='')}/conversions")
+        async with create_anonymous_client(api, TIMEOUT_SECONDS) as client:
+            response = await client.post(f"{api}/app-manifests/{quote(code, safe='')}/conversions")
     except httpx.TransportError as error:
         reason = str(error) or type(error).__name__
         raise Outage(f"{host} cannot be reached ({reason})") from None
-    if answer.status_code in (404, 422):
+    if response.status_code in (404, 422):
         raise UserMistake(
             "GitHub does not accept this code: each works once, and for an hour. If GitHub lists the new App among "
             "your GitHub Apps (Settings, Developer settings), delete it there; then start again"
         )
-    if answer.status_code != 201:
-        raise Outage(f"{host} answered {answer.status_code}")
-    return _read(answer)
+    if response.status_code != 201:
+        raise Outage(f"{host} answered {response.status_code}")
+    return _parse_registered_app(response)
 
 
-def _read(answer: httpx.Response) -> RegisteredApp:
+def _parse_registered_app(response: httpx.Response) -> RegisteredApp:
     try:
-        body = answer.json()
+        body = response.json()
     except ValueError:
         body = None
-    app = parse_shape(body, _NewApp, "the new App")
+    app = parse_shape(body, _ConversionResponse, "the new App")
     if urlsplit(app.html_url).scheme not in ("http", "https"):
         raise Outage("GitHub gave the new App no page")
     optional = (value or "" for value in (app.webhook_secret, app.client_id, app.client_secret))

@@ -13,75 +13,81 @@ from bot.system.files import remove_file, replace_file
 from bot.system.private_files import create_private_file
 
 
-def present(folder: Path) -> list[Path]:
-    """The files of an earlier App. Raises Misconfigured if it could write none."""
+def list_existing_app_files(folder: Path) -> list[Path]:
+    """Create ``folder`` if needed, and return the key and the settings file that an earlier App left in it.
+
+    Raises Misconfigured if this user cannot write into the folder.
+    """
     make_data_folder(folder)
     if not os.access(folder, os.W_OK | os.X_OK):
         raise Misconfigured(
             f"ECOS_DATA_DIR: this user may not write into {folder}: name another folder"
         )
     key = [get_app_key_path(folder)] if os.path.lexists(get_app_key_path(folder)) else []
-    return [*key, get_settings_path(folder)] if _app_in(folder) else key
+    return [*key, get_settings_path(folder)] if _read_saved_app_id(folder) else key
 
 
-def _app_in(folder: Path) -> str:
-    """The number of the App in the settings file. `ecos init` writes a file without one."""
+def _read_saved_app_id(folder: Path) -> str:
+    """Return the App's id from the settings file, or an empty string. `ecos init` writes a file without one."""
     return read_settings_file(folder).get("ECOS_APP_ID", "")
 
 
-def write(folder: Path, made: RegisteredApp, more: Mapping[str, str], *, replace: bool) -> None:
-    """Write the key and the settings. ``more`` are further settings; all others in the file stay.
+def write_app_files(
+    folder: Path, app: RegisteredApp, extra_settings: Mapping[str, str], *, replace: bool
+) -> None:
+    """Write the App's key and settings into ``folder``, along with ``extra_settings``. All other settings stay.
 
-    No file changes before the contents of both are on disk. Raises OSError, also if a file of another App exists
-    and may not be replaced; the same call can then be tried again.
+    No file changes before the contents of both are on disk. Raises OSError, also if a file of another App
+    exists and may not be replaced; the same call can then be tried again.
     """
     settings = {
-        "ECOS_APP_ID": str(made.number),
+        "ECOS_APP_ID": str(app.number),
         "ECOS_PRIVATE_KEY_PATH": get_app_key_path(folder).name,
-        "ECOS_WEBHOOK_SECRET": made.webhook_secret,
-        **more,
+        "ECOS_WEBHOOK_SECRET": app.webhook_secret,
+        **extra_settings,
     }
-    if made.client_secret:
-        settings |= {"ECOS_CLIENT_ID": made.client_id, "ECOS_CLIENT_SECRET": made.client_secret}
+    if app.client_secret:
+        settings |= {"ECOS_CLIENT_ID": app.client_id, "ECOS_CLIENT_SECRET": app.client_secret}
     key = get_app_key_path(folder)
     texts = {
-        key: made.key,
+        key: app.key,
         get_settings_path(folder): render_updated_settings_file(folder, settings),
     }
-    foreign = {
-        key: key.exists() and key.read_bytes() != made.key.encode(),
-        get_settings_path(folder): _app_in(folder) not in ("", str(made.number)),
+    is_foreign = {
+        key: key.exists() and key.read_bytes() != app.key.encode(),
+        get_settings_path(folder): _read_saved_app_id(folder) not in ("", str(app.number)),
     }
     for path in texts:
-        if not replace and foreign[path]:
+        if not replace and is_foreign[path]:
             raise FileExistsError(EEXIST, os.strerror(EEXIST), str(path))
-    fresh = {path: path.with_name(f"{path.name}.new") for path in texts}
+    temporary_paths = {path: path.with_name(f"{path.name}.new") for path in texts}
     try:
         for path, text in texts.items():
-            _write(fresh[path], text)
+            _write_private_file(temporary_paths[path], text)
         for path in texts:
-            replace_file(fresh[path], path)
+            replace_file(temporary_paths[path], path)
     finally:
-        for path in fresh.values():
+        for path in temporary_paths.values():
             path.unlink(missing_ok=True)
 
 
-def link_in(folder: Path) -> Path:
+def get_redirect_file_path(folder: Path) -> Path:
     return folder.absolute() / "setup.html"
 
 
-def write_link(folder: Path, page: str) -> str:
-    """The address of a file that leads to ``page``. Raises OSError.
+def write_redirect_file(folder: Path, page: str) -> str:
+    """Write a private HTML file that redirects to ``page``, and return its ``file:`` URL. Raises OSError.
 
-    All users of the machine can read the arguments of a browser, and the address of the page is a secret.
+    The browser is started with this file because the page's address is a secret, and all users of the machine
+    can read the arguments of a browser.
     """
-    path = link_in(folder)
-    _write(path, f'<meta http-equiv="refresh" content="0; url={page}">\n')
+    path = get_redirect_file_path(folder)
+    _write_private_file(path, f'<meta http-equiv="refresh" content="0; url={page}">\n')
     return path.as_uri()
 
 
-def _write(path: Path, text: str) -> None:
-    """Nobody else can read the new file at any time."""
+def _write_private_file(path: Path, text: str) -> None:
+    """Write ``text`` to a new file at ``path`` and sync it to disk. No other user can read the file at any time."""
     remove_file(path)
     with os.fdopen(create_private_file(path), "wb") as file:
         file.write(text.encode())

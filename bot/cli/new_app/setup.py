@@ -20,11 +20,17 @@ import click
 
 from bot.api.server import Server, url_of
 from bot.cli.new_app import files
-from bot.cli.new_app.account import Account, account_kind
+from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
-from bot.cli.new_app.manifest import LONGEST_NAME, NewApp, api_at, hook_at, why_public
-from bot.cli.new_app.site import Site
-from bot.cli.output.formatting import show, show_result
+from bot.cli.new_app.manifest import (
+    MAX_APP_NAME_LENGTH,
+    PlannedApp,
+    derive_api_url,
+    derive_webhook_url,
+    explain_why_public,
+)
+from bot.cli.new_app.site import SetupSite
+from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import Terminal, json_option
 from bot.config import dashboard
 from bot.config.folder import get_app_key_path, get_settings_path
@@ -34,27 +40,30 @@ from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.terminal import WINDOWS, format_command_line, format_unset_variables, has_terminal
 
-PORT = 8027
-CLIENT = (dashboard.CLIENT_ID_VARIABLE, dashboard.CLIENT_SECRET_VARIABLE)
-POLL = "ECOS_POLL"
-OF_THE_APP = (
+DEFAULT_PORT = 8027
+OAUTH_CLIENT_VARIABLES = (dashboard.CLIENT_ID_VARIABLE, dashboard.CLIENT_SECRET_VARIABLE)
+POLL_VARIABLE = "ECOS_POLL"
+APP_VARIABLES = (
     "ECOS_APP_ID",
     PRIVATE_KEY_VARIABLE,
     PRIVATE_KEY_PATH_VARIABLE,
     "ECOS_WEBHOOK_SECRET",
     "ECOS_GITHUB_API_URL",
-    POLL,
-    *CLIENT,
+    POLL_VARIABLE,
+    *OAUTH_CLIENT_VARIABLES,
 )
-_RULESET = (
+"""The variables that belong to one App. If the environment sets one, it overrides the new settings file."""
+_RULESET_ADVICE = (
     "To hold back pull requests, require ecos's check in a ruleset (docs/checks.md). "
     "On GitHub's free plan, private repositories cannot require checks"
 )
-_CODE = re.compile(r"[\w-]{8,100}")
+_MANIFEST_CODE = re.compile(r"[\w-]{8,100}")
 
 
 @dataclass(frozen=True, slots=True)
 class Options:
+    """The command-line options of ``ecos setup``."""
+
     url: str | None
     org: str
     name: str
@@ -86,7 +95,7 @@ class Options:
     is_flag=True,
     help="Let other accounts install it, and sign in to the dashboard.",
 )
-@click.option("--port", type=click.IntRange(0, 65_535), default=PORT, show_default=True,
+@click.option("--port", type=click.IntRange(0, 65_535), default=DEFAULT_PORT, show_default=True,
               help="Port of the page on this machine.")  # fmt: skip
 @click.option("--replace", is_flag=True, help="Replace the key and the settings of an earlier App.")
 @json_option()
@@ -98,126 +107,144 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
     and ecos asks GitHub for changes, so it needs no public address. The settings of `ecos init` stay.
     """
     options = Options(**chosen)
-    environment = terminal.settings()
+    environment = terminal.load_settings()
     if options.github:
-        environment = {**environment, "ECOS_GITHUB_API_URL": api_at(options.github)}
+        environment = {**environment, "ECOS_GITHUB_API_URL": derive_api_url(options.github)}
     settings = read_settings(environment, complete=False)
-    present = files.present(settings.data_dir)
-    if present and not options.replace:
+    existing_files = files.list_existing_app_files(settings.data_dir)
+    if existing_files and not options.replace:
         raise Misconfigured(
-            f"{' and '.join(map(str, present))} exist{'s' if len(present) == 1 else ''} already, and nothing was "
+            f"{' and '.join(map(str, existing_files))} exist{'s' if len(existing_files) == 1 else ''} already, and nothing was "
             "changed: name another folder in ECOS_DATA_DIR, or replace the App with --replace"
         )
-    address, turned_on = _dashboard(options, environment)
-    new = dataclasses.replace(_planned(options, settings), dashboard=address)
-    new = dataclasses.replace(new, kind=_kind_of_owner(new))
-    if (why := why_public(new.owners, options.org)) and not options.public:
-        show(
-            f"The App will be public, since {why}: a private one can be installed only on its owner's account. "
+    dashboard_url, dashboard_settings = _plan_dashboard(options, environment)
+    planned = dataclasses.replace(_plan_app(options, settings), dashboard=dashboard_url)
+    planned = dataclasses.replace(planned, kind=_fetch_owner_kind(planned))
+    if (reason := explain_why_public(planned.owners, options.org)) and not options.public:
+        print_safe_text(
+            f"The App will be public, since {reason}: a private one can be installed only on its owner's account. "
             "ecos ignores accounts that ecosystem.yml does not list.\n"
         )
-    if not new.hook:
-        show("Without --url the App's webhook is off, and ecos asks GitHub for changes.\n")
-    made = asyncio.run(_register(new, options, settings, environment, turned_on))
-    _tell_next(made, new, settings, terminal.environment)
+    if not planned.hook:
+        print_safe_text(
+            "Without --url the App's webhook is off, and ecos asks GitHub for changes.\n"
+        )
+    app = asyncio.run(_register_app(planned, options, settings, environment, dashboard_settings))
+    _show_next_steps(app, planned, settings, terminal.environment)
 
 
-def _planned(options: Options, settings: Settings) -> NewApp:
+def _plan_app(options: Options, settings: Settings) -> PlannedApp:
+    """Describe the App to register, from the options and the policy's owners. Raises Misconfigured."""
     owners = settings.policy.owners if settings.policy else ()
-    if len(options.name) > LONGEST_NAME:
+    if len(options.name) > MAX_APP_NAME_LENGTH:
         raise Misconfigured(
-            f"--name has {len(options.name)} characters: GitHub takes {LONGEST_NAME} at most"
+            f"--name has {len(options.name)} characters: GitHub takes {MAX_APP_NAME_LENGTH} at most"
         )
     owner = options.org or next(iter(owners), "")
-    return NewApp(
+    return PlannedApp(
         api=settings.github_api_url,
         pages=settings.github_url,
-        hook=hook_at(options.url, settings.github_url) if options.url is not None else "",
+        hook=derive_webhook_url(options.url, settings.github_url)
+        if options.url is not None
+        else "",
         org=options.org,
-        name=options.name or f"ecos-{owner}"[:LONGEST_NAME].rstrip("-"),
-        public=options.public or bool(why_public(owners, options.org)),
+        name=options.name or f"ecos-{owner}"[:MAX_APP_NAME_LENGTH].rstrip("-"),
+        public=options.public or bool(explain_why_public(owners, options.org)),
         owners=tuple(owners),
     )
 
 
-def _kind_of_owner(new: NewApp) -> Account:
-    """Raises Misconfigured if ``--org`` names a person: GitHub would show a page that says only 404."""
-    login = new.org or next(iter(new.owners), "")
-    kind = asyncio.run(account_kind(new.api, login)) if login else Account.UNKNOWN
-    if new.org and kind is Account.PERSON:
+def _fetch_owner_kind(planned: PlannedApp) -> AccountKind:
+    """Ask GitHub whether the App's future owner is a person or an organization.
+
+    Raises Misconfigured if ``--org`` names a person, since GitHub would then show a page that says only 404.
+    """
+    login = planned.org or next(iter(planned.owners), "")
+    kind = asyncio.run(fetch_account_kind(planned.api, login)) if login else AccountKind.UNKNOWN
+    if planned.org and kind is AccountKind.PERSON:
         raise Misconfigured(
-            f"--org: {new.org} is a personal account, not an organization: leave out --org, "
-            f"and sign in on GitHub as {new.org}"
+            f"--org: {planned.org} is a personal account, not an organization: leave out --org, "
+            f"and sign in on GitHub as {planned.org}"
         )
     return kind
 
 
-def _dashboard(options: Options, environment: Mapping[str, str]) -> tuple[str, dict[str, str]]:
-    """Its address, to which GitHub leads users back, and the settings that turn it on."""
+def _plan_dashboard(options: Options, environment: Mapping[str, str]) -> tuple[str, dict[str, str]]:
+    """Return the dashboard's URL, to which GitHub redirects users after sign-in, and the settings that turn it on."""
     port = environment.get(dashboard.PORT_VARIABLE) or dashboard.SUGGESTED_DASHBOARD_PORT
     if not options.dashboard:
         url = environment.get(dashboard.URL_VARIABLE) or f"http://127.0.0.1:{port}"
         return dashboard.parse_public_url(dashboard.URL_VARIABLE, url), {}
     url = dashboard.parse_public_url("--dashboard", options.dashboard)
-    direct = url.startswith("http:") and urlsplit(url).port
-    return url, {dashboard.URL_VARIABLE: url, dashboard.PORT_VARIABLE: str(direct or port)}
+    direct_port = url.startswith("http:") and urlsplit(url).port
+    return url, {dashboard.URL_VARIABLE: url, dashboard.PORT_VARIABLE: str(direct_port or port)}
 
 
-async def _register(
-    new: NewApp,
+async def _register_app(
+    planned: PlannedApp,
     options: Options,
     settings: Settings,
     environment: Mapping[str, str],
-    more: Mapping[str, str],
+    extra_settings: Mapping[str, str],
 ) -> RegisteredApp:
-    """Serve the page until the App is made and stored."""
-    more = {**_further(new, environment), **more}
-    keep = partial(_keep, settings.data_dir, more, replace=options.replace)
-    with _listen(options.port) as listening:
-        site = Site(new, url_of(listening), settings.data_dir.absolute(), keep, show)
-        server = Server(site.app())
-        serving = asyncio.create_task(server.serve(sockets=[listening]))
-        _invite(site, environment)
+    """Serve the local setup page until the App is registered and stored, and return the App."""
+    extra_settings = {**_build_extra_settings(planned, environment), **extra_settings}
+    store_app = partial(_store_app, settings.data_dir, extra_settings, replace=options.replace)
+    with _listen_on_loopback(options.port) as listener:
+        site = SetupSite(
+            planned, url_of(listener), settings.data_dir.absolute(), store_app, print_safe_text
+        )
+        server = Server(site.build_asgi_app())
+        server_task = asyncio.create_task(server.serve(sockets=[listener]))
+        _open_setup_page(site, environment)
         loop = asyncio.get_running_loop()
-        pasted: set[asyncio.Task[None]] = set()
-        reads = _read_lines(loop, lambda line: pasted.add(loop.create_task(_paste(site, line))))
+        paste_tasks: set[asyncio.Task[None]] = set()
+        is_reading_stdin = _watch_stdin(
+            loop, lambda line: paste_tasks.add(loop.create_task(_handle_pasted_line(site, line)))
+        )
         try:
-            return await site.made
+            return await site.stored_app
         finally:
-            if reads:
+            if is_reading_stdin:
                 loop.remove_reader(sys.stdin.fileno())
-            files.link_in(settings.data_dir).unlink(missing_ok=True)
+            files.get_redirect_file_path(settings.data_dir).unlink(missing_ok=True)
             server.should_exit = True
-            await serving
+            await server_task
 
 
-def _further(new: NewApp, environment: Mapping[str, str]) -> Mapping[str, str]:
-    """Settings that do not come with the App. The policy's path is relative in the data folder, which may move."""
-    text = environment.get("ECOS_ECOSYSTEM", "").strip()
+def _build_extra_settings(planned: PlannedApp, environment: Mapping[str, str]) -> Mapping[str, str]:
+    """Return the settings to save that do not come with the App: GitHub's API URL, the policy's path and polling.
+
+    The path of a policy inside the data folder is relative, since that folder may move.
+    """
+    policy_text = environment.get("ECOS_ECOSYSTEM", "").strip()
     folder = get_data_dir(environment).absolute()
-    policy = Path(text).absolute()
+    policy = Path(policy_text).absolute()
     policy = policy.relative_to(folder) if policy.is_relative_to(folder) else policy
-    named = {"ECOS_ECOSYSTEM": str(policy)} if text else {}
-    polls: dict[str, str] = {}
-    if not new.hook:
-        polls[POLL] = "yes"
-    elif environment.get(POLL):
-        polls[POLL] = "no"
-    return {"ECOS_GITHUB_API_URL": new.api, **named, **polls}
+    policy_setting = {"ECOS_ECOSYSTEM": str(policy)} if policy_text else {}
+    poll_setting: dict[str, str] = {}
+    if not planned.hook:
+        poll_setting[POLL_VARIABLE] = "yes"
+    elif environment.get(POLL_VARIABLE):
+        poll_setting[POLL_VARIABLE] = "no"
+    return {"ECOS_GITHUB_API_URL": planned.api, **policy_setting, **poll_setting}
 
 
-def _keep(folder: Path, more: Mapping[str, str], made: RegisteredApp, *, replace: bool) -> None:
+def _store_app(
+    folder: Path, extra_settings: Mapping[str, str], app: RegisteredApp, *, replace: bool
+) -> None:
+    """Write the App's key and settings. Raises Outage if that fails, so that the user can try again on the page."""
     try:
-        files.write(folder, made, more, replace=replace)
+        files.write_app_files(folder, app, extra_settings, replace=replace)
     except (OSError, Misconfigured) as error:
-        why = f"{error.filename}: {error.strerror}" if isinstance(error, OSError) else error
+        reason = f"{error.filename}: {error.strerror}" if isinstance(error, OSError) else error
         raise Outage(
-            f"{made.name} is registered, but its key cannot be written ({why}): "
+            f"{app.name} is registered, but its key cannot be written ({reason}): "
             "mend this, and try again on the page while this command runs"
         ) from None
 
 
-def _listen(port: int) -> socket.socket:
+def _listen_on_loopback(port: int) -> socket.socket:
     try:
         return socket.create_server(("127.0.0.1", port))
     except OSError as error:
@@ -228,29 +255,33 @@ def _listen(port: int) -> socket.socket:
         ) from None
 
 
-def _invite(site: Site, environment: Mapping[str, str]) -> None:
+def _open_setup_page(site: SetupSite, environment: Mapping[str, str]) -> None:
+    """Print the setup page's address and open it in a browser. Without a screen, explain how to reach it over SSH."""
     page = site.url + site.path
     port = urlsplit(site.url).port
-    for note in filter(None, (site.new.doubt, site.new.privacy)):
-        show(f"{note}.\n")
-    show(f"Open this page in your browser, and follow it to GitHub:\n\n    {page}\n")
-    if _has_screen(environment):
+    for note in filter(None, (site.planned.ownership_warning, site.planned.privacy_note)):
+        print_safe_text(f"{note}.\n")
+    print_safe_text(f"Open this page in your browser, and follow it to GitHub:\n\n    {page}\n")
+    if _has_display(environment):
         with suppress(OSError):  # the address is shown above
-            link = files.write_link(site.folder, page)
+            link = files.write_redirect_file(site.folder, page)
             # Some browsers return only when they are closed.
             Thread(target=webbrowser.open, args=(link,), daemon=True).start()
         return
     server = (environment.get("SSH_CONNECTION", "").split() or ["", "", socket.gethostname()])[2]
     user = environment.get("SUDO_USER") or environment.get("USER") or "USER"
-    show(
+    print_safe_text(
         "If your browser is on another machine, run this there first, and keep it open:\n\n"
         f"    ssh -L {port}:127.0.0.1:{port} {user}@{server}\n\n"
         f"If GitHub then leads to a page that does not open, paste its address here."
     )
 
 
-def _has_screen(environment: Mapping[str, str]) -> bool:
-    """Without one, Python may start a browser that takes over the terminal."""
+def _has_display(environment: Mapping[str, str]) -> bool:
+    """Return whether a graphical browser can be opened here.
+
+    Without a display, Python may start a browser that takes over the terminal.
+    """
     if environment.keys() & {"SSH_CONNECTION", "SUDO_USER"}:
         return False
     return bool(environment.get("DISPLAY") or environment.get("WAYLAND_DISPLAY")) or (
@@ -258,82 +289,92 @@ def _has_screen(environment: Mapping[str, str]) -> bool:
     )
 
 
-def _read_lines(loop: asyncio.AbstractEventLoop, use: Any) -> bool:
-    """Call ``use`` with what is typed. False if standard input cannot be waited for: a file, or on Windows."""
+def _watch_stdin(loop: asyncio.AbstractEventLoop, on_line: Any) -> bool:
+    """Have ``loop`` call ``on_line`` with each line that the user types, and return whether that is possible.
 
-    def read() -> None:
+    The loop cannot wait for standard input if that is a file, or on Windows.
+    """
+
+    def read_available_lines() -> None:
         text = os.read(sys.stdin.fileno(), 65_536).decode("utf-8", "replace")
         if not text:
             loop.remove_reader(sys.stdin.fileno())
         for line in filter(None, map(str.strip, text.splitlines())):
-            use(line)
+            on_line(line)
 
     try:
-        loop.add_reader(sys.stdin.fileno(), read)
+        loop.add_reader(sys.stdin.fileno(), read_available_lines)
     except (OSError, ValueError, NotImplementedError):
         return False
     return True
 
 
-async def _paste(site: Site, line: str) -> None:
-    """Take the address to which GitHub led the browser, or the code in it."""
+async def _handle_pasted_line(site: SetupSite, line: str) -> None:
+    """Finish the registration from a pasted line: the address to which GitHub sent the browser, or the code in it."""
     query = parse_qs(urlsplit(line).query)
     code = query.get("code", [""])[0]
     state = query.get("state", [""])[0]
     try:
         if code:
-            await site.returned(code, state)
-        elif _CODE.fullmatch(line):
+            await site.verify_state_and_redeem(code, state)
+        elif _MANIFEST_CODE.fullmatch(line):
             # No state is checked: whoever types in this terminal has started the set-up.
-            await site.take(line)
+            await site.redeem_code(line)
         else:
-            show("This is not the address of that page: it has `code=` in it.")
-    except (UserMistake, Outage) as wrong:
-        show(f"{wrong}.")
+            print_safe_text("This is not the address of that page: it has `code=` in it.")
+    except (UserMistake, Outage) as error:
+        print_safe_text(f"{error}.")
 
 
-def _tell_next(
-    made: RegisteredApp, new: NewApp, settings: Settings, exported: Mapping[str, str]
+def _show_next_steps(
+    app: RegisteredApp, planned: PlannedApp, settings: Settings, exported: Mapping[str, str]
 ) -> None:
     folder = settings.data_dir
-    first = _exported_otherwise(exported, folder)
-    steps = [*filter(None, [new.out_of_reach(made.owner, made.slug)])]
-    if first:
+    overriding = _list_overriding_variables(exported, folder)
+    steps = [*filter(None, [planned.advise_making_public(app.owner, app.slug)])]
+    if overriding:
         steps.append(
-            f"Remove {' and '.join(first)} from the environment (`{format_unset_variables(first)}`): "
+            f"Remove {' and '.join(overriding)} from the environment (`{format_unset_variables(overriding)}`): "
             f"what it sets comes before {get_settings_path(folder)}"
         )
-    steps.append(f"Install it on your repositories: {made.install}")
+    steps.append(f"Install it on your repositories: {app.install_url}")
     if settings.policy is None:
         steps.append(
             "Write an ecosystem.yml with your owners and master issues (docs/running.md), and add the line "
             f"ECOS_ECOSYSTEM=/its/path to {get_settings_path(folder)}"
         )
-    if new.hook and not made.webhook_secret:
-        steps.append(f"Set a webhook secret on {made.page}, and in {get_settings_path(folder)}")
-    kept = {"ECOS_DATA_DIR": str(folder)} if exported.get("ECOS_DATA_DIR") else {}
-    serve, doctor = (format_command_line(command, **kept) for command in ("serve", "doctor"))
+    if planned.hook and not app.webhook_secret:
+        steps.append(f"Set a webhook secret on {app.page}, and in {get_settings_path(folder)}")
+    data_dir_setting = {"ECOS_DATA_DIR": str(folder)} if exported.get("ECOS_DATA_DIR") else {}
+    serve, doctor = (
+        format_command_line(command, **data_dir_setting) for command in ("serve", "doctor")
+    )
     start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
-    proxy = f"Let your HTTPS proxy pass {new.hook} on to it (docs/running.md), and check all"
+    proxy = f"Let your HTTPS proxy pass {planned.hook} on to it (docs/running.md), and check all"
     steps += [
-        f"{start}: {serve}{'' if new.hook else ' --poll'}",
-        f"{proxy if new.hook else 'Check all'}: {doctor}",
-        _RULESET,
+        f"{start}: {serve}{'' if planned.hook else ' --poll'}",
+        f"{proxy if planned.hook else 'Check all'}: {doctor}",
+        _RULESET_ADVICE,
     ]
-    show(
-        f"\n{made.name} is registered for {made.owner}. Only you can read these files:\n"
+    print_safe_text(
+        f"\n{app.name} is registered for {app.owner}. Only you can read these files:\n"
         f"    {get_app_key_path(folder)}   its private key\n    {get_settings_path(folder)}  the settings\n\nNext:"
     )
-    app = {"app_id": made.number, "name": made.name, "owner": made.owner, "install": made.install}
+    app_fields = {
+        "app_id": app.number,
+        "name": app.name,
+        "owner": app.owner,
+        "install": app.install_url,
+    }
     paths = {"key_file": get_app_key_path(folder), "settings_file": get_settings_path(folder)}
     numbered = (f" {number}. {step}" for number, step in enumerate(steps, start=1))
-    show_result({**app, **paths, "next": steps}, numbered)
+    show_result({**app_fields, **paths, "next": steps}, numbered)
 
 
-def _exported_otherwise(exported: Mapping[str, str], folder: Path) -> list[str]:
-    """The variables of this App that the environment sets, and not as the settings file does."""
+def _list_overriding_variables(exported: Mapping[str, str], folder: Path) -> list[str]:
+    """Return the App's variables that the environment sets to another value than the settings file does."""
     saved = read_settings_file(folder)
-    given = {name: exported.get(name, "").strip() for name in OF_THE_APP}
-    if given[PRIVATE_KEY_PATH_VARIABLE]:
-        given[PRIVATE_KEY_PATH_VARIABLE] = str(Path(given[PRIVATE_KEY_PATH_VARIABLE]).absolute())
-    return [name for name, value in given.items() if value and value != saved.get(name)]
+    values = {name: exported.get(name, "").strip() for name in APP_VARIABLES}
+    if values[PRIVATE_KEY_PATH_VARIABLE]:
+        values[PRIVATE_KEY_PATH_VARIABLE] = str(Path(values[PRIVATE_KEY_PATH_VARIABLE]).absolute())
+    return [name for name, value in values.items() if value and value != saved.get(name)]

@@ -1,4 +1,4 @@
-"""The page on this machine that sends the manifest to GitHub, and takes back the code."""
+"""Serves the local page that posts the App's manifest to GitHub, and receives the code that GitHub sends back."""
 
 import asyncio
 import base64
@@ -17,86 +17,99 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
 from starlette.routing import Route
 
-from bot.cli.new_app.exchange import RegisteredApp, exchange
-from bot.cli.new_app.manifest import NewApp
+from bot.cli.new_app.exchange import RegisteredApp, exchange_code
+from bot.cli.new_app.manifest import PlannedApp
 from bot.errors import Outage, UserMistake
 
-BACK = "/created"
-_HERE = Path(__file__).parent
+CALLBACK_PATH = "/created"
+_PACKAGE_DIR = Path(__file__).parent
 
 
 @dataclass(slots=True)
-class Site:
-    """``url``: the address of this server. ``keep`` stores the new App, and raises Outage if it cannot.
+class SetupSite:
+    """The local web site through which ``ecos setup`` registers a GitHub App."""
 
-    The page has a secret ``path``: other users of this machine can reach the port, too. ``state`` is what GitHub has to
-    send back; it is accepted once. ``made`` is set when the App is stored.
-    """
-
-    new: NewApp
+    planned: PlannedApp
     url: str
+    """The base URL of this server."""
     folder: Path
-    keep: Callable[[RegisteredApp], None]
-    tell: Callable[[str], None]
+    store_app: Callable[[RegisteredApp], None]
+    """Stores the new App, and raises Outage if it cannot."""
+    print_line: Callable[[str], None]
+    """Prints a line on the terminal."""
     path: str = field(default_factory=lambda: f"/{token_urlsafe(12)}")
+    """The path of the start page. It is secret, since other users of this machine can reach the port too."""
     state: str = field(default_factory=token_urlsafe)
-    made: "asyncio.Future[RegisteredApp]" = field(default_factory=asyncio.Future)
-    unstored: RegisteredApp | None = None
-    """GitHub gives the key only once, so it is kept until it is stored."""
+    """The random value that GitHub has to send back. It is accepted only once."""
+    stored_app: "asyncio.Future[RegisteredApp]" = field(default_factory=asyncio.Future)
+    """The future that gets the App as its result once the App is stored."""
+    received_app: RegisteredApp | None = None
+    """The App that GitHub returned. GitHub gives its key only once, so it is kept here in case storing it fails."""
 
-    def app(self) -> Starlette:
-        return Starlette(routes=[Route(self.path, self.start), Route(BACK, self.created)])
+    def build_asgi_app(self) -> Starlette:
+        return Starlette(
+            routes=[
+                Route(self.path, self.serve_start_page),
+                Route(CALLBACK_PATH, self.serve_callback),
+            ]
+        )
 
-    async def start(self, _: Request) -> Response:
-        manifest = self.new.manifest(self.url + BACK)
-        return self._page("Register a GitHub App for ecos", manifest=manifest)
+    async def serve_start_page(self, _: Request) -> Response:
+        manifest = self.planned.build_manifest(self.url + CALLBACK_PATH)
+        return self._render_page("Register a GitHub App for ecos", manifest=manifest)
 
-    async def created(self, request: Request) -> Response:
-        """GitHub leads the browser here."""
+    async def serve_callback(self, request: Request) -> Response:
+        """Handle GitHub's redirect after the registration, and return a page that shows the result."""
         code, state = (request.query_params.get(name, "") for name in ("code", "state"))
         try:
-            made = await self.returned(code, state)
-        except UserMistake as wrong:
-            self.tell(f"{wrong}.")
-            return self._page("The App was not registered", 400, wrong=str(wrong))
-        except Outage as wrong:
-            self.tell(f"{wrong}.")
-            again = f"{BACK}?{urlencode({'code': code, 'state': self.state})}"
-            return self._page("This did not work", 502, wrong=str(wrong), again=again)
-        return self._page(f"{made.name} is registered", made=made)
+            app = await self.verify_state_and_redeem(code, state)
+        except UserMistake as error:
+            self.print_line(f"{error}.")
+            return self._render_page("The App was not registered", 400, wrong=str(error))
+        except Outage as error:
+            self.print_line(f"{error}.")
+            retry_url = f"{CALLBACK_PATH}?{urlencode({'code': code, 'state': self.state})}"
+            return self._render_page("This did not work", 502, wrong=str(error), again=retry_url)
+        return self._render_page(f"{app.name} is registered", made=app)
 
-    async def returned(self, code: str, state: str) -> RegisteredApp:
-        """The same as :meth:`take` for a code that came with a ``state``, which is accepted once."""
+    async def verify_state_and_redeem(self, code: str, state: str) -> RegisteredApp:
+        """Check that ``state`` is the expected one, and then pass ``code`` to :meth:`redeem_code`.
+
+        Each state is accepted only once. Raises UserMistake if it does not match.
+        """
         expected = self.state
         self.state = token_urlsafe()
         if not compare_digest(state.encode(), expected.encode()):
             self.state = expected  # a stranger's request must not spoil the real one
             raise UserMistake("This answer does not belong to this set-up, or it was used before")
-        return await self.take(code)
+        return await self.redeem_code(code)
 
-    async def take(self, code: str) -> RegisteredApp:
-        """Get and store the App. Raises UserMistake, or Outage if the same code may be tried again."""
-        made = self.unstored or await exchange(self.new.api, code)
-        self.unstored = made
-        self.keep(made)
-        if not self.made.done():
-            self.made.set_result(made)
-        return made
+    async def redeem_code(self, code: str) -> RegisteredApp:
+        """Exchange ``code`` for the new App, store the App, and return it.
 
-    def _page(self, title: str, status: int = 200, **given: object) -> Response:
+        Raises UserMistake if the code is invalid, or Outage if the same code may be tried again.
+        """
+        app = self.received_app or await exchange_code(self.planned.api, code)
+        self.received_app = app
+        self.store_app(app)
+        if not self.stored_app.done():
+            self.stored_app.set_result(app)
+        return app
+
+    def _render_page(self, title: str, status: int = 200, **variables: object) -> Response:
         defaults = {"manifest": None, "made": None, "wrong": "", "again": ""}
-        page = _template().get_template("page.html")
+        page = _get_template_environment().get_template("page.html")
         text = page.render(
-            defaults | given,
+            defaults | variables,
             title=title,
-            style=_style(),
-            new=self.new,
+            style=_load_stylesheet(),
+            new=self.planned,
             folder=self.folder,
-            action=self.new.form(self.state),
+            action=self.planned.build_form_url(self.state),
         )
-        digest = base64.b64encode(hashlib.sha256(_style().encode()).digest()).decode()
+        digest = base64.b64encode(hashlib.sha256(_load_stylesheet().encode()).digest()).decode()
         policy = (
-            f"default-src 'none'; style-src 'sha256-{digest}'; img-src data:; form-action {self.new.pages}; "
+            f"default-src 'none'; style-src 'sha256-{digest}'; img-src data:; form-action {self.planned.pages}; "
             "base-uri 'none'; frame-ancestors 'none'"
         )
         headers = {
@@ -109,12 +122,15 @@ class Site:
 
 
 @cache
-def _style() -> str:
-    return (_HERE / "page.css").read_text("utf-8")
+def _load_stylesheet() -> str:
+    return (_PACKAGE_DIR / "page.css").read_text("utf-8")
 
 
 @cache
-def _template() -> Environment:
+def _get_template_environment() -> Environment:
     return Environment(
-        loader=FileSystemLoader(_HERE), autoescape=True, undefined=StrictUndefined, trim_blocks=True
+        loader=FileSystemLoader(_PACKAGE_DIR),
+        autoescape=True,
+        undefined=StrictUndefined,
+        trim_blocks=True,
     )

@@ -1,4 +1,4 @@
-"""The processes of members and runners: starts them, watches them, and restarts them."""
+"""Starts, watches and restarts the child processes of a local group: its members and its runners."""
 
 import asyncio
 import os
@@ -14,7 +14,7 @@ import httpx
 
 from bot.api.shared_socket import Shared
 from bot.cli.client import local_bot
-from bot.cli.client.supervised import STOP_S
+from bot.cli.client.supervised import STOP_TIMEOUT_SECONDS
 from bot.cluster.group.local import LOOPBACK, LocalGroup
 from bot.cluster.group.status import UP, GroupStatus
 from bot.config.folder import get_bot_address_path, get_local_group_path
@@ -24,103 +24,114 @@ from bot.record.plain import from_plain
 from bot.system.child_process import ChildProcess
 from bot.system.private_files import ensure_private_file
 
-LOOK_S = 0.25
-ANSWER_S = 3.0
-FROZEN = 20
-"""Questions in a row without an answer, after which a member is killed."""
-FIRST_PAUSE_S = 0.5
-LONGEST_PAUSE_S = 30.0
-STABLE_S = 60.0
-"""After a run this long, the pause before a restart is the first one again."""
-LOG_BYTES = 20_000_000
-_MISCONFIGURED = 2
-_HERE = Path(__file__).parents[3]
+WATCH_INTERVAL_S = 0.25
+STATUS_TIMEOUT_S = 3.0
+MAX_UNANSWERED_REQUESTS = 20
+"""A member counts as frozen, and is killed, after this many status requests in a row have timed out."""
+INITIAL_BACKOFF_S = 0.5
+MAX_BACKOFF_S = 30.0
+BACKOFF_RESET_AFTER_S = 60.0
+"""If a process has run this long, the pause before its restart is reset to the initial one."""
+MAX_LOG_BYTES = 20_000_000
+_EXIT_MISCONFIGURED = 2
+_PROJECT_ROOT = Path(__file__).parents[3]
 
 
-def logs_in(data: Path) -> Path:
+def get_logs_dir(data: Path) -> Path:
     return data / "logs"
 
 
-class Kept(ABC):
-    """An ``ecos`` process that is restarted when it dies. ``fault``: why it is not."""
+class SupervisedProcess(ABC):
+    """An ``ecos`` child process that is restarted when it dies."""
 
     def __init__(
-        self, name: str, environment: Mapping[str, str], log: Path, say: Callable[[str], None]
+        self,
+        name: str,
+        environment: Mapping[str, str],
+        log_path: Path,
+        print_line: Callable[[str], None],
     ) -> None:
         self.name = name
         self.environment = environment
         self.fault: str | None = None
-        self._log = log
-        self._say = say
+        """The configuration error because of which the process is no longer restarted, or None."""
+        self._log_path = log_path
+        self._print_line = print_line
         self._process: ChildProcess | None = None
 
     @property
-    def runs(self) -> bool:
+    def is_running(self) -> bool:
         return self._process is not None and self._process.returncode is None
 
-    async def keep(self, client: httpx.AsyncClient) -> None:
-        """Until it has a ``fault``. Cancelling leaves the process running."""
-        pause = FIRST_PAUSE_S
+    async def keep_running(self, client: httpx.AsyncClient) -> None:
+        """Start the process, and restart it with backoff whenever it ends, until it exits as misconfigured.
+
+        That error is stored in ``fault``. Cancelling this coroutine leaves the process running.
+        """
+        backoff = INITIAL_BACKOFF_S
         while True:
-            began = time.monotonic()
+            started_at = time.monotonic()
             try:
-                code = await self._watch(await self._start(), client)
+                exit_code = await self._watch_until_exit(await self._start_process(), client)
             except OSError as error:
-                how = f"cannot start ({error})"
+                outcome = f"cannot start ({error})"
             else:
-                if code == _MISCONFIGURED:
-                    self.fault = self._last_line()
+                if exit_code == _EXIT_MISCONFIGURED:
+                    self.fault = self._read_last_log_line()
                     return
-                how = f"died of signal {-code}" if code < 0 else "stopped"
-                if code > 0:
-                    how += f" ({self._last_line()})"
-            if time.monotonic() > began + STABLE_S:
-                pause = FIRST_PAUSE_S
-            self._say(f"{self.name} {how}; restart in {pause:g} s")
-            await asyncio.sleep(pause)
-            pause = min(2 * pause, LONGEST_PAUSE_S)
+                outcome = f"died of signal {-exit_code}" if exit_code < 0 else "stopped"
+                if exit_code > 0:
+                    outcome += f" ({self._read_last_log_line()})"
+            if time.monotonic() > started_at + BACKOFF_RESET_AFTER_S:
+                backoff = INITIAL_BACKOFF_S
+            self._print_line(f"{self.name} {outcome}; restart in {backoff:g} s")
+            await asyncio.sleep(backoff)
+            backoff = min(2 * backoff, MAX_BACKOFF_S)
 
     async def stop(self) -> None:
         if self._process is not None:
-            await self._process.stop(STOP_S)
+            await self._process.stop(STOP_TIMEOUT_SECONDS)
 
     def kill(self) -> None:
         if self._process is not None:
             self._process.kill()
 
     @abstractmethod
-    async def _start(self) -> ChildProcess: ...
+    async def _start_process(self) -> ChildProcess: ...
 
     @abstractmethod
-    async def _watch(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
-        """Returns its exit code."""
+    async def _watch_until_exit(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
+        """Watch ``process`` until it ends, and return its exit code."""
 
-    async def _spawn(self, *words: str, sockets: Sequence[int] = ()) -> ChildProcess:
-        self._log.parent.mkdir(mode=0o700, exist_ok=True)
-        ensure_private_file(self._log)
-        safe = () if Path.cwd() == _HERE else ("-P",)  # another `bot` may be in this folder
-        command = sys.executable, *safe, "-m", "bot", *words
-        with self._log.open("ab") as log:
+    async def _spawn_ecos(self, *arguments: str, sockets: Sequence[int] = ()) -> ChildProcess:
+        """Start ``ecos`` with ``arguments``, let it inherit ``sockets``, and append its output to the log file."""
+        self._log_path.parent.mkdir(mode=0o700, exist_ok=True)
+        ensure_private_file(self._log_path)
+        safe_path_flag = (
+            () if Path.cwd() == _PROJECT_ROOT else ("-P",)
+        )  # another `bot` may be in this folder
+        command = sys.executable, *safe_path_flag, "-m", "bot", *arguments
+        with self._log_path.open("ab") as log:
             process = ChildProcess(command, self.environment, None, log, log, descriptors=sockets)
             self._process = await process.start()
         return process
 
-    def _rotate(self) -> None:
+    def _rotate_log(self) -> None:
         with suppress(OSError):  # The next call tries again.
-            if self._log.stat().st_size > LOG_BYTES:
-                shutil.copy(self._log, f"{self._log}.1")
-                os.truncate(self._log, 0)
+            if self._log_path.stat().st_size > MAX_LOG_BYTES:
+                shutil.copy(self._log_path, f"{self._log_path}.1")
+                os.truncate(self._log_path, 0)
 
-    def _last_line(self) -> str:
+    def _read_last_log_line(self) -> str:
         with suppress(OSError, IndexError):
-            return self._log.read_bytes()[-2_000:].decode(errors="replace").splitlines()[-1]
-        return f"see {self._log}"
+            return self._log_path.read_bytes()[-2_000:].decode(errors="replace").splitlines()[-1]
+        return f"see {self._log_path}"
 
 
-class Child(Kept):
-    """A member. ``status``: its last answer, while it answers.
+class MemberProcess(SupervisedProcess):
+    """The process of one member of the local group.
 
-    Without ``shared``, it gets no socket, and makes its own token.
+    Without ``shared``, the member inherits no socket, and makes its own token.
     """
 
     def __init__(
@@ -128,96 +139,116 @@ class Child(Kept):
         name: str,
         environment: Mapping[str, str],
         shared: Shared | None,
-        say: Callable[[str], None],
+        print_line: Callable[[str], None],
         command: str = "serve",
     ) -> None:
         data = get_data_dir(environment)
         local = LocalGroup(get_local_group_path(data))
         self.status: GroupStatus | None = None
+        """The member's latest answer to a status request, or None while it does not answer."""
         self._folder = local.folder(name)
-        self._file = local.files.file(name)
-        own = {"ECOS_DATA_DIR": str(self._folder), "ECOS_HOST": LOOPBACK, "ECOS_PORT": "0"}
-        super().__init__(name, {**environment, **own}, logs_in(data) / f"{name}.log", say)
+        self._group_file = local.files.file(name)
+        overrides = {"ECOS_DATA_DIR": str(self._folder), "ECOS_HOST": LOOPBACK, "ECOS_PORT": "0"}
+        super().__init__(
+            name, {**environment, **overrides}, get_logs_dir(data) / f"{name}.log", print_line
+        )
         self._shared = shared
         self._command = command
 
     @property
-    def up(self) -> bool:
+    def is_up(self) -> bool:
+        """Whether the member reports that it has an active role in the group, such as leader or follower."""
         rows = self.status.members if self.status else ()
         return any(row.name == self.name and row.role in UP for row in rows)
 
-    async def ask(self, client: httpx.AsyncClient, what: str) -> GroupStatus | None:
-        """At its own address. None if it does not answer."""
+    async def fetch_group_status(
+        self, client: httpx.AsyncClient, operation: str
+    ) -> GroupStatus | None:
+        """Ask the member at its own address for the group's status. Return None if it does not answer.
+
+        ``operation`` names the group request to send, such as ``status`` or ``current``.
+        """
         with suppress(httpx.HTTPError, Outage, Misconfigured, ValueError):
-            url = f"{local_bot.address(self.environment)}/operator"
-            signed = {"authorization": f"Bearer {local_bot.token(self.environment)}"}
-            answer = await client.post(url, json={"group": what}, headers=signed, timeout=ANSWER_S)
-            return from_plain(GroupStatus, answer.raise_for_status().json())
+            url = f"{local_bot.read_bot_address(self.environment)}/operator"
+            headers = {"authorization": f"Bearer {local_bot.read_terminal_token(self.environment)}"}
+            response = await client.post(
+                url, json={"group": operation}, headers=headers, timeout=STATUS_TIMEOUT_S
+            )
+            return from_plain(GroupStatus, response.raise_for_status().json())
         return None
 
     async def stop(self) -> None:
         await super().stop()
         self.status = None
 
-    async def _start(self) -> ChildProcess:
+    async def _start_process(self) -> ChildProcess:
         self._folder.mkdir(mode=0o700, exist_ok=True)
         get_bot_address_path(self._folder).unlink(missing_ok=True)
         shared = self._shared
-        given = (shared.listening, shared.dashboard) if shared else ()
-        sockets = [one.fileno() for one in given if one]
-        options = [f"--shared={one}" for one in sockets] or ["--child"]
-        process = await self._spawn(
-            self._command, f"--group={self._file}", *options, sockets=sockets
+        shared_sockets = (shared.listening, shared.dashboard) if shared else ()
+        sockets = [shared_socket.fileno() for shared_socket in shared_sockets if shared_socket]
+        options = [f"--shared={descriptor}" for descriptor in sockets] or ["--child"]
+        process = await self._spawn_ecos(
+            self._command, f"--group={self._group_file}", *options, sockets=sockets
         )
         process.write(shared.token.encode() if shared else b"")
         return process
 
-    async def _watch(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
-        """A start may take any time: the ledger may be large."""
-        silent = 0
+    async def _watch_until_exit(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
+        """Poll the member's status until its process ends, kill it if it freezes, and return its exit code.
+
+        There is no time limit for starting up, since the ledger may be large.
+        """
+        timeouts_in_a_row = 0
         announced = False
-        while (code := process.returncode) is None:
-            began = time.monotonic()
-            self.status = await self.ask(client, "status")
-            timed_out = self.status is None and time.monotonic() - began >= ANSWER_S
-            silent = silent + 1 if timed_out else 0
-            if self.up and not announced:
+        while (exit_code := process.returncode) is None:
+            asked_at = time.monotonic()
+            self.status = await self.fetch_group_status(client, "status")
+            timed_out = self.status is None and time.monotonic() - asked_at >= STATUS_TIMEOUT_S
+            timeouts_in_a_row = timeouts_in_a_row + 1 if timed_out else 0
+            if self.is_up and not announced:
                 announced = True
-                self._say(f"{self.name} is up (pid {process.pid})")
-            elif silent == 1:
+                self._print_line(f"{self.name} is up (pid {process.pid})")
+            elif timeouts_in_a_row == 1:
                 announced = False
-                self._say(f"{self.name} does not answer")
-            elif silent == FROZEN:
-                self._say(f"{self.name} is frozen, and is killed")
+                self._print_line(f"{self.name} does not answer")
+            elif timeouts_in_a_row == MAX_UNANSWERED_REQUESTS:
+                self._print_line(f"{self.name} is frozen, and is killed")
                 process.kill()
-            self._rotate()
-            await asyncio.sleep(LOOK_S)
+            self._rotate_log()
+            await asyncio.sleep(WATCH_INTERVAL_S)
         await self.stop()
-        return code
+        return exit_code
 
 
-class RunnerChild(Kept):
-    """``ecos run`` with ``profile``. It finds the group by the data folder, and acts as the profile's agent."""
+class RunnerProcess(SupervisedProcess):
+    """The ``ecos run`` process for one profile. It finds the group by the data folder, and acts as the
+    profile's agent.
+    """
 
     def __init__(
-        self, profile: str, environment: Mapping[str, str], say: Callable[[str], None]
+        self, profile: str, environment: Mapping[str, str], print_line: Callable[[str], None]
     ) -> None:
-        kept = {k: v for k, v in environment.items() if k not in ("ECOS_URL", "ECOS_TOKEN")}
-        log = logs_in(get_data_dir(environment)) / "runners" / f"{profile}.log"
-        super().__init__(f"the runner of {profile}", kept, log, say)
+        runner_environment = {
+            name: value
+            for name, value in environment.items()
+            if name not in ("ECOS_URL", "ECOS_TOKEN")
+        }
+        log = get_logs_dir(get_data_dir(environment)) / "runners" / f"{profile}.log"
+        super().__init__(f"the runner of {profile}", runner_environment, log, print_line)
         self._profile = profile
 
-    async def keep(self, client: httpx.AsyncClient) -> None:
-        await super().keep(client)
-        self._say(f"{self.name} is not restarted: {self.fault}")
+    async def keep_running(self, client: httpx.AsyncClient) -> None:
+        await super().keep_running(client)
+        self._print_line(f"{self.name} is not restarted: {self.fault}")
 
-    async def _start(self) -> ChildProcess:
-        return await self._spawn("run", f"--agent={self._profile}", "--child")
+    async def _start_process(self) -> ChildProcess:
+        return await self._spawn_ecos("run", f"--agent={self._profile}", "--child")
 
-    async def _watch(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
-        self._say(f"{self.name} is started (pid {process.pid})")
+    async def _watch_until_exit(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
+        self._print_line(f"{self.name} is started (pid {process.pid})")
         while (code := process.returncode) is None:
-            self._rotate()
-            await asyncio.sleep(LOOK_S)
+            self._rotate_log()
+            await asyncio.sleep(WATCH_INTERVAL_S)
         await self.stop()
         return code

@@ -1,4 +1,4 @@
-"""The options of ``ecos orchestrate``, and the checks before it changes anything."""
+"""Defines ``ecos orchestrate``: its options, and the checks that it makes before it changes anything."""
 
 import asyncio
 import time
@@ -14,19 +14,19 @@ from bot.api.server import listen, url_of
 from bot.api.shared_socket import Shared
 from bot.cli.admin import group
 from bot.cli.admin.group_init import (
-    algorithm_of,
+    add_etcd_options,
     algorithm_option,
-    etcd_of,
-    etcd_options,
-    tolerance,
+    describe_fault_tolerance,
+    parse_algorithm_option,
+    parse_etcd_options,
 )
-from bot.cli.checkup.runtime import before_start
-from bot.cli.client.running_demo import Demo, demo_beside
+from bot.cli.checkup.runtime import check_start_obstacles
+from bot.cli.client.running_demo import Demo, find_running_demo
 from bot.cli.orchestrate import folder
-from bot.cli.orchestrate.child import logs_in
+from bot.cli.orchestrate.child import get_logs_dir
 from bot.cli.orchestrate.pbft import PbftSupervisor
-from bot.cli.orchestrate.supervisor import ROUND_S, Supervisor, add
-from bot.cli.output.formatting import show
+from bot.cli.orchestrate.supervisor import CHECK_INTERVAL_S, GroupSupervisor, add_local_member
+from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import Terminal
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.untrusted import advice
@@ -52,15 +52,15 @@ from bot.runner.agents.profiles import list_user_profile_names
 from bot.system.terminal import WINDOWS
 
 if TYPE_CHECKING:
-    from bot.cli.orchestrate.simulated import Simulated
+    from bot.cli.orchestrate.simulated import SimulatedGitHub
 
-LEAVE_S = 120
-"""Seconds that ``--remove`` waits for the member to stop."""
+REMOVAL_TIMEOUT_S = 120
+"""The number of seconds that ``--remove`` waits for the member to stop."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Wanted:
-    """What is left out stays as it was."""
+class _GroupOptions:
+    """The members and settings that the user asks the group to have. Whatever is left out stays as it was."""
 
     names: list[str]
     algorithm: str | None
@@ -68,7 +68,7 @@ class _Wanted:
     etcd: EtcdAddress | None
 
     @property
-    def pbft(self) -> bool:
+    def is_pbft(self) -> bool:
         return self.algorithm == "pbft"
 
 
@@ -82,7 +82,7 @@ class _Wanted:
     type=click.Choice(("distributed", "etcd"), case_sensitive=False),
     help="The members replicate the log themselves (the default), or through etcd.",
 )
-@etcd_options
+@add_etcd_options
 @click.option("--add", metavar="NAME", multiple=True, help="Add an agent to the running group.")
 @click.option(
     "--remove", metavar="NAME", multiple=True, help="Remove one, and its copy of the log."
@@ -99,32 +99,34 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     """
     if WINDOWS:
         raise Misconfigured("`ecos orchestrate` needs Linux or macOS: use `ecos serve`, or WSL")
-    more = options.pop("add")
-    fewer = options.pop("remove")
-    if more or fewer:
-        if len(more + fewer) > 1 or any(one is not None for one in options.values()):
+    to_add = options.pop("add")
+    to_remove = options.pop("remove")
+    if to_add or to_remove:
+        if len(to_add + to_remove) > 1 or any(value is not None for value in options.values()):
             raise click.UsageError("--add and --remove take one name, and no other option.")
-        _change(terminal.environment, parse_member_name(*more, *fewer), adds=bool(more))
+        _add_or_remove_member(
+            terminal.environment, parse_member_name(*to_add, *to_remove), adds=bool(to_add)
+        )
         return
-    algorithm = algorithm_of(options)
-    names = _names(options["agents"])
-    etcd = etcd_of(options)
+    algorithm = parse_algorithm_option(options)
+    names = _parse_agent_names(options["agents"])
+    etcd = parse_etcd_options(options)
     sync = options["state_sync"]
     if etcd and sync == "distributed":
         raise click.UsageError("--etcd goes with --state-sync etcd.")
     try:
         with asyncio.Runner() as runner, ExitStack() as stack:
-            environment = terminal.settings()
+            environment = terminal.load_settings()
             github = None
-            if demo := _demo(environment):
-                from bot.cli.orchestrate.simulated import simulated  # noqa: PLC0415 only this needs the lab
+            if demo := _find_demo_if_no_app(environment):
+                from bot.cli.orchestrate.simulated import run_simulated_github  # noqa: PLC0415 only this needs the lab
 
                 hint = f"A demo runs at {demo.url} and no App is set up: the group gets a simulated GitHub of its own."
-                show(hint, err=True)
-                github = stack.enter_context(simulated(environment, demo, runner))
+                print_safe_text(hint, err=True)
+                github = stack.enter_context(run_simulated_github(environment, demo, runner))
                 environment = github.environment
-            wanted = _Wanted(names, algorithm, "etcd" if etcd else sync, etcd)
-            _run(environment, wanted, runner, github)
+            group_options = _GroupOptions(names, algorithm, "etcd" if etcd else sync, etcd)
+            _run_group(environment, group_options, runner, github)
     except OSError as error:
         if error.filename is None:
             raise
@@ -133,22 +135,26 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
         ) from None
 
 
-def _demo(environment: Mapping[str, str]) -> Demo | None:
-    """Who has set a part of an App is told what else it needs."""
+def _find_demo_if_no_app(environment: Mapping[str, str]) -> Demo | None:
+    """Return the running demo that the group should imitate, or None if there is none or an App is configured.
+
+    A partly configured App also gives None, so that the user is told which settings are still missing.
+    """
     if any(
         environment.get(name, "").strip()
         for name in ("ECOS_APP_ID", PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
     ):
         return None
-    return demo_beside(environment)
+    return find_running_demo(environment)
 
 
-def _run(
+def _run_group(
     environment: Mapping[str, str],
-    wanted: _Wanted,
+    options: _GroupOptions,
     runner: asyncio.Runner,
-    github: "Simulated | None",
+    github: "SimulatedGitHub | None",
 ) -> None:
+    """Check the settings, create or continue the local group, print its addresses, and supervise it until a signal."""
     settings = read_settings(environment, load_private_key)
     data = settings.data_dir
     profiles = (
@@ -156,77 +162,100 @@ def _run(
     )
     with ExitStack() as stack:
         if existed := data.is_dir():
-            stack.enter_context(folder.locked(data))
+            stack.enter_context(folder.lock_data_folder(data))
         listening = stack.enter_context(listen(settings.host, settings.port))
-        own = settings.dashboard
-        pages = (
-            stack.enter_context(listen(own.host, own.port, f"{HOST_VARIABLE}, {PORT_VARIABLE}"))
-            if own
+        dashboard_settings = settings.dashboard
+        dashboard_socket = (
+            stack.enter_context(
+                listen(
+                    dashboard_settings.host,
+                    dashboard_settings.port,
+                    f"{HOST_VARIABLE}, {PORT_VARIABLE}",
+                )
+            )
+            if dashboard_settings
             else None
         )
-        for finding in before_start(environment):
+        for finding in check_start_obstacles(environment):
             raise Misconfigured(finding.words)
         local = LocalGroup(get_local_group_path(data))
         if local.path.exists():
-            wanted = _continued(data, wanted)
-            how = "continued"
+            options = _check_existing_group(data, options)
+            origin = "continued"
         else:
-            if wanted.pbft:
-                check_replicas(wanted.names)
-            folder.check_new(wanted.names, wanted.sync, wanted.etcd)
+            if options.is_pbft:
+                check_replicas(options.names)
+            folder.check_new_group(options.names, options.sync, options.etcd)
             if not existed:
                 make_data_folder(data)
-                stack.enter_context(folder.locked(data))
-            entries = folder.make(data, wanted.names, wanted.etcd, pbft=wanted.pbft)
-            how = f"new, with the {entries} entries of the ledger" if entries else "new"
-        _show_group(local, wanted, how)
-        show(f"Webhooks  {url_of(listening)}/webhooks")
-        shared = Shared(listening, renew_operator_token(data), pages)
-        if own and pages:
-            show(
-                f"Dashboard {format_dashboard_addresses(own, own.url or url_of(pages), derive_dashboard_key(own, shared.token))}"
+                stack.enter_context(folder.lock_data_folder(data))
+            entries = folder.create_group(data, options.names, options.etcd, pbft=options.is_pbft)
+            origin = f"new, with the {entries} entries of the ledger" if entries else "new"
+        _show_group(local, options, origin)
+        print_safe_text(f"Webhooks  {url_of(listening)}/webhooks")
+        shared = Shared(listening, renew_operator_token(data), dashboard_socket)
+        if dashboard_settings and dashboard_socket:
+            print_safe_text(
+                f"Dashboard {format_dashboard_addresses(dashboard_settings, dashboard_settings.url or url_of(dashboard_socket), derive_dashboard_key(dashboard_settings, shared.token))}"
             )
-        show(f"Logs      {logs_in(data)}/NAME.log")
-        if running := [name for name in wanted.names or local.names() if name in profiles]:
-            show(f"Runners   {', '.join(running)}: see {logs_in(data)}/runners/NAME.log")
+        print_safe_text(f"Logs      {get_logs_dir(data)}/NAME.log")
+        if runner_names := [name for name in options.names or local.names() if name in profiles]:
+            print_safe_text(
+                f"Runners   {', '.join(runner_names)}: see {get_logs_dir(data)}/runners/NAME.log"
+            )
         if github:
             github.box.webhook_url = f"{url_of(listening)}/webhooks"
-            show(github.advice())
-        show("Ctrl-C stops all members.\n")
+            print_safe_text(github.render_instructions())
+        print_safe_text("Ctrl-C stops all members.\n")
         stack.callback(get_bot_address_path(data).unlink, missing_ok=True)
-        if wanted.pbft:
-            runner.run(PbftSupervisor(environment, shared, wanted.names).run(profiles))
+        if options.is_pbft:
+            runner.run(PbftSupervisor(environment, shared, options.names).run(profiles))
         else:
             runner.run(
-                Supervisor(environment, shared, wanted.names, etcd=bool(wanted.etcd)).run(profiles)
+                GroupSupervisor(environment, shared, options.names, etcd=bool(options.etcd)).run(
+                    profiles
+                )
             )
 
 
-def _continued(data: Path, wanted: _Wanted) -> _Wanted:
-    if file := folder.old_pbft(data, wanted.algorithm):
-        replicas = folder.check_pbft(data, file, wanted.names, wanted.sync)
-        return replace(wanted, names=replicas, algorithm="pbft")
-    return replace(wanted, etcd=folder.check_old(data, wanted.names, wanted.sync, wanted.etcd))
+def _check_existing_group(data: Path, options: _GroupOptions) -> _GroupOptions:
+    """Check that the existing group can continue with ``options``, and return them completed from its own settings."""
+    if file := folder.find_existing_pbft_file(data, options.algorithm):
+        replicas = folder.check_existing_pbft_group(data, file, options.names, options.sync)
+        return replace(options, names=replicas, algorithm="pbft")
+    return replace(
+        options, etcd=folder.check_existing_group(data, options.names, options.sync, options.etcd)
+    )
 
 
-def _show_group(local: LocalGroup, wanted: _Wanted, how: str) -> None:
-    members = wanted.names or local.names()
-    if wanted.pbft:
-        show(f"Group     {', '.join(members)} and an executor (PBFT, {how})")
-        show(f"          {advice.tolerance(len(members))} Only the executor gets the App's key.")
+def _show_group(local: LocalGroup, options: _GroupOptions, origin: str) -> None:
+    """Print the group's members, its algorithm and its fault tolerance. ``origin`` says whether it is new or
+    continued.
+    """
+    members = options.names or local.names()
+    if options.is_pbft:
+        print_safe_text(f"Group     {', '.join(members)} and an executor (PBFT, {origin})")
+        print_safe_text(
+            f"          {advice.tolerance(len(members))} Only the executor gets the App's key."
+        )
         return
-    show(f"Group     {', '.join(members)} ({'etcd' if wanted.etcd else 'Raft'}, {how})")
-    show(f"          {tolerance(len(members), etcd=bool(wanted.etcd))}")
+    print_safe_text(
+        f"Group     {', '.join(members)} ({'etcd' if options.etcd else 'Raft'}, {origin})"
+    )
+    print_safe_text(f"          {describe_fault_tolerance(len(members), etcd=bool(options.etcd))}")
     if leaving := [name for name in local.names() if name not in members]:
-        show(f"Removing  {', '.join(leaving)}: not in --agents")
+        print_safe_text(f"Removing  {', '.join(leaving)}: not in --agents")
 
 
-def _change(environment: Mapping[str, str], name: str, *, adds: bool) -> None:
-    """Only the log is changed here; the supervisor starts and stops processes to match it."""
+def _add_or_remove_member(environment: Mapping[str, str], name: str, *, adds: bool) -> None:
+    """Add the member ``name`` to the running group, or remove it and wait until it has stopped.
+
+    Only the group's log is changed here. The supervisor starts and stops processes to match it.
+    """
     data = get_data_dir(environment)
     local = LocalGroup(get_local_group_path(data))
-    group.refuse_pbft(environment)
-    if _demo(environment):
+    group.refuse_if_pbft(environment)
+    if _find_demo_if_no_app(environment):
         raise Misconfigured(
             "a group beside the demo has a folder of its own: set ECOS_DATA_DIR as `ecos orchestrate` printed it"
         )
@@ -234,19 +263,23 @@ def _change(environment: Mapping[str, str], name: str, *, adds: bool) -> None:
         raise Outage(
             f"`ecos orchestrate` does not run in {data} (ECOS_DATA_DIR): start it, with all names in --agents"
         )
-    status = add(environment, local, name) if adds else group.ask(environment, "remove", name=name)
-    deadline = time.monotonic() + LEAVE_S
+    status = (
+        add_local_member(environment, local, name)
+        if adds
+        else group.send_group_request(environment, "remove", name=name)
+    )
+    deadline = time.monotonic() + REMOVAL_TIMEOUT_S
     if not adds:
-        show(f"Waiting for {name} to stop; if it is frozen, that takes a minute.")
+        print_safe_text(f"Waiting for {name} to stop; if it is frozen, that takes a minute.")
     while not adds and local.folder(name).exists():
         if time.monotonic() > deadline:
             raise Outage(f"{name} is removed, but has not stopped yet: see `ecos group status`")
-        time.sleep(ROUND_S)
-    spare = tolerance(len(status.members), etcd=status.engine == "etcd")
-    show(f"{name} is {'added, and starts' if adds else 'removed'}. {spare}")
+        time.sleep(CHECK_INTERVAL_S)
+    fault_tolerance = describe_fault_tolerance(len(status.members), etcd=status.engine == "etcd")
+    print_safe_text(f"{name} is {'added, and starts' if adds else 'removed'}. {fault_tolerance}")
 
 
-def _names(text: str | None) -> list[str]:
+def _parse_agent_names(text: str | None) -> list[str]:
     parts = [] if text is None else text.split(",")
     if not all(map(str.strip, parts)):
         raise Misconfigured("--agents has an empty name: write them like wazaa,fluence,kiva")

@@ -1,4 +1,7 @@
-"""Makes the group in a data folder, or checks that the one in it can go on. Raises Misconfigured, Outage or OSError."""
+"""Creates a local group in a data folder, or checks that the existing group can be continued.
+
+The functions raise Misconfigured, Outage or OSError.
+"""
 
 import asyncio
 import os
@@ -10,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from bot.app import open_ledger
-from bot.cli.admin.group_init import NO_ETCD, init, init_pbft
+from bot.cli.admin.group_init import NO_ETCD_WITH_PBFT, init_group, init_pbft_group
 from bot.cluster.etcd.founding import check
 from bot.cluster.group.changes import ETCD_MEMBERS, RAFT_MEMBERS
 from bot.cluster.group.local import LocalGroup, local_seats
@@ -33,8 +36,9 @@ from bot.system.locks import lock_open_file
 
 
 @contextmanager
-def locked(data: Path) -> Iterator[None]:
-    with _opened(data) as descriptor:
+def lock_data_folder(data: Path) -> Iterator[None]:
+    """Hold the lock of the data folder. Raises Misconfigured if another ``ecos orchestrate`` holds it."""
+    with _open_descriptor(data) as descriptor:
         if not lock_open_file(descriptor):
             raise Misconfigured(
                 f"`ecos orchestrate` already runs in {data}: change its agents with --add or --remove, or stop it"
@@ -43,30 +47,35 @@ def locked(data: Path) -> Iterator[None]:
 
 
 def is_locked(data: Path) -> bool:
+    """Return whether a running ``ecos orchestrate`` holds the lock of the data folder."""
     try:
-        with suppress(OSError), locked(data):
+        with suppress(OSError), lock_data_folder(data):
             pass
     except Misconfigured:
         return True
     return False
 
 
-def most(*, etcd: bool) -> int:
+def get_max_members(*, etcd: bool) -> int:
     return ETCD_MEMBERS if etcd else RAFT_MEMBERS
 
 
-def check_new(names: Sequence[str], sync: str | None, etcd: EtcdAddress | None) -> None:
+def check_new_group(names: Sequence[str], sync: str | None, etcd: EtcdAddress | None) -> None:
+    """Check that a new group can be made with these members, and that its etcd answers if it uses one."""
     if not names:
         raise Misconfigured("a new group needs names, such as --agents wazaa,fluence,kiva")
     if sync == "etcd" and etcd is None:
         raise Misconfigured("--state-sync etcd needs a running etcd: name it with --etcd URL,...")
-    _check_count(names, etcd)
+    _check_member_count(names, etcd)
     if etcd is not None:
         asyncio.run(check(etcd))
 
 
-def old_pbft(data: Path, algorithm: str | None) -> PbftFile | None:
-    """The file of a member, if the group in ``data`` uses PBFT."""
+def find_existing_pbft_file(data: Path, algorithm: str | None) -> PbftFile | None:
+    """Return the file of one member if the existing group in ``data`` uses PBFT, and else None.
+
+    Raises Misconfigured if ``algorithm`` is not the group's, or if the folder also has a ledger of its own.
+    """
     local = LocalGroup(get_local_group_path(data))
     if get_ledger_path(data).exists():
         raise Misconfigured(
@@ -74,49 +83,65 @@ def old_pbft(data: Path, algorithm: str | None) -> PbftFile | None:
             f"or {local.path} to make a new one from that ledger"
         )
     paths = filter(Path.exists, map(local.files.file, local.names()))
-    pbft = next((one for one in map(read_member_file, paths) if isinstance(one, PbftFile)), None)
-    used = "pbft" if pbft else "raft"
-    if algorithm not in (None, used):
+    pbft_file = next(
+        (
+            member_file
+            for member_file in map(read_member_file, paths)
+            if isinstance(member_file, PbftFile)
+        ),
+        None,
+    )
+    current_algorithm = "pbft" if pbft_file else "raft"
+    if algorithm not in (None, current_algorithm):
         raise Misconfigured(
-            f"the group in {data} has --consensus-algorithm {used}: keep that, "
+            f"the group in {data} has --consensus-algorithm {current_algorithm}: keep that, "
             "or restore a backup (docs/machines.md#on-one-machine)"
         )
-    return pbft
+    return pbft_file
 
 
-def check_pbft(data: Path, file: PbftFile, names: Sequence[str], sync: str | None) -> list[str]:
-    """Returns the replicas."""
-    replicas = [one.name for one in file.members[1:]]
+def check_existing_pbft_group(
+    data: Path, file: PbftFile, names: Sequence[str], sync: str | None
+) -> list[str]:
+    """Check that the existing PBFT group fits the options and that its ports are free. Return its replicas' names."""
+    replicas = [member.name for member in file.members[1:]]
     if sync == "etcd":
-        raise Misconfigured(NO_ETCD)
+        raise Misconfigured(NO_ETCD_WITH_PBFT)
     if names and {*names} != {*replicas}:
         raise Misconfigured(
             f"the replicas in {data} are {', '.join(replicas)}, and {FIXED_MEMBERS_MESSAGE}"
         )
     files = LocalGroup(get_local_group_path(data)).files.path
-    for one in file.members:
-        _check_port(
-            one.name, parse_host_and_port(one.address), f"change it in all of {files}/*.yml"
+    for member in file.members:
+        _check_port_is_free(
+            member.name, parse_host_and_port(member.address), f"change it in all of {files}/*.yml"
         )
     return replicas
 
 
-def check_old(
-    data: Path, names: Sequence[str], sync: str | None, asked: EtcdAddress | None
+def check_existing_group(
+    data: Path, names: Sequence[str], sync: str | None, requested_etcd: EtcdAddress | None
 ) -> EtcdAddress | None:
-    """Returns the group's etcd."""
+    """Check that the existing Raft or etcd group fits the options and that its ports are free.
+
+    Return the address of the group's etcd, or None if it uses none.
+    """
     local = LocalGroup(get_local_group_path(data))
     paths = {name: local.files.file(name) for name in local.names()}
     files = {name: read_group_file(path) for name, path in paths.items() if path.exists()}
     if not files:
         raise Misconfigured(f"{local.path} has no members: move it away, and restore a backup")
     etcd = next(iter(files.values())).etcd
-    used = "etcd" if etcd else "distributed"
-    if sync not in (None, used):
+    current_sync = "etcd" if etcd else "distributed"
+    if sync not in (None, current_sync):
         raise Misconfigured(
-            f"the group in {data} has --state-sync {used}: keep that, or restore a backup (docs/machines.md)"
+            f"the group in {data} has --state-sync {current_sync}: keep that, or restore a backup (docs/machines.md)"
         )
-    if asked and etcd and _settings(asked) != _settings(etcd):
+    if (
+        requested_etcd
+        and etcd
+        and _normalize_etcd_settings(requested_etcd) != _normalize_etcd_settings(etcd)
+    ):
         raise Misconfigured(
             f"the group in {data} has other settings for etcd: leave out --etcd, or edit {local.files.path}/*.yml"
         )
@@ -124,85 +149,99 @@ def check_old(
         raise Misconfigured(
             f"--agents would remove all of {', '.join(files)}: name those that stay, too"
         )
-    _check_count(names, etcd)
+    _check_member_count(names, etcd)
     for name, file in files.items():
         if name in (names or files):
-            _check_port(name, file.listen, f"leave {name} out of --agents and --add it again")
+            _check_port_is_free(
+                name, file.listen, f"leave {name} out of --agents and --add it again"
+            )
     if etcd is not None:
-        _check_any(etcd)
+        _check_any_etcd_node(etcd)
     return etcd
 
 
-def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bool = False) -> int:
-    """The group appears whole or not at all; only then is a ledger in ``data`` deleted. Returns its length."""
+def create_group(
+    data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bool = False
+) -> int:
+    """Create the members' folders and files, and return the number of entries taken over from an existing ledger.
+
+    The group appears whole or not at all. A ledger in ``data`` is deleted only after the group has appeared.
+    """
     names = [EXECUTOR_NAME, *names] if pbft else names
     ledger = get_ledger_path(data)
-    entries = 0
-    new = LocalGroup(get_local_group_path(data).with_suffix(".new"))
+    entry_count = 0
+    new_group = LocalGroup(get_local_group_path(data).with_suffix(".new"))
     refuse_moved_or_emptied_ledger(data)
     with ExitStack() as stack:
         if ledger.exists():
             history = stack.enter_context(closing(open_ledger(ledger)))  # keeps `ecos serve` out
             refuse_alone(history, ledger)
-            entries = history.head().index
-        shutil.rmtree(new.path, ignore_errors=True)
-        stack.callback(shutil.rmtree, new.path, ignore_errors=True)
-        for path in (new.path, *map(new.folder, names)):
+            entry_count = history.head().index
+        shutil.rmtree(new_group.path, ignore_errors=True)
+        stack.callback(shutil.rmtree, new_group.path, ignore_errors=True)
+        for path in (new_group.path, *map(new_group.folder, names)):
             make_data_folder(path)
-        beside = _files(
+        side_files = _list_database_files(
             get_events_path(data),
             get_bus_path(data),
             get_sessions_path(data),
             get_token_hashes_path(data),
         )
-        for path in beside:
-            shutil.copy(path, new.folder(names[0]))
-        first = new.folder(names[0])
+        for path in side_files:
+            shutil.copy(path, new_group.folder(names[0]))
+        first_folder = new_group.folder(names[0])
         seats = local_seats(names)
-        old = ledger if entries else None
+        old_ledger = ledger if entry_count else None
         if not pbft:
-            init(first, new.files, seats, etcd, old)
-        elif init_pbft(first, new.files, seats, old):
+            init_group(first_folder, new_group.files, seats, etcd, old_ledger)
+        elif init_pbft_group(first_folder, new_group.files, seats, old_ledger):
             for name in names[1:]:
-                shutil.copy(get_ledger_path(new.files.path), new.folder(name))
-            get_ledger_path(new.files.path).unlink()
-        new.lead(names[0])
-        _sync(*new.path.rglob("*"), new.path)
-        new.path.rename(get_local_group_path(data))
-        _sync(data)
-    for path in (*beside, *_files(ledger)):  # else erased texts would stay in them
+                shutil.copy(get_ledger_path(new_group.files.path), new_group.folder(name))
+            get_ledger_path(new_group.files.path).unlink()
+        new_group.lead(names[0])
+        _sync_to_disk(*new_group.path.rglob("*"), new_group.path)
+        new_group.path.rename(get_local_group_path(data))
+        _sync_to_disk(data)
+    for path in (
+        *side_files,
+        *_list_database_files(ledger),
+    ):  # else erased texts would stay in them
         path.unlink()
-    return entries
+    return entry_count
 
 
-def _files(*databases: Path) -> list[Path]:
-    ends = ("", "-wal", "-shm", ".lock")
-    paths = (one.with_name(one.name + end) for one in databases for end in ends)
+def _list_database_files(*databases: Path) -> list[Path]:
+    """Return the existing files of these SQLite databases, including their WAL, shared memory and lock files."""
+    suffixes = ("", "-wal", "-shm", ".lock")
+    paths = (
+        database.with_name(database.name + suffix) for database in databases for suffix in suffixes
+    )
     return [*filter(Path.exists, paths)]
 
 
-def _settings(etcd: EtcdAddress) -> tuple[object, ...]:
+def _normalize_etcd_settings(etcd: EtcdAddress) -> tuple[object, ...]:
+    """Return etcd's endpoints and resolved TLS paths in a form that can be compared."""
     files = (etcd.ca, etcd.certificate, etcd.key)
-    return set(etcd.endpoints), *(one and one.resolve() for one in files)
+    return set(etcd.endpoints), *(path and path.resolve() for path in files)
 
 
-def _check_count(names: Sequence[str], etcd: EtcdAddress | None) -> None:
-    if len(names) > (limit := most(etcd=bool(etcd))):
+def _check_member_count(names: Sequence[str], etcd: EtcdAddress | None) -> None:
+    if len(names) > (limit := get_max_members(etcd=bool(etcd))):
         raise Misconfigured(f"--agents has {len(names)} names: give {limit} at most")
 
 
-def _check_port(name: str, address: tuple[str, int], otherwise: str) -> None:
+def _check_port_is_free(name: str, address: tuple[str, int], remedy: str) -> None:
     try:
         socket.create_server(address).close()
     except OSError:
         raise Misconfigured(
-            f"port {address[1]}, where the others reach {name}, is taken: free it, or {otherwise}"
+            f"port {address[1]}, where the others reach {name}, is taken: free it, or {remedy}"
         ) from None
 
 
-def _check_any(etcd: EtcdAddress) -> None:
-    """A group must be able to start while a node of etcd is down."""
-    *others, last = (replace(etcd, endpoints=(one,)) for one in etcd.endpoints)
+def _check_any_etcd_node(etcd: EtcdAddress) -> None:
+    """Check that at least one node of etcd answers, since a group must be able to start while a node is down."""
+    *others, last = (replace(etcd, endpoints=(endpoint,)) for endpoint in etcd.endpoints)
     for node in others:
         with suppress(Outage, Misconfigured):
             asyncio.run(check(node))
@@ -210,13 +249,13 @@ def _check_any(etcd: EtcdAddress) -> None:
     asyncio.run(check(last))
 
 
-def _sync(*paths: Path) -> None:
+def _sync_to_disk(*paths: Path) -> None:
     for path in paths:
         sync_file(path)
 
 
 @contextmanager
-def _opened(path: Path) -> Iterator[int]:
+def _open_descriptor(path: Path) -> Iterator[int]:
     descriptor = os.open(path, os.O_RDONLY)
     try:
         yield descriptor

@@ -1,71 +1,87 @@
-"""Keeps the executor and the replicas of a PBFT group running. It believes only what the executor says."""
+"""Keeps the executor and the replicas of a PBFT group running. Only the executor's status reports are trusted."""
 
 import time
 from collections.abc import Mapping, Sequence
 
 from bot.api.shared_socket import Shared
-from bot.cli.orchestrate.child import Child
-from bot.cli.orchestrate.supervisor import LEADERLESS_S, TOO_FEW, Supervisor
+from bot.cli.orchestrate.child import MemberProcess
+from bot.cli.orchestrate.supervisor import (
+    LEADERLESS_GRACE_S,
+    TOO_FEW_MEMBERS_MESSAGE,
+    GroupSupervisor,
+)
 from bot.cluster.group.status import summary
 from bot.config.crews import INHERITED_VARIABLES
 from bot.config.pbft import EXECUTOR_NAME
 from bot.consensus.pbft.committee import quorum
 from bot.errors import Misconfigured
 
-_FOR_REPLICAS = (
+_REPLICA_VARIABLES = (
     *("ECOS_APP_ID", "ECOS_WEBHOOK_SECRET", "ECOS_GITHUB_API_URL", "ECOS_DATA_DIR"),
     *("HOME", "TMPDIR", "TZ", "LD_LIBRARY_PATH", *INHERITED_VARIABLES),
 )
 
 
-def for_replicas(environment: Mapping[str, str]) -> dict[str, str]:
-    """Only what they need: any other variable may hold a secret."""
+def filter_replica_environment(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return only the variables that a PBFT replica needs, since any other variable may hold a secret."""
     return {
         name: value
         for name, value in environment.items()
-        if name in _FOR_REPLICAS or name.startswith("PYTHON")
+        if name in _REPLICA_VARIABLES or name.startswith("PYTHON")
     }
 
 
-class PbftSupervisor(Supervisor):
+class PbftSupervisor(GroupSupervisor):
+    """The supervisor of a PBFT group, whose members are fixed: one executor and the given replicas."""
+
     def __init__(
         self, environment: Mapping[str, str], shared: Shared, replicas: Sequence[str]
     ) -> None:
         super().__init__(environment, shared, (), etcd=False)
         self._replicas = replicas
 
-    def _members(self) -> Sequence[str]:
+    def _list_member_names(self) -> Sequence[str]:
         return (EXECUTOR_NAME, *self._replicas)
 
-    def _child(self, name: str) -> Child:
+    def _create_member_process(self, name: str) -> MemberProcess:
         if name == EXECUTOR_NAME:
-            return Child(name, self._environment, self._shared, self._say, "executor")
-        return Child(name, for_replicas(self._environment), None, self._say)
+            return MemberProcess(
+                name, self._environment, self._shared, self._print_line, "executor"
+            )
+        return MemberProcess(
+            name, filter_replica_environment(self._environment), None, self._print_line
+        )
 
-    def _writer(self) -> Child | None:
+    def _find_writer(self) -> MemberProcess | None:
         return self._children.get(EXECUTOR_NAME)
 
-    def _asked_directly(self) -> Child | None:
+    def _find_fallback_member(self) -> MemberProcess | None:
         executor = self._children[EXECUTOR_NAME]
         return executor if executor.status and not executor.status.acting else None
 
-    async def _round(self) -> None:
+    async def _check_group(self) -> None:
+        """Check the PBFT group once: publish its address, and report faults, lies and the current primary.
+
+        Raises Misconfigured if the executor or too many replicas cannot start.
+        """
         self._publish_address()
         executor = self._children[EXECUTOR_NAME]
         size = len(self._replicas)
         failed = [child for child in self._children.values() if child.fault]
-        self._tell_faults(failed)
+        self._report_faults(failed)
         if executor.fault:
             raise Misconfigured("the executor cannot start: correct that, and run this again")
         if size - len(failed) < quorum(size):
-            raise Misconfigured(TOO_FEW)
+            raise Misconfigured(TOO_FEW_MEMBERS_MESSAGE)
         status = executor.status
         if status:
             for lie in status.lies:
-                self._say_once(lie, f"{lie.what}: that is a lie; `ecos doctor` shows the proof")
+                self._print_if_changed(
+                    lie, f"{lie.what}: that is a lie; `ecos doctor` shows the proof"
+                )
         if status is None or status.acting:
-            self._led_at = time.monotonic()
+            self._leader_seen_at = time.monotonic()
         if status and status.acting:
-            self._say_once("lead", f"{status.leader} is the primary (view {status.term})")
-        elif status and time.monotonic() > self._led_at + LEADERLESS_S:
-            self._say_once("lead", summary(status))
+            self._print_if_changed("lead", f"{status.leader} is the primary (view {status.term})")
+        elif status and time.monotonic() > self._leader_seen_at + LEADERLESS_GRACE_S:
+            self._print_if_changed("lead", summary(status))

@@ -1,1 +1,1 @@
-"""What a terminal shows: values, Markdown, tables and logs, without secrets."""
+"""Prints values, Markdown, tables and logs on the terminal, with secrets removed."""

@@ -17,20 +17,20 @@ from bot.system.clock import wall_clock
 from bot.text.address import is_hidden_character
 from bot.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
 
-UNITS = {"d": DAY, "h": HOUR, "m": 60_000, "s": 1_000}
-_AROUND = ".,;:!?()[]<>"
-_MARKUP = re.compile(
+MILLISECONDS_PER_UNIT = {"d": DAY, "h": HOUR, "m": 60_000, "s": 1_000}
+_SURROUNDING_PUNCTUATION = ".,;:!?()[]<>"
+_GITHUB_MARKUP = re.compile(
     r"(?P<code>(?P<fence>`+).+?(?<!`)(?P=fence)(?!`))|\[(?P<label>(?:\\.|[^\]\\])+)\]\([^)\s]+\)"
     r"|<!--.*?-->|</?sub>|\*\*|\\(?P<escaped>[^\w\s])"
 )
 
 
-def bare(reference: str) -> str:
-    """``reference`` without what a sentence has around it."""
-    return strip_quotes(reference).strip(_AROUND)
+def strip_punctuation(reference: str) -> str:
+    """Return ``reference`` without the quotes, brackets and punctuation that surround it in a sentence."""
+    return strip_quotes(reference).strip(_SURROUNDING_PUNCTUATION)
 
 
-def read_time(text: str) -> Instant:
+def parse_time_option(text: str) -> Instant:
     """Parse an ISO 8601 date or time, in UTC unless it has an offset. Raises BadParameter."""
     try:
         stamp = datetime.fromisoformat(text)
@@ -38,38 +38,44 @@ def read_time(text: str) -> Instant:
         raise click.BadParameter(
             f"{text!r} is not a time: write it as 2026-11-05T20:00:00Z", param_hint="--at"
         ) from None
-    whole = stamp if stamp.tzinfo else stamp.replace(tzinfo=UTC)
-    return Instant(round(whole.timestamp() * 1000))
+    aware_stamp = stamp if stamp.tzinfo else stamp.replace(tzinfo=UTC)
+    return Instant(round(aware_stamp.timestamp() * 1000))
 
 
-def read_since(words: str, now: Instant | None = None) -> Instant:
-    """A time, or a duration before ``now``; by default before the clock's time."""
-    if ago := re.fullmatch(r"([0-9]{1,6})([dhms])", words):
-        return Instant((now or wall_clock()) - int(ago[1]) * UNITS[ago[2]])
+def parse_since_option(text: str, now: Instant | None = None) -> Instant:
+    """Parse the value of ``--since``: an ISO 8601 time, or a duration such as ``7d`` before ``now``.
+
+    ``now`` defaults to the current time.
+    """
+    if ago := re.fullmatch(r"([0-9]{1,6})([dhms])", text):
+        return Instant((now or wall_clock()) - int(ago[1]) * MILLISECONDS_PER_UNIT[ago[2]])
     try:
-        return read_time(words)
+        return parse_time_option(text)
     except click.BadParameter as error:
         raise click.BadParameter(f"{error.message}, 12h or 7d", param_hint="--since") from None
 
 
-def show(text: str, *, err: bool = False) -> None:
+def print_safe_text(text: str, *, err: bool = False) -> None:
     """Print ``text`` without hidden characters, so that no text from GitHub can control the terminal.
 
-    With ``--json`` it goes to standard error.
+    With ``--json``, the text goes to standard error.
     """
-    click.echo(visible(text), err=err or wants_json())
+    click.echo(replace_hidden_characters(text), err=err or wants_json())
 
 
 def wants_json() -> bool:
-    """Whether the command has ``json_option``, and it was given."""
+    """Return whether the current command has the option ``--json``, and the user gave it."""
     context = click.get_current_context(silent=True)
     return bool(context and context.meta.get("json"))
 
 
 def warn_if_stale(staleness: str | None) -> None:
-    """Tell a reader that the answer may be out of date. JSON has a field for that."""
+    """Print a warning if ``staleness`` says that the answer may be out of date.
+
+    With ``--json`` nothing is printed, since the JSON has a field for that.
+    """
     if staleness and not wants_json():
-        show(f"This may be out of date: {staleness}", err=True)
+        print_safe_text(f"This may be out of date: {staleness}", err=True)
 
 
 def show_result(result: object, lines: Iterable[str] = ()) -> None:
@@ -78,52 +84,60 @@ def show_result(result: object, lines: Iterable[str] = ()) -> None:
         show_json(result)
     else:
         for line in lines:
-            show(line)
+            print_safe_text(line)
 
 
-def visible(text: str) -> str:
+def replace_hidden_characters(text: str) -> str:
+    """Return ``text`` without carriage returns, and with a dot in place of each hidden or control character."""
     return "".join(
         "·" if is_hidden_character(letter) else letter for letter in text.replace("\r", "")
     )
 
 
-def marked(text: str, margin: str = "") -> str:
-    """Somebody's text with a mark on each line, so that none can pass for a line of ecos."""
+def quote_lines(text: str, margin: str = "") -> str:
+    """Prefix each line of somebody's text with ``>``, so that none can be mistaken for output of ecos."""
     return "\n".join(f"{margin}> {line}" for line in text.splitlines())
 
 
-def one_line(text: str) -> str:
+def collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
-def minute(stamp: str) -> str:
+def truncate_to_minute(stamp: str) -> str:
+    """Shorten an ISO 8601 time in UTC to whole minutes. An empty string stays empty."""
     return stamp and f"{stamp[:16]}Z"
 
 
-def counted(count: int, noun: str) -> str:
+def format_count(count: int, noun: str) -> str:
+    """Return ``count`` with ``noun`` in the singular or the plural, such as ``1 item`` or ``1,200 items``."""
     return f"{count:,} {noun}{'' if count == 1 else 's'}"
 
 
-def columns(rows: Sequence[Sequence[str]]) -> Iterator[str]:
+def align_columns(rows: Sequence[Sequence[str]]) -> Iterator[str]:
+    """Return one line for each row, with the cells padded so that the columns line up."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
 
 
-def unmarked(markdown: str) -> str:
-    """A text that ecos writes on GitHub, without the signs that only GitHub needs: links, escapes and comments."""
-    return _MARKUP.sub(
-        lambda found: found["code"] or unmarked(found["label"] or "") or found["escaped"] or "",
+def strip_github_markup(markdown: str) -> str:
+    """Return a text that ecos writes on GitHub without the markup that only GitHub needs: links, escapes and
+    comments.
+    """
+    return _GITHUB_MARKUP.sub(
+        lambda markup: (
+            markup["code"] or strip_github_markup(markup["label"] or "") or markup["escaped"] or ""
+        ),
         markdown,
     )
 
 
 def show_json(value: Any) -> None:
-    """Print one JSON document; times are milliseconds since 1970."""
-    click.echo(json.dumps(plain(value), indent=2))
+    """Print ``value`` as one JSON document, in which times are milliseconds since 1970."""
+    click.echo(json.dumps(to_json_value(value), indent=2))
 
 
-def plain(value: Any) -> Any:
-    """Convert ``value`` to the types of JSON."""
+def to_json_value(value: Any) -> Any:
+    """Convert ``value`` recursively to the types that JSON has."""
     match value:
         case IssueRef() | RepoName() | PurePath():
             return str(value)
@@ -132,10 +146,14 @@ def plain(value: Any) -> Any:
         case Enum():
             return value.value
         case dict() | Map():
-            return {str(plain(key)): plain(each) for key, each in value.items()}
+            return {
+                str(to_json_value(key)): to_json_value(element) for key, element in value.items()
+            }
         case tuple() | list():
-            return [plain(each) for each in value]
+            return [to_json_value(element) for element in value]
         case _ if is_dataclass(value):
-            return {field.name: plain(getattr(value, field.name)) for field in fields(value)}
+            return {
+                field.name: to_json_value(getattr(value, field.name)) for field in fields(value)
+            }
         case _:
             return value

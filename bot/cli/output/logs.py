@@ -12,7 +12,7 @@ from structlog.typing import EventDict, Processor, WrappedLogger
 
 from bot.cli.output.redaction import Redaction
 
-_DELIVERY = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", re.IGNORECASE)
+_DELIVERY_GUID = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", re.IGNORECASE)
 
 
 def configure_logs(redaction: Redaction) -> None:
@@ -22,8 +22,8 @@ def configure_logs(redaction: Redaction) -> None:
         structlog.processors.TimeStamper(fmt="iso", utc=True),
         structlog.processors.format_exc_info,
         structlog.processors.StackInfoRenderer(),
-        _traced,
-        lambda _, __, event: redaction.cleaned(event),
+        _add_trace_id,
+        lambda _, __, event: redaction.redact_value(event),
     ]
     render: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
     if sys.stderr.isatty():
@@ -42,25 +42,28 @@ def configure_logs(redaction: Redaction) -> None:
     )
 
 
-def hide_routine_logs(*told_otherwise: str) -> None:
-    """Keep only warnings and errors, for a terminal that a person reads, without those that are ``told_otherwise``."""
+def hide_routine_logs(*hidden_events: str) -> None:
+    """Log only warnings and errors from now on, for a terminal that a person reads.
 
-    def drop_told(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
-        if event.get("event") in told_otherwise:
+    The ``hidden_events`` are dropped too, since the user is told of them in another way.
+    """
+
+    def drop_hidden_events(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
+        if event.get("event") in hidden_events:
             raise structlog.DropEvent
         return event
 
     structlog.configure(
-        processors=[drop_told, *structlog.get_config()["processors"]],
+        processors=[drop_hidden_events, *structlog.get_config()["processors"]],
         wrapper_class=structlog.make_filtering_bound_logger(logging.WARNING),
     )
 
 
-def _traced(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
-    """Add the delivery that a line is about, so that all lines about one webhook can be found."""
+def _add_trace_id(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
+    """Add the GUID of the delivery that a log line is about as ``trace``, so that a webhook's lines can be found."""
     for name in ("delivery", "cause", "key", "event"):
-        found = _DELIVERY.search(str(event.get(name, "")))
-        if found is not None:
-            event.setdefault("trace", found[0])
+        guid = _DELIVERY_GUID.search(str(event.get(name, "")))
+        if guid is not None:
+            event.setdefault("trace", guid[0])
             break
     return event

@@ -3,28 +3,31 @@
 import sys
 from collections.abc import Sequence
 
-from bot.cli.output.formatting import columns, show
+from bot.cli.output.formatting import align_columns, print_safe_text
 
 
-def on_terminal() -> bool:
+def is_stdout_terminal() -> bool:
     return sys.stdout.isatty()
 
 
 def show_markdown(text: str) -> None:
-    """A text that ecos would write on GitHub."""
-    if on_terminal():
+    """Print Markdown that ecos would write on GitHub: rendered on a terminal, and as its source in a pipe."""
+    if is_stdout_terminal():
         from bot.cli.output.styled import print_markdown  # noqa: PLC0415
 
         print_markdown(text)
     else:
-        show(text)
+        print_safe_text(text)
 
 
-def show_table(head: Sequence[str], rows: Sequence[Sequence[str]], plain: str = "") -> None:
-    """``plain``: what a pipe gets, if not the same columns."""
-    if on_terminal() and rows:
+def show_table(header: Sequence[str], rows: Sequence[Sequence[str]], piped_text: str = "") -> None:
+    """Print a table: styled on a terminal, and as aligned columns in a pipe.
+
+    If ``piped_text`` is given, a pipe gets it in place of the columns.
+    """
+    if is_stdout_terminal() and rows:
         from bot.cli.output.styled import print_table  # noqa: PLC0415
 
-        print_table(head, rows)
+        print_table(header, rows)
     else:
-        show(plain or "\n".join(columns([head, *rows])))
+        print_safe_text(piped_text or "\n".join(align_columns([header, *rows])))

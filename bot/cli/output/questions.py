@@ -5,16 +5,18 @@ from typing import TypeVar
 
 import click
 
-from bot.cli.output.formatting import show, wants_json
+from bot.cli.output.formatting import print_safe_text, wants_json
 from bot.errors import Misconfigured, UserMistake
 
-Answer = TypeVar("Answer")
+ParsedAnswer = TypeVar("ParsedAnswer")
 
 
-def ask(question: str, proposed: str, read: Callable[[str], Answer]) -> Answer:
-    """Ask until ``read`` accepts the answer."""
+def prompt_until_valid(
+    question: str, default: str, parse: Callable[[str], ParsedAnswer]
+) -> ParsedAnswer:
+    """Ask ``question`` until ``parse`` accepts the answer, and return the parsed answer."""
     while True:
         try:
-            return read(click.prompt(question, proposed, prompt_suffix=" ", err=wants_json()))
+            return parse(click.prompt(question, default, prompt_suffix=" ", err=wants_json()))
         except (UserMistake, Misconfigured) as mistake:
-            show(str(mistake).removesuffix(".") + ".")
+            print_safe_text(str(mistake).removesuffix(".") + ".")

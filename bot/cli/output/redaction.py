@@ -15,7 +15,7 @@ from bot.config.variables import (
 from bot.crews.settings import SECRET_PLACEHOLDER
 from bot.text.secrets import SecretScanner
 
-_SECRETS = re.compile(
+_SECRET_PATTERN = re.compile(
     r"-----BEGIN [A-Z0-9 ]+-----.*?(?:-----END [A-Z0-9 ]+-----|\Z)"
     r"|\beyJ[\w-]+\.[\w-]+(?:\.[\w-]*)?"
     r"|\b(?:gh[a-z]_|github_pat_)\w+|\becos_[0-9a-f]{32,}"
@@ -24,8 +24,10 @@ _SECRETS = re.compile(
     r"|(?<=\b[Bb]earer )[\w.~+/=-]+",
     re.DOTALL,
 )
-"""Wider than the forms of ``SecretScanner``, since a wrong match here stops no work."""
-_SHORTEST = 4
+"""Matches text that looks like a secret. It matches more than ``Secrets`` does, since a false match here
+stops no work.
+"""
+_MIN_SECRET_LENGTH = 4
 """Shorter secrets are not removed, since that would hide half the log."""
 
 
@@ -37,35 +39,43 @@ class Redaction:
         self.add(secrets)
 
     def add(self, secrets: Iterable[str]) -> None:
-        """Remove these, too."""
-        known = {*self._secrets, *(one for one in secrets if len(one) >= _SHORTEST)}
-        self._secrets = sorted(known, key=len, reverse=True)
+        """Add ``secrets`` to the strings that are removed."""
+        all_secrets = {
+            *self._secrets,
+            *(secret for secret in secrets if len(secret) >= _MIN_SECRET_LENGTH),
+        }
+        self._secrets = sorted(all_secrets, key=len, reverse=True)
 
     def add_settings(self, settings: Mapping[str, str]) -> None:
-        self.add(secrets_of(settings))
+        """Add the secrets among ``settings`` to the strings that are removed."""
+        self.add(list_secret_settings(settings))
 
     def __call__(self, text: str) -> str:
         for secret in self._secrets:
             text = text.replace(secret, SECRET_PLACEHOLDER)
-        return SecretScanner().mask(_SECRETS.sub(SECRET_PLACEHOLDER, text), SECRET_PLACEHOLDER)
+        return SecretScanner().mask(
+            _SECRET_PATTERN.sub(SECRET_PLACEHOLDER, text), SECRET_PLACEHOLDER
+        )
 
-    def cleaned(self, value: Any) -> Any:
-        """The same for the values of a line of the log."""
+    def redact_value(self, value: Any) -> Any:
+        """Return a value of a log line with the secrets removed, also from nested mappings and sequences."""
         match value:
             case bool() | int() | float() | None:
                 return value
             case str():
                 return self(value)
             case Mapping():
-                return {self(str(name)): self.cleaned(each) for name, each in value.items()}
+                return {
+                    self(str(name)): self.redact_value(element) for name, element in value.items()
+                }
             case list() | tuple():
-                return [self.cleaned(each) for each in value]
+                return [self.redact_value(element) for element in value]
             case _:
                 return self(repr(value))
 
 
-def secrets_of(environment: Mapping[str, str]) -> tuple[str, ...]:
-    """The secret settings, including a key that was given in place of its path."""
+def list_secret_settings(environment: Mapping[str, str]) -> tuple[str, ...]:
+    """Return the values of the secret settings, including a key that was given in place of its path."""
     paths = (
         environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE)
     )

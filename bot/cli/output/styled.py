@@ -1,4 +1,4 @@
-"""Colour, tables and links on a terminal. What people wrote is never read as rich's markup."""
+"""Prints colours, tables and links on a terminal with rich. What people wrote is never read as rich's markup."""
 
 import re
 from collections.abc import Sequence
@@ -8,10 +8,10 @@ from rich.table import Table
 from rich.text import Text
 from rich.theme import Theme
 
-from bot.cli.output.formatting import one_line, visible
+from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters
 from bot.system.terminal import get_program_name, shell_join
 
-_STATUSES = {
+_STATUS_STYLES = {
     "done": "magenta",
     "dropped": "dim",
     "on hold": "dim",
@@ -20,71 +20,78 @@ _STATUSES = {
     "in progress": "yellow",
     "ready": "green",
 }
-_ITEM = re.compile(r"(?:[\w.-]+/)?[\w.-]+#[0-9]+")
-_FOLDED = re.compile(r"^<details>\s*<summary>(.*?)</summary>|^</details>", re.MULTILINE)
+_ITEM_REFERENCE = re.compile(r"(?:[\w.-]+/)?[\w.-]+#[0-9]+")
+_DETAILS_TAGS = re.compile(r"^<details>\s*<summary>(.*?)</summary>|^</details>", re.MULTILINE)
 _INLINE_HTML = re.compile(
     r"(?P<kept>(?P<fence>`+).+?(?<!`)(?P=fence)(?!`)|\\.)|<!--.*?-->|</?(?:sub|span)>", re.DOTALL
 )
-"""Outside of code. rich would print an empty line for each tag."""
+"""Matches HTML comments and inline tags outside of code. They are removed, since rich prints an empty line for each."""
 _THEME = Theme({"markdown.code": "cyan"} | {f"markdown.h{level}": "bold" for level in "1234"})
-_CUT = "title"
-"""Such a column is cut at the end of the line; other long ones wrap."""
-_SHORT = 24
-"""A column of at most so many characters never wraps."""
-_NARROWEST = 10
-_GAP = 2
-"""Characters that a longer column keeps, and between two columns."""
+_TRUNCATED_COLUMN = "title"
+"""The name of the column whose cells are cut at the end of the line. Other long columns wrap."""
+_MAX_UNWRAPPED_WIDTH = 24
+"""A column that is at most this many characters wide never wraps."""
+_MIN_WRAPPED_WIDTH = 10
+"""The number of characters that a wider column keeps when space is short."""
+_COLUMN_GAP = 2
+"""The number of characters between two columns."""
 _UNDO_HINT = re.compile(r"(?<=To take it back, write )`/ecos ([^`]*)`")
-"""It is shown as it is typed into a shell."""
+"""Matches the ``/ecos`` command in a hint on how to undo something, so that it can be shown as a shell command."""
 
 
-def console(*, err: bool = False) -> Console:
+def create_console(*, err: bool = False) -> Console:
     return Console(stderr=err, theme=_THEME, highlight=False, markup=False, emoji=False)
 
 
 def print_markdown(text: str) -> None:
     from rich.markdown import Markdown  # noqa: PLC0415 tables do not need its parser and highlighter
 
-    unfolded = _FOLDED.sub(lambda found: f"{found[1] or ''}\n", visible(text))
-    bare = _INLINE_HTML.sub(lambda found: found["kept"] or "", unfolded)
-    typed = _UNDO_HINT.sub(
-        lambda found: f"`{shell_join((get_program_name(), *found[1].split()))}`", bare
+    unfolded = _DETAILS_TAGS.sub(
+        lambda matched: f"{matched[1] or ''}\n", replace_hidden_characters(text)
     )
-    console().print(Markdown(typed, code_theme="ansi_dark"))
+    without_html = _INLINE_HTML.sub(lambda matched: matched["kept"] or "", unfolded)
+    with_shell_hints = _UNDO_HINT.sub(
+        lambda matched: f"`{shell_join((get_program_name(), *matched[1].split()))}`", without_html
+    )
+    create_console().print(Markdown(with_shell_hints, code_theme="ansi_dark"))
 
 
-def cell(words: str | None, url: str | None = None) -> Text:
-    """One line. A status and an item have their colours."""
-    safe = visible(one_line(words or ""))
-    text = Text(safe, _STATUSES.get(safe, "cyan" if _ITEM.fullmatch(safe) else ""))
+def build_cell(words: str | None, url: str | None = None) -> Text:
+    """Return ``words`` as a one-line table cell that links to ``url``. A status or an item gets its colour."""
+    safe = replace_hidden_characters(collapse_whitespace(words or ""))
+    text = Text(safe, _STATUS_STYLES.get(safe, "cyan" if _ITEM_REFERENCE.fullmatch(safe) else ""))
     if url:
         text.stylize(f"link {url}")
     return text
 
 
 def print_table(
-    head: Sequence[str], rows: Sequence[Sequence[str | Text]], *, wrap: bool = True
+    header: Sequence[str], rows: Sequence[Sequence[str | Text]], *, wrap: bool = True
 ) -> None:
-    """Without ``wrap``, each row is one line. Empty columns are left out."""
-    cells = ([one if isinstance(one, Text) else cell(one) for one in row] for row in rows)
+    """Print a table with rich, leaving out empty columns. Without ``wrap``, each row takes one line."""
+    cells = (
+        [value if isinstance(value, Text) else build_cell(value) for value in row] for row in rows
+    )
     columns = {
         name: column
-        for name, column in zip(head, zip(*cells, strict=True), strict=True)
-        if any(one.plain for one in column)
+        for name, column in zip(header, zip(*cells, strict=True), strict=True)
+        if any(text.plain for text in column)
     }
     table = Table(box=None, pad_edge=False, header_style="dim")
-    least = -_GAP
+    min_width = -_COLUMN_GAP
     for name, column in columns.items():
-        widest = max(len(name), *(one.cell_len for one in column))
-        fixed = name == "item" or widest <= _SHORT
-        least += _GAP + (widest if fixed else _NARROWEST)
-        table.add_column(name.upper(), no_wrap=fixed, overflow="fold")
-        if name == _CUT or not wrap:
-            for one in column:
-                one.no_wrap = True
-                one.overflow = "ellipsis"
+        widest = max(len(name), *(text.cell_len for text in column))
+        is_fixed = name == "item" or widest <= _MAX_UNWRAPPED_WIDTH
+        min_width += _COLUMN_GAP + (widest if is_fixed else _MIN_WRAPPED_WIDTH)
+        table.add_column(name.upper(), no_wrap=is_fixed, overflow="fold")
+        if name == _TRUNCATED_COLUMN or not wrap:
+            for text in column:
+                text.no_wrap = True
+                text.overflow = "ellipsis"
     for row in zip(*columns.values(), strict=True):
         table.add_row(*row)
-    out = console()
-    out.width = max(out.width, least)  # the terminal wraps it; an id or a number is never cut
-    out.print(table)
+    output = create_console()
+    output.width = max(
+        output.width, min_width
+    )  # the terminal wraps it; an id or a number is never cut
+    output.print(table)

@@ -1,12 +1,18 @@
-"""``ecos brief``: at most seven lines on what needs a person. It only reads."""
+"""``ecos brief``: prints at most seven lines on what needs a person's attention. It changes nothing."""
 
 from collections.abc import Mapping
 
 import click
 
-from bot.cli.client.ledger import opened
-from bot.cli.client.service import bot_report, find_staleness
-from bot.cli.output.formatting import read_since, show, show_result, wants_json, warn_if_stale
+from bot.cli.client.ledger import open_ledger_view
+from bot.cli.client.service import fetch_bot_report, find_staleness
+from bot.cli.output.formatting import (
+    parse_since_option,
+    print_safe_text,
+    show_result,
+    wants_json,
+    warn_if_stale,
+)
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.awareness.needs import (
@@ -41,46 +47,53 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
 
     Each line begins with its rule. `ecos silence RULE ITEM for 14d` hides it. docs/plans.md explains the rules.
     """
-    with opened(environment) as known:
-        audience = known.audience()
-        now = known.state.recorded_at
-        start = Instant(0) if since is None else read_since(since, now)
+    with open_ledger_view(environment) as ledger:
+        audience = ledger.build_audience()
+        now = ledger.state.recorded_at
+        start = Instant(0) if since is None else parse_since_option(since, now)
         if now and wall_clock() - now > DAY:
-            show(f"As of {format_minute(now)}, when the log ends.", err=True)
-        staleness = find_staleness(bot_report(environment), known.state)
+            print_safe_text(f"As of {format_minute(now)}, when the log ends.", err=True)
+        staleness = find_staleness(fetch_bot_report(environment), ledger.state)
         warn_if_stale(staleness)
-        found = list_signals(audience)
-        entries = collect_needs(found, audience) + list_advice(found)
+        all_signals = list_signals(audience)
+        entries = collect_needs(all_signals, audience) + list_advice(all_signals)
         entries = [entry for entry in entries if entry.since is None or entry.since >= start]
         lines = [(entry, 0) for entry in entries] if everything else select_brief_entries(entries)
-        quiet = len(list_silences(audience))
+        silence_count = len(list_silences(audience))
         if wants_json():
-            data = [_build_data(entry, more, audience) for entry, more in lines]
+            data = [
+                _build_json_entry(entry, similar_count, audience) for entry, similar_count in lines
+            ]
             show_result(
                 {
                     "as_of": now,
                     "signals": len(entries),
-                    "silences": quiet,
+                    "silences": silence_count,
                     "lines": data,
                     "stale": staleness,
                 }
             )
         elif lines:
-            rows = [_build_row(entry, more, audience) for entry, more in lines]
-            piped = "\n".join(f"{rule:13}  since {since}  {text}" for rule, since, text in rows)
-            show_table(("rule", "since", "what"), rows, piped)
+            rows = [_build_row(entry, similar_count, audience) for entry, similar_count in lines]
+            piped_text = "\n".join(
+                f"{rule:13}  since {since}  {text}" for rule, since, text in rows
+            )
+            show_table(("rule", "since", "what"), rows, piped_text)
         else:
-            show("Nothing new needs a person." if since else "Nothing needs a person.")
-        if quiet and not wants_json():
-            show(f"Silences in force: {quiet}. `ecos silenced` lists them.", err=True)
+            print_safe_text("Nothing new needs a person." if since else "Nothing needs a person.")
+        if silence_count and not wants_json():
+            print_safe_text(
+                f"Silences in force: {silence_count}. `ecos silenced` lists them.", err=True
+            )
 
 
 def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:
+    """Return the table row for ``entry``: its rule, since when it applies, and its description."""
     since = format_day(entry.since) if entry.since else "unknown   "
     return entry.rule, since, describe_entry(entry, audience, more)
 
 
-def _build_data(entry: Entry, more: int, audience: Audience) -> dict[str, object]:
+def _build_json_entry(entry: Entry, more: int, audience: Audience) -> dict[str, object]:
     state = audience.state
     signal = entry.signal
     return {

@@ -1,4 +1,4 @@
-"""``ecos check``: what the checks of a pull request say, read from GitHub with any token, without the App."""
+"""``ecos check``: works out what the checks of a pull request say, reading GitHub with any token and no App."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
@@ -7,10 +7,10 @@ from time import sleep
 
 import click
 
-from bot.cli.client.dry_run import Ask, DryRun, asking
-from bot.cli.output.formatting import bare, show_result, unmarked
+from bot.cli.client.dry_run import DryRun, SendCall, open_read_only_github
+from bot.cli.output.formatting import show_result, strip_github_markup, strip_punctuation
 from bot.cli.plans.thread_reader import ThreadReader
-from bot.cli.plans.workflow import annotate, pull_of, summarize
+from bot.cli.plans.workflow import append_job_summary, print_annotation, read_pull_from_event
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings, read_settings
@@ -46,11 +46,14 @@ from bot.vocabulary import (
 )
 
 Environment = Mapping[str, str]
-_IN_JSON = ("name", "conclusion", "title", "summary")
-PAUSES = (1, 5)
-"""Seconds before a call that failed is made again."""
-UNREAD = "What is named and not found may be hidden from this token: docs/checks.md says which one can read it"
-"""It does not depend on what the token can read, so it tells nobody what exists."""
+_JSON_FIELDS = ("name", "conclusion", "title", "summary")
+RETRY_DELAYS_SECONDS = (1, 5)
+"""How long to wait before each retry of a failed request."""
+HIDDEN_ITEMS_NOTE = "What is named and not found may be hidden from this token: docs/checks.md says which one can read it"
+"""The note that an item which was not found may be hidden from the token.
+
+Its wording does not depend on what the token can read, so it reveals to nobody what exists.
+"""
 
 
 @click.command("check")
@@ -72,67 +75,71 @@ def check_command(
     In a workflow, the pull request is that of the event. The exit code is 1 if the level is `gate` and something is
     open. docs/checks.md#without-the-app has the GitHub Action.
     """
-    settings = _settings(environment)
-    token = _token(settings, environment)
-    ref = _meant(pull, settings) if pull else pull_of(environment)
-    with asking(HttpGitHub(settings.github_api_url, token)) as ask:
-        runs, notes = _checked(ref, level, settings, _retrying(_attributing(ask)))
+    settings = _read_settings_without_app(environment)
+    token = _find_token(settings, environment)
+    ref = _parse_pull_reference(pull, settings) if pull else read_pull_from_event(environment)
+    with open_read_only_github(HttpGitHub(settings.github_api_url, token)) as ask:
+        check_runs, notes = _compute_check_runs(
+            ref, level, settings, _with_cache_and_retries(_with_attribution(ask))
+        )
     if github or environment.get("GITHUB_ACTIONS") == "true":
-        _tell_workflow(runs, notes, environment)
+        _report_to_workflow(check_runs, notes, environment)
         lines = []
     else:
-        lines = [*map(_text, runs), *(f"{note}." for note in notes)]
-    passed = all(run.conclusion is not Conclusion.FAILURE for run in runs)
-    checks = [{name: getattr(run, name) for name in _IN_JSON} for run in runs]
+        lines = [*map(_format_check_run, check_runs), *(f"{note}." for note in notes)]
+    passed = all(check_run.conclusion is not Conclusion.FAILURE for check_run in check_runs)
+    checks = [{name: getattr(check_run, name) for name in _JSON_FIELDS} for check_run in check_runs]
     result = {"item": ref, "passed": passed, "checks": checks, "notes": notes}
-    show_result(result, lines if runs else [*lines, f"{ref} waits for nothing."])
+    show_result(result, lines if check_runs else [*lines, f"{ref} waits for nothing."])
     return 0 if passed else 1
 
 
-def _settings(environment: Environment) -> Settings:
-    """Those that need no App. A runner names the address of GitHub in a variable of its own."""
+def _read_settings_without_app(environment: Environment) -> Settings:
+    """Read the settings that need no App. On GitHub Actions, the API's address comes from ``GITHUB_API_URL``."""
     api = environment.get("GITHUB_API_URL", "").strip()
-    named = {"ECOS_GITHUB_API_URL": api} if api else {}
-    return read_settings({**environment, **named}, complete=False)
+    overrides = {"ECOS_GITHUB_API_URL": api} if api else {}
+    return read_settings({**environment, **overrides}, complete=False)
 
 
-def _token(settings: Settings, environment: Environment) -> BearerToken:
-    """Without the variable of a workflow, the user's own, as for ``ecos serve --poll``."""
-    given = environment.get("GITHUB_TOKEN", "")
-    if given.strip():
-        return parse_configured_token(given, "GITHUB_TOKEN")
+def _find_token(settings: Settings, environment: Environment) -> BearerToken:
+    """Return the workflow's ``GITHUB_TOKEN``, or else the user's own token, as ``ecos serve --poll`` finds it."""
+    workflow_token = environment.get("GITHUB_TOKEN", "")
+    if workflow_token.strip():
+        return parse_configured_token(workflow_token, "GITHUB_TOKEN")
     refuse_token_redirect(settings, click.get_current_context().obj.environment)
     return find_user_token(settings.github_host, environment)[0] or parse_configured_token(
-        given, "GITHUB_TOKEN"
+        workflow_token, "GITHUB_TOKEN"
     )
 
 
-def _meant(words: str, settings: Settings) -> IssueRef:
-    mention = parse_reference(bare(words), 0, build_grammar(hosts=(settings.github_host,)))
+def _parse_pull_reference(text: str, settings: Settings) -> IssueRef:
+    mention = parse_reference(
+        strip_punctuation(text), 0, build_grammar(hosts=(settings.github_host,))
+    )
     if mention is None or mention.owner is None or mention.repo is None:
-        raise click.UsageError(f"{words!r} names no pull request: write 'OWNER/REPO#12' or its URL")
+        raise click.UsageError(f"{text!r} names no pull request: write 'OWNER/REPO#12' or its URL")
     return IssueRef(RepoName(mention.owner, mention.repo), mention.number)
 
 
-def _attributing(ask: Ask) -> Ask:
-    """What ecos wrote with a user's token is not that user's words."""
+def _with_attribution(ask: SendCall) -> SendCall:
+    """Wrap ``ask`` so that texts which ecos wrote with a user's token do not count as that user's words."""
     return lambda call: attribute_outcome(call, ask(call), Attribution())
 
 
-def _retrying(ask: Ask) -> Ask:
-    """Asks for everything once, or again after a failure of GitHub's.
+def _with_cache_and_retries(ask: SendCall) -> SendCall:
+    """Wrap ``ask`` so that each request is sent only once, and is retried only if GitHub fails.
 
-    Who may do what elsewhere is often hidden from a token; then nobody has rights there. What only an App may ask
-    counts as missing.
+    A token often may not see people's permissions in other repositories; nobody then counts as having rights
+    there. An endpoint that only an App may call counts as not found.
     """
 
     @cache
-    def answer(method: str, path: str, query: tuple[tuple[str, str], ...]) -> Outcome:
+    def send_cached(method: str, path: str, query: tuple[tuple[str, str], ...]) -> Outcome:
         if path.startswith("/app/"):
             return GitHubAnswer(404)
         call = Call(None, method, path, query)
         outcome = ask(call)
-        for seconds in PAUSES:
+        for seconds in RETRY_DELAYS_SECONDS:
             if isinstance(outcome, GitHubAnswer) and outcome.status < 500:
                 break
             sleep(seconds)
@@ -147,18 +154,18 @@ def _retrying(ask: Ask) -> Ask:
             return GitHubAnswer(404)
         return outcome
 
-    return lambda call: answer(call.method, call.path, call.query)
+    return lambda call: send_cached(call.method, call.path, call.query)
 
 
-def _checked(
-    ref: IssueRef, level: CheckLevel | None, settings: Settings, ask: Ask
+def _compute_check_runs(
+    ref: IssueRef, level: CheckLevel | None, settings: Settings, ask: SendCall
 ) -> tuple[list[CheckRun], list[str]]:
-    """The checks that the App would write, were it installed; and what may be missing in them."""
+    """Return the check runs that the App would write if it were installed, and notes on what they may be missing."""
     policy = settings.policy or Policy()
     policy = replace(policy, adopted=(*policy.adopted, ref.repo.owner))
     state = State(policy=policy, policy_hash=compute_policy_hash(policy))
     app = AppSeen("ecos", UserId(0), settings.github_host)
-    rehearsal = DryRun(
+    dry_run = DryRun(
         state=state,
         words=lambda _: None,
         outcome=ask,
@@ -166,11 +173,11 @@ def _checked(
         host=settings.github_host,
         app=app,
     )
-    threads = ThreadReader(rehearsal)
-    home = threads.repository(ref.repo)
-    wrong = threads.settings(home, level) if home else []
-    item = threads.thread(home, ref.number) if home else None
-    if home is None or item is None:
+    threads = ThreadReader(dry_run)
+    repository = threads.read_repository(ref.repo)
+    invalid_files = threads.read_config_files(repository, level) if repository else []
+    item = threads.read_thread(repository, ref.number) if repository else None
+    if repository is None or item is None:
         raise UserMistake(
             f"GitHub shows this token no {ref}: check the name, and whether the token may read pull requests there"
         )
@@ -178,17 +185,22 @@ def _checked(
         raise UserMistake(
             f"{ref} is an issue, and only pull requests have checks: name a pull request"
         )
-    threads.dependencies(item.id)
-    audience = Audience(rehearsal.state, rehearsal.text, settings.item_link_base_url, home)
-    runs = [*_wanted(item.id, home, audience)]
-    notes = [f"{path} has mistakes, so nothing in it counts: correct it" for path in wrong]
-    return runs, [*notes, *([UNREAD] if any(run.annotations for run in runs) else [])]
+    threads.read_dependencies(item.id)
+    audience = Audience(dry_run.state, dry_run.read_text, settings.item_link_base_url, repository)
+    check_runs = [*_build_check_runs(item.id, repository, audience)]
+    notes = [f"{path} has mistakes, so nothing in it counts: correct it" for path in invalid_files]
+    return check_runs, [
+        *notes,
+        *([HIDDEN_ITEMS_NOTE] if any(check_run.annotations for check_run in check_runs) else []),
+    ]
 
 
-def _wanted(item: IssueId, home: RepositorySnapshot, audience: Audience) -> Iterator[CheckRun]:
-    """Every check run that a feature would write at ``item`` now."""
+def _build_check_runs(
+    item: IssueId, repository: RepositorySnapshot, audience: Audience
+) -> Iterator[CheckRun]:
+    """Yield every check run that a feature would write on ``item`` now."""
     state = audience.state
-    installation = state.repositories[home.id].installation
+    installation = state.repositories[repository.id].installation
     assert installation is not None, "it counts as installed"
     for row in index_write_kinds().values():
         if row.urgency is Urgency.GATE and row.aspect is not None:
@@ -196,7 +208,7 @@ def _wanted(item: IssueId, home: RepositorySnapshot, audience: Audience) -> Iter
             task = Task(
                 id=ActionId("check"),
                 action=refresh,
-                repo=home.name,
+                repo=repository.name,
                 installation=installation,
                 me=UserId(0),
                 as_of=state.applied,
@@ -206,16 +218,22 @@ def _wanted(item: IssueId, home: RepositorySnapshot, audience: Audience) -> Iter
                 yield plan
 
 
-def _text(run: CheckRun) -> str:
-    return f"{run.name}: {run.title} ({run.conclusion.value})\n\n{unmarked(run.summary)}\n"
+def _format_check_run(check_run: CheckRun) -> str:
+    return f"{check_run.name}: {check_run.title} ({check_run.conclusion.value})\n\n{strip_github_markup(check_run.summary)}\n"
 
 
-def _tell_workflow(runs: list[CheckRun], notes: list[str], environment: Environment) -> None:
-    for run in runs:
-        for remark in run.annotations:
-            annotate(remark.level, remark.title, remark.message)
-        level = "error" if run.conclusion is Conclusion.FAILURE else "notice"
-        annotate(level, run.name, run.title)
-        summarize(environment, f"### {run.name}: {escape_for_github(run.title)}\n\n{run.summary}\n")
+def _report_to_workflow(
+    check_runs: list[CheckRun], notes: list[str], environment: Environment
+) -> None:
+    """Report the check runs and notes to GitHub Actions, as annotations and in the job's summary."""
+    for check_run in check_runs:
+        for annotation in check_run.annotations:
+            print_annotation(annotation.level, annotation.title, annotation.message)
+        level = "error" if check_run.conclusion is Conclusion.FAILURE else "notice"
+        print_annotation(level, check_run.name, check_run.title)
+        append_job_summary(
+            environment,
+            f"### {check_run.name}: {escape_for_github(check_run.title)}\n\n{check_run.summary}\n",
+        )
     for note in notes:
-        annotate("warning", "ecos check", note)
+        print_annotation("warning", "ecos check", note)

@@ -1,6 +1,7 @@
-"""Makes the commands of comments available on the terminal, one for each row of the catalogue.
+"""Offers the ``/ecos`` comment commands on the terminal, as one click command for each row of the catalogue.
 
-Commands that act are sent to the running bot. Those that only answer read the ledger, so they work without it.
+Commands that act are sent to the running bot. Those that only answer read the ledger, so they work without
+the bot.
 """
 
 import re
@@ -10,12 +11,12 @@ from typing import Any
 
 import click
 
-from bot.cli.client.checkout import NUMBER, complete_item
-from bot.cli.client.ledger import app_of, opened_or_empty
-from bot.cli.index import FIRST_STEPS, LOST_ITEM
-from bot.cli.operations import exit_code
-from bot.cli.output.formatting import show
-from bot.cli.plans.drafting import Reply, docs, send, show_reply
+from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
+from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
+from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
+from bot.cli.operations import show_and_get_exit_code
+from bot.cli.output.formatting import print_safe_text
+from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
 from bot.cli.plans.review import show_review
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import DURATION_PATTERN, SLOTS_BY_KEYWORD, ArgumentSlot
@@ -43,12 +44,12 @@ from bot.system.clock import wall_clock
 from bot.system.terminal import get_program_name, shell_join
 from bot.vocabulary import Permission, UserId
 
-_ITEMS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
-_ITEM_AND_STOP = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
-"""The end of an item, and what a sentence has behind it."""
-_HERE = "WAZAA"
-_PLACES = {ArgumentSlot.SOURCE: "from", ArgumentSlot.ISSUE: "--issue"}
-"""The arguments that name an item in place of the thread's."""
+_ITEM_SLOTS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
+_ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
+"""Matches an item's number together with the punctuation that follows it in a sentence."""
+_EXAMPLE_REPOSITORY = "WAZAA"
+_ITEM_KEYWORDS = {ArgumentSlot.SOURCE: "from", ArgumentSlot.ISSUE: "--issue"}
+"""The arguments that name the item which, in a comment, would be that of the thread."""
 _PLACEHOLDER = re.compile(r"<([^>]+)>")
 
 
@@ -56,54 +57,69 @@ def catalogue_command(name: str) -> click.Command | None:
     """The click command for the row with this name, if there is one."""
     for row in list_command_specs():
         if row.name == name:
-            return _command(row) if CommandPlace.TERMINAL in row.places else _elsewhere(row)
+            return (
+                _build_from_spec(row)
+                if CommandPlace.TERMINAL in row.places
+                else _build_comment_only_stub(row)
+            )
     return None
 
 
-def _elsewhere(row: CommandSpec[Any]) -> click.Command:
-    """Says where a command belongs that means the thread it is written in."""
-    where = f"`{row.name}` is for comments: write {row.examples[0]} in the issue or pull request that it is about"
+def _build_comment_only_stub(spec: CommandSpec[Any]) -> click.Command:
+    """Build a click command that only says to write this command in a comment, since it needs a thread."""
+    hint = f"`{spec.name}` is for comments: write {spec.examples[0]} in the issue or pull request that it is about"
 
-    def refuse(words: Sequence[str]) -> None:
-        raise UserMistake(where)
+    def refuse_on_terminal(words: Sequence[str]) -> None:
+        raise UserMistake(hint)
 
     words = click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)
     return click.Command(
-        row.name, callback=refuse, params=[words], help=f"{row.render_help()}\n\n{where}."
+        spec.name,
+        callback=refuse_on_terminal,
+        params=[words],
+        help=f"{spec.render_help()}\n\n{hint}.",
     )
 
 
-def _command(row: CommandSpec[Any]) -> click.Command:
+def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
+    """Build the click command that runs the comment command ``spec`` on the terminal, with its help and examples."""
+
     def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
-        has_items = bool(_ITEMS & {*row.slots})
-        words = _complete_items(environment, words, len(_ITEMS & {*row.slots}))
+        has_items = bool(_ITEM_SLOTS & {*spec.slots})
+        words = _complete_items(environment, words, len(_ITEM_SLOTS & {*spec.slots}))
         line = (
-            row.name,
-            *(_ITEM_AND_STOP.sub(r"\1", word) if has_items else word for word in words),
+            spec.name,
+            *(_ITEM_WITH_PUNCTUATION.sub(r"\1", word) if has_items else word for word in words),
         )
-        act = docs if row.name in ("docs", "split") else send
-        execute = act if row.acting else _answer
-        code = exit_code(execute(environment, line), _show_answer)
+        send_to_bot = request_draft if spec.name in ("docs", "split") else send_to_running_bot
+        execute = send_to_bot if spec.acting else _answer_from_ledger
+        code = show_and_get_exit_code(execute(environment, line), _show_answer)
         if code and has_items and not any("#" in word or "/" in word for word in words):
-            click.echo(LOST_ITEM, err=True)
+            click.echo(UNQUOTED_ITEM_HINT, err=True)
         return code
 
-    usage = _PLACEHOLDER.sub(lambda found: found[1].upper(), row.usage.removeprefix("/ecos "))
+    usage = _PLACEHOLDER.sub(
+        lambda placeholder: placeholder[1].upper(), spec.usage.removeprefix("/ecos ")
+    )
     lines = (
-        *(_typed(one, ()) for one in row.natural if one.split()[1] == row.name),
-        *(_typed(one, row.slots) for one in row.examples),
+        *(
+            _format_shell_example(example, ())
+            for example in spec.natural
+            if example.split()[1] == spec.name
+        ),
+        *(_format_shell_example(example, spec.slots) for example in spec.examples),
     )
     examples = "\n".join(f"  {line}" for line in dict.fromkeys(lines))
     command = click.Command(
-        row.name,
+        spec.name,
         callback=pass_environment(run),
         params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)],
-        help=f"{row.render_help()}\n\n\b\n{get_program_name()} {usage}",
+        help=f"{spec.render_help()}\n\n\b\n{get_program_name()} {usage}",
         epilog=f"\b\nExamples:\n{examples}",
         options_metavar="",
         context_settings={"ignore_unknown_options": True},
     )
-    return json_option()(_accept_files(command, run) if row.name == "split" else command)
+    return json_option()(_accept_files(command, run) if spec.name == "split" else command)
 
 
 def _accept_files(
@@ -111,14 +127,14 @@ def _accept_files(
 ) -> click.Command:
     """Let ``ecos split`` take a plan file in place of an item."""
     from bot.cli.plans import split_file  # noqa: PLC0415 no other command needs them
-    from bot.cli.plans.file_argument import names_file  # noqa: PLC0415
+    from bot.cli.plans.file_argument import is_file_argument  # noqa: PLC0415
 
     def run(
         environment: Mapping[str, str], words: Sequence[str], repository: str | None, yes: bool
     ) -> int:
-        if words and names_file(words[0]):
+        if words and is_file_argument(words[0]):
             reply = split_file.split_file(environment, words, repository, yes=yes)
-            return exit_code(reply, show_reply)
+            return show_and_get_exit_code(reply, show_reply)
         if repository is not None:
             raise UserMistake("Nothing was written: --repository needs a file that exists")
         return split_item(environment, words)
@@ -129,63 +145,79 @@ def _accept_files(
     return command
 
 
-def _complete_items(environment: Mapping[str, str], words: Sequence[str], most: int) -> list[str]:
-    """Put the checkout's repository before the bare numbers among the first ``most`` items.
+def _complete_items(
+    environment: Mapping[str, str], words: Sequence[str], max_items: int
+) -> list[str]:
+    """Prefix the checkout's repository to the bare numbers among the first ``max_items`` items in ``words``.
 
-    A number after an alias or an option such as ``for``, before a unit, or in the text after the items, is no item.
+    A number is not an item if it follows an alias or an option such as ``for``, precedes a unit, or stands in
+    the text after the items.
     """
     completed = [*words]
-    if not (most and any(map(NUMBER.fullmatch, words))):
+    if not (max_items and any(map(BARE_NUMBER_PATTERN.fullmatch, words))):
         return completed
-    with opened_or_empty(environment) as found:
-        aliases = name_lookup.get_thread_grammar(found.state, app_of(found.state), None).aliases
-    items = 0
-    for place, word in enumerate(words):
-        before = words[place - 1].lstrip("-").casefold() if place else ""
-        is_value = before in SLOTS_BY_KEYWORD and SLOTS_BY_KEYWORD[before] not in _ITEMS
-        is_duration = DURATION_PATTERN.fullmatch(" ".join(words[place : place + 2]))
-        is_named_later = most == 1 and "--issue" in words[place:]
-        if items == most or is_value or is_duration or is_named_later:
+    with open_ledger_view_or_empty(environment) as ledger:
+        aliases = name_lookup.get_thread_grammar(
+            ledger.state, get_app_or_default(ledger.state), None
+        ).aliases
+    item_count = 0
+    for index, word in enumerate(words):
+        previous_word = words[index - 1].lstrip("-").casefold() if index else ""
+        is_value = (
+            previous_word in SLOTS_BY_KEYWORD and SLOTS_BY_KEYWORD[previous_word] not in _ITEM_SLOTS
+        )
+        is_duration = DURATION_PATTERN.fullmatch(" ".join(words[index : index + 2]))
+        is_named_later = max_items == 1 and "--issue" in words[index:]
+        if item_count == max_items or is_value or is_duration or is_named_later:
             continue
-        if before not in aliases:
-            completed[place] = complete_item(word, environment)
-        items += bool(NUMBER.fullmatch(word)) or "#" in word or "/" in word
+        if previous_word not in aliases:
+            completed[index] = complete_item(word, environment)
+        item_count += bool(BARE_NUMBER_PATTERN.fullmatch(word)) or "#" in word or "/" in word
     return completed
 
 
-def _typed(example: str, slots: Container[ArgumentSlot]) -> str:
-    """An example of a comment as it is written on a terminal: there is no thread, and shells read ``#`` and ``*``."""
-    words = [f"{_HERE}{word}" if word[0] == "#" else word for word in example.split()[1:]]
-    for slot, place in _PLACES.items():
-        if slot in slots and place not in words:
-            words += [place, f"{_HERE}#29"]
+def _format_shell_example(example: str, slots: Container[ArgumentSlot]) -> str:
+    """Rewrite an example of a comment command as a shell command.
+
+    A terminal has no thread, so the items are named in full. Words are quoted, since shells interpret ``#``
+    and ``*``.
+    """
+    words = [
+        f"{_EXAMPLE_REPOSITORY}{word}" if word[0] == "#" else word for word in example.split()[1:]
+    ]
+    for slot, keyword in _ITEM_KEYWORDS.items():
+        if slot in slots and keyword not in words:
+            words += [keyword, f"{_EXAMPLE_REPOSITORY}#29"]
     return shell_join((get_program_name(), *words))
 
 
-def _show_answer(reply: Reply) -> None:
+def _show_answer(reply: CommandReply) -> None:
     show_reply(reply)
     if "review" in reply:
         show_review(reply["review"])
 
 
-def _answer(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
-    with opened_or_empty(environment) as found:
-        app = app_of(found.state)
-        meant = parse_terminal_command(
-            words, name_lookup.get_thread_grammar(found.state, app, None)
+def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) -> CommandReply:
+    """Answer a read-only command from the ledger, without the running bot."""
+    with open_ledger_view_or_empty(environment) as ledger:
+        app = get_app_or_default(ledger.state)
+        parsed = parse_terminal_command(
+            words, name_lookup.get_thread_grammar(ledger.state, app, None)
         )
         message: Message | None
-        if isinstance(meant, Mistake):
-            message = build_mistake_message(meant, TERMINAL_LINE_ID)
+        if isinstance(parsed, Mistake):
+            message = build_mistake_message(parsed, TERMINAL_LINE_ID)
         else:
             observed = Observed(wall_clock(), app)
-            situation = Situation("terminal", observed, found.state)
-            by = Provenance(UserId(0), "operator", Permission.ADMIN)
-            speaker = Speaker(by, observed.at, TERMINAL_LINE_ID)
-            message = execute_command(meant, speaker, situation).message
+            situation = Situation("terminal", observed, ledger.state)
+            provenance = Provenance(UserId(0), "operator", Permission.ADMIN)
+            speaker = Speaker(provenance, observed.at, TERMINAL_LINE_ID)
+            message = execute_command(parsed, speaker, situation).message
         assert message is not None, "what only answers says something"
-        audience = replace(found.audience(), words=add_terminal_line(words, found.history.text))
-        reply: Reply = {
+        audience = replace(
+            ledger.build_audience(), words=add_terminal_line(words, ledger.history.text)
+        )
+        reply: CommandReply = {
             "ok": not message.failed,
             "message": replies.render_reply((message,), audience),
         }
@@ -193,6 +225,6 @@ def _answer(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
             reply["reason"] = message.kind.value
         if isinstance(message, PlanShown):
             reply["review"] = describe_review(message.item, audience, audience.language)
-        if not found.state.applied:
-            show(f"ecos has no data here: {FIRST_STEPS}.", err=True)
+        if not ledger.state.applied:
+            print_safe_text(f"ecos has no data here: {FIRST_STEPS_HINT}.", err=True)
         return reply

@@ -3,40 +3,41 @@
 import time
 from collections.abc import Mapping
 
-from bot.cli.client.ledger import opened
-from bot.cli.output.formatting import show
+from bot.cli.client.ledger import open_ledger_view
+from bot.cli.output.formatting import print_safe_text
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.drafts.texts import describe_activity
 from bot.vocabulary import DraftId, Language
 
-LOOK_EVERY = 3
-"""Seconds of waiting between two looks; each loads the state."""
+CHECK_INTERVAL_SECONDS = 3
+"""The waiting time between two checks of the draft. Each check loads the state."""
 
 
 class DraftProgress:
-    """``still_for``: the seconds of waiting since the draft last changed. An answer that is arriving changes it."""
+    """Prints the progress of one draft while a command waits for it, and tracks how long it has not changed."""
 
     def __init__(self, environment: Mapping[str, str], name: str) -> None:
         self._environment = environment
-        self._name = DraftId(name)
-        self._began = time.monotonic()
-        self._since_look = 0.0
-        self._seen: Draft | None = None
-        self.still_for = 0.0
+        self._draft_id = DraftId(name)
+        self._started_at = time.monotonic()
+        self._seconds_since_check = 0.0
+        self._last_draft: Draft | None = None
+        self.seconds_without_change = 0.0
+        """The waiting time since the draft last changed. A model's answer that is still arriving counts as a change."""
 
-    def show_after(self, seconds: float) -> None:
-        """Count ``seconds`` of waiting, and print a line if a look is due and the draft has changed."""
-        self.still_for += seconds
-        self._since_look += seconds
-        if self._since_look < LOOK_EVERY:
+    def record_wait(self, seconds: float) -> None:
+        """Count ``seconds`` of waiting, and print a progress line if a check is due and the draft has changed."""
+        self.seconds_without_change += seconds
+        self._seconds_since_check += seconds
+        if self._seconds_since_check < CHECK_INTERVAL_SECONDS:
             return
-        self._since_look = 0
-        with opened(self._environment) as ledger:
-            draft = OPEN_DRAFTS.of(ledger.state).get(self._name)
-        if draft is None or draft == self._seen:
+        self._seconds_since_check = 0
+        with open_ledger_view(self._environment) as ledger:
+            draft = OPEN_DRAFTS.of(ledger.state).get(self._draft_id)
+        if draft is None or draft == self._last_draft:
             return
-        self._seen = draft
-        self.still_for = 0
+        self._last_draft = draft
+        self.seconds_without_change = 0
         if draft.body is None and (activity := describe_activity(draft, Language.ENGLISH)):
-            minutes, rest = divmod(round(time.monotonic() - self._began), 60)
-            show(f"{minutes}:{rest:02}  {activity}", err=True)
+            minutes, remaining_seconds = divmod(round(time.monotonic() - self._started_at), 60)
+            print_safe_text(f"{minutes}:{remaining_seconds:02}  {activity}", err=True)

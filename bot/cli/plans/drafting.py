@@ -7,13 +7,23 @@ from typing import Any
 import click
 
 from bot.api.arguments import Outcome
-from bot.cli.client.default_issue import chosen, first_master
-from bot.cli.client.ledger import app_of, opened, opened_ledger, opened_or_empty
-from bot.cli.client.local_bot import address
-from bot.cli.client.loopback import ready, speak
-from bot.cli.client.remote import as_operator, with_long_deadline
-from bot.cli.operations import exit_code
-from bot.cli.output.formatting import bare, show, unmarked, wants_json
+from bot.cli.client.default_issue import announce_default_issue, find_first_open_master
+from bot.cli.client.ledger import (
+    get_app_or_default,
+    open_ledger_reader,
+    open_ledger_view,
+    open_ledger_view_or_empty,
+)
+from bot.cli.client.local_bot import read_bot_address
+from bot.cli.client.loopback import fetch_readiness_checks, send_operator_request
+from bot.cli.client.remote import call_as_operator, with_long_deadline
+from bot.cli.operations import show_and_get_exit_code
+from bot.cli.output.formatting import (
+    print_safe_text,
+    strip_github_markup,
+    strip_punctuation,
+    wants_json,
+)
 from bot.cli.output.markdown import show_markdown
 from bot.cli.plans.draft_progress import DraftProgress
 from bot.cli.plans.proposal_table import show_draft
@@ -43,93 +53,111 @@ from bot.text.escape import quote_as_code
 from bot.text.section import find_section, strip_sections
 from bot.vocabulary import Language
 
-TIMEOUT = 600
-POLL = 0.25
-UNTAKEN = 2
-"""Seconds: without progress of a draft, between two looks, and until a job that no worker takes ends the waiting."""
+NO_PROGRESS_TIMEOUT_SECONDS = 600
+"""The waiting fails if a draft makes no progress for this long."""
+POLL_INTERVAL_SECONDS = 0.25
+NO_WORKER_TIMEOUT_SECONDS = 2
+"""The waiting ends if no worker takes the draft's job for this long."""
 HOW_TO_TICK = "To tick or untick an issue, click its box in the proposal's comment on GitHub before you approve."
 
 
-class Reply(Outcome, total=False):
-    """The answer to a command of comments. ``message`` and the draft's ``text`` are Markdown.
-
-    ``cause``: for ``ecos why``. ``waiting``: the ``draft`` is not written yet. ``review``: of ``ecos plan``.
-    """
+class CommandReply(Outcome, total=False):
+    """The bot's answer to a comment command that was given on the terminal. Its ``message`` is Markdown."""
 
     cause: str
+    """The key by which ``ecos why`` finds the command in the log."""
     draft: str
+    """The name of the draft that the command began."""
     text: str
+    """The draft's text, as Markdown."""
     waiting: bool
+    """True if the draft is not written yet."""
     review: dict[str, Any]
+    """The review of a plan's pull requests, which ``ecos plan`` prints."""
 
 
-def send(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
-    """Have the running bot carry out a command."""
-    result = speak(environment, {"words": list(words)})
-    reply: Reply = {"ok": bool(result.get("done")), "message": result.get("text", "")}
+def send_to_running_bot(environment: Mapping[str, str], words: Sequence[str]) -> CommandReply:
+    """Have the running bot carry out the command in ``words``, and return its reply."""
+    result = send_operator_request(environment, {"words": list(words)})
+    reply: CommandReply = {"ok": bool(result.get("done")), "message": result.get("text", "")}
     for key in ("reason", "cause"):
         if key in result:
             reply[key] = result[key]
     return reply
 
 
-def show_reply(reply: Reply) -> None:
+def show_reply(reply: CommandReply) -> None:
     if "draft" not in reply:
         show_markdown(reply["message"] or "Done.")  # In a thread, a reaction says that.
     elif reply.get("waiting"):
-        show(reply["message"], err=True)
+        print_safe_text(reply["message"], err=True)
     else:
-        show("")
+        print_safe_text("")
         show_draft(f"{reply.get('text', '')}\n\n{reply['message']}")
 
 
-def docs(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str = "") -> Reply:
-    """``words`` begin with ``docs`` or ``split``. The bot's first answer is printed at once.
+def request_draft(
+    environment: Mapping[str, str], words: Sequence[str], *, if_empty: str = ""
+) -> CommandReply:
+    """Send a ``docs`` or ``split`` command to the bot, wait for the draft, and return the final reply.
 
-    ``if_empty``: the message if there is nothing to propose, and that is no failure.
+    The bot's first answer is printed at once. If ``if_empty`` is given, having nothing to propose is not a
+    failure, and ``if_empty`` is the reply's message.
     """
-    address(environment)  # raises if no bot runs, before anything is said
-    lacking = words[0] == "docs" and _lacks_issue(environment, words)
-    if lacking and (master := first_master(environment)):
-        words = (*words, "--issue", chosen(master))
-    reply = send(environment, words)
-    if (draft := _begun(environment, reply)) is None:
+    read_bot_address(environment)  # raises if no bot runs, before anything is said
+    lacks_issue = words[0] == "docs" and _lacks_issue(environment, words)
+    if lacks_issue and (master := find_first_open_master(environment)):
+        words = (*words, "--issue", announce_default_issue(master))
+    reply = send_to_running_bot(environment, words)
+    if (draft := _find_started_draft(environment, reply)) is None:
         return reply
     if not wants_json():
         show_markdown(reply["message"])
-    show("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
+    print_safe_text("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
     reply["draft"] = draft
-    if (report := _awaited(environment, draft, needs_worker=True)) is None:
-        idle = "No worker takes the job now. It waits: see `ecos jobs`, and later `ecos drafts`."
-        return {**reply, "message": idle, "waiting": True}
+    if (report := _wait_for_draft_report(environment, draft, needs_worker=True)) is None:
+        no_worker_message = (
+            "No worker takes the job now. It waits: see `ecos jobs`, and later `ecos drafts`."
+        )
+        return {**reply, "message": no_worker_message, "waiting": True}
     if if_empty and isinstance(report[0], CrewReported) and report[0].fault is CrewFault.EMPTY:
         return {**reply, "ok": True, "message": if_empty}
-    replied = (act for act in report[1].actions if isinstance(act, action.Reply))
-    messages = tuple(message for act in replied for message in act.messages)
+    reply_actions = (
+        reply_action for reply_action in report[1].actions if isinstance(reply_action, action.Reply)
+    )
+    messages = tuple(message for reply_action in reply_actions for message in reply_action.messages)
     if not messages:
-        why = f"`ecos why {draft}` says why. In a muted issue, write `/ecos unmute`."
-        return {**reply, "ok": False, "message": f"Nothing is proposed: {why}"}
-    with opened(environment) as ledger:
-        reply["message"] = replies.render_reply(messages, ledger.audience())
+        hint = f"`ecos why {draft}` says why. In a muted issue, write `/ecos unmute`."
+        return {**reply, "ok": False, "message": f"Nothing is proposed: {hint}"}
+    with open_ledger_view(environment) as ledger:
+        reply["message"] = replies.render_reply(messages, ledger.build_audience())
     if (proposal := find_section(reply["message"], "draft")) is not None:
-        reply |= {"text": proposal.content, "message": _outcome(SyncOutcome.PROPOSED, draft)}
+        reply |= {
+            "text": proposal.content,
+            "message": _describe_outcome(SyncOutcome.PROPOSED, draft),
+        }
         if words[0] == "split" and not has_checkboxes(proposal.content):
             reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
         elif words[0] == "split":
             reply["message"] = f"{HOW_TO_TICK}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):
-        reply["message"] = "\n\n".join((*_failure(report[0], reply), reply["message"]))
+        reply["message"] = "\n\n".join(
+            (*_describe_model_failure(report[0], reply), reply["message"])
+        )
     return {**reply, "ok": not any(message.failed for message in messages)}
 
 
-def _failure(report: CrewReported, reply: Reply) -> Iterator[str]:
-    """Why the model was not used, unless ``reply`` says so; and the error, which only the operator may read."""
+def _describe_model_failure(report: CrewReported, reply: CommandReply) -> Iterator[str]:
+    """Yield why the model was not used, unless ``reply`` already says so, and then the error itself.
+
+    Only the operator may read that error.
+    """
     if (
         report.body
         and report.fault
-        and (why := explain_crew_fault(report.fault)) not in reply.get("text", "")
+        and (reason := explain_crew_fault(report.fault)) not in reply.get("text", "")
     ):
-        yield f"This draft was made without the model, because {why}."
+        yield f"This draft was made without the model, because {reason}."
     if report.trouble and report.fault is CrewFault.ABSENT:
         yield f"{report.trouble}."  # ecos's own words, with a command to copy
     elif report.trouble:
@@ -137,65 +165,70 @@ def _failure(report: CrewReported, reply: Reply) -> Iterator[str]:
 
 
 def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:
-    """Whether the command is right, and names no issue."""
-    with opened_or_empty(environment) as found:
-        meant = parse_terminal_command(
-            words, name_lookup.get_thread_grammar(found.state, app_of(found.state), None)
+    """Return whether ``words`` are a valid command that names no issue."""
+    with open_ledger_view_or_empty(environment) as ledger:
+        parsed = parse_terminal_command(
+            words,
+            name_lookup.get_thread_grammar(ledger.state, get_app_or_default(ledger.state), None),
         )
-    return getattr(meant, "issue", "a mistake") is None
+    return getattr(parsed, "issue", "a mistake") is None
 
 
-def _begun(environment: Mapping[str, str], reply: Reply) -> str | None:
-    """The draft that a command began."""
-    decision = _decision(environment, reply["cause"]) if "cause" in reply else None
+def _find_started_draft(environment: Mapping[str, str], reply: CommandReply) -> str | None:
+    """Return the name of the draft that the command behind ``reply`` began, or None if it began none."""
+    decision = _find_decision(environment, reply["cause"]) if "cause" in reply else None
     facts = decision[1].facts if decision else ()
     answers = (fact.messages for fact in facts if isinstance(fact, OperatorAnswered))
-    begun = (message for message in next(answers, ()) if isinstance(message, DraftingConfirmed))
-    return next((message.draft for message in begun), None)
+    confirmations = (
+        message for message in next(answers, ()) if isinstance(message, DraftingConfirmed)
+    )
+    return next((message.draft for message in confirmations), None)
 
 
-def _decision(environment: Mapping[str, str], cause: str) -> tuple[Inbound, Decided] | None:
-    with opened_ledger(environment) as history:
-        life = read_cause_events(cause, history)
-        for event in life:
+def _find_decision(environment: Mapping[str, str], cause: str) -> tuple[Inbound, Decided] | None:
+    """Return the inbound of ``cause`` and the decision about it that took effect, or None if the log has none yet."""
+    with open_ledger_reader(environment) as history:
+        events = read_cause_events(cause, history)
+        for event in events:
             if isinstance(event.payload, Decided) and did_decision_take_effect(
-                event, life, history
+                event, events, history
             ):
-                assert isinstance(life[0].payload, Received), "a cause begins with its inbound"
-                return life[0].payload.inbound, event.payload
+                assert isinstance(events[0].payload, Received), "a cause begins with its inbound"
+                return events[0].payload.inbound, event.payload
     return None
 
 
-def _awaited(
+def _wait_for_draft_report(
     environment: Mapping[str, str], draft: str, *, needs_worker: bool = False
 ) -> tuple[Inbound, Decided] | None:
-    """The report of the draft's writer, and what was decided about it. Raises Outage.
+    """Wait for the report of the draft's writer, and return it with the decision about it.
 
-    None if jobs for crews wait and none runs: a script may start its worker only after this command.
+    With ``needs_worker``, return None if jobs for crews are waiting and none is running, since a script may
+    start its worker only after this command. Raises Outage if the bot ends or the draft makes no progress.
     """
-    own = with_long_deadline({**environment, "ECOS_TOKEN": ""})
-    idle = 0.0
+    operator_environment = with_long_deadline({**environment, "ECOS_TOKEN": ""})
+    idle_seconds = 0.0
     progress = DraftProgress(environment, draft)
-    while progress.still_for < TIMEOUT:
-        if report := _decision(environment, f"crew:{draft}:report"):
+    while progress.seconds_without_change < NO_PROGRESS_TIMEOUT_SECONDS:
+        if report := _find_decision(environment, f"crew:{draft}:report"):
             return report
-        ready(environment)  # raises if the bot has ended
+        fetch_readiness_checks(environment)  # raises if the bot has ended
         if needs_worker:
-            jobs = as_operator(own, LIST_JOBS, Nothing())
+            jobs = call_as_operator(operator_environment, LIST_JOBS, Nothing())
             states = {job.state for job in jobs if job.queue == CREWS_QUEUE}
             needs_worker = JobState.RUNNING not in states
-            idle = idle + POLL if states else 0
-        if needs_worker and idle > UNTAKEN:
+            idle_seconds = idle_seconds + POLL_INTERVAL_SECONDS if states else 0
+        if needs_worker and idle_seconds > NO_WORKER_TIMEOUT_SECONDS:
             return None
-        time.sleep(POLL)
-        progress.show_after(POLL)
+        time.sleep(POLL_INTERVAL_SECONDS)
+        progress.record_wait(POLL_INTERVAL_SECONDS)
     raise Outage(
-        f"draft {draft} has made no progress for {TIMEOUT // 60} minutes: `ecos why {draft}` and `ecos jobs` tell more"
+        f"draft {draft} has made no progress for {NO_PROGRESS_TIMEOUT_SECONDS // 60} minutes: `ecos why {draft}` and `ecos jobs` tell more"
     )
 
 
-def _outcome(end: SyncOutcome, draft: str) -> str:
-    return TEXTS[Language.ENGLISH].outcome(outcome=end.value, draft=draft)
+def _describe_outcome(outcome: SyncOutcome, draft: str) -> str:
+    return TEXTS[Language.ENGLISH].outcome(outcome=outcome.value, draft=draft)
 
 
 @click.command("research")
@@ -212,45 +245,52 @@ def research_command(environment: Mapping[str, str], domain: str | None, issue: 
     \b
     ecos research --papers-sync --domain multi-agent-systems --issue 'WAZAA#29'
     """  # noqa: D301 click's mark for lines that stay as they are
-    issues = [*_citing(environment)] if issue is None else [bare(issue)]
-    if not issues and domain and (master := first_master(environment)):
-        issues = [chosen(master)]
+    issues = (
+        [*_list_masters_citing_papers(environment)] if issue is None else [strip_punctuation(issue)]
+    )
+    if not issues and domain and (master := find_first_open_master(environment)):
+        issues = [announce_default_issue(master)]
     if not issues:
         raise UserMistake(
             'no master issue cites papers: list them under a heading "References", or name an issue with --issue'
         )
     words = ["research", *(() if domain is None else ("--domain", domain))]
-    results = [_sync(environment, words, item) for item in issues]
+    results = [_check_references(environment, words, item) for item in issues]
     passed = all(result["ok"] for result in results)
-    return exit_code({"ok": passed, "results": results}, lambda _: None)
+    return show_and_get_exit_code({"ok": passed, "results": results}, lambda _: None)
 
 
-def _citing(environment: Mapping[str, str]) -> Iterator[str]:
-    with opened(environment) as found:
-        for item in dict.fromkeys(list_masters_in_order(found.state)):
-            known = found.state.items.get(item)
-            text = strip_sections(found.history.text(known.body)) if known and known.body else ""
+def _list_masters_citing_papers(environment: Mapping[str, str]) -> Iterator[str]:
+    with open_ledger_view(environment) as ledger:
+        for item in dict.fromkeys(list_masters_in_order(ledger.state)):
+            snapshot = ledger.state.items.get(item)
+            text = (
+                strip_sections(ledger.history.text(snapshot.body))
+                if snapshot and snapshot.body
+                else ""
+            )
             if find_references(text) or find_unparsed_entries(text):
-                yield str(get_issue_ref(found.state, item))
+                yield str(get_issue_ref(ledger.state, item))
 
 
-def _sync(environment: Mapping[str, str], words: list[str], issue: str) -> Reply:
-    reply = send(environment, [*words, "--issue", issue])
+def _check_references(environment: Mapping[str, str], words: list[str], issue: str) -> CommandReply:
+    """Have the bot check the papers that ``issue`` cites, wait for the result, and print and return it."""
+    reply = send_to_running_bot(environment, [*words, "--issue", issue])
     reply["item"] = issue
     if reply["ok"] and "cause" not in reply:
         raise Outage(
             "the check has begun, but the running bot is older than this command: restart it"
         )
-    if (draft := _begun(environment, reply)) is None:
-        show(unmarked(reply["message"]), err=True)
+    if (draft := _find_started_draft(environment, reply)) is None:
+        print_safe_text(strip_github_markup(reply["message"]), err=True)
         return {**reply, "ok": False}
-    show(f"Checking {issue}; each reference may take a few seconds.")
-    report, _ = _awaited(environment, draft) or (None, None)
+    print_safe_text(f"Checking {issue}; each reference may take a few seconds.")
+    report, _ = _wait_for_draft_report(environment, draft) or (None, None)
     if not isinstance(report, PapersChecked):
         raise Outage(f"draft {draft} has no result: `ecos why {draft}` tells more")
-    with opened_ledger(environment) as history:
+    with open_ledger_reader(environment) as history:
         text = (report.body and history.text(report.body)) or ""
-    message = _outcome(report.outcome, draft)
+    message = _describe_outcome(report.outcome, draft)
     reply |= {"ok": report.complete, "message": message, "draft": draft, "text": text}
     if not wants_json():
         show_reply(reply)

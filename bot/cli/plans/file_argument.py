@@ -1,56 +1,63 @@
-"""Tells which plan file an argument of ``ecos split`` names, and reads it if it is on this machine."""
+"""Works out which plan file an argument of ``ecos split`` names, and reads the file if it is on this machine."""
 
 import os
 import re
 from pathlib import Path
 from urllib.parse import unquote
 
-from bot.cli.client.targets import of_checkout, target_of
+from bot.cli.client.targets import find_checkout_repository, parse_target
 from bot.config.plain_text import NotTextError, read_text, strip_quotes
 from bot.errors import Misconfigured, UserMistake
 from bot.features.drafts.plan_files.arguments import FileNamed
 from bot.features.drafts.plan_files.plan_text import build_plan_text
 from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
 
-_ADDRESS = re.compile(
+_FILE_URL = re.compile(
     r"(?P<repository>(?:https?://[^/]+|[\w-]+\.[\w.-]+)/[^/]+/[^/]+)/(?:blob|raw|blame|edit|tree)/"
     r"(?:refs/(?:heads|tags)/)?(?P<path>[^?#]+).*",
     re.IGNORECASE,
 )
-_IN_REPOSITORY = re.compile(r"(?P<repository>(?:[\w-]+/)?[\w.-]+):(?!//)(?P<path>.+)", re.ASCII)
-_DRIVE = re.compile(r"[A-Za-z]:[\\/]")
-_ITEM = re.compile(r".*(?:#|/issues/|/pull/)[0-9]+.*|[0-9]+|--?\w.*")
-_TEXT_FILE = re.compile(r"\.(?:md|markdown|txt)\Z", re.IGNORECASE)
+_REPOSITORY_AND_PATH = re.compile(
+    r"(?P<repository>(?:[\w-]+/)?[\w.-]+):(?!//)(?P<path>.+)", re.ASCII
+)
+_WINDOWS_DRIVE = re.compile(r"[A-Za-z]:[\\/]")
+_ITEM_OR_OPTION = re.compile(r".*(?:#|/issues/|/pull/)[0-9]+.*|[0-9]+|--?\w.*")
+_TEXT_FILE_SUFFIX = re.compile(r"\.(?:md|markdown|txt)\Z", re.IGNORECASE)
 
 
-def names_file(argument: str) -> bool:
+def is_file_argument(argument: str) -> bool:
     """Tell whether ``argument`` is meant as a file, and not as an item or an option."""
     argument = strip_quotes(argument)
-    if _ADDRESS.fullmatch(argument) or _TEXT_FILE.search(argument):
+    if _FILE_URL.fullmatch(argument) or _TEXT_FILE_SUFFIX.search(argument):
         return True
-    if _ITEM.fullmatch(argument):
+    if _ITEM_OR_OPTION.fullmatch(argument):
         return False
-    return bool(_IN_REPOSITORY.fullmatch(argument)) or os.path.isfile(argument)  # noqa: PTH113 it never raises
+    return bool(_REPOSITORY_AND_PATH.fullmatch(argument)) or os.path.isfile(argument)  # noqa: PTH113 it never raises
 
 
-def name_file(argument: str, repository: str | None, host: str) -> FileNamed:
-    """``host``: that of the configured GitHub. Raises UserMistake or Misconfigured."""
+def parse_file_argument(argument: str, repository: str | None, host: str) -> FileNamed:
+    """Return the plan file that ``argument`` names: by its URL on GitHub, as ``REPO:PATH``, or by a local path.
+
+    ``host`` is that of the configured GitHub. Raises UserMistake or Misconfigured.
+    """
     argument = strip_quotes(argument)
-    if address := _ADDRESS.fullmatch(argument):
-        home = str(target_of(address["repository"], host).name)
-        return FileNamed(unquote(address["path"]), home, has_ref=True, repository=repository)
+    if address := _FILE_URL.fullmatch(argument):
+        source_repository = str(parse_target(address["repository"], host).name)
+        return FileNamed(
+            unquote(address["path"]), source_repository, has_ref=True, repository=repository
+        )
     if "://" in argument:
         raise UserMistake(
             f"Nothing was written: give the address of the file's page on {host}, or REPO:PATH"
         )
-    remote = _IN_REPOSITORY.fullmatch(argument)
-    if remote and not _DRIVE.match(argument) and not os.path.isfile(argument):  # noqa: PTH113
+    remote = _REPOSITORY_AND_PATH.fullmatch(argument)
+    if remote and not _WINDOWS_DRIVE.match(argument) and not os.path.isfile(argument):  # noqa: PTH113
         path = remote["path"].replace("\\", "/").removeprefix("./").removeprefix("/")
         return FileNamed(path, remote["repository"], repository=repository)
-    return _read_local(argument, repository, host)
+    return _read_local_file(argument, repository, host)
 
 
-def _read_local(argument: str, repository: str | None, host: str) -> FileNamed:
+def _read_local_file(argument: str, repository: str | None, host: str) -> FileNamed:
     if repository is None:
         advice = "add --repository NAME for a file of this machine, or write REPO:PATH"
         raise FileRefused(argument, FileRefusalReason.NOT_FOUND, advice)
@@ -66,16 +73,19 @@ def _read_local(argument: str, repository: str | None, host: str) -> FileNamed:
     # The folder's name may become the plan's title, so leave out the home folder: its name is the user's login.
     folder = "" if file.parent == Path.home().resolve() else file.parent.name
     plan = build_plan_text(Path(folder, file.name).as_posix(), content)
-    home, path = _locate_in_checkout(file, host)
-    return FileNamed(path, home, local=plan, repository=repository)
+    source_repository, path = _locate_in_checkout(file, host)
+    return FileNamed(path, source_repository, local=plan, repository=repository)
 
 
 def _locate_in_checkout(file: Path, host: str) -> tuple[str | None, str]:
-    """Return the repository whose checkout has ``file``, and its path there; else only its whole path."""
+    """Return the repository whose checkout contains ``file``, and the file's path in it.
+
+    Outside of such a checkout, return None and the file's full path.
+    """
     root = next((folder for folder in file.parents if (folder / ".git").exists()), None)
     if root is None:
         return None, file.as_posix()
     try:
-        return str(of_checkout(host, root).name), file.relative_to(root).as_posix()
+        return str(find_checkout_repository(host, root).name), file.relative_to(root).as_posix()
     except Misconfigured:
         return None, file.as_posix()

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import click
 
-from bot.cli.client.ledger import Opened, opened
-from bot.cli.output.formatting import read_time, show_result
+from bot.cli.client.ledger import LedgerView, open_ledger_view
+from bot.cli.output.formatting import parse_time_option, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.mermaid import draw
@@ -17,7 +17,7 @@ from bot.state.views import get_issue_ref
 from bot.system.private_files import ensure_private_file
 from bot.vocabulary import IssueId
 
-_SHEET = """<style>
+_SVG_STYLESHEET = """<style>
 svg { background: #fff; font: 13px system-ui, sans-serif }
 text { text-anchor: middle; dominant-baseline: central }
 .node, .bare { fill: #fff; stroke: #656d76 }
@@ -27,7 +27,7 @@ text { text-anchor: middle; dominant-baseline: central }
 .edge { fill: none; stroke: #656d76; stroke-width: 1.4 }
 .tip { fill: #656d76 }
 </style>"""
-"""The styles for a picture outside the sandbox's page, which has its own."""
+"""The styles that a standalone SVG file needs. The sandbox's page has its own styles for the same pictures."""
 
 
 @click.command("graph")
@@ -43,19 +43,19 @@ def graph_command(
 
     Without --out it prints a Mermaid flowchart, as it can be pasted into a comment.
     """
-    with opened(environment, read_time(at) if at else None) as found:
-        center = found.meant(item)
-        audience = found.audience()
+    with open_ledger_view(environment, parse_time_option(at) if at else None) as ledger:
+        center = ledger.resolve_item(item)
+        audience = ledger.build_audience()
         if out is None:
             text = replies.render_reply((GraphShown(center),), audience)
         else:
-            _write(Path(out), _picture(center, found))
+            _write_output_file(Path(out), _render_svg(center, ledger))
             text = f"drawn in {out}"
-        show_result(_graph(center, audience) | {"file": out}, [text])
+        show_result(_build_graph_json(center, audience) | {"file": out}, [text])
 
 
-def _graph(center: IssueId, audience: Audience) -> dict[str, object]:
-    """All of it, also where the picture is cut short."""
+def _build_graph_json(center: IssueId, audience: Audience) -> dict[str, object]:
+    """Return all items and links around ``center`` as JSON data, including those that the picture leaves out."""
     items = (center, *mermaid.find_neighbours(center, audience))
     names = {item: get_issue_ref(audience.state, item) for item in items}
     nodes = [
@@ -74,20 +74,20 @@ def _graph(center: IssueId, audience: Audience) -> dict[str, object]:
     return {"item": names[center], "items": nodes, "links": links}
 
 
-def _picture(item: IssueId, found: Opened) -> str:
-    """An SVG document. Raises UserMistake if there is nothing to draw."""
-    audience = found.audience()
+def _render_svg(item: IssueId, ledger: LedgerView) -> str:
+    """Return an SVG document of ``item`` and its linked items. Raises UserMistake if there is nothing to draw."""
+    audience = ledger.build_audience()
     block = mermaid.render_neighbourhood(item, mermaid.find_neighbours(item, audience), audience)
-    drawn = draw(block.removeprefix("```mermaid\n").removesuffix("\n```"))
-    if drawn is None:
+    svg = draw(block.removeprefix("```mermaid\n").removesuffix("\n```"))
+    if svg is None:
         raise UserMistake(
             f"nothing to draw around {audience.render_item_link(item)}: it has no links yet. `ecos link` makes one"
         )
-    head, _, rest = drawn.partition(">")
-    return f'{head} xmlns="http://www.w3.org/2000/svg">{_SHEET}{rest}\n'
+    head, _, rest = svg.partition(">")
+    return f'{head} xmlns="http://www.w3.org/2000/svg">{_SVG_STYLESHEET}{rest}\n'
 
 
-def _write(path: Path, text: str) -> None:
+def _write_output_file(path: Path, text: str) -> None:
     try:
         if not path.exists():
             ensure_private_file(path)

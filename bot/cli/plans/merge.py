@@ -1,4 +1,4 @@
-"""``ecos merge``: lists the pull requests, asks, and follows the merge."""
+"""``ecos merge``: lists the pull requests to merge, asks for confirmation, and prints the merge's progress."""
 
 import time
 from collections.abc import Iterator, Mapping
@@ -6,8 +6,15 @@ from dataclasses import asdict
 
 import click
 
-from bot.cli.client.remote import as_operator
-from bot.cli.output.formatting import bare, counted, one_line, show, show_result, wants_json
+from bot.cli.client.remote import call_as_operator
+from bot.cli.output.formatting import (
+    collapse_whitespace,
+    format_count,
+    print_safe_text,
+    show_result,
+    strip_punctuation,
+    wants_json,
+)
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
@@ -25,11 +32,11 @@ from bot.features.merging.policy_key import turn_on_merging
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 
-PAUSE = 1.0
-"""Seconds between two questions to the bot."""
-POLICY_LOOKS = 15
-"""So often it is asked whether it has read the changed policy."""
-OFFER = (
+POLL_INTERVAL_SECONDS = 1.0
+"""The time between two requests to the bot."""
+MAX_POLICY_POLLS = 15
+"""How many times the bot is asked whether it has read the changed policy."""
+MERGING_OFF_NOTICE = (
     "Merging is off. If you turn it on, ecos merges with your token when you ask for it.\n"
     "An agent that runs without a wrapper can act as you, and so could ask for it too."
 )
@@ -52,29 +59,31 @@ def merge_command(
     """
     if is_in_agent_run(environment):
         raise UserMistake("only a person can ask for a merge: leave your changes, and exit")
-    item = bare(item)
+    item = strip_punctuation(item)
     if cancel:
-        return _cancel(environment, item)
-    listed = as_operator(environment, LIST_OPERATION, ListMerge(item))
-    for line in _describe(listed):
-        show(line, err=wants_json())
-    if listed.is_merged:
-        message = f"Nothing to do: everything of {listed.item} is merged already."
-        return _show_outcome(listed, (), message)
-    if not listed.pulls:
-        raise UserMistake(f"no open pull request of {listed.item} can be merged")
-    if not listed.is_on:
-        _offer_to_turn_on(environment, listed, may_ask=has_terminal() and not yes)
-    if not (yes or _confirm(listed, despite_checks=despite_checks)):
+        return _cancel_merge(environment, item)
+    merge_list = call_as_operator(environment, LIST_OPERATION, ListMerge(item))
+    for line in _describe_merge_list(merge_list):
+        print_safe_text(line, err=wants_json())
+    if merge_list.is_merged:
+        message = f"Nothing to do: everything of {merge_list.item} is merged already."
+        return _show_outcome(merge_list, (), message)
+    if not merge_list.pulls:
+        raise UserMistake(f"no open pull request of {merge_list.item} can be merged")
+    if not merge_list.is_on:
+        _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
+    if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):
         raise UserMistake("nothing was merged")
-    shown = tuple(Shown(row.item, row.head, row.base) for row in listed.pulls)
-    as_operator(environment, REQUEST_OPERATION, RequestMerge(item, shown, despite_checks))
-    show(f'ecos goes on after Ctrl+C. `ecos merge "{listed.item}" --cancel` stops it.', err=True)
-    return _report(listed, _follow(environment, item))
+    shown = tuple(Shown(row.item, row.head, row.base) for row in merge_list.pulls)
+    call_as_operator(environment, REQUEST_OPERATION, RequestMerge(item, shown, despite_checks))
+    print_safe_text(
+        f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True
+    )
+    return _report_merge_result(merge_list, _follow_merge(environment, item))
 
 
-def _cancel(environment: Mapping[str, str], item: str) -> int:
-    was_waiting = as_operator(environment, REQUEST_OPERATION, RequestMerge(item, cancel=True))
+def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
+    was_waiting = call_as_operator(environment, REQUEST_OPERATION, RequestMerge(item, cancel=True))
     message = "Nothing to do: nothing waits to be merged."
     if was_waiting:
         message = "Cancelled. What is merged already stays merged."
@@ -82,76 +91,82 @@ def _cancel(environment: Mapping[str, str], item: str) -> int:
     return 0
 
 
-def _describe(listed: MergeList) -> Iterator[str]:
-    for place, row in enumerate(listed.pulls, 1):
-        yield f"{place}. {row.item} at {row.head[:7]} into {row.base}: {one_line(row.title)}"
-    for row in listed.left_out:
+def _describe_merge_list(merge_list: MergeList) -> Iterator[str]:
+    for position, row in enumerate(merge_list.pulls, 1):
+        yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
+    for row in merge_list.left_out:
         yield f"Left out: {row.item} {row.note}"
-    for row in listed.warnings:
+    for row in merge_list.warnings:
         yield f"Warning: {row.item} {row.note}"
 
 
-def _offer_to_turn_on(environment: Mapping[str, str], listed: MergeList, *, may_ask: bool) -> None:
-    """Return once merging is on. Raises UserMistake if it stays off."""
-    if not (may_ask and listed.is_laptop):
+def _offer_to_enable_merging(
+    environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool
+) -> None:
+    """Offer to turn merging on in the policy file, and wait until the bot has read the change.
+
+    Raises UserMistake if merging stays off.
+    """
+    if not (may_ask and merge_list.is_laptop):
         raise UserMistake(MERGING_OFF_MESSAGE)
     file = read_settings(environment, complete=False).policy_file
-    show(OFFER, err=True)
+    print_safe_text(MERGING_OFF_NOTICE, err=True)
     if file is None:
         raise UserMistake(MERGING_OFF_MESSAGE)
     file = file.resolve()
     if not click.confirm(f"Set `merge: true` in {file}?", err=True):
         raise UserMistake(MERGING_OFF_MESSAGE)
     turn_on_merging(file)
-    for _ in range(POLICY_LOOKS):
-        if as_operator(
-            environment, LIST_OPERATION, ListMerge(listed.item, only_request=True)
+    for _ in range(MAX_POLICY_POLLS):
+        if call_as_operator(
+            environment, LIST_OPERATION, ListMerge(merge_list.item, only_request=True)
         ).is_on:
             return
-        time.sleep(PAUSE)
+        time.sleep(POLL_INTERVAL_SECONDS)
     raise Outage(f"the bot has not read {file} yet: restart it, and ask again")
 
 
-def _confirm(listed: MergeList, *, despite_checks: bool) -> bool:
+def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
     if not has_terminal():
         raise UserMistake("nothing was merged: run this on a terminal, or add --yes")
     condition = "even if checks fail" if despite_checks else "once the checks pass"
-    question = f"Merge {counted(len(listed.pulls), 'pull request')}, {condition}?"
+    question = f"Merge {format_count(len(merge_list.pulls), 'pull request')}, {condition}?"
     return click.confirm(question, err=True)
 
 
-def _follow(environment: Mapping[str, str], item: str) -> MergeList:
-    """Print each change, until nothing waits."""
+def _follow_merge(environment: Mapping[str, str], item: str) -> MergeList:
+    """Poll the bot and print each change of the merge until nothing waits any more. Return the final state."""
     printed = set[str]()
     while True:
-        progress = as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
+        progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
         for row in progress.request:
             line = f"{row.item} {row.note}"
             if line not in printed:
                 printed.add(line)
-                show(line, err=wants_json())
+                print_safe_text(line, err=wants_json())
         if not progress.is_running:
             return progress
-        time.sleep(PAUSE)
+        time.sleep(POLL_INTERVAL_SECONDS)
 
 
-def _report(listed: MergeList, ended: MergeList) -> int:
-    merged = [row for row in ended.request if row.stage == MergeStage.MERGED]
-    message = f"Merged {len(merged)} of {counted(len(ended.request), 'pull request')}."
-    if len(merged) < len(ended.request):
+def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:
+    """Print how many of the requested pull requests were merged, and return the exit code."""
+    merged = [row for row in final_state.request if row.stage == MergeStage.MERGED]
+    message = f"Merged {len(merged)} of {format_count(len(final_state.request), 'pull request')}."
+    if len(merged) < len(final_state.request):
         message += " To go on, run this command again."
-    return _show_outcome(listed, ended.request, message)
+    return _show_outcome(merge_list, final_state.request, message)
 
 
-def _show_outcome(listed: MergeList, requested: tuple[Row, ...], message: str) -> int:
-    """Print the result, and return the exit code."""
+def _show_outcome(merge_list: MergeList, requested: tuple[Row, ...], message: str) -> int:
+    """Print the result of the command, and return exit code 0 if all ``requested`` pull requests are merged, else 1."""
     is_complete = all(row.stage == MergeStage.MERGED for row in requested)
     result = {
         "ok": is_complete,
-        "item": listed.item,
+        "item": merge_list.item,
         "pull_requests": [asdict(row) for row in requested],
-        "left_out": [asdict(row) for row in listed.left_out],
-        "warnings": [asdict(row) for row in listed.warnings],
+        "left_out": [asdict(row) for row in merge_list.left_out],
+        "warnings": [asdict(row) for row in merge_list.warnings],
         "message": message,
     }
     show_result(result, [message])

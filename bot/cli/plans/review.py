@@ -2,29 +2,29 @@
 
 from collections.abc import Iterator
 
-from bot.cli.output.formatting import show
+from bot.cli.output.formatting import print_safe_text
 from bot.features.checks.plan import SHORT_SHA_LENGTH
 from bot.features.checks.review import Json
 from bot.state.feature_tables.merges import MergeStage
 
 
 def show_review(review: Json) -> None:
-    """Print the result of ``describe_review``."""
+    """Print the review of a plan that ``describe_review`` built: each pull request, and the work that is missing."""
     for pull in review["pull_requests"]:
-        show("\n".join(("", *_describe_pull(pull))))
+        print_safe_text("\n".join(("", *_describe_pull(pull))))
     if review["missing"] or review["lines_without_issue"]:
-        show("\nStill missing:")
+        print_safe_text("\nStill missing:")
     for issue in review["missing"]:
         reasons = "; ".join(issue["reasons"]) or "nobody has begun it"
         if issue["has_unread_pull"]:
             reasons = "ecos has not read its pull request yet"
-        show(f"  {_name(issue['item'])}: {issue['status']} ({reasons})")
-    for words in review["lines_without_issue"]:
-        show(f"  {words}: no issue yet")
+        print_safe_text(f"  {_format_item(issue['item'])}: {issue['status']} ({reasons})")
+    for line in review["lines_without_issue"]:
+        print_safe_text(f"  {line}: no issue yet")
 
 
 def _describe_pull(pull: Json) -> Iterator[str]:
-    yield f"{_name(pull['item'])}, by {pull['by']}"
+    yield f"{_format_item(pull['item'])}, by {pull['by']}"
     yield f"  Checks: {_describe_checks(pull['checks'])}"
     if pull["merge"]:
         yield f"  {_describe_merge(pull['merge'], pull['item']['name'])}"
@@ -37,7 +37,7 @@ def _describe_pull(pull: Json) -> Iterator[str]:
     if pull["changes_requested"]:
         yield "  Changes are requested."
     for issue in pull["issues"]:
-        yield f"  {_name(issue['item'])}"
+        yield f"  {_format_item(issue['item'])}"
         for criterion in issue["criteria"]:
             yield f"    Criterion: {criterion}"
         for delivery in issue["deliveries"]:
@@ -60,6 +60,7 @@ def _describe_checks(checks: Json) -> str:
 
 
 def _describe_delivery(delivery: Json) -> Iterator[str]:
+    """Yield the lines about one commit that an agent delivered: its hash, the agent's summary and the passed tests."""
     kind = "Repair" if delivery["repair"] else "Commit"
     warning = " (the agent broke off)" if delivery["broke_off"] else ""
     yield f"    {kind} {delivery['commit'][:SHORT_SHA_LENGTH]}{warning}"
@@ -71,5 +72,5 @@ def _describe_delivery(delivery: Json) -> Iterator[str]:
         yield f"      Test passed: {command}"
 
 
-def _name(item: Json) -> str:
+def _format_item(item: Json) -> str:
     return f"{item['name']} {item['title']}".strip()

@@ -1,15 +1,18 @@
-"""``ecos split FILE``: says what it would write, asks, has the master issue written, and waits for the proposal."""
+"""``ecos split FILE``: has the bot turn a plan file into a master issue, and waits for the proposed split.
+
+It first says what would be written, and asks for confirmation.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 
 import click
 
 from bot.cli.client.checkout import find_github_host
-from bot.cli.client.remote import as_operator
-from bot.cli.output.formatting import show
-from bot.cli.plans.drafting import Reply, docs
-from bot.cli.plans.file_argument import name_file
-from bot.cli.terminal import confirm
+from bot.cli.client.remote import call_as_operator
+from bot.cli.output.formatting import print_safe_text
+from bot.cli.plans.drafting import CommandReply, request_draft
+from bot.cli.plans.file_argument import parse_file_argument
+from bot.cli.terminal import require_confirmation
 from bot.features.drafts.plan_files.arguments import FileConfirmed, FileNamed, Preview
 from bot.features.drafts.plan_files.operations import PREVIEW, WRITE
 from bot.system.terminal import get_program_name, shell_join
@@ -32,30 +35,34 @@ HELP = """In place of an item, name a plan file: ecos makes a master issue from 
 
 def split_file(
     environment: Mapping[str, str], words: Sequence[str], repository: str | None, *, yes: bool
-) -> Reply:
-    """The first of ``words`` names the file, and the others go to the split."""
-    file = name_file(words[0], repository, find_github_host(environment))
-    preview = as_operator(environment, PREVIEW, file)
+) -> CommandReply:
+    """Create or update the master issue of a plan file, have it split, and return the reply.
+
+    The first of ``words`` names the file. The others are passed on to the ``split`` command.
+    """
+    file = parse_file_argument(words[0], repository, find_github_host(environment))
+    preview = call_as_operator(environment, PREVIEW, file)
     if preview.issue and not preview.is_changed:
-        again = shell_join((get_program_name(), "split", preview.issue, *words[1:]))
-        message = f"The file is unchanged, so nothing was written. `{again}` proposes what its issue still lacks."
+        retry_command = shell_join((get_program_name(), "split", preview.issue, *words[1:]))
+        message = f"The file is unchanged, so nothing was written. `{retry_command}` proposes what its issue still lacks."
         return {"ok": True, "message": message, "item": preview.issue}
-    for sentence in _describe(file, preview):
-        show(sentence, err=True)
+    for sentence in _describe_preview(file, preview):
+        print_safe_text(sentence, err=True)
     if not yes:
-        confirm("Go on?", "written")
-    item = as_operator(environment, WRITE, FileConfirmed(file, preview))
-    show(f"{item} is the file's master issue.", err=True)
+        require_confirmation("Go on?", "written")
+    item = call_as_operator(environment, WRITE, FileConfirmed(file, preview))
+    print_safe_text(f"{item} is the file's master issue.", err=True)
     if_empty = "The issue is updated. The file has no new work." if preview.issue else ""
-    reply = docs(environment, ("split", item, *words[1:]), if_empty=if_empty)
+    reply = request_draft(environment, ("split", item, *words[1:]), if_empty=if_empty)
     if not reply["ok"]:
-        again = shell_join((get_program_name(), "split", item))
-        written = f"{item} has the file's text, but no new proposal. `{again}` asks for one."
-        reply["message"] = f"{reply['message']}\n\n{written}"
+        retry_command = shell_join((get_program_name(), "split", item))
+        note = f"{item} has the file's text, but no new proposal. `{retry_command}` asks for one."
+        reply["message"] = f"{reply['message']}\n\n{note}"
     return {**reply, "item": item}
 
 
-def _describe(file: FileNamed, preview: Preview) -> Iterator[str]:
+def _describe_preview(file: FileNamed, preview: Preview) -> Iterator[str]:
+    """Yield sentences that say what ecos will write for ``file``, and who will then be able to read its text."""
     if preview.issue:
         yield f"The file has changed. ecos will update {preview.issue}, and propose what is new."
     else:

@@ -1,4 +1,4 @@
-"""``ecos status``: what ecos knows, now or at an earlier time. It only reads."""
+"""``ecos status``: shows what ecos knows, now or at an earlier time. It changes nothing."""
 
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -6,12 +6,26 @@ from typing import Any
 import click
 
 from bot.cli.checkup.hidden_links import list_privacy_warnings
-from bot.cli.checkup.policy import mistaken_files
-from bot.cli.client.ledger import Opened, opened
-from bot.cli.client.service import as_whom, bot_report, find_staleness, how_far, served, unserved
-from bot.cli.output.formatting import plain, read_time, show, show_result, wants_json, warn_if_stale
-from bot.cli.output.markdown import on_terminal, show_markdown
-from bot.cli.scan.report import Report
+from bot.cli.checkup.policy import list_invalid_config_files
+from bot.cli.client.ledger import LedgerView, open_ledger_view
+from bot.cli.client.service import (
+    describe_polling_progress,
+    describe_writer,
+    explain_why_nobody_is_served,
+    fetch_bot_report,
+    find_staleness,
+    list_served_accounts,
+)
+from bot.cli.output.formatting import (
+    parse_time_option,
+    print_safe_text,
+    show_result,
+    to_json_value,
+    wants_json,
+    warn_if_stale,
+)
+from bot.cli.output.markdown import is_stdout_terminal, show_markdown
+from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.claims.runs.joining import map_issues_waiting_for_next_round
@@ -38,7 +52,7 @@ from bot.vocabulary import IssueId, RepoId
 from bot.work.plan import compute_progress
 from bot.work.texts import serialize_status
 
-Line = tuple[str, bool]
+OverviewLine = tuple[str, bool]
 """A line of the overview, and whether a terminal shows it without ``--all``."""
 
 
@@ -61,143 +75,172 @@ def status_command(
     Of a plan it shows as much of the open work as fits on the screen. A pipe always gets all. It works whether the
     bot runs or not.
     """
-    whole = everything or not on_terminal()
-    with opened(environment, read_time(at) if at else None) as found:
-        report = None if at else bot_report(environment)
-        staleness = find_staleness(report, found.state)
+    show_all = everything or not is_stdout_terminal()
+    with open_ledger_view(environment, parse_time_option(at) if at else None) as ledger:
+        report = None if at else fetch_bot_report(environment)
+        staleness = find_staleness(report, ledger.state)
         if item is not None:
             if wants_json():
-                show_result(_item_document(found, found.meant(item)) | {"stale": staleness})
+                show_result(
+                    _build_item_json(ledger, ledger.resolve_item(item)) | {"stale": staleness}
+                )
             else:
-                _show_item(found, found.meant(item), whole)
-                for wait in _describe_next_round(found, found.meant(item)):
-                    show(wait)
+                _show_item(ledger, ledger.resolve_item(item), show_all)
+                for wait in _describe_next_round(ledger, ledger.resolve_item(item)):
+                    print_safe_text(wait)
                 warn_if_stale(staleness)
             return
         if wants_json():
-            show_result(_document(found, report) | {"plans": plain(_report(found).plans())})
+            show_result(
+                _build_overview_json(ledger, report)
+                | {"plans": to_json_value(_build_plan_report(ledger).list_plans())}
+            )
             return
-        first, *rows = _overview(build_overview(found.state), found, report)
-        shown = (line for line, notable in rows if whole or notable)
-        show("\n".join((first[0], *shown)))
-        show_plans(_report(found).plans(), unfold=everything)
+        first, *rows = _render_overview(build_overview(ledger.state), ledger, report)
+        shown = (line for line, is_notable in rows if show_all or is_notable)
+        print_safe_text("\n".join((first[0], *shown)))
+        show_plans(_build_plan_report(ledger).list_plans(), unfold=everything)
         warn_if_stale(staleness)
 
 
-def _report(found: Opened) -> Report:
-    return Report(found.audience(), found.state.repositories)
+def _build_plan_report(ledger: LedgerView) -> PlanReport:
+    return PlanReport(ledger.build_audience(), ledger.state.repositories)
 
 
-def _document(found: Opened, report: Mapping[str, Any] | None) -> Any:
-    more = {
-        "served": served(found.state),
-        "unserved": unserved(found.state, report or {}),
+def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -> Any:
+    extra_fields = {
+        "served": list_served_accounts(ledger.state),
+        "unserved": explain_why_nobody_is_served(ledger.state, report or {}),
         "waits": (
-            *list_pending_work(found.state, found.history, report),
-            *_describe_next_round(found),
+            *list_pending_work(ledger.state, ledger.history, report),
+            *_describe_next_round(ledger),
         ),
         "polling": (report or {}).get("polling"),
-        "stale": find_staleness(report, found.state),
-        "privacy": list_privacy_warnings(found.state, found.history.text),
-        "mistakes": dict(mistaken_files(found.state)),
+        "stale": find_staleness(report, ledger.state),
+        "privacy": list_privacy_warnings(ledger.state, ledger.history.text),
+        "mistakes": dict(list_invalid_config_files(ledger.state)),
     }
-    return _with_words(plain(build_overview(found.state)) | plain(more), found)
+    return _add_referenced_texts(
+        to_json_value(build_overview(ledger.state)) | to_json_value(extra_fields), ledger
+    )
 
 
-def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) -> Iterator[Line]:
+def _render_overview(
+    totals: Overview, ledger: LedgerView, report: Mapping[str, Any] | None
+) -> Iterator[OverviewLine]:
+    """Yield the lines of the overview, each with whether a terminal shows it without ``--all``.
+
+    ``report`` is the bot's own report, if there is one.
+    """
     yield (
-        f"ecos knows {_count(now.items, 'item')} in {_count(now.repositories, 'repository')}",
+        f"ecos knows {_format_plural(totals.items, 'item')} in {_format_plural(totals.repositories, 'repository')}",
         True,
     )
-    if is_filled_by_scan(found.state):
-        yield from _of_scan(now, found)
+    if is_filled_by_scan(ledger.state):
+        yield from _render_scan_overview(totals, ledger)
         return
-    nobody = unserved(found.state, report or {})
-    serves = f"nobody: {nobody}" if nobody else ", ".join(served(found.state))
-    yield f"  serves      {serves}", bool(nobody)
+    unserved_reason = explain_why_nobody_is_served(ledger.state, report or {})
+    serves = (
+        f"nobody: {unserved_reason}"
+        if unserved_reason
+        else ", ".join(list_served_accounts(ledger.state))
+    )
+    yield f"  serves      {serves}", bool(unserved_reason)
     if polling := (report or {}).get("polling"):
-        yield f"  writes      {as_whom(polling)}", False
-        yield f"  polling     {how_far(polling)}", bool(polling["unreachable"])
-        for name, why in polling["failing"].items():
-            yield f"              {name} fails: {why}", True
+        yield f"  writes      {describe_writer(polling)}", False
+        yield f"  polling     {describe_polling_progress(polling)}", bool(polling["unreachable"])
+        for name, reason in polling["failing"].items():
+            yield f"              {name} fails: {reason}", True
     if report and "group" in report:
         yield f"  group       {report['group_summary']}", True
-    yield f"  links       {now.links}, {now.confirmed} of them confirmed", False
-    installed = f"{_count(now.installed, 'repository')} that ecos is installed in"
-    yield f"  imported    {now.imported} of {installed}", now.imported < now.installed
-    for repo in sorted(find_unreachable_repos(found.state)):
-        name = found.state.repositories[repo].snapshot.name
+    yield f"  links       {totals.links}, {totals.confirmed} of them confirmed", False
+    installed = f"{_format_plural(totals.installed, 'repository')} that ecos is installed in"
+    yield f"  imported    {totals.imported} of {installed}", totals.imported < totals.installed
+    for repo in sorted(find_unreachable_repos(ledger.state)):
+        name = ledger.state.repositories[repo].snapshot.name
         yield f"  hidden      {name} is out of the token's reach: see `ecos doctor`", True
-    yield f"  undecided   {now.waiting}, and {now.parked} parked", bool(now.parked)
-    for row in list_parked_causes(found.state):
+    yield f"  undecided   {totals.waiting}, and {totals.parked} parked", bool(totals.parked)
+    for row in list_parked_causes(ledger.state):
         yield f"              {row.cause}: {row.parked}", True
     for wait in (
-        *list_pending_work(found.state, found.history, report),
-        *_describe_next_round(found),
+        *list_pending_work(ledger.state, ledger.history, report),
+        *_describe_next_round(ledger),
     ):
         yield f"  waits       {wait}", True
-    for cycle in now.circles:
-        path = " → ".join(map(LogDescriber(found.audience()).format_item, cycle.path))
-        label = "cycle " if on_terminal() else "circle"  # Scripts may look for the word "circle".
+    for cycle in totals.circles:
+        path = " → ".join(map(LogDescriber(ledger.build_audience()).format_item, cycle.path))
+        label = (
+            "cycle " if is_stdout_terminal() else "circle"
+        )  # Scripts may look for the word "circle".
         yield f"  {label}      {path} ({cycle.relation.value})", True
-    outbox = ", ".join(f"{number} {kind}" for kind, number in now.outbox)
+    outbox = ", ".join(f"{number} {kind}" for kind, number in totals.outbox)
     yield f"  to be done  {outbox or 'nothing'}", False
-    yield f"  batched     {now.saved} roll-up edits so far were merged into later ones", False
-    if now.missed:
-        yield f"  missing     {_count(len(now.missed), 'webhook')}; requested again", True
-    for cause in now.missed:
+    yield f"  batched     {totals.saved} roll-up edits so far were merged into later ones", False
+    if totals.missed:
+        yield (
+            f"  missing     {_format_plural(len(totals.missed), 'webhook')}; requested again",
+            True,
+        )
+    for cause in totals.missed:
         yield f"              {cause}", False
-    for login in now.suspended:
+    for login in totals.suspended:
         yield f"  suspended   {login}: its events wait until its owner unsuspends ecos", True
-    mistakes = [*mistaken_files(found.state)]
-    yield f"  policy      {now.policy_hash[:12] or 'none: the first owner counts'}", bool(mistakes)
-    for what, problem in mistakes:
-        yield f"              {what}: {problem}", True
-    for warning in list_privacy_warnings(found.state, found.history.text):
+    mistakes = [*list_invalid_config_files(ledger.state)]
+    yield (
+        f"  policy      {totals.policy_hash[:12] or 'none: the first owner counts'}",
+        bool(mistakes),
+    )
+    for source, problem in mistakes:
+        yield f"              {source}: {problem}", True
+    for warning in list_privacy_warnings(ledger.state, ledger.history.text):
         yield f"  privacy     {warning}", True
     stopped = report is None or report is STOPPED_BOT_REPORT
     yield (
-        f"  as of       entry {now.applied}, {format_timestamp(now.recorded_at)}, term {now.term}",
+        f"  as of       entry {totals.applied}, {format_timestamp(totals.recorded_at)}, term {totals.term}",
         stopped,
     )
 
 
-def _describe_next_round(found: Opened, item: IssueId | None = None) -> Iterator[str]:
-    """Say which issues of joint runs wait for the next round. With ``item``, only of that issue or plan."""
-    for issue, plan in map_issues_waiting_for_next_round(found.audience().work).items():
+def _describe_next_round(ledger: LedgerView, item: IssueId | None = None) -> Iterator[str]:
+    """Yield a sentence for each issue that waits for the next round of a plan whose issues run together.
+
+    With ``item``, only that issue, or the issues of that plan, are described.
+    """
+    for issue, plan in map_issues_waiting_for_next_round(ledger.build_audience().work).items():
         if item in (None, issue, plan):
             yield (
-                f"{get_issue_ref(found.state, issue)} begins in the next round, since two pull requests would wait "
-                f"for each other: merge those of {get_issue_ref(found.state, plan)}"
+                f"{get_issue_ref(ledger.state, issue)} begins in the next round, since two pull requests would wait "
+                f"for each other: merge those of {get_issue_ref(ledger.state, plan)}"
             )
 
 
-def _of_scan(now: Overview, found: Opened) -> Iterator[Line]:
-    repositories = f"{_count(now.installed, 'repository')}, of {', '.join(served(found.state))}"
-    yield f"  scanned     {now.imported} of {repositories}", now.imported < now.installed
-    yield f"  links       {now.links}, {now.confirmed} of them count", False
-    yield f"  plans       {len(find_master_issues(found.state))}", False
-    for row in list_parked_causes(found.state):
+def _render_scan_overview(totals: Overview, ledger: LedgerView) -> Iterator[OverviewLine]:
+    """Yield the overview's lines for a data folder that ``ecos scan`` filled."""
+    repositories = f"{_format_plural(totals.installed, 'repository')}, of {', '.join(list_served_accounts(ledger.state))}"
+    yield f"  scanned     {totals.imported} of {repositories}", totals.imported < totals.installed
+    yield f"  links       {totals.links}, {totals.confirmed} of them count", False
+    yield f"  plans       {len(find_master_issues(ledger.state))}", False
+    for row in list_parked_causes(ledger.state):
         yield f"  parked      {row.cause}: {row.parked}", True
     yield (
-        f"  as of       {format_timestamp(now.recorded_at)}: `ecos scan` reads what changed since",
+        f"  as of       {format_timestamp(totals.recorded_at)}: `ecos scan` reads what changed since",
         True,
     )
 
 
-def _row(found: Opened, item: IssueId) -> ItemStatus:
-    concerns = {
+def _build_item_status(ledger: LedgerView, item: IssueId) -> ItemStatus:
+    lanes_by_cause = {
         cause: lane
-        for cause in found.state.waiting
-        if (lane := get_ordering_item(load_inbound(found.history, cause))) is not None
+        for cause in ledger.state.waiting
+        if (lane := get_ordering_item(load_inbound(ledger.history, cause))) is not None
     }
-    return build_item_status(found.state, item, concerns)
+    return build_item_status(ledger.state, item, lanes_by_cause)
 
 
-def _item_document(found: Opened, item: IssueId) -> Any:
-    row = _row(found, item)
-    audience = found.audience()
-    done = compute_progress(item, audience.work)
+def _build_item_json(ledger: LedgerView, item: IssueId) -> Any:
+    row = _build_item_status(ledger, item)
+    audience = ledger.build_audience()
+    plan_progress = compute_progress(item, audience.work)
     work = (
         serialize_status(
             audience.work.explain_status(item), audience.render_short_name, words=audience.words
@@ -205,69 +248,87 @@ def _item_document(found: Opened, item: IssueId) -> Any:
         if row.seen
         else {}
     )
-    counts = {"progress": {"done": done.done, "total": done.total, "dropped": done.dropped}}
-    return _with_words(plain(row), found) | {"status": None, "reasons": []} | work | counts
+    counts = {
+        "progress": {
+            "done": plan_progress.done,
+            "total": plan_progress.total,
+            "dropped": plan_progress.dropped,
+        }
+    }
+    return (
+        _add_referenced_texts(to_json_value(row), ledger)
+        | {"status": None, "reasons": []}
+        | work
+        | counts
+    )
 
 
-def _show_item(found: Opened, item: IssueId, whole: bool) -> None:
-    """Print the roll-up of a plan, then the status and links. Their proofs are left to ``ecos why``."""
-    row = _row(found, item)
-    audience = found.audience()
+def _show_item(ledger: LedgerView, item: IssueId, show_all: bool) -> None:
+    """Print the roll-up of ``item`` if it is a plan, and then its status and links.
+
+    Without ``show_all``, a plan gets only its roll-up. The proofs of the links are left to ``ecos why``.
+    """
+    row = _build_item_status(ledger, item)
+    audience = ledger.build_audience()
     is_plan = bool(row.seen) and (
-        item in find_master_issues(found.state)
+        item in find_master_issues(ledger.state)
         or bool(compute_progress(item, audience.work).pieces)
     )
     if is_plan:
-        show_roll_up(_report(found).roll_up(item), whole=whole)
-        if not whole:
+        show_roll_up(_build_plan_report(ledger).build_roll_up(item), whole=show_all)
+        if not show_all:
             return
-        show("")
+        print_safe_text("")
     show_markdown(replies.render_reply((StatusShown(item),), audience))
-    if whole:
-        show("\n".join(("", *_rest(row, found))))
+    if show_all:
+        print_safe_text("\n".join(("", *_render_item_details(row, ledger))))
 
 
-def _rest(row: ItemStatus, found: Opened) -> Iterator[str]:
+def _render_item_details(row: ItemStatus, ledger: LedgerView) -> Iterator[str]:
+    """Yield the item's pending actions, its undecided causes, and the log entry that last changed it."""
     for pending in row.pending:
         due = f", due {format_timestamp(pending.due)}" if pending.due else ""
         yield f"to be done: {pending.kind} ({pending.action}), tried {pending.attempts} times{due}"
     for cause in row.waiting:
         reason = f"parked: {cause.parked}" if cause.parked else "not decided yet"
         yield f"waiting: {cause.cause}, received as entry {cause.received}; {reason}"
-    name = get_issue_ref(found.state, row.item) or row.item
+    name = get_issue_ref(ledger.state, row.item) or row.item
     if row.links:
         yield f"who linked what, and where: {get_program_name()} why '{name}'"
     changed = f"last changed by entry {row.changed}" if row.changed else "not yet in the log"
-    yield f"{name}, {changed}; as of entry {found.state.applied}"
+    yield f"{name}, {changed}; as of entry {ledger.state.applied}"
 
 
-def _with_words(document: Any, found: Opened) -> Any:
-    """Add people's words where the log only refers to them: ``quote`` for a span, and ``title_words``.
+def _add_referenced_texts(document: Any, ledger: LedgerView) -> Any:
+    """Return JSON ``document`` with people's texts added wherever it holds only their ids.
 
-    An item gets its current name, too, as ``ref``.
+    A span gets its text as ``quote``, and a title as ``title_words``. An item also gets its current name as
+    ``ref``.
     """
     match document:
         case {"repo": int(repo), "number": int(number), **rest} if not rest:
             item = IssueId(RepoId(repo), number)
-            seen = found.state.items.get(item)
-            ref = get_issue_ref(found.state, item)
-            title = None if seen is None else found.history.text(seen.title)
-            return {**document, "ref": plain(ref), "title_words": title}
+            snapshot = ledger.state.items.get(item)
+            ref = get_issue_ref(ledger.state, item)
+            title = None if snapshot is None else ledger.history.text(snapshot.title)
+            return {**document, "ref": to_json_value(ref), "title_words": title}
         case {"text": str(text), "start": int(start), "end": int(end)}:
-            words = found.history.text(text)  # type: ignore[arg-type]
+            words = ledger.history.text(text)  # type: ignore[arg-type]
             return {**document, "quote": None if words is None else words[start:end]}
         case dict():
-            worded = {name: _with_words(value, found) for name, value in document.items()}
+            expanded = {
+                name: _add_referenced_texts(value, ledger) for name, value in document.items()
+            }
             if isinstance(title := document.get("title"), str):
-                worded["title_words"] = found.history.text(title)  # type: ignore[arg-type]
-            return worded
+                expanded["title_words"] = ledger.history.text(title)  # type: ignore[arg-type]
+            return expanded
         case list():
-            return [_with_words(value, found) for value in document]
+            return [_add_referenced_texts(value, ledger) for value in document]
         case _:
             return document
 
 
-def _count(number: int, noun: str) -> str:
+def _format_plural(number: int, noun: str) -> str:
     if number == 1:
         return f"1 {noun}"
     return f"{number} {noun[:-1]}ies" if noun.endswith("y") else f"{number} {noun}s"

@@ -1,6 +1,7 @@
-"""Reads single threads from GitHub with anybody's token, as if their webhooks came now, in order.
+"""Reads single issues and pull requests with any token, and replays them in order as if their webhooks came now.
 
-The App knows all repositories of the ecosystem from the start. Here, one is looked up when a text names it.
+The App knows all repositories of the ecosystem from the start. Here, a repository is looked up when a text
+names it.
 """
 
 import os
@@ -8,7 +9,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from bot.cli.client.dry_run import DryRun, at_once
+from bot.cli.client.dry_run import DryRun, run_without_event_loop
 from bot.config.repository_file import build_config_file_record
 from bot.github import listing, reader
 from bot.github.files.contents import build_contents_call, read_contents
@@ -58,199 +59,271 @@ from bot.vocabulary import (
 )
 from bot.work.endings import is_done
 
-MOST_THREADS = 20
-"""Threads that are read besides those of the items that the pull request names, at most."""
-_FOLLOWED = (Relation.DEPENDS_ON, Relation.CLOSES, Relation.PART_OF, Relation.DUPLICATES)
-MOST_NAMES = 50
-"""Repositories that are looked up for one text, at most."""
-_NAMED = re.compile(
+MAX_EXTRA_THREADS = 20
+"""The most threads that are read in addition to those of the items that the pull request names."""
+_FOLLOWED_RELATIONS = (Relation.DEPENDS_ON, Relation.CLOSES, Relation.PART_OF, Relation.DUPLICATES)
+MAX_REPOSITORIES_PER_TEXT = 50
+"""The most repositories that are looked up for one text."""
+_REPOSITORY_IN_REFERENCE = re.compile(
     r"(?:([A-Za-z0-9-]{1,39})/)?([\w.-]{1,100})(?:[ \u00a0\u202f]?#|/(?:issues|pull)/)[1-9]"
 )
-_BARE = re.compile(r":[ \t]*()([\w.-]{1,100})[ \t]+[1-9][0-9]*[ \t]*\r?$", re.MULTILINE)
-"""``Depends-On: WAZAA 31`` names nothing, and the check says so if there is such a repository."""
+_REFERENCE_WITHOUT_HASH = re.compile(
+    r":[ \t]*()([\w.-]{1,100})[ \t]+[1-9][0-9]*[ \t]*\r?$", re.MULTILINE
+)
+"""Matches a line such as ``Depends-On: WAZAA 31``, which lacks the ``#`` and so names no item.
+
+The check points that out if there is such a repository.
+"""
 
 
 @dataclass(slots=True)
 class ThreadReader:
-    """Each thread that is read changes the state of the ``rehearsal``."""
+    """Reads items and their comments from GitHub, and feeds each into a dry run of the bot, whose state it changes."""
 
     rehearsal: DryRun
+    """The dry run that decides about everything that is read."""
     asked: set[RepoName] = field(default_factory=set)
+    """The case-folded names of the repositories that were already looked up."""
 
-    def repository(self, name: RepoName) -> RepositorySnapshot | None:
-        """The repository, which counts as one with ecos from now on; ``None`` if GitHub does not show it."""
+    def read_repository(self, name: RepoName) -> RepositorySnapshot | None:
+        """Fetch the repository ``name``, and from now on treat ecos as installed in it. Return None if GitHub
+        hides it.
+        """
         self.asked.add(name.casefold())
-        found = reader.read_repository(self._ask(reader.build_repository_call(_NOBODYS, name)))
-        if found is not None:
-            account = Actor(found.owner, found.name.owner)
-            source = Source(_DELIVERY, _installation(found), None, account)
+        repository = reader.read_repository(
+            self._send_call(reader.build_repository_call(_PLACEHOLDER_INSTALLATION, name))
+        )
+        if repository is not None:
+            account = Actor(repository.owner, repository.name.owner)
+            source = Source(_PLACEHOLDER_DELIVERY, _make_installation_id(repository), None, account)
             change = InstallationChange.REPOSITORIES
             self.rehearsal.decide(
-                f"repository:{found.id}",
-                InstallationChanged(source, _installation(found), account, change, (found,)),
+                f"repository:{repository.id}",
+                InstallationChanged(
+                    source, _make_installation_id(repository), account, change, (repository,)
+                ),
                 (),
             )
-        return found
+        return repository
 
-    def settings(self, home: RepositorySnapshot, level: CheckLevel | None) -> list[str]:
-        """Read the configuration files that apply to ``home``. Returns those with mistakes, which do not count.
+    def read_config_files(
+        self, repository: RepositorySnapshot, level: CheckLevel | None
+    ) -> list[str]:
+        """Read the configuration files that apply to ``repository``, and return the paths of those with mistakes.
 
-        ``level`` takes the place of what they say.
+        A file with mistakes has no effect. ``level``, if given, overrides the check level that the files set.
         """
-        own = self._file(home, FileKind.REPOSITORY)
+        own_file = self._read_config_file(repository, FileKind.REPOSITORY)
         if level is not None:
-            own = replace(own, settings=replace(own.settings, checks=Levels(level)))
-        files = [(FilePlace(home.id, FileKind.REPOSITORY), own)]
-        shared = self.repository(RepoName(home.name.owner, OWNER_CONFIG_REPOSITORY))
-        if shared is not None:
-            files.append((FilePlace(shared.id, FileKind.OWNER), self._file(shared, FileKind.OWNER)))
-        self.rehearsal.record("files", FilesRead(tuple(files)))
+            own_file = replace(own_file, settings=replace(own_file.settings, checks=Levels(level)))
+        files = [(FilePlace(repository.id, FileKind.REPOSITORY), own_file)]
+        owner_repository = self.read_repository(
+            RepoName(repository.name.owner, OWNER_CONFIG_REPOSITORY)
+        )
+        if owner_repository is not None:
+            files.append(
+                (
+                    FilePlace(owner_repository.id, FileKind.OWNER),
+                    self._read_config_file(owner_repository, FileKind.OWNER),
+                )
+            )
+        self.rehearsal.apply_payloads("files", FilesRead(tuple(files)))
         return [place.path for place, file in files if file.wrong]
 
-    def _file(self, home: RepositorySnapshot, kind: FileKind) -> ConfigFile:
-        call = build_contents_call(_installation(home), home.name, CONFIG_FILE_PATHS[kind])
-        data = read_contents(self._ask(call))
+    def _read_config_file(self, repository: RepositorySnapshot, kind: FileKind) -> ConfigFile:
+        call = build_contents_call(
+            _make_installation_id(repository), repository.name, CONFIG_FILE_PATHS[kind]
+        )
+        data = read_contents(self._send_call(call))
         return (
-            ConfigFile() if data is None else build_config_file_record(data, kind, home.name, None)
+            ConfigFile()
+            if data is None
+            else build_config_file_record(data, kind, repository.name, None)
         )
 
-    def thread(self, home: RepositorySnapshot, number: int) -> ItemSnapshot | None:
-        """The item and its comments, those of bots excepted; ``None`` if GitHub does not show it."""
-        ref = IssueRef(home.name, number)
-        found = reader.read_item(self._ask(reader.build_item_call(_installation(home), ref)))
-        if found is None:
+    def read_thread(self, repository: RepositorySnapshot, number: int) -> ItemSnapshot | None:
+        """Read an item and its comments, except those of bots. Return the item, or None if GitHub does not show it."""
+        ref = IssueRef(repository.name, number)
+        fetched = reader.read_item(
+            self._send_call(reader.build_item_call(_make_installation_id(repository), ref))
+        )
+        if fetched is None:
             return None
-        if (found.repository.casefold(), found.number) != (home.name.casefold(), number):
+        if (fetched.repository.casefold(), fetched.number) != (repository.name.casefold(), number):
             return None
-        item = self._item(home, found)
+        item = self._replay_item(repository, fetched)
         if item.kind is ItemKind.ISSUE:
-            self._relations(home, item, Relation.DEPENDS_ON)
-            if found.relatives.parent is not None:
-                self._relations(home, item, Relation.PART_OF)
-        for comment in at_once(
-            listing.fetch_item_comments(self.rehearsal.send, _installation(home), found)
+            self._read_native_relations(repository, item, Relation.DEPENDS_ON)
+            if fetched.relatives.parent is not None:
+                self._read_native_relations(repository, item, Relation.PART_OF)
+        for comment in run_without_event_loop(
+            listing.fetch_item_comments(
+                self.rehearsal.send, _make_installation_id(repository), fetched
+            )
         ):
             if not comment.author.bot and comment.body is not None:
-                self._comment(home, item, comment, comment.body)
+                self._replay_comment(repository, item, comment, comment.body)
         return item
 
-    def dependencies(self, item: IssueId) -> None:
-        """Read what decides whether ``item`` waits: blockers, parents and originals, at any depth."""
+    def read_dependencies(self, item: IssueId) -> None:
+        """Read the items that decide whether ``item`` must wait: blockers, parents and originals, at any depth."""
         self.rehearsal.decide("branches", LookDue(item), ())
-        self._naming(item)
-        read = {item}
-        due = [*self._onward(item)]
-        most = len(due) + MOST_THREADS
-        while due and len(read) <= most:
-            one = due.pop(0)
-            known = self.rehearsal.state.repositories.get(one.repo)
-            if one not in read and known is not None and known.installation is not None:
-                read.add(one)
-                self.thread(known.snapshot, one.number)
-                if not is_done(one, self.rehearsal.state):
-                    due.extend(self._onward(one))
+        self._read_referencing_items(item)
+        visited = {item}
+        queue = [*self._list_targets_to_follow(item)]
+        max_threads = len(queue) + MAX_EXTRA_THREADS
+        while queue and len(visited) <= max_threads:
+            next_item = queue.pop(0)
+            repository = self.rehearsal.state.repositories.get(next_item.repo)
+            if (
+                next_item not in visited
+                and repository is not None
+                and repository.installation is not None
+            ):
+                visited.add(next_item)
+                self.read_thread(repository.snapshot, next_item.number)
+                if not is_done(next_item, self.rehearsal.state):
+                    queue.extend(self._list_targets_to_follow(next_item))
 
-    def _naming(self, item: IssueId) -> None:
-        """Read the open items that name ``item`` on its timeline: they may say that it needs them."""
+    def _read_referencing_items(self, item: IssueId) -> None:
+        """Read the open items that refer to ``item`` on its timeline, since they may say that it depends on them."""
         state = self.rehearsal.state
-        home = state.repositories[item.repo].snapshot
-        call = listing.build_timeline_call(_installation(home), IssueRef(home.name, item.number))
+        repository = state.repositories[item.repo].snapshot
+        call = listing.build_timeline_call(
+            _make_installation_id(repository), IssueRef(repository.name, item.number)
+        )
         try:
-            naming = at_once(
+            references = run_without_event_loop(
                 listing.fetch_all_pages(self.rehearsal.send, call, listing.read_cross_references)
             )
         except NotOffered:
             return
-        ours = (one for one in naming if name_lookup.is_in_ecosystem(one.repository, home, state))
-        open_references = [one for one in ours if one.state is ItemState.OPEN]
-        for found in open_references[:MOST_THREADS]:
-            if (there := self.repository(found.repository)) is not None:
-                self.thread(there, found.number)
+        own_references = (
+            reference
+            for reference in references
+            if name_lookup.is_in_ecosystem(reference.repository, repository, state)
+        )
+        open_references = [
+            reference for reference in own_references if reference.state is ItemState.OPEN
+        ]
+        for open_reference in open_references[:MAX_EXTRA_THREADS]:
+            if (other_repository := self.read_repository(open_reference.repository)) is not None:
+                self.read_thread(other_repository, open_reference.number)
 
-    def _onward(self, item: IssueId) -> Iterator[IssueId]:
-        """Also closed issues: only their threads say whether they were dropped."""
+    def _list_targets_to_follow(self, item: IssueId) -> Iterator[IssueId]:
+        """Yield the issues and open pull requests that ``item`` depends on, closes, is part of, or duplicates.
+
+        Closed issues are included, since only their threads say whether they were dropped.
+        """
         state = self.rehearsal.state
         for link in state.list_links_in_effect(item):
-            known = state.items.get(link.target)
-            telling = known is not None and (known.kind is ItemKind.ISSUE or known.is_open_pull)
-            if link.source == item and link.relation in _FOLLOWED and telling:
+            target = state.items.get(link.target)
+            is_relevant = target is not None and (
+                target.kind is ItemKind.ISSUE or target.is_open_pull
+            )
+            if link.source == item and link.relation in _FOLLOWED_RELATIONS and is_relevant:
                 yield link.target
 
-    def _item(self, home: RepositorySnapshot, found: FetchedItem) -> ItemSnapshot:
-        self._look_up(home, found.body or "")
-        texts = _texts(Place(home.id, found.number))
-        item = texts.build_item_snapshot(found)
-        marks = found.marks if found.kind is ItemKind.ISSUE else None
-        written = ItemWritten(_source(home, found.author), item, ItemChange.OPENED, marks=marks)
-        self.rehearsal.decide(f"item:{home.id}/{found.number}", written, texts.all)
+    def _replay_item(self, repository: RepositorySnapshot, fetched: FetchedItem) -> ItemSnapshot:
+        """Feed a fetched item into the dry run as if it had just been opened, and return its snapshot."""
+        self._look_up_named_repositories(repository, fetched.body or "")
+        texts = _make_text_collector(Place(repository.id, fetched.number))
+        item = texts.build_item_snapshot(fetched)
+        marks = fetched.marks if fetched.kind is ItemKind.ISSUE else None
+        written = ItemWritten(
+            _make_webhook_source(repository, fetched.author), item, ItemChange.OPENED, marks=marks
+        )
+        self.rehearsal.decide(f"item:{repository.id}/{fetched.number}", written, texts.all)
         return item
 
-    def _relations(self, home: RepositorySnapshot, item: ItemSnapshot, relation: Relation) -> None:
-        """GitHub's own blockers or parent of an issue. They take triage rights, and GitHub names nobody."""
-        first = build_related_items_call(
-            _installation(home), IssueRef(home.name, item.id.number), relation
+    def _read_native_relations(
+        self, repository: RepositorySnapshot, item: ItemSnapshot, relation: Relation
+    ) -> None:
+        """Read the blockers or the parent that GitHub itself records for an issue, and feed them into the dry run.
+
+        Setting such a relation takes triage rights, and GitHub does not say who set it.
+        """
+        call = build_related_items_call(
+            _make_installation_id(repository), IssueRef(repository.name, item.id.number), relation
         )
         try:
             others = (
-                read_related_items(self._ask(first))
+                read_related_items(self._send_call(call))
                 if relation is Relation.PART_OF
-                else at_once(
-                    listing.fetch_all_pages(self.rehearsal.send, first, listing.read_items)
+                else run_without_event_loop(
+                    listing.fetch_all_pages(self.rehearsal.send, call, listing.read_items)
                 )
             )
         except NotOffered:
             return  # an older GitHub Enterprise Server has none
-        for found in others:
-            there = self.repository(found.repository)
-            if there is not None:
-                texts = _texts(Place(there.id, found.number))
-                other = texts.build_item_snapshot(replace(found, body=None))
+        for fetched in others:
+            other_repository = self.read_repository(fetched.repository)
+            if other_repository is not None:
+                texts = _make_text_collector(Place(other_repository.id, fetched.number))
+                other = texts.build_item_snapshot(replace(fetched, body=None))
                 link = Link(item.id, relation, other.id)
-                source = _source(home, GHOST)
-                made = RelationChanged(source, link, True, (item, other), there)
-                self.rehearsal.decide(f"{relation.value}:{item.id}/{other.id}", made, texts.all)
+                source = _make_webhook_source(repository, GHOST)
+                change = RelationChanged(source, link, True, (item, other), other_repository)
+                self.rehearsal.decide(f"{relation.value}:{item.id}/{other.id}", change, texts.all)
 
-    def _comment(
-        self, home: RepositorySnapshot, item: ItemSnapshot, found: FetchedComment, words: str
+    def _replay_comment(
+        self,
+        repository: RepositorySnapshot,
+        item: ItemSnapshot,
+        fetched: FetchedComment,
+        words: str,
     ) -> None:
-        """Commands count, such as a waiver: nobody is answered, since nothing is written."""
-        texts = _texts(Place(home.id, item.id.number, found.id))
-        body = texts.add_text(words)
-        comment = CommentSnapshot(found.id, found.author, body, found.created_at, found.updated_at)
-        self._look_up(home, words)
-        written = CommentWritten(_source(home, found.author), item, comment)
-        self.rehearsal.decide(f"comment:{home.id}/{found.id}", written, texts.all)
+        """Feed a fetched comment into the dry run as if it had just been written.
 
-    def _look_up(self, home: RepositorySnapshot, words: str) -> None:
+        Commands in it, such as a waiver, take effect. Nobody gets an answer, since nothing is written on
+        GitHub.
+        """
+        texts = _make_text_collector(Place(repository.id, item.id.number, fetched.id))
+        body = texts.add_text(words)
+        comment = CommentSnapshot(
+            fetched.id, fetched.author, body, fetched.created_at, fetched.updated_at
+        )
+        self._look_up_named_repositories(repository, words)
+        written = CommentWritten(_make_webhook_source(repository, fetched.author), item, comment)
+        self.rehearsal.decide(f"comment:{repository.id}/{fetched.id}", written, texts.all)
+
+    def _look_up_named_repositories(self, repository: RepositorySnapshot, words: str) -> None:
         """Look up the repositories that ``words`` may name, as far as they belong to the ecosystem."""
         state = self.rehearsal.state
-        aliases = resolve_settings(state, home).aliases
+        aliases = resolve_settings(state, repository).aliases
         names = dict[RepoName, None]()
-        for owner, name in (*_NAMED.findall(words), *_BARE.findall(words)):
-            short = () if owner else aliases
-            meant = [row.repo for row in short if row.alias.casefold() == name.casefold()]
-            names |= dict.fromkeys(meant or [RepoName(owner or home.name.owner, name)])
-        for one in [*names][:MOST_NAMES]:
-            if one.casefold() not in self.asked and name_lookup.is_in_ecosystem(one, home, state):
-                self.repository(one)
+        for owner, name in (
+            *_REPOSITORY_IN_REFERENCE.findall(words),
+            *_REFERENCE_WITHOUT_HASH.findall(words),
+        ):
+            usable_aliases = () if owner else aliases
+            aliased = [
+                row.repo for row in usable_aliases if row.alias.casefold() == name.casefold()
+            ]
+            names |= dict.fromkeys(aliased or [RepoName(owner or repository.name.owner, name)])
+        for candidate in [*names][:MAX_REPOSITORIES_PER_TEXT]:
+            if candidate.casefold() not in self.asked and name_lookup.is_in_ecosystem(
+                candidate, repository, state
+            ):
+                self.read_repository(candidate)
 
-    def _ask(self, call: Call) -> Outcome:
+    def _send_call(self, call: Call) -> Outcome:
         return self.rehearsal.outcome(call)
 
 
-_DELIVERY = DeliveryId("read")
-_NOBODYS = InstallationId(0)
-"""The token is the same for all."""
+_PLACEHOLDER_DELIVERY = DeliveryId("read")
+_PLACEHOLDER_INSTALLATION = InstallationId(0)
+"""The installation id for a call whose installation does not matter, since all calls use the same token."""
 
 
-def _installation(home: RepositorySnapshot) -> InstallationId:
-    """One for each owner."""
-    return InstallationId(home.owner)
+def _make_installation_id(repository: RepositorySnapshot) -> InstallationId:
+    """Return a made-up installation id for ``repository``, which is the same for all repositories of its owner."""
+    return InstallationId(repository.owner)
 
 
-def _source(home: RepositorySnapshot, sender: Actor) -> Source:
-    return Source(_DELIVERY, _installation(home), home, sender)
+def _make_webhook_source(repository: RepositorySnapshot, sender: Actor) -> Source:
+    return Source(_PLACEHOLDER_DELIVERY, _make_installation_id(repository), repository, sender)
 
 
-def _texts(place: Place) -> Texts:
+def _make_text_collector(place: Place) -> Texts:
     return Texts(lambda: os.urandom(SALT_BYTES), place)

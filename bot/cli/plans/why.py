@@ -6,8 +6,8 @@ from typing import Any
 
 import click
 
-from bot.cli.client.ledger import Opened, opened
-from bot.cli.output.formatting import bare, show, show_result, wants_json
+from bot.cli.client.ledger import LedgerView, open_ledger_view
+from bot.cli.output.formatting import print_safe_text, show_result, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
@@ -39,14 +39,14 @@ from bot.vocabulary import IssueId
 @pass_environment
 def why_command(environment: Mapping[str, str], subject: str) -> None:
     """Explain a delivery (its GUID), an action (its id), a draft (its name), or an item (WAZAA#29) from the log."""
-    subject = bare(subject)
-    with opened(environment) as found:
+    subject = strip_punctuation(subject)
+    with open_ledger_view(environment) as ledger:
         if "#" in subject or "://" in subject:
-            _explain_item(found.meant(subject), subject, found)
+            _explain_item(ledger.resolve_item(subject), subject, ledger)
             return
-        if _explain_named(subject, found):
+        if _explain_feature_subject(subject, ledger):
             return
-        cause = find_cause(subject, found.history)
+        cause = find_cause(subject, ledger.history)
         if cause is None:
             raise UserMistake(
                 f"the log holds no delivery, action, draft or cause {subject!r}. "
@@ -54,84 +54,108 @@ def why_command(environment: Mapping[str, str], subject: str) -> None:
                 "`ecos why` tells its delivery, and while it is to be done in `ecos status ITEM`; an item is "
                 "written as REPO#12."
             )
-        life = read_cause_events(cause, found.history)
-        show_result([_document(event) for event in life], _explain_cause(cause, life, found))
+        events = read_cause_events(cause, ledger.history)
+        show_result(
+            [_build_event_json(event) for event in events], _explain_cause(cause, events, ledger)
+        )
 
 
-def _explain_cause(cause: str, life: tuple[CauseEvent, ...], found: Opened) -> Iterator[str]:
-    story = CauseNarrator(LogDescriber(found.audience()), found.history)
+def _explain_cause(cause: str, events: tuple[CauseEvent, ...], ledger: LedgerView) -> Iterator[str]:
+    story = CauseNarrator(LogDescriber(ledger.build_audience()), ledger.history)
     yield cause
-    for entry, lines in story.describe_entries(life):
+    for entry, lines in story.describe_entries(events):
         yield f"\nentry {entry.index}, {format_timestamp(entry.recorded_at)}: {next(lines)}"
         yield from (f"    {line}" for line in lines)
     yield from (f"\n{line}" for line in story.describe_pending_state(cause))
 
 
-def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
-    causes = list(find_decisions_about_item(item, found.history))
-    if not causes and item not in found.state.items:
+def _explain_item(item: IssueId, subject: str, ledger: LedgerView) -> None:
+    causes = list(find_decisions_about_item(item, ledger.history))
+    if not causes and item not in ledger.state.items:
         raise UserMistake(f"ecos does not know {subject}; check the number")
     if wants_json():
-        links = [(link, found.state.links[link]) for link in found.state.list_links_in_effect(item)]
+        links = [
+            (link, ledger.state.links[link]) for link in ledger.state.list_links_in_effect(item)
+        ]
         keys = [cause for cause, _, _ in causes]
-        show_result({"item": get_issue_ref(found.state, item), "causes": keys, "links": links})
+        show_result({"item": get_issue_ref(ledger.state, item), "causes": keys, "links": links})
         return
-    show_markdown(replies.render_reply((StatusShown(item), WhyShown(item)), found.audience()))
-    say = LogDescriber(found.audience())
+    show_markdown(
+        replies.render_reply((StatusShown(item), WhyShown(item)), ledger.build_audience())
+    )
+    sentences = LogDescriber(ledger.build_audience())
     for trace in HISTORY_TRACERS.rows:
-        if lines := list(trace.at(item, found.history, say)):
-            show("\n".join(lines))
-    show("\nWhat concerned it, oldest first (`ecos why CAUSE` shows each in full):\n")
-    looked = 0
-    repeated = _earlier_beats((cause, received) for cause, received, _ in causes)
+        if lines := list(trace.at(item, ledger.history, sentences)):
+            print_safe_text("\n".join(lines))
+    print_safe_text("\nWhat concerned it, oldest first (`ecos why CAUSE` shows each in full):\n")
+    check_only_count = 0
+    superseded_heartbeats = _find_superseded_heartbeats(
+        (cause, received) for cause, received, _ in causes
+    )
     for cause, received, decided in causes:
-        if cause in repeated:
+        if cause in superseded_heartbeats:
             continue
-        lines = _touches(item, decided, say)
-        looked += not lines
+        lines = _describe_effects_on_item(item, decided, sentences)
+        check_only_count += not lines
         if lines:
-            heard = say.describe_inbound(received.inbound) if received else "an older ecos knew"
-            show("\n    ".join((f"- {cause}: {heard}", *lines)))
-    if looked:
-        show(
-            f"\nAnd {looked} more that only led to a check of what ecos keeps here: "
+            description = (
+                sentences.describe_inbound(received.inbound) if received else "an older ecos knew"
+            )
+            print_safe_text("\n    ".join((f"- {cause}: {description}", *lines)))
+    if check_only_count:
+        print_safe_text(
+            f"\nAnd {check_only_count} more that only led to a check of what ecos keeps here: "
             f"`ecos why {subject} --json` lists them too."
         )
 
 
-def _earlier_beats(causes: Iterable[tuple[str, Received | None]]) -> set[str]:
-    """A runner reports each minute, with totals. So only the last report of each attempt is shown."""
-    beats = [
+def _find_superseded_heartbeats(causes: Iterable[tuple[str, Received | None]]) -> set[str]:
+    """Return the causes of all heartbeats of runners except the last one of each attempt.
+
+    A runner reports each minute, with totals, so only its last report needs to be shown.
+    """
+    heartbeats = [
         (received.inbound.token, cause)
         for cause, received in causes
         if received and isinstance(received.inbound, BeatCalled)
     ]
-    latest_by_attempt = dict(beats)
-    return {cause for _, cause in beats} - {*latest_by_attempt.values()}
+    latest_by_attempt = dict(heartbeats)
+    return {cause for _, cause in heartbeats} - {*latest_by_attempt.values()}
 
 
-def _touches(item: IssueId, decided: Decided, say: LogDescriber) -> list[str]:
-    """The facts about ``item`` itself, or else the actions; repeated checks of what ecos keeps there are left out."""
-    found = [say.describe_fact(fact) for fact in decided.facts if contains_item(fact, item)]
-    return found or [
-        f"to do: {say.describe_action(action)}"
+def _describe_effects_on_item(
+    item: IssueId, decided: Decided, sentences: LogDescriber
+) -> list[str]:
+    """Describe the facts of a decision that are about ``item``, or if there are none, its actions on the item.
+
+    Routine refreshes of what ecos keeps up to date there are left out.
+    """
+    fact_lines = [
+        sentences.describe_fact(fact) for fact in decided.facts if contains_item(fact, item)
+    ]
+    return fact_lines or [
+        f"to do: {sentences.describe_action(action)}"
         for action in decided.actions
         if contains_item(action, item) and not isinstance(action, Refresh)
     ]
 
 
-def _explain_named(subject: str, found: Opened) -> bool:
-    """If ``subject`` names something of a feature, describe it and return True."""
-    say = LogDescriber(found.audience())
+def _explain_feature_subject(subject: str, ledger: LedgerView) -> bool:
+    """If ``subject`` names something that a feature tracks, such as a draft, print its history and return True."""
+    sentences = LogDescriber(ledger.build_audience())
     for trace in HISTORY_TRACERS.rows:
-        if (life := trace.named(subject, found.history, say)) is not None:
-            documents = (_document(CauseEvent(entry, None)) for entry in life.entries)
-            show_result([document | {"repeated": False} for document in documents], life.lines)
+        if (subject_history := trace.named(subject, ledger.history, sentences)) is not None:
+            documents = (
+                _build_event_json(CauseEvent(entry, None)) for entry in subject_history.entries
+            )
+            show_result(
+                [document | {"repeated": False} for document in documents], subject_history.lines
+            )
             return True
     return False
 
 
-def _document(event: CauseEvent) -> dict[str, Any]:
+def _build_event_json(event: CauseEvent) -> dict[str, Any]:
     entry = event.entry
     payload = json.loads(entry.payload) if entry.payload else None
     return {

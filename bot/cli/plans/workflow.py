@@ -1,7 +1,7 @@
-"""What GitHub Actions gives to a step and reads from it: the event, annotations, and the summary of the job.
+"""Reads the event of a GitHub Actions workflow, and writes annotations and the job's summary.
 
-A runner takes every line that looks like a command as one. So what people wrote is printed only as the escaped text of
-an annotation.
+An Actions runner executes every printed line that looks like a workflow command. So what people wrote is
+printed only as the escaped text of an annotation.
 
 https://docs.github.com/actions/reference/workflows-and-actions/workflow-commands
 """
@@ -13,41 +13,46 @@ from pathlib import Path
 
 import click
 
-from bot.cli.output.formatting import show
+from bot.cli.output.formatting import print_safe_text
 from bot.errors import Misconfigured
 from bot.record.inbound import ItemWritten, MergeGroupChanged
 from bot.record.text import SALT_BYTES
 from bot.vocabulary import DeliveryId, IssueRef
 from bot.webhooks.translate import Malformed, Texts, Translated, translate
 
-_DATA = {"%": "%25", "\r": "%0D", "\n": "%0A"}
-_PROPERTY = _DATA | {":": "%3A", ",": "%2C"}
+_MESSAGE_ESCAPES = {"%": "%25", "\r": "%0D", "\n": "%0A"}
+_PROPERTY_ESCAPES = _MESSAGE_ESCAPES | {":": "%3A", ",": "%2C"}
 
 
-def annotate(level: str, title: str, message: str) -> None:
-    """``level``: error, warning or notice."""
-    show(f"::{level} title={_escaped(title, _PROPERTY)}::{_escaped(message, _DATA)}")
+def print_annotation(level: str, title: str, message: str) -> None:
+    """Print an annotation for GitHub Actions. ``level`` is ``error``, ``warning`` or ``notice``."""
+    print_safe_text(
+        f"::{level} title={_escape_characters(title, _PROPERTY_ESCAPES)}::{_escape_characters(message, _MESSAGE_ESCAPES)}"
+    )
 
 
-def _escaped(text: str, letters: Mapping[str, str]) -> str:
-    return "".join(letters.get(letter, letter) for letter in text)
+def _escape_characters(text: str, escapes: Mapping[str, str]) -> str:
+    return "".join(escapes.get(character, character) for character in text)
 
 
-def summarize(environment: Mapping[str, str], markdown: str) -> None:
-    """Add to the summary of the job, if the runner has one."""
+def append_job_summary(environment: Mapping[str, str], markdown: str) -> None:
+    """Append ``markdown`` to the summary of the GitHub Actions job, if the runner provides one."""
     path = environment.get("GITHUB_STEP_SUMMARY", "")
     if path:
-        with _reported("GITHUB_STEP_SUMMARY", path), Path(path).open("a", encoding="utf-8") as file:
+        with (
+            _report_file_errors("GITHUB_STEP_SUMMARY", path),
+            Path(path).open("a", encoding="utf-8") as file,
+        ):
             file.write(f"{markdown}\n")
 
 
-def pull_of(environment: Mapping[str, str]) -> IssueRef:
-    """The pull request that the workflow runs for. Raises UsageError if there is none."""
+def read_pull_from_event(environment: Mapping[str, str]) -> IssueRef:
+    """Return the pull request that the workflow runs for. Raises UsageError if its event is about none."""
     path = environment.get("GITHUB_EVENT_PATH", "")
     if not path:
         raise click.UsageError("name a pull request: ecos check 'OWNER/REPO#12'")
     event = environment.get("GITHUB_EVENT_NAME", "").removesuffix("_target")
-    with _reported("GITHUB_EVENT_PATH", path):
+    with _report_file_errors("GITHUB_EVENT_PATH", path):
         body = Path(path).read_bytes()
     try:
         meaning = translate(event, DeliveryId("event"), body, Texts(lambda: os.urandom(SALT_BYTES)))
@@ -67,8 +72,8 @@ def pull_of(environment: Mapping[str, str]) -> IssueRef:
 
 
 @contextmanager
-def _reported(name: str, path: str) -> Iterator[None]:
-    """Raises Misconfigured if the file in the variable ``name`` cannot be used."""
+def _report_file_errors(name: str, path: str) -> Iterator[None]:
+    """Turn an OSError within the block into Misconfigured, which names the variable ``name`` and its file ``path``."""
     try:
         yield
     except OSError as error:

@@ -1,4 +1,4 @@
-"""The command ``ecos scan``."""
+"""Defines the command ``ecos scan``, and prints its results."""
 
 import asyncio
 from collections.abc import Iterator, Mapping, Sequence
@@ -7,23 +7,23 @@ from functools import partial
 
 import click
 
-from bot.cli.client.ledger import Opened, app_of, is_scanned
-from bot.cli.client.targets import of_checkout, target_of
-from bot.cli.output.formatting import counted, show, show_result, wants_json
+from bot.cli.client.ledger import LedgerView, get_app_or_default, is_scanned
+from bot.cli.client.targets import find_checkout_repository, parse_target
+from bot.cli.output.formatting import format_count, print_safe_text, show_result, wants_json
 from bot.cli.scan.github import RateLimited
-from bot.cli.scan.report import Data, Report
+from bot.cli.scan.report import Data, PlanReport
 from bot.cli.scan.repositories import Found
-from bot.cli.scan.running import Reader, problem_of, scan_environment
+from bot.cli.scan.running import ScanClient, describe_scan_problem, read_scan_environment
 from bot.cli.scan.screen import (
-    GAPS,
-    NEXT,
-    NOT_SAVED,
-    UNKNOWN,
+    NEXT_STEPS_NOTE,
+    NOT_SAVED_NOTE,
+    PLAN_FILE_GAP_NOTES,
+    UNKNOWN_RIGHTS_NOTE,
     show_note,
     show_roll_up,
-    show_screen,
+    show_scan_summary,
 )
-from bot.cli.scan.session import Session
+from bot.cli.scan.session import ScanSession
 from bot.cli.terminal import Terminal, json_option
 from bot.config.dashboard import PORT_VARIABLE
 from bot.config.installation import find_installation, is_installation_overruled
@@ -55,7 +55,7 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
     Afterwards `ecos status`, `ready`, `brief`, `graph` and `plan` answer from the data folder. The next scan reads only
     what changed. docs/try.md#scan-your-repositories has more.
     """
-    environment = scan_environment(terminal)
+    environment = read_scan_environment(terminal)
     settings = read_settings(environment, complete=False)
     port = (
         parse_whole_number(
@@ -68,24 +68,29 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
         else 0
     )
     host = settings.github_host
-    wanted = [target_of(one, host) for one in targets] or [of_checkout(host)]
-    reader = Reader.of(terminal, settings)
-    with reader.folder() as folder:
-        session = reader.scan(folder, wanted, partial(_is_selected, settings.policy))
-        problem = problem_of(session)
-        if problem and not (session.state.items and _worth_showing(session)):
+    parsed_targets = [parse_target(target, host) for target in targets] or [
+        find_checkout_repository(host)
+    ]
+    reader = ScanClient.from_terminal(terminal, settings)
+    with reader.choose_folder() as folder:
+        session = reader.scan(folder, parsed_targets, partial(_is_selected, settings.policy))
+        problem = describe_scan_problem(session)
+        if problem and not (session.state.items and _is_worth_showing(session)):
             raise UserMistake(problem)
-        with reader.opened(folder) as found:
-            _show(session, found, reader, terminal.environment)
+        with reader.open_ledger(folder) as ledger:
+            _show_scan_results(session, ledger, reader, terminal.environment)
             _warn_of_hidden_installation(terminal.environment)
             if problem:
                 raise UserMistake(problem)
             if web:
-                _open(found, port, session.plans)
+                _serve_dashboard(ledger, port, session.plans)
 
 
 def _warn_of_hidden_installation(environment: Mapping[str, str]) -> None:
-    """Say that this scan comes before the user's bot now: `ecos brief` would miss all that needs them."""
+    """Warn if commands in this folder will now read the scan in place of the user's bot.
+
+    `ecos brief` would then miss everything that needs the user.
+    """
     if environment.get("ECOS_DATA_DIR", "").strip():
         return
     installation = find_installation(environment)
@@ -97,7 +102,10 @@ def _warn_of_hidden_installation(environment: Mapping[str, str]) -> None:
 
 
 def _is_selected(policy: Policy | None, repository: Found) -> bool:
-    """``select`` is about the policy's owners: of another one, all repositories are read."""
+    """Return whether the policy lets the scan read ``repository``.
+
+    The policy's ``select`` applies only to its own owners. Of any other owner, all repositories are read.
+    """
     if policy is None:
         return True
     owners = {owner.casefold() for owner in policy.owners}
@@ -105,21 +113,28 @@ def _is_selected(policy: Policy | None, repository: Found) -> bool:
     return is_other or is_selected(policy.selection, repository.candidate)
 
 
-def _worth_showing(session: Session) -> bool:
-    """After a rate limit, what was read is all that there is for an hour."""
+def _is_worth_showing(session: ScanSession) -> bool:
+    """Return whether the scan's results should be shown: it did not fail, or only hit a rate limit.
+
+    After a rate limit, what was read is all that there will be for an hour.
+    """
     return session.failure is None or (
         isinstance(session.failure, RateLimited) and bool(session.repos)
     )
 
 
 @contextmanager
-def _open_bot(
-    session: Session, reader: Reader, environment: Mapping[str, str]
-) -> Iterator[Opened | None]:
-    """Open the ledger of the user's bot: that of the data folder, or else their installation, if on the same GitHub."""
+def _open_bot_ledger(
+    session: ScanSession, reader: ScanClient, environment: Mapping[str, str]
+) -> Iterator[LedgerView | None]:
+    """Yield the ledger of the user's bot, or None if they have none.
+
+    That is the bot of the data folder, or else the user's installation if it is on the same GitHub as the
+    scan.
+    """
     if session.settings.data_dir != reader.settings.data_dir:
-        with reader.opened(reader.settings.data_dir) as served:
-            yield served
+        with reader.open_ledger(reader.settings.data_dir) as bot_ledger:
+            yield bot_ledger
         return
     installation = (
         None if is_installation_overruled(environment) else find_installation(environment)
@@ -129,41 +144,53 @@ def _open_bot(
         # A scan needs no bot, and this one may never have run.
         with suppress(Misconfigured, Outage):
             if installation and not is_scanned({"ECOS_DATA_DIR": str(installation)}):
-                bot = stack.enter_context(reader.opened(installation))
-        yield bot if bot and app_of(bot.state).host == app_of(session.state).host else None
+                bot = stack.enter_context(reader.open_ledger(installation))
+        yield (
+            bot
+            if bot and get_app_or_default(bot.state).host == get_app_or_default(session.state).host
+            else None
+        )
 
 
-def _show(session: Session, found: Opened, reader: Reader, environment: Mapping[str, str]) -> None:
+def _show_scan_results(
+    session: ScanSession, ledger: LedgerView, reader: ScanClient, environment: Mapping[str, str]
+) -> None:
     folder = reader.settings.data_dir
-    saved = session.settings.data_dir == folder
-    audience = Audience(found.state, found.history.text, found.pages, now=wall_clock())
-    report = Report(audience, session.repos or found.state.repositories)
-    with _open_bot(session, reader, environment) as served:
-        data = report.summary(served.audience() if served else None)
-    roll_ups = [report.roll_up(one) for one in session.plans]
+    is_saved = session.settings.data_dir == folder
+    audience = Audience(ledger.state, ledger.history.text, ledger.pages_base_url, now=wall_clock())
+    report = PlanReport(audience, session.repos or ledger.state.repositories)
+    with _open_bot_ledger(session, reader, environment) as bot_ledger:
+        data = report.build_summary(bot_ledger.build_audience() if bot_ledger else None)
+    roll_ups = [report.build_roll_up(plan_id) for plan_id in session.plans]
     if as_json := wants_json():
-        show_result({**report.everything(), **data, "roll_ups": roll_ups})
+        show_result({**report.list_items_and_links(), **data, "roll_ups": roll_ups})
     elif session.repos:
-        show_screen(data)
+        show_scan_summary(data)
     if not as_json:
-        for nth, plan in enumerate(roll_ups):
-            if nth or session.repos:
-                show("")
+        for index, plan in enumerate(roll_ups):
+            if index or session.repos:
+                print_safe_text("")
             show_roll_up(plan)
-    for note in _notes(data, session):
+    for note in _list_caveats(data, session):
         show_note(note, err=as_json)
     if not as_json:
-        show_note(substitute_program_name(NEXT if saved else NOT_SAVED).format(folder), err=False)
+        show_note(
+            substitute_program_name(NEXT_STEPS_NOTE if is_saved else NOT_SAVED_NOTE).format(folder),
+            err=False,
+        )
 
 
-def _notes(data: Data, session: Session) -> list[str]:
-    notes = [UNKNOWN] if data["rights_unknown"] else []
-    if not session.github.source and session.failure is None:
+def _list_caveats(data: Data, session: ScanSession) -> list[str]:
+    """Return the notes that say in which ways the scan's results may be incomplete or unreliable."""
+    notes = [UNKNOWN_RIGHTS_NOTE] if data["rights_unknown"] else []
+    if not session.github.token_source and session.failure is None:
         notes.append(
             "Without a token, only public repositories were read, and GitHub allows 60 requests an hour."
         )
-    if stuck := data["counts"]["parked"]:
-        notes.append(f"{counted(stuck, 'event')} could not be handled: `ecos parked` lists them.")
+    if parked_count := data["counts"]["parked"]:
+        notes.append(
+            f"{format_count(parked_count, 'event')} could not be handled: `ecos parked` lists them."
+        )
     if not session.repos and data["partial"]:
         notes.append(
             "Only these issues and their related items were read, so the data folder is partial."
@@ -174,20 +201,24 @@ def _notes(data: Data, session: Session) -> list[str]:
 def _describe_gaps(gaps: list[Data]) -> list[str]:
     """Say which repositories may have more plan files than are listed."""
     notes = []
-    for reason, note in GAPS.items():
+    for reason, note in PLAN_FILE_GAP_NOTES.items():
         if names := [gap["repository"] for gap in gaps if gap["reason"] == reason]:
             more = f" and {len(names) - 1} more" if names[1:] else ""
             notes.append(substitute_program_name(note).format(names[0] + more))
     return notes
 
 
-def _open(found: Opened, port: int, plans: Sequence[IssueId]) -> None:
+def _serve_dashboard(ledger: LedgerView, port: int, plans: Sequence[IssueId]) -> None:
     from bot.cli.scan import web  # noqa: PLC0415 only --web needs the server
 
     ref = (
-        get_issue_ref(found.state, plans[0])
-        if len(plans) == 1 and plans[0] in find_master_issues(found.state)
+        get_issue_ref(ledger.state, plans[0])
+        if len(plans) == 1 and plans[0] in find_master_issues(ledger.state)
         else None
     )
     with suppress(KeyboardInterrupt), asyncio.Runner(loop_factory=new_event_loop) as runner:
-        runner.run(web.serve(found, port, f"/masters/{ref.repo}/{ref.number}" if ref else "/"))
+        runner.run(
+            web.serve_scan_dashboard(
+                ledger, port, f"/masters/{ref.repo}/{ref.number}" if ref else "/"
+            )
+        )

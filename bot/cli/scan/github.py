@@ -1,4 +1,4 @@
-"""GitHub as a scan uses it: with a user's token or none, only for reading, and four requests at a time.
+"""The GitHub client of a scan: it only reads, with a user's token or none, and sends four requests at a time.
 
 A failure that a few retries do not cure ends the scan, with one line on its cause and its remedy.
 """
@@ -18,128 +18,151 @@ from bot.system.clock import wall_clock
 from bot.system.network.failures import has_remedy
 from bot.vocabulary import Duration, Instant
 
-AT_ONCE = 4
-PAUSES = (0.5, 2.0)
-"""Seconds before a request that failed is sent again."""
-SHORT_LIMIT = Duration(2 * MINUTE)
-"""A rate limit that ends so soon is waited for."""
-_SSO = re.compile(r"url=(https://[\w./:?=&%-]+)")
+MAX_CONCURRENT_REQUESTS = 4
+RETRY_DELAYS_SECONDS = (0.5, 2.0)
+"""How long to wait before each retry of a failed request."""
+MAX_RATE_LIMIT_WAIT = Duration(2 * MINUTE)
+"""The scan waits for a rate limit that ends within this time, and stops at a longer one."""
+_SSO_URL = re.compile(r"url=(https://[\w./:?=&%-]+)")
 
 
-class Interrupted(Outage):
-    """The scan cannot go on now."""
+class ScanInterrupted(Outage):
+    """Raised when a failure of GitHub, the network or the token keeps the scan from going on now."""
 
 
-class RateLimited(Interrupted):
-    pass
+class RateLimited(ScanInterrupted):
+    """Raised when GitHub's rate limit stops the scan."""
 
 
-class ReadOnly:
-    """Implements ``GitHub``, except that it raises Interrupted. ``source``: of the token; empty without one.
+class ReadOnlyGitHub:
+    """A GitHub client for scans that sends only GET requests, paces them, and retries failed ones.
 
-    ``resume``: until when GitHub asked it to wait. ``date``: the header of its last answer.
+    It implements ``GitHub``, except that it raises ScanInterrupted when it gives up.
     """
 
-    def __init__(self, client: GitHub, api: str, source: str) -> None:
-        self.source = source
-        self.requests = 0
+    def __init__(self, client: GitHub, api: str, token_source: str) -> None:
+        self.token_source = token_source
+        """Where the token came from, or an empty string if there is no token."""
+        self.request_count = 0
         self._client = client
         self._host = urlsplit(api).netloc
-        self._room = asyncio.Semaphore(AT_ONCE)
+        self._request_slots = asyncio.Semaphore(MAX_CONCURRENT_REQUESTS)
         self._response_times = ResponseTimes(MINUTE)
-        self._most_time: int = RateLimits().background_response_time
-        self.resume = Instant(0)
-        self.date: str | None = None
-        self._failure: Interrupted | None = None
+        self._response_time_budget_ms: int = RateLimits().background_response_time
+        self.resume_at = Instant(0)
+        """The time until which GitHub has asked this client to wait."""
+        self.last_date_header: str | None = None
+        """The ``date`` header of GitHub's last answer."""
+        self._failure: ScanInterrupted | None = None
 
     async def send(self, call: Call) -> GitHubAnswer:
         if call.method != "GET":
             raise BrokenInvariant(f"a scan was about to {call.method} {call.path}")
-        if not self.source and "/collaborators" in call.path:
+        if not self.token_source and "/collaborators" in call.path:
             return GitHubAnswer(403)  # GitHub never shows collaborators to an anonymous client.
-        async with self._room:
+        async with self._request_slots:
             try:
-                answer = await self._answered(call)
-            except Interrupted as failure:
+                answer = await self._send_with_retries(call)
+            except ScanInterrupted as failure:
                 self._failure = self._failure or failure
                 raise
-        self.date = answer.headers.get("date")
+        self.last_date_header = answer.headers.get("date")
         # The limits are obeyed here, so the pacer of the decisions must not wait for them.
-        headers = {name: one for name, one in answer.headers.items() if "ratelimit" not in name}
+        headers = {name: value for name, value in answer.headers.items() if "ratelimit" not in name}
         return replace(answer, headers=headers)
 
-    async def _answered(self, call: Call) -> GitHubAnswer:
-        for pause in (*PAUSES, None):
+    async def _send_with_retries(self, call: Call) -> GitHubAnswer:
+        for pause in (*RETRY_DELAYS_SECONDS, None):
             outcome = await self._send_paced(call)
             if isinstance(outcome, GitHubAnswer) and is_rate_limited(outcome):
-                self._limited(outcome, last=pause is None)
+                self._handle_rate_limit(outcome, is_last_try=pause is None)
             elif isinstance(outcome, GitHubAnswer) and outcome.status < 500:
-                return self._accepted(outcome)
+                return self._validate_answer(outcome)
             elif pause is not None:
                 await asyncio.sleep(pause)
         if isinstance(outcome, GitHubAnswer):
-            raise Interrupted(f"GitHub answers {outcome.status}: run the scan again later")
+            raise ScanInterrupted(f"GitHub answers {outcome.status}: run the scan again later")
         if has_remedy(outcome.reason):
-            raise Interrupted(f"No answer from {self._host}: {outcome.reason}")
-        raise Interrupted(
+            raise ScanInterrupted(f"No answer from {self._host}: {outcome.reason}")
+        raise ScanInterrupted(
             f"No answer from {self._host} ({outcome.reason}): check the network, a proxy, and ECOS_GITHUB_API_URL"
         )
 
     async def _send_paced(self, call: Call) -> Outcome:
-        """Send ``call`` once, when no rate limit and no sum of response times is in the way."""
+        """Wait until both the rate limit and the budget of response times allow a request, and then send
+        ``call`` once.
+        """
         while self._failure is None:
             now = wall_clock()
-            ready = max(self.resume, self._response_times.find_send_time(self._most_time, now))
-            if ready <= now:
+            ready_at = max(
+                self.resume_at,
+                self._response_times.find_send_time(self._response_time_budget_ms, now),
+            )
+            if ready_at <= now:
                 break
-            await asyncio.sleep((ready - now) / 1000)
+            await asyncio.sleep((ready_at - now) / 1000)
         if self._failure is not None:
             raise self._failure
-        self.requests += 1
+        self.request_count += 1
         self._response_times.record_send(call, wall_clock())
         outcome = await self._client.send(call)
         self._response_times.record_outcome(call, outcome, wall_clock())
         return outcome
 
-    def _limited(self, answer: GitHubAnswer, *, last: bool) -> None:
+    def _handle_rate_limit(self, answer: GitHubAnswer, *, is_last_try: bool) -> None:
+        """Slow down and pause for a short rate limit. Raise RateLimited for a long or used-up one, or on the
+        last try.
+        """
         now = wall_clock()
         until = read_retry_time(answer, now) or Instant(now + MINUTE)
-        used_up = answer.headers.get("x-ratelimit-remaining") == "0"
-        if last or used_up or until - now > SHORT_LIMIT:
-            again = (
+        is_used_up = answer.headers.get("x-ratelimit-remaining") == "0"
+        if is_last_try or is_used_up or until - now > MAX_RATE_LIMIT_WAIT:
+            advice = (
                 f"run the scan again after {format_timestamp(Instant(until + MINUTE))[11:16]} UTC"
             )
-            if self.source:
-                raise RateLimited(f"GitHub's rate limit is used up: {again}")
+            if self.token_source:
+                raise RateLimited(f"GitHub's rate limit is used up: {advice}")
             raise RateLimited(
-                f"GitHub's rate limit without a token is used up: {SIGN_IN_ADVICE}, or {again}"
+                f"GitHub's rate limit without a token is used up: {SIGN_IN_ADVICE}, or {advice}"
             )
         # Halve the budget only once for requests that were under way together.
-        if now >= self.resume:
-            self._most_time = max(MAX_RESPONSE_TIME, self._most_time // 2)
-        self.resume = max(self.resume, until)
+        if now >= self.resume_at:
+            self._response_time_budget_ms = max(
+                MAX_RESPONSE_TIME, self._response_time_budget_ms // 2
+            )
+        self.resume_at = max(self.resume_at, until)
 
-    def _accepted(self, answer: GitHubAnswer) -> GitHubAnswer:
+    def _validate_answer(self, answer: GitHubAnswer) -> GitHubAnswer:
+        """Return ``answer``, or raise ScanInterrupted if it shows a wrong API address, a refused token or
+        missing SSO.
+        """
         if answer.status == 200 and answer.body is None:
-            raise Interrupted(
+            raise ScanInterrupted(
                 "The answer is not from GitHub's API: check ECOS_GITHUB_API_URL (it ends in /api/v3 for a server)"
             )
-        if answer.status == 401 and not self.source:
-            raise Interrupted(f"{self._host} shows nothing without a token: {SIGN_IN_ADVICE}")
+        if answer.status == 401 and not self.token_source:
+            raise ScanInterrupted(f"{self._host} shows nothing without a token: {SIGN_IN_ADVICE}")
         if answer.status == 401:
-            remedy = "run `gh auth login`" if self.source == "gh" else "replace it, or unset it"
-            raise Interrupted(
-                f"GitHub refuses the token from {self.source}, which may have expired: {remedy}"
+            remedy = (
+                "run `gh auth login`" if self.token_source == "gh" else "replace it, or unset it"
+            )
+            raise ScanInterrupted(
+                f"GitHub refuses the token from {self.token_source}, which may have expired: {remedy}"
             )
         sso = answer.headers.get("x-github-sso", "")
-        if answer.status == 403 and (sso or "SAML" in message_of(answer)):
-            where = found[1] if (found := _SSO.search(sso)) else "the token's settings on GitHub"
-            raise Interrupted(
-                f"The organization requires SSO for the token from {self.source}: authorize it at {where}"
+        if answer.status == 403 and (sso or "SAML" in extract_error_message(answer)):
+            location = (
+                url_match[1]
+                if (url_match := _SSO_URL.search(sso))
+                else "the token's settings on GitHub"
+            )
+            raise ScanInterrupted(
+                f"The organization requires SSO for the token from {self.token_source}: authorize it at {location}"
             )
         return answer
 
 
-def message_of(answer: GitHubAnswer) -> str:
+def extract_error_message(answer: GitHubAnswer) -> str:
+    """Return the ``message`` in GitHub's answer as one short line, or an empty string if it has none."""
     message = answer.body.get("message") if isinstance(answer.body, dict) else None
     return " ".join(message.split())[:200] if isinstance(message, str) else ""

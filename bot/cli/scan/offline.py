@@ -1,10 +1,10 @@
-"""``ecos ready`` from the data folder of a scan, with no bot and no request to GitHub."""
+"""Answers ``ecos ready`` from the data folder of a scan, with no bot and no request to GitHub."""
 
 import asyncio
 
 from bot.api.caller import caller_of
-from bot.cli.client.ledger import Opened
-from bot.cli.scan.report import trusted
+from bot.cli.client.ledger import LedgerView
+from bot.cli.scan.report import is_trusted_author
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, list_ready_issues
 from bot.github.port import Call, NoAnswer
@@ -18,23 +18,31 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import Permission, ReplicaId, RepoId
 
 
-class _NoGitHub:
+class _OfflineGitHub:
+    """A GitHub client that sends nothing, and reports for every call that there was no answer."""
+
     async def send(self, call: Call) -> NoAnswer:
         return NoAnswer("only the data folder is read", sent=False)
 
 
-class _Recorded(Access):
+class _RecordedAccess(Access):
+    """Looks up people's roles in what the last scan recorded, without asking GitHub."""
+
     async def role(self, user: Actor, repo: RepoId) -> Permission:
-        return Permission.TRIAGE if trusted(user, repo, self.state()) else Permission.UNKNOWN
+        return (
+            Permission.TRIAGE if is_trusted_author(user, repo, self.state()) else Permission.UNKNOWN
+        )
 
 
-def ready_in(found: Opened, asked: tools.Ready) -> tools.ReadyList:
-    """Raises UserMistake."""
+def list_ready_offline(ledger: LedgerView, request: tools.Ready) -> tools.ReadyList:
+    """Return the issues that are ready to start, using only the scan in ``ledger``. Raises UserMistake."""
 
-    async def answer() -> tools.ReadyList:
-        unused = Solo(Memory(), ReplicaId("none"), wall_clock)
-        ports = Ports(wall_clock, found.history, unused, _NoGitHub(), pages=found.pages)
-        access = _Recorded(lambda: found.state, ports.github, wall_clock)
-        return await list_ready_issues(Backlog(), await caller_of(OPERATOR, access, ports), asked)
+    async def list_ready() -> tools.ReadyList:
+        unused_log = Solo(Memory(), ReplicaId("none"), wall_clock)
+        ports = Ports(
+            wall_clock, ledger.history, unused_log, _OfflineGitHub(), pages=ledger.pages_base_url
+        )
+        access = _RecordedAccess(lambda: ledger.state, ports.github, wall_clock)
+        return await list_ready_issues(Backlog(), await caller_of(OPERATOR, access, ports), request)
 
-    return asyncio.run(answer())
+    return asyncio.run(list_ready())

@@ -1,7 +1,8 @@
 """Reads single issues and what their roll-ups need, without the rest of their repositories.
 
-That is what an issue's text names, its relations, and what names it in its timeline. Open items that it waits for are
-read in the same way, but of their texts only links with a relation are followed.
+A roll-up needs the items that the issue's text names, its relations, and the items that refer to it in its
+timeline. Open items that it waits for are read in the same way, but in their texts only links with a relation
+are followed.
 """
 
 import asyncio
@@ -44,206 +45,253 @@ from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoNam
 from bot.work.plan import find_remaining_items
 from bot.work.status import build_work_for_readers
 
-MOST = 1_000
-"""Items that are read for one scan. A plan with more needs a scan of its repositories."""
+MAX_ITEMS_PER_SCAN = 1_000
+"""The most items that one scan of single plans reads. A plan with more needs a scan of its repositories."""
 
 
 class PlanReader:
-    """Its methods raise Outage. It asks for each item once."""
+    """Reads single plans and their related items from GitHub into the log, fetching each item only once.
+
+    Its methods raise Outage.
+    """
 
     def __init__(self, scanner: Scanner) -> None:
         self._scanner = scanner
-        self._entries: dict[RepoId, ImportEntryWriter] = {}
-        self._found: dict[IssueId, FetchedItem] = {}
-        self._asked: set[IssueId] = set()
+        self._entries_by_repo: dict[RepoId, ImportEntryWriter] = {}
+        self._fetched_items: dict[IssueId, FetchedItem] = {}
+        self._requested_items: set[IssueId] = set()
         self._locks = defaultdict[object, asyncio.Lock](asyncio.Lock)
         # Two items may have the same neighbours. This lock ensures that each text is logged only once.
-        self._logging = asyncio.Lock()
-        self._answers: dict[tuple[object, ...], Outcome] = {}
-        self._send = scanner.github
+        self._log_lock = asyncio.Lock()
+        self._response_cache: dict[tuple[object, ...], Outcome] = {}
+        self._send_uncached = scanner.github
 
-    async def read(self, refs: Sequence[IssueRef]) -> list[IssueId]:
-        """Returns the items of ``refs``. Raises UserMistake if GitHub does not show one."""
+    async def read_plans(self, refs: Sequence[IssueRef]) -> list[IssueId]:
+        """Read the issues in ``refs`` and all that their roll-ups need, and return the ids of those issues.
+
+        Raises UserMistake if GitHub does not show one of them.
+        """
         scanner = self._scanner
         plans = list[IssueId]()
-        scanner.around.fetches = False
-        scanner.github = self._send_once
+        scanner.dependencies.fetches = False
+        scanner.github = self._send_cached
         for ref in refs:
-            if (item := await self._item(ref)) is None:
+            if (item := await self._fetch_item(ref)) is None:
                 raise UserMistake(
                     f"GitHub shows no {ref}: check the number, and that the token may read issues there"
                 )
             plans.append(item)
-        read = set[IssueId]()
-        due = {*plans}
-        while due:
+        visited = set[IssueId]()
+        pending = {*plans}
+        while pending:
             await scanner.run_all(
-                *(partial(self._thread, one, one in plans) for one in sorted(due))
+                *(partial(self._read_thread, issue, issue in plans) for issue in sorted(pending))
             )
-            read |= due
+            visited |= pending
             view = trust_unknown_writers(scanner.state)
             view.tables = view.tables.set(TRACKED_MASTERS.name, Map(dict.fromkeys(plans, True)))
             work = build_work_for_readers(view, None)
-            due = {one for plan in plans for one in find_remaining_items(plan, work)} - read
-        for repo, entries in self._entries.items():
+            pending = {
+                issue for plan in plans for issue in find_remaining_items(plan, work)
+            } - visited
+        for repo, entries in self._entries_by_repo.items():
             await PullImporter(entries).run()
-            await scanner.end(
-                entries, Instant(0), (one.number for one in plans if one.repo == repo)
+            await scanner.record_scan_end(
+                entries, Instant(0), (issue.number for issue in plans if issue.repo == repo)
             )
         await log_part_matches_of_all_plans(scanner.context)
         return plans
 
-    async def _send_once(self, call: Call) -> Outcome:
-        if (key := (call.path, call.query)) not in self._answers:
-            self._answers[key] = await self._send(call)
-        return self._answers[key]
+    async def _send_cached(self, call: Call) -> Outcome:
+        if (key := (call.path, call.query)) not in self._response_cache:
+            self._response_cache[key] = await self._send_uncached(call)
+        return self._response_cache[key]
 
-    async def _entries_of(self, name: RepoName) -> ImportEntryWriter | None:
-        """``None`` if GitHub does not show the repository."""
+    async def _prepare_repository(self, name: RepoName) -> ImportEntryWriter | None:
+        """Return the ``Entries`` that log the items of the repository ``name``, or None if GitHub does not show it.
+
+        The first call for a repository installs it and reads its configuration files.
+        """
         scanner = self._scanner
         async with self._locks[name.casefold()]:
-            if (found := await scanner.repositories.named(name)) is None:
+            if (repository := await scanner.repositories.find_by_name(name)) is None:
                 return None
-            if (repo := found.snapshot.id) not in self._entries:
-                await scanner.install([found])
-                await scanner.read_files(repo)
-                self._entries[repo] = ImportEntryWriter(
-                    replace(scanner.work(repo), since=scanner.state.applied)
+            if (repo := repository.snapshot.id) not in self._entries_by_repo:
+                await scanner.install_repositories([repository])
+                await scanner.read_config_files(repo)
+                self._entries_by_repo[repo] = ImportEntryWriter(
+                    replace(scanner.build_import(repo), since=scanner.state.applied)
                 )
-        return self._entries[repo]
+        return self._entries_by_repo[repo]
 
-    async def _thread(self, item: IssueId, is_plan: bool) -> None:
-        """Read what ``item`` names and what names it, then its own texts."""
+    async def _read_thread(self, item: IssueId, is_plan: bool) -> None:
+        """Read the items that ``item`` refers to and those that refer to it, and then log its own body and comments."""
         ref = get_issue_ref(self._scanner.state, item)
-        if ref is None or await self._item(ref) is None:
+        if ref is None or await self._fetch_item(ref) is None:
             return
-        found = self._found[item]
-        entries = self._entries[item.repo]
+        fetched = self._fetched_items[item]
+        entries = self._entries_by_repo[item.repo]
         work = entries.work
-        home = entries.work.repository.snapshot
-        comments = await listing.fetch_item_comments(work.send_request, work.installation, found)
-        named = [
-            *await self._named(home, [found.body or ""], plain=is_plan, plan=True),
-            *await self._named(home, _bodies(comments), plain=False, plan=False),
+        repository = entries.work.repository.snapshot
+        comments = await listing.fetch_item_comments(work.send_request, work.installation, fetched)
+        referenced = [
+            *await self._list_referenced_items(
+                repository, [fetched.body or ""], with_mentions=is_plan, as_plan=True
+            ),
+            *await self._list_referenced_items(
+                repository, _list_human_comment_bodies(comments), with_mentions=False, as_plan=False
+            ),
         ]
-        await self._scanner.run_all(*(partial(self._add, one) for one in named))
-        naming = await _around(work, found)
-        for one in naming:
-            await self._add(IssueRef(one.repository, one.number), one)
-        near = self._among((*named, *(IssueRef(one.repository, one.number) for one in naming)))
-        async with self._logging:
-            await RelationImporter(work).sync_changed_issues([found], Instant(0))
+        await self._scanner.run_all(
+            *(partial(self._fetch_item_if_served, other) for other in referenced)
+        )
+        neighbours = await _fetch_neighbours(work, fetched)
+        for other in neighbours:
+            await self._fetch_item_if_served(IssueRef(other.repository, other.number), other)
+        fetched_neighbours = self._select_fetched(
+            (*referenced, *(IssueRef(other.repository, other.number) for other in neighbours))
+        )
+        async with self._log_lock:
+            await RelationImporter(work).sync_changed_issues([fetched], Instant(0))
             await entries.log_bodies([item.number])
             await entries.log_comments(comments)
-            await log_deleted_comments(work, found, comments)
-            for repo, theirs in [*self._entries.items()]:
-                await theirs.log_bodies(one.number for one in near if one.repo == repo)
+            await log_deleted_comments(work, fetched, comments)
+            for repo, repo_entries in [*self._entries_by_repo.items()]:
+                await repo_entries.log_bodies(
+                    other.number for other in fetched_neighbours if other.repo == repo
+                )
         # The timeline does not say whether a reference came from a comment, so read the comments where no body explains it.
-        others = self._among(IssueRef(one.repository, one.number) for one in naming)
-        unexplained = others - _related(item, work.state)
-        await work.way.run_all(*(partial(self._comments, one) for one in unexplained))
+        others = self._select_fetched(
+            IssueRef(other.repository, other.number) for other in neighbours
+        )
+        unexplained = others - _find_related_items(item, work.state)
+        await work.way.run_all(*(partial(self._read_comments, other) for other in unexplained))
 
-    async def _comments(self, item: IssueId) -> None:
-        entries = self._entries[item.repo]
+    async def _read_comments(self, item: IssueId) -> None:
+        entries = self._entries_by_repo[item.repo]
         work = entries.work
-        found = self._found[item]
-        comments = await listing.fetch_item_comments(work.send_request, work.installation, found)
-        async with self._logging:
+        fetched = self._fetched_items[item]
+        comments = await listing.fetch_item_comments(work.send_request, work.installation, fetched)
+        async with self._log_lock:
             await entries.log_comments(comments)
-            await log_deleted_comments(work, found, comments)
+            await log_deleted_comments(work, fetched, comments)
 
-    def _among(self, refs: Iterable[IssueRef]) -> set[IssueId]:
-        """The items of ``refs`` that were read."""
-        found = (name_lookup.look_up_ref(ref, self._scanner.state) for ref in refs)
-        return {one[1] for one in found if one and one[1] in self._found}
+    def _select_fetched(self, refs: Iterable[IssueRef]) -> set[IssueId]:
+        """Return the ids of those items in ``refs`` that have been fetched."""
+        lookups = (name_lookup.look_up_ref(ref, self._scanner.state) for ref in refs)
+        return {lookup[1] for lookup in lookups if lookup and lookup[1] in self._fetched_items}
 
-    async def _named(
-        self, home: RepositorySnapshot, texts: list[str], *, plain: bool, plan: bool
+    async def _list_referenced_items(
+        self,
+        repository: RepositorySnapshot,
+        texts: list[str],
+        *,
+        with_mentions: bool,
+        as_plan: bool,
     ) -> list[IssueRef]:
-        """What ``texts`` link to; ``plain``: also what they only mention. ``plan``: also what they list."""
+        """Return the items that ``texts`` link to.
+
+        With ``with_mentions``, the items that they only mention are included. With ``as_plan``, so are those
+        that they list as work.
+        """
         texts = [*filter(count_possible_mentions, texts)]
         scanner = self._scanner
-        await scanner.prefetch_named_repositories(home, texts)
-        assert scanner.around.app is not None
-        grammar = name_lookup.get_thread_grammar(scanner.state, scanner.around.app, home)
-        wanted: list[Mention] = []
+        await scanner.prefetch_named_repositories(repository, texts)
+        assert scanner.dependencies.app is not None
+        grammar = name_lookup.get_thread_grammar(
+            scanner.state, scanner.dependencies.app, repository
+        )
+        mentions: list[Mention] = []
         for text in texts:
             with suppress(
                 Exception
             ):  # A text that cannot be parsed is parked by the decision about it.
-                found = parse_content(text, grammar, plan=plan)
-                wanted += (
-                    one.mention
-                    for one in found.claims
-                    if plain or one.keyword or one.relation != Relation.RELATES
+                reading = parse_content(text, grammar, plan=as_plan)
+                mentions += (
+                    claim.mention
+                    for claim in reading.claims
+                    if with_mentions or claim.keyword or claim.relation != Relation.RELATES
                 )
-                if found.outline:
-                    for entry in found.outline.entries:
-                        wanted += (*entry.stands, *entry.requires)
-        refs = (name_lookup.resolve_mention(one, home, scanner.state) for one in wanted)
+                if reading.outline:
+                    for entry in reading.outline.entries:
+                        mentions += (*entry.stands, *entry.requires)
+        refs = (
+            name_lookup.resolve_mention(mention, repository, scanner.state) for mention in mentions
+        )
         return [*dict.fromkeys(filter(None, refs))]
 
-    async def _add(self, ref: IssueRef, found: FetchedItem | None = None) -> None:
+    async def _fetch_item_if_served(
+        self, ref: IssueRef, fetched: FetchedItem | None = None
+    ) -> None:
+        """Fetch and log the item ``ref`` if its repository belongs to an owner that ecos serves."""
         if ref.repo.owner.casefold() in name_lookup.list_ecosystem_owners(self._scanner.state):
-            await self._item(ref, found)
+            await self._fetch_item(ref, fetched)
 
-    async def _item(self, ref: IssueRef, found: FetchedItem | None = None) -> IssueId | None:
-        """Put it into the log as it is now. Its body is not read for links yet."""
-        entries = await self._entries_of(ref.repo)
+    async def _fetch_item(
+        self, ref: IssueRef, fetched: FetchedItem | None = None
+    ) -> IssueId | None:
+        """Log the current state of the item ``ref``, and return its id, or None if GitHub does not show it.
+
+        The item is fetched unless ``fetched`` already holds it. Its body is not read for links yet.
+        """
+        entries = await self._prepare_repository(ref.repo)
         if entries is None:
             return None
         work = entries.work
         item = IssueId(entries.work.repo, ref.number)
         async with self._locks[item]:
-            if item not in self._asked:
-                if len(self._asked) >= MOST:
+            if item not in self._requested_items:
+                if len(self._requested_items) >= MAX_ITEMS_PER_SCAN:
                     raise UserMistake(
-                        f"This plan has more than {MOST:,} items: scan its owner or its repositories"
+                        f"This plan has more than {MAX_ITEMS_PER_SCAN:,} items: scan its owner or its repositories"
                     )
-                self._asked.add(item)
-                if found is None and item in work.state.items:
-                    found = await fetch_item_or_log_removal(work, item)
-                elif found is None:
-                    found = reader.read_item(
+                self._requested_items.add(item)
+                if fetched is None and item in work.state.items:
+                    fetched = await fetch_item_or_log_removal(work, item)
+                elif fetched is None:
+                    fetched = reader.read_item(
                         await work.send_request(reader.build_item_call(work.installation, ref))
                     )
-                if found is not None and is_item_at_ref(found, work.build_issue_ref(ref.number)):
-                    await entries.log_items([found])
-                    self._found[item] = found
-        return item if item in self._found else None
+                if fetched is not None and is_item_at_ref(
+                    fetched, work.build_issue_ref(ref.number)
+                ):
+                    await entries.log_items([fetched])
+                    self._fetched_items[item] = fetched
+        return item if item in self._fetched_items else None
 
 
-async def _around(work: RepositoryImport, item: FetchedItem) -> list[FetchedItem]:
-    """The items that name ``item``, its parts and its blockers."""
+async def _fetch_neighbours(work: RepositoryImport, item: FetchedItem) -> list[FetchedItem]:
+    """Fetch the items that refer to ``item``, its sub-issues and its blockers."""
     ref = work.build_issue_ref(item.number)
-    found = list[FetchedItem]()
+    neighbours = list[FetchedItem]()
     with suppress(NotOffered):
         timeline = listing.build_timeline_call(work.installation, ref)
-        found += await listing.fetch_all_pages(
+        neighbours += await listing.fetch_all_pages(
             work.send_request, timeline, listing.read_cross_references
         )
     if item.relatives.parts:
-        found += await listing.fetch_all_pages(
+        neighbours += await listing.fetch_all_pages(
             work.send_request,
             listing.build_sub_issues_call(work.installation, ref),
             read_related_items,
         )
     if item.relatives.blockers:
         blockers = build_related_items_call(work.installation, ref, Relation.DEPENDS_ON)
-        found += await listing.fetch_all_pages(work.send_request, blockers, read_related_items)
-    return found
+        neighbours += await listing.fetch_all_pages(work.send_request, blockers, read_related_items)
+    return neighbours
 
 
-def _related(item: IssueId, state: State) -> set[IssueId]:
-    """The items to which a body, or GitHub itself, gives ``item`` more than a mention."""
-    records = ((one, state.links[one]) for one in state.list_links_in_effect(item))
+def _find_related_items(item: IssueId, state: State) -> set[IssueId]:
+    """Return the items that an item's body or GitHub itself links to ``item`` by more than a mention."""
+    records = ((link, state.links[link]) for link in state.list_links_in_effect(item))
     return {
         get_other_end(link, item)
         for link, record in records
         if link.relation is not Relation.RELATES
-        if record.native.is_made_by_others or any(not one.origin.comment for one in record.proofs)
+        if record.native.is_made_by_others
+        or any(not proof.origin.comment for proof in record.proofs)
     }
 
 
-def _bodies(comments: Iterable[FetchedComment]) -> list[str]:
-    return [one.body for one in comments if one.body and not one.author.bot]
+def _list_human_comment_bodies(comments: Iterable[FetchedComment]) -> list[str]:
+    return [comment.body for comment in comments if comment.body and not comment.author.bot]

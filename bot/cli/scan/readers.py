@@ -11,18 +11,21 @@ from bot.state.model import State
 from bot.vocabulary import RepoId, Visibility
 
 
-async def learn_readers(scanner: Scanner, repositories: Iterable[Found]) -> None:
-    """Log the readers, and read the texts again whose short names an earlier scan could not resolve."""
+async def record_repository_readers(scanner: Scanner, repositories: Iterable[Found]) -> None:
+    """Log who can read the private repositories of personal accounts among ``repositories``.
 
-    async def read_list(repo: RepoId) -> None:
+    Then the texts whose short names an earlier scan could not resolve are read again.
+    """
+
+    async def record_readers(repo: RepoId) -> None:
         if change := await fetch_reader_change(scanner.state.repositories[repo], scanner.send):
-            await scanner.say(change)
+            await scanner.submit_inbound(change)
 
-    snapshots = (found.snapshot for found in repositories if found.is_personal)
+    snapshots = (repository.snapshot for repository in repositories if repository.is_personal)
     private = [snapshot.id for snapshot in snapshots if snapshot.visibility is Visibility.PRIVATE]
     if not private:
         return
-    await scanner.run_all(*(partial(read_list, repo) for repo in private))
+    await scanner.run_all(*(partial(record_readers, repo) for repo in private))
     revealed = find_revealed_texts(State(), scanner.state, scanner.context.history)
-    for _, due in filter(None, revealed):
-        await scanner.say(due)
+    for _, inbound in filter(None, revealed):
+        await scanner.submit_inbound(inbound)

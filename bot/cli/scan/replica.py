@@ -1,11 +1,11 @@
-"""The replica of a scan: the log, the rules and the state of ``ecos serve``, without writes or a server."""
+"""Runs the replica of a scan: it has the log, rules and state of ``ecos serve``, but no writes and no server."""
 
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
-from bot.cli.scan.github import Interrupted, ReadOnly
+from bot.cli.scan.github import ReadOnlyGitHub, ScanInterrupted
 from bot.config.folder import (
     get_app_key_path,
     get_ledger_path,
@@ -48,21 +48,23 @@ from bot.system.garbage_collector import pause_garbage_collector
 from bot.system.private_files import write_private_file
 from bot.vocabulary import Duration, InstallationId
 
-LIMITS = Limits(outage=Duration(2_000))
-"""An event for which GitHub's answer cannot be read is parked soon: somebody waits."""
-UNPACED = Allowance(
+SCAN_LIMITS = Limits(outage=Duration(2_000))
+"""The limits of a scan. An event for which GitHub's answer cannot be read is parked soon, since a user is waiting."""
+UNLIMITED_ALLOWANCE = Allowance(
     points_per_minute=10**9, response_time=Duration(10**9), background_response_time=Duration(10**9)
 )
-SNAPSHOT = 200
-"""Entries after which the state is saved at the end."""
+MIN_ENTRIES_FOR_SNAPSHOT = 200
+"""A snapshot of the state is saved at the end of a scan if the log has at least this many entries since the
+last one.
+"""
 
 
-class _Deciding:
-    """In the place of ``Leader``: it decides, and erases the texts of what was deleted."""
+class _ScanLeader:
+    """The stand-in for ``Leader`` in a scan: it only makes decisions, and erases the texts of what was deleted."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: Context, dependencies: GatherDependencies) -> None:
         self._context = context
-        self._around = around
+        self._dependencies = dependencies
         self.opened: Callable[[], None] = lambda: None
         self.begun = asyncio.Event()
 
@@ -71,48 +73,57 @@ class _Deciding:
 
     def start_workers(self, *, persistent: bool) -> None:
         self._context.reset_coroutines(persistent=persistent)
-        self._deciding = DecisionWorker(self._context, self._around, self)
+        self._decision_worker = DecisionWorker(self._context, self._dependencies, self)
         self._context.scheduler.start(EraseWorker(self._context).run())
         self.begun.set()
 
     def cancel_delegated_work(self) -> None:
-        """Nobody works for it."""
+        """Do nothing, since a scan has no workers to dismiss."""
 
     def handle_entry(self, payload: Payload | None, key: str) -> None:
         if isinstance(payload, Received | Unparked):
-            self._deciding.enqueue_cause(key)
+            self._decision_worker.enqueue_cause(key)
 
 
-class _Ending:
-    """GitHub for decisions. If it fails, the replica ends, and the next scan decides what is left."""
+class _FailFastGitHub:
+    """The GitHub client for a scan's decisions, which ends the replica when GitHub fails.
 
-    def __init__(self, github: ReadOnly, context: Callable[[], Context]) -> None:
+    The next scan decides what is left.
+    """
+
+    def __init__(self, github: ReadOnlyGitHub, context: Callable[[], Context]) -> None:
         self._github = github
-        self._context = context
+        self._get_context = context
 
     async def send(self, call: Call) -> Outcome:
         try:
             return await self._github.send(call)
-        except Interrupted as failure:
-            self._context().terminate(failure)
+        except ScanInterrupted as failure:
+            self._get_context().terminate(failure)
             return await asyncio.Future()  # Wait until the ending replica cancels this task.
 
 
-def check_folder(folder: Path) -> None:
+def check_scan_folder(folder: Path) -> None:
     """Raise Misconfigured unless a scan may use ``folder``, as far as its files show."""
     refuse_git_tracked_folder(folder)
-    has_app = any(place(folder).exists() for place in (get_app_key_path, get_local_group_path))
+    has_app = any(
+        get_path(folder).exists() for get_path in (get_app_key_path, get_local_group_path)
+    )
     if has_app or read_settings_file(folder).get("ECOS_APP_ID"):
-        raise _of_an_app(folder)
+        raise _build_app_folder_error(folder)
 
 
 @asynccontextmanager
-async def scanning(
-    folder: Path, github: ReadOnly, host: str
+async def run_scan_replica(
+    folder: Path, github: ReadOnlyGitHub, host: str
 ) -> AsyncIterator[tuple[Context, GatherDependencies, "asyncio.Task[None]"]]:
-    """Lead on the ledger in ``folder``. The task ends if the replica does. Raises Misconfigured."""
+    """Run a single replica as the leader on the ledger in ``folder``, for the duration of the block.
+
+    Yield its context, its dependencies for gathering, and a task that ends if the replica does. Raises
+    Misconfigured if a scan may not use the folder.
+    """
     async with AsyncExitStack() as stack:
-        ledger = _opened(folder)
+        ledger = _open_scan_ledger(folder)
         stack.callback(ledger.close)
         refuse_newer_ledger(ledger.newest_fold(), ledger.newest("decided"))
         with pause_garbage_collector():
@@ -120,52 +131,58 @@ async def scanning(
         if ledger.meta("group") is not None or (
             state.app is not None and not state.app.is_scanning
         ):
-            raise _of_an_app(folder)
+            raise _build_app_folder_error(folder)
         if state.app is not None and state.app.host != host:
             raise Misconfigured(
                 f"{folder} has a scan of {state.app.host}: name another folder in ECOS_DATA_DIR"
             )
         clock = CheckedClock(wall_clock, monotonic_clock_ms, lambda: ledger.head().recorded_at)
-        clock.observe_date_header(github.date)
+        clock.observe_date_header(github.last_date_header)
         log = Solo(ledger, load_or_create_replica_id(folder), clock)
         stack.push_async_callback(log.close)
-        ports = Ports(clock, ledger, log, _Ending(github, lambda: context), warn=lambda _: None)
-        context: Context = Context(ports, Pacer(UNPACED), "", LIMITS)
+        ports = Ports(
+            clock, ledger, log, _FailFastGitHub(github, lambda: context), warn=lambda _: None
+        )
+        context: Context = Context(ports, Pacer(UNLIMITED_ALLOWANCE), "", SCAN_LIMITS)
         context.resume(state, load_waiting_inbounds(ledger, state))
-        around = GatherDependencies(
+        dependencies = GatherDependencies(
             lambda: context.state, salt, host, AppSeen("ecos", SCANNER_USER_ID, host)
         )
-        deciding = _Deciding(context, around)
-        shell = Shell(context, deciding, logs=False)
+        leader = _ScanLeader(context, dependencies)
+        shell = Shell(context, leader, logs=False)
         shell.lead(await log.claim(), await log.barrier())
-        following = asyncio.create_task(shell.run(state.applied))
+        replica_task = asyncio.create_task(shell.run(state.applied))
         try:
-            await deciding.begun.wait()
-            yield context, around, following
+            await leader.begun.wait()
+            yield context, dependencies, replica_task
         finally:
             shell.halt()
-            await asyncio.wait({following})
-            saved = ledger.latest_snapshot(FOLD_VERSION)
-            if context.state.applied - (saved.index if saved else 0) >= SNAPSHOT:
+            await asyncio.wait({replica_task})
+            snapshot = ledger.latest_snapshot(FOLD_VERSION)
+            if (
+                context.state.applied - (snapshot.index if snapshot else 0)
+                >= MIN_ENTRIES_FOR_SNAPSHOT
+            ):
                 ledger.save_snapshot(build_snapshot(context.state))
 
 
-def _opened(folder: Path) -> Ledger:
+def _open_scan_ledger(folder: Path) -> Ledger:
+    """Open the ledger in ``folder``, after creating the folder and a ``.gitignore`` for it if they are missing."""
     make_data_folder(folder)
     refuse_moved_or_emptied_ledger(folder)
-    if not (ignored := folder / ".gitignore").exists():
+    if not (gitignore := folder / ".gitignore").exists():
         names = (
-            ignored.name,
+            gitignore.name,
             f"{get_ledger_path(folder).name}*",
             "replica.id",
             get_settings_path(folder).name,
         )
-        own = "".join(f"/{name}\n" for name in names)  # other files stay visible
-        write_private_file(ignored, own if any(folder.iterdir()) else "*\n")
+        own_patterns = "".join(f"/{name}\n" for name in names)  # other files stay visible
+        write_private_file(gitignore, own_patterns if any(folder.iterdir()) else "*\n")
     return Ledger(get_ledger_path(folder), DEDUPLICATED_KINDS, erases=codec.list_erased_texts)
 
 
-def _of_an_app(folder: Path) -> Misconfigured:
+def _build_app_folder_error(folder: Path) -> Misconfigured:
     return Misconfigured(
         f"{folder} is the data folder of an App or of `ecos serve`: "
         "name another folder in ECOS_DATA_DIR, or ask `ecos status`"

@@ -1,4 +1,4 @@
-"""Plans and their work as data, for ``ecos scan`` and ``ecos status``: the JSON from which their screens are made."""
+"""Builds the JSON data about plans and their work from which ``ecos scan`` and ``ecos status`` make their screens."""
 
 from collections.abc import Collection, Iterable, Sequence
 from typing import Any
@@ -37,87 +37,105 @@ from bot.work.reasons import Status
 from bot.work.texts import serialize_status
 
 Data = dict[str, Any]
-LISTED = 10
-"""So many of the ready issues are listed, and of the blocked ones."""
+MAX_LISTED_ISSUES = 10
+"""The most ready issues, and the most blocked issues, that the summary lists."""
 
 
-def trusted(author: Actor, repo: RepoId, state: State) -> bool:
-    """Whether the last scan found that ``author`` has triage rights."""
+def is_trusted_author(author: Actor, repo: RepoId, state: State) -> bool:
+    """Return whether the last scan found that ``author`` has triage rights in ``repo``."""
     return repo in SCANS.of(state) and author.id in SCANS.of(state)[repo].trusted
 
 
-class Report:
-    """``audience``: with the view of a scan. ``repos``: those that the report is about."""
+class PlanReport:
+    """Builds JSON data about the plans, items and links of the repositories ``repos``.
+
+    ``audience`` holds the view of a scan.
+    """
 
     def __init__(self, audience: Audience, repos: Collection[RepoId]) -> None:
         self._audience = audience
         self._state = audience.state
         self._repos = {*repos}
 
-    def summary(self, served: Audience | None = None) -> Data:
-        """Return plans, what needs a person, and blocked and ready work. ``served``: the view of the user's bot."""
+    def build_summary(self, bot_view: Audience | None = None) -> Data:
+        """Return the plans, what needs a person, and the blocked and ready work.
+
+        ``bot_view`` is the view of the user's bot, if they have one.
+        """
         state = self._state
         repos = self._repos
-        items = [one for one in state.items.values() if one.id.repo in repos]
+        items = [item for item in state.items.values() if item.id.repo in repos]
         work = self._audience.work
-        backlog = group_by_status((one for one in find_open_items(work) if one.repo in repos), work)
+        backlog = group_by_status(
+            (item_id for item_id in find_open_items(work) if item_id.repo in repos), work
+        )
         ready = backlog.ready
-        blocked = sorted(backlog.list_with_status(Status.BLOCKED), key=self._newest)
-        statements = (one for at, one in state.statements.items() if at.item.repo in repos)
+        blocked = sorted(backlog.list_with_status(Status.BLOCKED), key=self._rank_by_recency)
+        statements = (
+            statement for origin, statement in state.statements.items() if origin.item.repo in repos
+        )
         return {
-            "repositories": sorted(str(state.repositories[one].snapshot.name) for one in repos),
+            "repositories": sorted(str(state.repositories[repo].snapshot.name) for repo in repos),
             "partial": not repos.isdisjoint(state.imports),
-            "rights_unknown": any(one.provenance.right is Permission.UNKNOWN for one in statements),
+            "rights_unknown": any(
+                statement.provenance.right is Permission.UNKNOWN for statement in statements
+            ),
             "counts": {
                 "items": len(items),
-                "open": sum(self._audience.is_open(one.id) for one in items),
-                "links": len(self._links()),
+                "open": sum(self._audience.is_open(item.id) for item in items),
+                "links": len(self._list_links()),
                 "ready": len(ready),
                 "blocked": len(blocked),
                 "parked": len(list_parked_causes(state)),
             },
-            "plans": self.plans(),
+            "plans": self.list_plans(),
             "plan_files": self._list_plan_files(),
             "plan_file_gaps": list_incomplete_repositories(state, repos),
-            "attention": self._list_attention(served),
-            "blocked": [*map(self._waiting, blocked[:LISTED])],
-            "ready": [*map(self._ranked, ready[:LISTED])],
+            "attention": self._list_brief_entries(bot_view),
+            "blocked": [*map(self._describe_blocked_item, blocked[:MAX_LISTED_ISSUES])],
+            "ready": [*map(self._describe_ready_issue, ready[:MAX_LISTED_ISSUES])],
         }
 
-    def plans(self) -> list[Data]:
+    def list_plans(self) -> list[Data]:
         """Return all plans, the live ones first, by recent progress."""
         state = self._state
         plans = (
-            one
-            for one in find_master_issues(state)
-            if one.repo in self._repos and one in state.items
+            master
+            for master in find_master_issues(state)
+            if master.repo in self._repos and master in state.items
         )
         activities = {plan: assess_activity(plan, self._audience.work) for plan in plans}
-        return [self._plan(plan, activities[plan]) for plan in sort_plans_by_activity(activities)]
+        return [
+            self._describe_plan(plan, activities[plan])
+            for plan in sort_plans_by_activity(activities)
+        ]
 
-    def everything(self) -> Data:
-        """Each item and each link, closed ones included."""
-        items = sorted(one for one in self._state.items if one.repo in self._repos)
-        return {"items": [*map(self._item, items)], "links": [*map(self._link, self._links())]}
+    def list_items_and_links(self) -> Data:
+        """Return every item and every link of the repositories, including closed items."""
+        items = sorted(item for item in self._state.items if item.repo in self._repos)
+        return {
+            "items": [*map(self._describe_item, items)],
+            "links": [*map(self._describe_link, self._list_links())],
+        }
 
-    def roll_up(self, item: IssueId) -> Data:
-        """The plan ``item`` with its work. An entry of a checklist has only a title."""
-        shown = PlanSummary(item, self._audience)
-        ticked, unticked = shown.list_task_texts(self._audience)
+    def build_roll_up(self, item: IssueId) -> Data:
+        """Return the plan ``item`` with its work, grouped by status. An entry of a checklist has only a title."""
+        summary = PlanSummary(item, self._audience)
+        ticked, unticked = summary.list_task_texts(self._audience)
         work = {
-            "waiting": [self._waiting(one.item) for one in shown.waits],
-            "in_progress": [*map(self._taken, shown.in_progress)],
-            "on_hold": [*map(self._item, shown.on_hold)],
-            "ready": [*map(self._item, shown.ready)],
-            "tasks": [{"title": one} for one in unticked],
+            "waiting": [self._describe_blocked_item(wait.item) for wait in summary.waits],
+            "in_progress": [*map(self._describe_item_in_progress, summary.in_progress)],
+            "on_hold": [*map(self._describe_item, summary.on_hold)],
+            "ready": [*map(self._describe_item, summary.ready)],
+            "tasks": [{"title": title} for title in unticked],
             "done": [
-                *self._ended(shown.list_ended_pieces(Status.DONE)),
-                *({"title": one} for one in ticked),
+                *self._describe_ended_pieces(summary.list_ended_pieces(Status.DONE)),
+                *({"title": title} for title in ticked),
             ],
-            "dropped": self._ended(shown.list_ended_pieces(Status.DROPPED)),
+            "dropped": self._describe_ended_pieces(summary.list_ended_pieces(Status.DROPPED)),
         }
         activity = assess_activity(item, self._audience.work)
-        return self._plan(item, activity) | {"work": work, "indirect": shown.indirect}
+        return self._describe_plan(item, activity) | {"work": work, "indirect": summary.indirect}
 
     def _list_plan_files(self) -> list[Data]:
         repositories = self._state.repositories
@@ -127,41 +145,46 @@ class Report:
             for repo, path in list_plan_files(self._state, self._repos, self._audience.words)
         ]
 
-    def _list_attention(self, served: Audience | None) -> list[Data]:
-        """List the lines of ``ecos brief`` about these repositories. A paused profile holds up all of them."""
-        found = list_signals(self._audience)
-        needs = self._find_needs(found, served)
-        sources = needs | dict.fromkeys(list_advice(found), self._audience)
-        here = [entry for entry in sources if not entry.item or entry.item.repo in self._repos]
+    def _list_brief_entries(self, bot_view: Audience | None) -> list[Data]:
+        """List the lines of ``ecos brief`` that concern these repositories.
+
+        A line about a paused profile is included, since that profile holds up all of them.
+        """
+        all_signals = list_signals(self._audience)
+        needs = self._find_needs(all_signals, bot_view)
+        sources = needs | dict.fromkeys(list_advice(all_signals), self._audience)
+        relevant = [entry for entry in sources if not entry.item or entry.item.repo in self._repos]
         return [
-            (self._item(entry.item) if entry.item else {"item": None, "url": None})
+            (self._describe_item(entry.item) if entry.item else {"item": None, "url": None})
             | {"rule": entry.rule, "text": describe_entry(entry, sources[entry], more)}
-            for entry, more in select_brief_entries(here)
+            for entry, more in select_brief_entries(relevant)
         ]
 
     def _find_needs(
-        self, found: Sequence[Signal], served: Audience | None
+        self, all_signals: Sequence[Signal], bot_view: Audience | None
     ) -> dict[Entry, Audience]:
-        """Find the needs, each with the view that has it.
+        """Return what needs a person, each entry with the view in which it was found: the scan's or the bot's.
 
-        Only the bot knows of questions, proposals and repairs. If it is not running, only the scan knows what was
-        opened or closed since.
+        Only the bot knows of questions, proposals and repairs. If the bot is not running, only the scan knows
+        what was opened or closed since it stopped.
         """
-        scanned = dict.fromkeys(collect_needs(found, self._audience), self._audience)
-        if served is None:
-            return scanned
-        known = {
-            entry: served
-            for entry in list_needs(served)
+        scan_needs = dict.fromkeys(collect_needs(all_signals, self._audience), self._audience)
+        if bot_view is None:
+            return scan_needs
+        needs = {
+            entry: bot_view
+            for entry in list_needs(bot_view)
             if entry.item is None or self._audience.is_open(entry.item)
         }
-        followed = OpenWork(served).watched_repositories
-        for entry in scanned:
-            if entry.item and not (entry.item.repo in followed and served.is_open(entry.item)):
-                known[entry] = self._audience
-        return known
+        watched_repos = OpenWork(bot_view).watched_repositories
+        for entry in scan_needs:
+            if entry.item and not (
+                entry.item.repo in watched_repos and bot_view.is_open(entry.item)
+            ):
+                needs[entry] = self._audience
+        return needs
 
-    def _links(self) -> list[Link]:
+    def _list_links(self) -> list[Link]:
         return sorted(
             link
             for link, record in self._state.links.items()
@@ -169,16 +192,16 @@ class Report:
             and (link.source.repo in self._repos or link.target.repo in self._repos)
         )
 
-    def _item(self, item: IssueId) -> Data:
-        known = self._state.items[item]
+    def _describe_item(self, item: IssueId) -> Data:
+        snapshot = self._state.items[item]
         name = self._state.repositories[item.repo].snapshot.name
-        path = "issues" if known.kind is ItemKind.ISSUE else "pull"
+        path = "issues" if snapshot.kind is ItemKind.ISSUE else "pull"
         return {
-            "item": self._name(item),
-            "kind": known.kind,
-            "state": known.state,
-            "title": self._audience.words(known.title),
-            "trusted": trusted(known.author, item.repo, self._state),
+            "item": self._format_reference(item),
+            "kind": snapshot.kind,
+            "state": snapshot.state,
+            "title": self._audience.words(snapshot.title),
+            "trusted": is_trusted_author(snapshot.author, item.repo, self._state),
             "url": f"{self._audience.pages}/{name}/{path}/{item.number}",
         } | serialize_status(
             self._audience.work.explain_status(item),
@@ -186,42 +209,46 @@ class Report:
             words=self._audience.words,
         )
 
-    def _link(self, link: Link) -> Data:
+    def _describe_link(self, link: Link) -> Data:
         return {
-            "source": self._name(link.source),
+            "source": self._format_reference(link.source),
             "relation": link.relation,
-            "target": self._name(link.target),
+            "target": self._format_reference(link.target),
             "confirmed": self._state.links[link].is_confirmed,
         }
 
-    def _plan(self, item: IssueId, activity: PlanActivity) -> Data:
+    def _describe_plan(self, item: IssueId, activity: PlanActivity) -> Data:
         return {
-            **self._item(item),
+            **self._describe_item(item),
             **PlanSummary(item, self._audience).count_by_status(),
             "activity": activity.liveness.value,
             "last_progress": format_day(activity.progressed_at) if activity.progressed_at else None,
         }
 
-    def _ranked(self, one: RankedItem) -> Data:
-        active = format_day(self._state.items[one.item].updated_at)
-        return self._item(one.item) | {
-            "why": str(render_rank_reasons(one, self._audience.render_short_name)),
-            "active": active,
+    def _describe_ready_issue(self, ranked: RankedItem) -> Data:
+        last_active = format_day(self._state.items[ranked.item].updated_at)
+        return self._describe_item(ranked.item) | {
+            "why": str(render_rank_reasons(ranked, self._audience.render_short_name)),
+            "active": last_active,
         }
 
-    def _waiting(self, item: IssueId) -> Data:
+    def _describe_blocked_item(self, item: IssueId) -> Data:
         blockers = self._audience.work.find_blockers(item)
-        return self._item(item) | {"waits_for": [self._name(one.item) for one in blockers]}
+        return self._describe_item(item) | {
+            "waits_for": [self._format_reference(blocker.item) for blocker in blockers]
+        }
 
-    def _taken(self, item: IssueId) -> Data:
-        held = find_taken_reason(item, self._state)
-        return self._item(item) | {"by": held.by if held else ""}
+    def _describe_item_in_progress(self, item: IssueId) -> Data:
+        holder = find_taken_reason(item, self._state)
+        return self._describe_item(item) | {"by": holder.by if holder else ""}
 
-    def _ended(self, pieces: Iterable[Sequence[IssueId]]) -> list[Data]:
-        return [self._item(items[0]) for items in pieces]
+    def _describe_ended_pieces(self, pieces: Iterable[Sequence[IssueId]]) -> list[Data]:
+        """Describe each done or dropped piece of a plan by its first item."""
+        return [self._describe_item(items[0]) for items in pieces]
 
-    def _newest(self, item: IssueId) -> tuple[bool, int, IssueId]:
+    def _rank_by_recency(self, item: IssueId) -> tuple[bool, int, IssueId]:
+        """Return a sort key that puts open items first, and among them the most recently updated."""
         return not self._audience.is_open(item), -self._state.items[item].updated_at, item
 
-    def _name(self, item: IssueId) -> str:
+    def _format_reference(self, item: IssueId) -> str:
         return str(get_issue_ref(self._state, item))

@@ -1,12 +1,12 @@
-"""Finds the repositories of the targets on GitHub."""
+"""Finds on GitHub the repositories that the targets of a scan name."""
 
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import count
 from urllib.parse import urlsplit
 
-from bot.cli.client.targets import Target
-from bot.cli.scan.github import ReadOnly, message_of
+from bot.cli.client.targets import ScanTarget
+from bot.cli.scan.github import ReadOnlyGitHub, extract_error_message
 from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import UserMistake
 from bot.github import reader
@@ -17,10 +17,10 @@ from bot.record.policy import RepositoryCandidate
 from bot.record.snapshots import RepositorySnapshot
 from bot.vocabulary import FOREVER, InstallationId, Instant, RepoName
 
-NEARBY_PAGES = 3
-"""Of an owner who is no target, so many pages of repositories are read, to know what short names mean."""
-_ANY = InstallationId(0)
-_PAGE = (("per_page", "100"),)
+MAX_PAGES_FOR_SHORT_NAMES = 3
+"""How many pages of repositories are read of an owner who is not a target, to learn what short names mean."""
+_PLACEHOLDER_INSTALLATION = InstallationId(0)
+_PAGE_SIZE_QUERY = (("per_page", "100"),)
 
 
 class _Owner(Owner):
@@ -36,117 +36,150 @@ class _Repository(Repository):
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """``host``: of its pages. ``unused``: a fork in which nobody can have written issues.
-
-    ``read_only``: GitHub says that the token may not push there.
-    """
+    """What a scan learned from GitHub about one repository."""
 
     snapshot: RepositorySnapshot
     host: str
+    """The host of the repository's web pages."""
     pushed_at: Instant
     unused: bool
+    """Whether it is a fork in which nobody can have written issues."""
     candidate: RepositoryCandidate
     read_only: bool
+    """Whether GitHub says that the token may not push to it."""
     is_personal: bool
     """Whether its owner is a person, not an organization."""
 
 
-class Repositories:
-    """Each answer is asked for once. Its methods raise Outage."""
+class RepositoryFinder:
+    """Looks up repositories on GitHub by name or by owner, and caches the answers. Its methods raise Outage."""
 
-    def __init__(self, github: ReadOnly) -> None:
+    def __init__(self, github: ReadOnlyGitHub) -> None:
         self._github = github
-        self.has_token = bool(github.source)
-        self._owners: dict[str, list[Found]] = {}
-        self._named: dict[RepoName, Found | None] = {}
+        self.has_token = bool(github.token_source)
+        self._by_owner: dict[str, list[Found]] = {}
+        self._by_name: dict[RepoName, Found | None] = {}
 
-    async def of_target(self, target: Target) -> list[Found]:
-        """Raises UserMistake if GitHub does not show it."""
+    async def find_for_target(self, target: ScanTarget) -> list[Found]:
+        """Return the repository that ``target`` names, or if it names an owner, all of theirs except unused forks.
+
+        Raises UserMistake if GitHub does not show the target.
+        """
         if target.repo is None:
-            return [one for one in await self._of_owner(target.owner, None) if not one.unused]
-        outcome = await self._github.send(reader.build_repository_call(_ANY, target.name))
-        found = _found(self._shown(outcome, f"repository {target.name}"))
-        self._named[found.snapshot.name.casefold()] = found
-        return [found]
+            return [
+                candidate
+                for candidate in await self._list_cached(target.owner, None)
+                if not candidate.unused
+            ]
+        outcome = await self._github.send(
+            reader.build_repository_call(_PLACEHOLDER_INSTALLATION, target.name)
+        )
+        repository = _parse_repository(self._require_body(outcome, f"repository {target.name}"))
+        self._by_name[repository.snapshot.name.casefold()] = repository
+        return [repository]
 
-    async def named(self, name: RepoName) -> Found | None:
-        if (key := name.casefold()) not in self._named:
-            answer = await self._github.send(reader.build_repository_call(_ANY, name))
-            shown = answer.status == 200
-            self._named[key] = _found(answer.body) if shown else None
-        return self._named[key]
+    async def find_by_name(self, name: RepoName) -> Found | None:
+        """Return the repository ``name``, or None if GitHub does not show it."""
+        if (key := name.casefold()) not in self._by_name:
+            answer = await self._github.send(
+                reader.build_repository_call(_PLACEHOLDER_INSTALLATION, name)
+            )
+            is_visible = answer.status == 200
+            self._by_name[key] = _parse_repository(answer.body) if is_visible else None
+        return self._by_name[key]
 
-    async def nearby(self, owner: str) -> list[Found]:
-        """The repositories of ``owner`` that short names may mean."""
+    async def list_for_short_names(self, owner: str) -> list[Found]:
+        """Return the repositories of ``owner`` that a short name such as ``api#12`` may mean."""
         try:
-            return await self._of_owner(owner, NEARBY_PAGES)
+            return await self._list_cached(owner, MAX_PAGES_FOR_SHORT_NAMES)
         except UserMistake:
-            return self._owners.setdefault(owner.casefold(), [])
+            return self._by_owner.setdefault(owner.casefold(), [])
 
-    async def _of_owner(self, owner: str, pages: int | None) -> list[Found]:
-        if owner.casefold() not in self._owners:
-            found = await self._listed(owner, pages)
-            self._owners[owner.casefold()] = found
-            self._named |= {one.snapshot.name.casefold(): one for one in found}
-        return self._owners[owner.casefold()]
+    async def _list_cached(self, owner: str, max_pages: int | None) -> list[Found]:
+        if owner.casefold() not in self._by_owner:
+            repositories = await self._fetch_owner_repositories(owner, max_pages)
+            self._by_owner[owner.casefold()] = repositories
+            self._by_name |= {
+                repository.snapshot.name.casefold(): repository for repository in repositories
+            }
+        return self._by_owner[owner.casefold()]
 
-    async def _listed(self, owner: str, pages: int | None) -> list[Found]:
-        """Only the list of the token's own account has its private repositories."""
+    async def _fetch_owner_repositories(self, owner: str, max_pages: int | None) -> list[Found]:
+        """Fetch up to ``max_pages`` pages of the repositories of an organization or a user; all pages if it is None.
+
+        GitHub lists a user's private repositories only at the endpoint for the token's own account.
+        """
         send = self._github.send
         name = reader.quote_path_segment(owner)
-        call = Call(_ANY, "GET", f"/orgs/{name}/repos", _PAGE)
+        call = Call(_PLACEHOLDER_INSTALLATION, "GET", f"/orgs/{name}/repos", _PAGE_SIZE_QUERY)
         outcome = await send(call)
         if outcome.status == 404:
-            call = Call(_ANY, "GET", f"/users/{name}/repos", _PAGE)
-            if (await self.login() or "").casefold() == owner.casefold():
-                call = Call(_ANY, "GET", "/user/repos", (("affiliation", "owner"), *_PAGE))
+            call = Call(_PLACEHOLDER_INSTALLATION, "GET", f"/users/{name}/repos", _PAGE_SIZE_QUERY)
+            if (await self.fetch_login() or "").casefold() == owner.casefold():
+                call = Call(
+                    _PLACEHOLDER_INSTALLATION,
+                    "GET",
+                    "/user/repos",
+                    (("affiliation", "owner"), *_PAGE_SIZE_QUERY),
+                )
             outcome = await send(call)
-        found: list[Found] = []
+        repositories: list[Found] = []
         for page in count(1):
             listed = parse_shape(
-                self._shown(outcome, f"account {owner}"), list[object], "repositories"
+                self._require_body(outcome, f"account {owner}"), list[object], "repositories"
             )
-            found += map(_found, listed)
-            if page == pages or (onward := reader.build_next_page_call(call, outcome)) is None:
+            repositories += map(_parse_repository, listed)
+            if (
+                page == max_pages
+                or (next_call := reader.build_next_page_call(call, outcome)) is None
+            ):
                 break
-            outcome = await send(onward)
-        return found
+            outcome = await send(next_call)
+        return repositories
 
-    async def login(self) -> str | None:
-        """The token of a workflow has no account."""
-        outcome = await self._github.send(Call(_ANY, "GET", "/user")) if self.has_token else None
+    async def fetch_login(self) -> str | None:
+        """Return the login of the token's account, or None if there is none, as with the token of a workflow."""
+        outcome = (
+            await self._github.send(Call(_PLACEHOLDER_INSTALLATION, "GET", "/user"))
+            if self.has_token
+            else None
+        )
         user = reader.read_user(outcome) if outcome and outcome.status == 200 else None
         return user.login if user else None
 
-    def _shown(self, answer: GitHubAnswer, what: str) -> object:
+    def _require_body(self, answer: GitHubAnswer, subject: str) -> object:
+        """Return the body of a successful ``answer``, or raise UserMistake that says why GitHub hides ``subject``."""
         if answer.status == 200:
             return answer.body
         if answer.status != 404:
             raise UserMistake(
-                f"GitHub refuses the {what} ({answer.status} {message_of(answer)}): check what the token may read"
+                f"GitHub refuses the {subject} ({answer.status} {extract_error_message(answer)}): check what the token may read"
             )
-        private = (
-            "" if what.startswith("account") else f"; if it is private, {self._remedy(answer)}"
+        private_hint = (
+            ""
+            if subject.startswith("account")
+            else f"; if it is private, {self._suggest_access_remedy(answer)}"
         )
-        raise UserMistake(f"GitHub shows no {what}: check the name{private}")
+        raise UserMistake(f"GitHub shows no {subject}: check the name{private_hint}")
 
-    def _remedy(self, answer: GitHubAnswer) -> str:
+    def _suggest_access_remedy(self, answer: GitHubAnswer) -> str:
+        """Say what the user must do so that the scan can read a private repository."""
         scopes = answer.headers.get("x-oauth-scopes")
-        if not self._github.source:
+        if not self._github.token_source:
             return SIGN_IN_ADVICE
         if scopes is not None and "repo" not in scopes.replace(",", " ").split():
             return "the token needs the scope `repo` (`gh auth refresh --scopes repo`)"
         return "give the token access to it"
 
 
-def _found(body: object) -> Found:
+def _parse_repository(body: object) -> Found:
     repository = parse_shape(body, _Repository, "a repository")
-    closed = repository.has_issues is False and not repository.open_issues_count
+    has_no_issues = repository.has_issues is False and not repository.open_issues_count
     return Found(
         snapshot=repository.to_snapshot(),
         host=urlsplit(repository.html_url or "").netloc,
         pushed_at=to_instant(repository.pushed_at) if repository.pushed_at else FOREVER,
-        unused=bool(repository.fork) and closed,
+        unused=bool(repository.fork) and has_no_issues,
         candidate=repository.to_candidate(),
         read_only=is_read_only(body),
         is_personal=repository.owner.type == "User",

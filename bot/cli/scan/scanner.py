@@ -7,8 +7,8 @@ from dataclasses import replace
 from functools import cache, partial
 from itertools import permutations
 
-from bot.cli.scan.github import ReadOnly
-from bot.cli.scan.repositories import Found, Repositories
+from bot.cli.scan.github import ReadOnlyGitHub
+from bot.cli.scan.repositories import Found, RepositoryFinder
 from bot.config.repository_file import build_config_file_record
 from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
 from bot.features.plan_finder.listing import is_file_list_current, update_file_list
@@ -42,31 +42,34 @@ from bot.state.model import State
 from bot.state.repo_settings import list_all_aliases
 from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 
-REPOSITORIES = 8
-"""So many are read at a time, so that the pages in memory stay few."""
-STALE = MAX_WEBHOOK_DELAY
-"""An import that an earlier scan began so long ago is followed by one of what changed since."""
+MAX_CONCURRENT_REPOSITORIES = 8
+"""How many repositories are read at a time. The limit keeps the number of pages in memory small."""
+STALE_IMPORT_AGE_MS = MAX_WEBHOOK_DELAY
+"""If an earlier scan began an import longer ago than this, a second import reads what has changed since."""
 _SHORT_NAME = re.compile(r"(?<![\w.-])([\w.-]{1,100})`?[ \u00a0\u202f]?#[1-9]")
 
 
 class Scanner:
-    """Implements ``Way``. ``refused``: the repositories of which GitHub does not show a list, and which list.
-
-    ``steps``: how many of the two steps of each repository are done.
-    """
+    """Imports repositories from GitHub into the log of a scan. It implements ``ImportPacing``."""
 
     def __init__(
-        self, context: Context, around: GatherDependencies, github: ReadOnly, found: Repositories
+        self,
+        context: Context,
+        dependencies: GatherDependencies,
+        github: ReadOnlyGitHub,
+        repositories: RepositoryFinder,
     ) -> None:
         self.context = context
-        self.around = around
-        self.repositories = found
+        self.dependencies = dependencies
+        self.repositories = repositories
         self.github: Callable[[Call], Awaitable[Outcome]] = github.send
-        self.refused: dict[RepoId, str] = {}
-        self.steps = 0
-        self._room = asyncio.Semaphore(REPOSITORIES)
-        self._learning = asyncio.Lock()
-        self._scanned: dict[RepoId, Found] = {}
+        self.refused_lists: dict[RepoId, str] = {}
+        """For each repository of which GitHub refuses to show a list, the name of that list."""
+        self.steps_done = 0
+        """The number of finished steps. Each repository takes two."""
+        self._repository_slots = asyncio.Semaphore(MAX_CONCURRENT_REPOSITORIES)
+        self._short_names_lock = asyncio.Lock()
+        self._scanned_repositories: dict[RepoId, Found] = {}
 
     @property
     def state(self) -> State:
@@ -76,13 +79,14 @@ class Scanner:
         return await self.github(call)
 
     async def yield_to_other_work(self) -> None:
-        """Nothing else is to be decided."""
+        """Return at once, since a scan has no other causes whose decisions it should wait for."""
 
     def should_skip_refused_list(self, what: str) -> bool:
+        """Return True: a scan always goes on without a list that GitHub refuses."""
         return True
 
     async def run_all(self, *jobs: ImportJob) -> None:
-        """At the same time. If one fails, the others first log what they have read."""
+        """Run ``jobs`` concurrently. If one fails, its error is raised after the others have logged what they read."""
         for result in await asyncio.gather(*(job() for job in jobs), return_exceptions=True):
             if isinstance(result, BaseException):
                 raise result
@@ -90,103 +94,139 @@ class Scanner:
     async def prefetch_named_repositories(
         self, home: RepositorySnapshot, texts: Iterable[str]
     ) -> None:
-        """Make known the repositories that ``texts`` may name by a short name."""
-        async with self._learning:
-            nearby = await self.repositories.nearby(home.name.owner)
+        """Log the unknown repositories that ``texts`` may refer to by a short name, so that those names resolve."""
+        async with self._short_names_lock:
+            nearby = await self.repositories.list_for_short_names(home.name.owner)
             unknown = [
-                one.snapshot for one in nearby if one.snapshot.id not in self.state.repositories
+                repository.snapshot
+                for repository in nearby
+                if repository.snapshot.id not in self.state.repositories
             ]
             if not unknown:
                 return
             names = {name.casefold() for text in texts for name in _SHORT_NAME.findall(text)}
-            aliases = (one for one in list_all_aliases(self.state) if one.alias.casefold() in names)
-            names |= {one.repo.name.casefold() for one in aliases}
+            aliases = (row for row in list_all_aliases(self.state) if row.alias.casefold() in names)
+            names |= {row.repo.name.casefold() for row in aliases}
             for snapshot in unknown:
                 if snapshot.name.name.casefold() in names:
-                    await self.say(RepositoryNamed(IssueId(snapshot.id, 0), snapshot))
+                    await self.submit_inbound(RepositoryNamed(IssueId(snapshot.id, 0), snapshot))
 
-    async def say(self, inbound: Inbound) -> None:
+    async def submit_inbound(self, inbound: Inbound) -> None:
+        """Append ``inbound`` to the log, and wait until it is decided."""
         cause = f"scan:{salt().hex()}"
         await self.context.propose(Received(inbound), cause)
         await self.context.wait_for_decision(cause)
 
     async def catch_up(self) -> None:
         """Decide what the last scan left undecided, and try again what it parked."""
-        for cause, waiting in sorted(self.state.waiting.items(), key=lambda one: one[1].received):
+        for cause, waiting in sorted(self.state.waiting.items(), key=lambda pair: pair[1].received):
             if waiting.parked is not None:
                 await self.context.propose(Unparked(cause, ParkedChoice.RETRY, "ecos scan"), cause)
             await self.context.wait_for_decision(cause)
 
-    async def gone(self, owners: Sequence[str]) -> list[RepoId]:
-        """The known repositories of ``owners`` that GitHub no longer shows. A stranger cannot tell."""
+    async def list_vanished_repositories(self, owners: Sequence[str]) -> list[RepoId]:
+        """Return the known repositories of ``owners`` that GitHub no longer shows.
+
+        Without a token the result is empty, since an anonymous client cannot tell a deleted repository from a
+        private one.
+        """
         listed = {
-            one.snapshot.id for owner in owners for one in await self.repositories.nearby(owner)
+            repository.snapshot.id
+            for owner in owners
+            for repository in await self.repositories.list_for_short_names(owner)
         }
         logins = {owner.casefold() for owner in owners} if self.repositories.has_token else ()
         return [
             repo
-            for repo, known in sorted(self.state.repositories.items())
-            if known.snapshot.name.owner.casefold() in logins and repo not in listed
-            if not (found := await self.repositories.named(known.snapshot.name))
-            or found.snapshot.id != repo
+            for repo, stored in sorted(self.state.repositories.items())
+            if stored.snapshot.name.owner.casefold() in logins and repo not in listed
+            if not (current := await self.repositories.find_by_name(stored.snapshot.name))
+            or current.snapshot.id != repo
         ]
 
-    async def install(self, found: Iterable[Found], gone: Collection[RepoId] = ()) -> None:
-        """Have the repositories count as those of an App do. Each that is new gets an import."""
+    async def install_repositories(
+        self, repositories: Iterable[Found], removed: Collection[RepoId] = ()
+    ) -> None:
+        """Record ``repositories`` as if an App were installed in them, and ``removed`` as no longer installed.
+
+        Each repository that is new gets an import.
+        """
         owners: dict[Actor, list[RepositorySnapshot]] = {}
-        for one in found:
-            self._scanned[one.snapshot.id] = one
-            owner = Actor(one.snapshot.owner, one.snapshot.name.owner)
-            owners.setdefault(owner, []).append(one.snapshot)
-        for owner, own in owners.items():
+        for repository in repositories:
+            self._scanned_repositories[repository.snapshot.id] = repository
+            owner = Actor(repository.snapshot.owner, repository.snapshot.name.owner)
+            owners.setdefault(owner, []).append(repository.snapshot)
+        for owner, snapshots in owners.items():
             installation = FetchedInstallation(
                 make_scan_installation_id(owner.id), owner, suspended=False
             )
-            for piece in survey.build_installation_changes(
-                survey.Found(installation, (*own,), (*gone,)), self.state
+            for inbound in survey.build_installation_changes(
+                survey.Found(installation, (*snapshots,), (*removed,)), self.state
             ):
-                await self.say(piece)
+                await self.submit_inbound(inbound)
 
     async def import_all(self, repos: Sequence[RepoId]) -> None:
-        """Import each, or what changed in it. What the last scan did not finish comes first."""
-        known = {*self.state.items}
-        begun = {repo: self._began(repo) for repo in repos if repo in self.state.imports}
-        whole = [self._importer(repo) for repo in begun]
-        await self._each(whole, self._list)
-        await self._each(whole, self._resolve)
-        stale = (repo for repo, at in begun.items() if at < self.context.active_since - STALE)
-        again = [*(repo for repo in repos if repo not in begun), *stale]
-        for repo in again:
+        """Import each of ``repos``, or only its changes if it was imported before.
+
+        Imports that the last scan did not finish come first.
+        """
+        known_items = {*self.state.items}
+        start_times = {
+            repo: self._get_import_start_time(repo) for repo in repos if repo in self.state.imports
+        }
+        full_importers = [self._create_importer(repo) for repo in start_times]
+        await self._run_step_for_all(full_importers, self._import_items)
+        await self._run_step_for_all(full_importers, self._finish_import)
+        stale = (
+            repo
+            for repo, started_at in start_times.items()
+            if started_at < self.context.active_since - STALE_IMPORT_AGE_MS
+        )
+        to_update = [*(repo for repo in repos if repo not in start_times), *stale]
+        for repo in to_update:
             if repo not in self.state.imports:
-                await self.say(RescanAsked(IssueId(repo, 0), self._complete(repo)))
-        changed = [self._importer(repo) for repo in again if repo not in self.refused]
-        await self._each(changed, self._list)
-        await self._each(changed, self._resolve)
-        outside = sorted(self._outside({*repos}) & known)
-        shown = {repo for repo in sorted({one.repo for one in outside}) if await self._shown(repo)}
-        await self.run_all(*(partial(self._refresh, one) for one in outside if one.repo in shown))
+                await self.submit_inbound(
+                    RescanAsked(IssueId(repo, 0), self._compute_rescan_start(repo))
+                )
+        update_importers = [
+            self._create_importer(repo) for repo in to_update if repo not in self.refused_lists
+        ]
+        await self._run_step_for_all(update_importers, self._import_items)
+        await self._run_step_for_all(update_importers, self._finish_import)
+        outside = sorted(self._find_external_items({*repos}) & known_items)
+        visible_repos = {
+            repo
+            for repo in sorted({item.repo for item in outside})
+            if await self._check_still_visible(repo)
+        }
+        await self.run_all(
+            *(partial(self._refresh_item, item) for item in outside if item.repo in visible_repos)
+        )
         await log_part_matches_of_all_plans(self.context)
 
-    def work(self, repo: RepoId) -> RepositoryImport:
+    def build_import(self, repo: RepoId) -> RepositoryImport:
         since = self.state.imports.get(repo, self.state.applied)
         return RepositoryImport(
             repo=repo,
             since=since,
             changed=self.state.changed.get(repo),
             context=self.context,
-            around=self.around,
+            around=self.dependencies,
             way=self,
         )
 
-    async def read_files(self, repo: RepoId) -> None:
-        """Its configuration files, if they may have changed. They say what names and words mean."""
-        work = self.work(repo)
+    async def read_config_files(self, repo: RepoId) -> None:
+        """Read and log the configuration files of ``repo``, if they may have changed.
+
+        They say what the names and keywords in its texts mean.
+        """
+        work = self.build_import(repo)
         scan = SCANS.of(self.state).get(repo)
-        if scan is not None and self._scanned[repo].pushed_at < scan.complete:
+        if scan is not None and self._scanned_repositories[repo].pushed_at < scan.complete:
             return
         name = work.repository.snapshot.name
-        shared = (FileKind.OWNER,) if name.name.casefold() == OWNER_CONFIG_REPOSITORY else ()
-        for kind in (*shared, FileKind.REPOSITORY):
+        owner_kinds = (FileKind.OWNER,) if name.name.casefold() == OWNER_CONFIG_REPOSITORY else ()
+        for kind in (*owner_kinds, FileKind.REPOSITORY):
             place = FilePlace(repo, kind)
             try:
                 data = read_contents(
@@ -194,114 +234,152 @@ class Scanner:
                 )
             except NotOffered:
                 return
-            known = self.state.files.get(place)
-            file = None if data is None else build_config_file_record(data, place.kind, name, known)
-            if file != known:
+            stored_file = self.state.files.get(place)
+            file = (
+                None
+                if data is None
+                else build_config_file_record(data, place.kind, name, stored_file)
+            )
+            if file != stored_file:
                 await self.context.propose(FilesRead(((place, file),)), "configuration files")
 
-    async def list_plan_files(self, repo: RepoId) -> None:
-        """Log its plan files, unless nobody has pushed since they were listed."""
-        pushed_at = self._scanned[repo].pushed_at
+    async def record_plan_files(self, repo: RepoId) -> None:
+        """Log the list of plan files in ``repo``, unless nobody has pushed to it since they were last listed."""
+        pushed_at = self._scanned_repositories[repo].pushed_at
         if is_file_list_current(repo, pushed_at, self.context):
             return
-        async with self._room:
+        async with self._repository_slots:
             await update_file_list(repo, pushed_at, self.context, self.send, salt())
 
-    async def end(
+    async def record_scan_end(
         self, entries: ImportEntryWriter, complete: Instant, plans: Iterable[int] = ()
     ) -> None:
-        """Log what was read of a repository, and whose titles an agent may be shown."""
+        """Log how far a repository has been read, and which authors are trusted so that an agent may see
+        their titles.
+        """
         repo = entries.work.repo
         owner = entries.work.repository.snapshot.owner
         authors = {
-            one.author
-            for one in self.state.items.values()
-            if one.id.repo == repo and one.state is ItemState.OPEN and one.kind is ItemKind.ISSUE
+            item.author
+            for item in self.state.items.values()
+            if item.id.repo == repo and item.state is ItemState.OPEN and item.kind is ItemKind.ISSUE
         }
-        others = sorted((one for one in authors if one.id != owner), key=lambda one: one.id)
-        rights = await entries.fetch_rights(others[0]) if others else self.around.rights.get(repo)
-        known = rights.known.items() if rights else ()
-        trusted = {owner, *(user for user, right in known if right.is_at_least(Permission.TRIAGE))}
-        before = SCANS.of(self.state).get(repo, Scan(Instant(0)))
-        scan = Scan(
-            max(complete, before.complete),
-            tuple(sorted(trusted)),
-            () if complete else tuple(sorted({*before.plans, *plans})),
+        others = sorted(
+            (author for author in authors if author.id != owner), key=lambda author: author.id
         )
-        await self.say(ScanEnded(IssueId(repo, 0), scan))
+        rights = (
+            await entries.fetch_rights(others[0]) if others else self.dependencies.rights.get(repo)
+        )
+        permissions = rights.known.items() if rights else ()
+        trusted = {
+            owner,
+            *(user for user, right in permissions if right.is_at_least(Permission.TRIAGE)),
+        }
+        previous_scan = SCANS.of(self.state).get(repo, Scan(Instant(0)))
+        scan = Scan(
+            max(complete, previous_scan.complete),
+            tuple(sorted(trusted)),
+            () if complete else tuple(sorted({*previous_scan.plans, *plans})),
+        )
+        await self.submit_inbound(ScanEnded(IssueId(repo, 0), scan))
 
-    def _outside(self, repos: Collection[RepoId]) -> set[IssueId]:
-        """The items elsewhere that those in ``repos`` list, or have more to do with than a mention."""
+    def _find_external_items(self, repos: Collection[RepoId]) -> set[IssueId]:
+        """Return the items outside ``repos`` that an item in them lists as work, or links to by more than a mention."""
 
         @cache
-        def listed(plan: IssueId) -> set[IssueId]:
-            known = PLAN_ENTRIES.of(self.state).get(plan)
+        def find_listed_items(plan: IssueId) -> set[IssueId]:
+            plan_entries = PLAN_ENTRIES.of(self.state).get(plan)
             return {
-                one for row in (known.entries if known else ()) for one in row.items + row.requires
+                item
+                for row in (plan_entries.entries if plan_entries else ())
+                for item in row.items + row.requires
             }
 
         return {
-            far
+            outside
             for link in self.state.links
-            for near, far in permutations((link.source, link.target))
-            if near.repo in repos and far.repo not in repos
-            if link.relation is not Relation.RELATES or far in listed(near)
+            for inside, outside in permutations((link.source, link.target))
+            if inside.repo in repos and outside.repo not in repos
+            if link.relation is not Relation.RELATES or outside in find_listed_items(inside)
         }
 
-    async def _shown(self, repo: RepoId) -> bool:
-        """Whether GitHub still shows ``repo``; else its items stay as they were. A new name is logged."""
-        known = self.state.repositories[repo]
-        former = known.snapshot.name
-        found = await self.repositories.named(former)
-        if found is None or found.snapshot.id != repo:
+    async def _check_still_visible(self, repo: RepoId) -> bool:
+        """Return whether GitHub still shows ``repo``, and log its new name if it was renamed.
+
+        The items of a repository that is no longer shown stay as they were.
+        """
+        stored = self.state.repositories[repo]
+        former_name = stored.snapshot.name
+        current = await self.repositories.find_by_name(former_name)
+        if current is None or current.snapshot.id != repo:
             return False
-        if found.snapshot.name != former:
-            source = build_import_source(replace(known, snapshot=found.snapshot), GHOST)
-            await self.say(RepositoryChanged(source, RepositoryChange.CHANGED, former))
+        if current.snapshot.name != former_name:
+            source = build_import_source(replace(stored, snapshot=current.snapshot), GHOST)
+            await self.submit_inbound(
+                RepositoryChanged(source, RepositoryChange.CHANGED, former_name)
+            )
         return True
 
-    async def _refresh(self, item: IssueId) -> None:
-        """Its state may have changed since the last scan."""
-        work = self.work(item.repo)
-        if found := await fetch_item_or_log_removal(work, item):
+    async def _refresh_item(self, item: IssueId) -> None:
+        """Fetch and log ``item`` again, since its state may have changed since the last scan."""
+        work = self.build_import(item.repo)
+        if fetched := await fetch_item_or_log_removal(work, item):
             await ImportEntryWriter(work).log_items(
-                [found if work.is_scan else replace(found, body=None)]
+                [fetched if work.is_scan else replace(fetched, body=None)]
             )
 
-    def _importer(self, repo: RepoId) -> Importer:
-        return Importer(self.work(repo), ListProgress())
+    def _create_importer(self, repo: RepoId) -> Importer:
+        return Importer(self.build_import(repo), ListProgress())
 
-    async def _each(
-        self, all_: list[Importer], step: Callable[[Importer], Awaitable[None]]
+    async def _run_step_for_all(
+        self, importers: list[Importer], step: Callable[[Importer], Awaitable[None]]
     ) -> None:
-        async def one(importer: Importer) -> None:
-            async with self._room:
+        """Run ``step`` for each importer, a limited number at a time, and count the finished steps."""
+
+        async def run_step(importer: Importer) -> None:
+            async with self._repository_slots:
                 await step(importer)
-            self.steps += 1
+            self.steps_done += 1
 
-        await self.run_all(*(partial(one, importer) for importer in all_))
+        await self.run_all(*(partial(run_step, importer) for importer in importers))
 
-    async def _list(self, importer: Importer) -> None:
+    async def _import_items(self, importer: Importer) -> None:
+        """Do the first step of an import: list the repository's items, and read its configuration files if
+        they matter.
+        """
         await importer.list_items()
         work = importer.repo_import
-        shared = work.repository.snapshot.name.name.casefold() == OWNER_CONFIG_REPOSITORY
-        if shared or any(one.repo == work.repo for one in self.state.items):
-            await self.read_files(work.repo)
+        is_owner_config_repository = (
+            work.repository.snapshot.name.name.casefold() == OWNER_CONFIG_REPOSITORY
+        )
+        if is_owner_config_repository or any(item.repo == work.repo for item in self.state.items):
+            await self.read_config_files(work.repo)
 
-    async def _resolve(self, importer: Importer) -> None:
+    async def _finish_import(self, importer: Importer) -> None:
+        """Do the second step of an import: resolve the links, and log its end unless GitHub refused one of
+        its lists.
+        """
         repo = importer.repo_import.repo
         await importer.resolve_links()
         if importer.lists.unread:
-            self.refused[repo] = min(importer.lists.unread)
+            self.refused_lists[repo] = min(importer.lists.unread)
             return
-        await self.end(importer.entry_writer, Instant(self._began(repo) - MAX_WEBHOOK_DELAY))
+        await self.record_scan_end(
+            importer.entry_writer, Instant(self._get_import_start_time(repo) - MAX_WEBHOOK_DELAY)
+        )
         await importer.finish_import()
 
-    def _began(self, repo: RepoId) -> Instant:
+    def _get_import_start_time(self, repo: RepoId) -> Instant:
         return get_entry_time(self.context.history, self.state.imports[repo])
 
-    def _complete(self, repo: RepoId) -> Instant:
-        """Since when to read. Not later than GitHub's time of the newest change, in case this clock is ahead."""
+    def _compute_rescan_start(self, repo: RepoId) -> Instant:
+        """Return the time from which the changes in ``repo`` must be read again.
+
+        It is never later than GitHub's time of the newest known change, in case this machine's clock is
+        ahead.
+        """
         scan = SCANS.of(self.state).get(repo)
-        times = (one.updated_at + 1000 for one in self.state.items.values() if one.id.repo == repo)
+        times = (
+            item.updated_at + 1000 for item in self.state.items.values() if item.id.repo == repo
+        )
         return Instant(min(scan.complete if scan else 0, max(times, default=0)))

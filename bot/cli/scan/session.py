@@ -1,4 +1,4 @@
-"""One scan from its targets to its end: finds the repositories, opens the data folder, and reads."""
+"""Runs one scan from start to end: finds the targets' repositories, opens the data folder, and reads GitHub into it."""
 
 import asyncio
 from collections.abc import Callable, Sequence
@@ -6,13 +6,13 @@ from dataclasses import dataclass, field
 from functools import partial
 from itertools import filterfalse
 
-from bot.cli.client.targets import Target
-from bot.cli.scan.github import Interrupted, ReadOnly
+from bot.cli.client.targets import ScanTarget
+from bot.cli.scan.github import ReadOnlyGitHub, ScanInterrupted
 from bot.cli.scan.plans import PlanReader
-from bot.cli.scan.readers import learn_readers
-from bot.cli.scan.replica import scanning
-from bot.cli.scan.repositories import Found, Repositories
-from bot.cli.scan.scanner import REPOSITORIES, Scanner
+from bot.cli.scan.readers import record_repository_readers
+from bot.cli.scan.replica import run_scan_replica
+from bot.cli.scan.repositories import Found, RepositoryFinder
+from bot.cli.scan.scanner import MAX_CONCURRENT_REPOSITORIES, Scanner
 from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
 from bot.errors import UserMistake
@@ -22,74 +22,85 @@ from bot.record.payload import PolicyAdopted
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef, RepoId
 
-Shown = Callable[[str, int, int | None], None]
-"""Is told what a scan has read so far, and how many of how many steps it has done."""
+ProgressCallback = Callable[[str, int, int | None], None]
+"""A function that gets a summary of what a scan has read, the number of finished steps, and their total if known."""
 
 
 @dataclass(slots=True)
-class Session:
-    """``wanted``: which repositories of an owner to read. ``left_out``: the others.
-
-    ``repos``: those that are read whole. ``plans``: the issues among the targets.
-    ``failure``: why it ended early. ``refused``: lists that GitHub does not show.
-    """
+class ScanSession:
+    """One scan: its settings, and once it has run, its results."""
 
     settings: Settings
-    github: ReadOnly
-    wanted: Callable[[Found], bool]
+    github: ReadOnlyGitHub
+    is_selected: Callable[[Found], bool]
+    """Says which repositories of an owner to read."""
     reads_collaborators: bool = False
     selected: list[Found] = field(default_factory=list)
+    """The repositories that the targets name, or that ``is_selected`` accepted."""
     left_out: list[Found] = field(default_factory=list)
+    """The owners' repositories that ``is_selected`` rejected."""
     state: State = field(default_factory=State)
     repos: list[RepoId] = field(default_factory=list)
+    """The repositories that are read completely."""
     plans: list[IssueId] = field(default_factory=list)
-    failure: Interrupted | None = None
-    refused: dict[RepoId, str] = field(default_factory=dict)
+    """The issues among the targets."""
+    failure: ScanInterrupted | None = None
+    """The reason why the scan ended early, if it did."""
+    refused_lists: dict[RepoId, str] = field(default_factory=dict)
+    """For each repository of which GitHub refuses to show a list, the name of that list."""
 
-    async def run(self, targets: Sequence[Target], shown: Shown) -> None:
-        """Raises UserMistake, Misconfigured, and Outage if nothing could be read."""
-        repositories = Repositories(self.github)
-        found = dict[Target, list[Found]]()
-        for target in sorted(targets, key=lambda one: one.repo is not None):
-            found[target] = await repositories.of_target(target)
-            if not found[target]:
+    async def run(self, targets: Sequence[ScanTarget], on_progress: ProgressCallback) -> None:
+        """Scan ``targets``, report the progress to ``on_progress``, and keep the results in this session.
+
+        Raises UserMistake or Misconfigured, and Outage if nothing could be read.
+        """
+        repositories = RepositoryFinder(self.github)
+        repositories_by_target = dict[ScanTarget, list[Found]]()
+        for target in sorted(targets, key=lambda target: target.repo is not None):
+            repositories_by_target[target] = await repositories.find_for_target(target)
+            if not repositories_by_target[target]:
                 raise UserMistake(
                     f"GitHub shows no repositories of {target}: check the name and the token"
                 )
             if target.repo is None:
-                found[target] = self._selected(target, found[target])
-        host = found[targets[0]][0].host or self.settings.github_host
-        async with scanning(self.settings.data_dir, self.github, host) as (
+                repositories_by_target[target] = self._select_repositories(
+                    target, repositories_by_target[target]
+                )
+        host = repositories_by_target[targets[0]][0].host or self.settings.github_host
+        async with run_scan_replica(self.settings.data_dir, self.github, host) as (
             context,
-            around,
-            replica,
+            dependencies,
+            replica_task,
         ):
-            scanner = Scanner(context, around, self.github, repositories)
-            reading = asyncio.create_task(self._read(scanner, found))
+            scanner = Scanner(context, dependencies, self.github, repositories)
+            read_task = asyncio.create_task(self._read_targets(scanner, repositories_by_target))
             try:
-                while not (reading.done() or replica.done()):
+                while not (read_task.done() or replica_task.done()):
                     await asyncio.wait(
-                        {reading, replica}, timeout=0.2, return_when="FIRST_COMPLETED"
+                        {read_task, replica_task}, timeout=0.2, return_when="FIRST_COMPLETED"
                     )
-                    summary = (
-                        f"{len(context.state.items):,} items, {self.github.requests:,} requests"
-                    )
+                    summary = f"{len(context.state.items):,} items, {self.github.request_count:,} requests"
                     # Fewer repositories all end at about the same time, so a total would say little.
-                    many = len(self.repos) > REPOSITORIES
-                    shown(summary, scanner.steps, 2 * len(self.repos) if many else None)
-                (replica if replica.done() else reading).result()
-            except Interrupted as failure:
+                    has_many = len(self.repos) > MAX_CONCURRENT_REPOSITORIES
+                    on_progress(
+                        summary, scanner.steps_done, 2 * len(self.repos) if has_many else None
+                    )
+                (replica_task if replica_task.done() else read_task).result()
+            except ScanInterrupted as failure:
                 self.failure = failure
             finally:
-                reading.cancel()
-                await asyncio.gather(reading, return_exceptions=True)
+                read_task.cancel()
+                await asyncio.gather(read_task, return_exceptions=True)
                 self.state = context.state
-                self.refused = scanner.refused
+                self.refused_lists = scanner.refused_lists
 
-    def _selected(self, owner: Target, listed: list[Found]) -> list[Found]:
-        """Raises UserMistake if none is."""
-        self.left_out += filterfalse(self.wanted, listed)
-        if selected := [*filter(self.wanted, listed)]:
+    def _select_repositories(self, owner: ScanTarget, listed: list[Found]) -> list[Found]:
+        """Return the selected ones of an owner's repositories, and add the others to ``left_out``.
+
+        Raises UserMistake if none is selected.
+        """
+        self.left_out += filterfalse(self.is_selected, listed)
+        if selected := [*filter(self.is_selected, listed)]:
             return selected
         if all(repository.read_only for repository in listed):
             raise UserMistake(
@@ -101,29 +112,47 @@ class Session:
             "and that they are no forks or archived (docs/reference/configuration.md#select-repositories)"
         )
 
-    async def _read(self, scanner: Scanner, found: dict[Target, list[Found]]) -> None:
+    async def _read_targets(
+        self, scanner: Scanner, repositories_by_target: dict[ScanTarget, list[Found]]
+    ) -> None:
+        """Record the policy and the repositories, import those that are read completely, and then read the
+        single plans.
+        """
         policy = self.settings.policy
         if policy is not None and compute_policy_hash(policy) != scanner.state.policy_hash:
             await scanner.context.propose(
                 PolicyAdopted(compute_policy_hash(policy), policy), compute_policy_hash(policy)
             )
         await scanner.catch_up()
-        owners = [target.owner for target in found if target.repo is None]
-        listed = [one for some in found.values() for one in some]
-        left_out = {one.snapshot.id for one in self.left_out} - {one.snapshot.id for one in listed}
-        await scanner.install(listed, [*await scanner.gone(owners), *sorted(left_out)])
+        owners = [target.owner for target in repositories_by_target if target.repo is None]
+        listed = [
+            repository
+            for repositories in repositories_by_target.values()
+            for repository in repositories
+        ]
+        left_out = {repository.snapshot.id for repository in self.left_out} - {
+            repository.snapshot.id for repository in listed
+        }
+        await scanner.install_repositories(
+            listed, [*await scanner.list_vanished_repositories(owners), *sorted(left_out)]
+        )
         self.selected = listed
         if self.reads_collaborators:
-            await learn_readers(scanner, listed)
-        whole = (one for target, some in found.items() if not target.number for one in some)
-        self.repos = [*dict.fromkeys(one.snapshot.id for one in whole)]
+            await record_repository_readers(scanner, listed)
+        fully_read = (
+            repository
+            for target, repositories in repositories_by_target.items()
+            if not target.number
+            for repository in repositories
+        )
+        self.repos = [*dict.fromkeys(repository.snapshot.id for repository in fully_read)]
         for item in [*upstream.list_followed_items(scanner.state)]:
-            await scanner.say(LookDue(item))
+            await scanner.submit_inbound(LookDue(item))
         await scanner.import_all(self.repos)
         refs = [
-            IssueRef(some[0].snapshot.name, target.number)
-            for target, some in found.items()
+            IssueRef(repositories[0].snapshot.name, target.number)
+            for target, repositories in repositories_by_target.items()
             if target.number
         ]
-        self.plans = await PlanReader(scanner).read(refs)
-        await scanner.run_all(*(partial(scanner.list_plan_files, repo) for repo in self.repos))
+        self.plans = await PlanReader(scanner).read_plans(refs)
+        await scanner.run_all(*(partial(scanner.record_plan_files, repo) for repo in self.repos))

@@ -1,4 +1,7 @@
-"""``ecos scan --web``: the dashboard's pages that need no running bot, for the data folder of a scan, on loopback."""
+"""``ecos scan --web``: serves the dashboard for the data folder of a scan, on the loopback address.
+
+Only the pages that need no running bot are offered.
+"""
 
 import asyncio
 import secrets
@@ -8,8 +11,8 @@ from dataclasses import dataclass, replace
 from typing import Any, cast
 
 from bot.api.server import Server, listen, url_of
-from bot.cli.client.ledger import Opened
-from bot.cli.output.formatting import show
+from bot.cli.client.ledger import LedgerView
+from bot.cli.output.formatting import print_safe_text
 from bot.config.dashboard import PORT_VARIABLE, AnonymousAccess, DashboardSettings
 from bot.dashboard.page import Parts
 from bot.dashboard.pages import (
@@ -34,10 +37,13 @@ LOOPBACK = "127.0.0.1"
 
 
 @dataclass(frozen=True, slots=True)
-class _Stored(Parts):
-    """No bot runs, and these pages need only the state and the ledger."""
+class _LedgerOnlyParts(Parts):
+    """The dashboard's ``Parts`` when no bot runs: only the state and the ledger, which are all that these
+    pages need.
+    """
 
-    found: Opened = cast("Any", None)
+    found: LedgerView = cast("Any", None)
+    """The opened ledger of the scan."""
 
     @property
     def state(self) -> State:
@@ -54,10 +60,10 @@ class _Stored(Parts):
         return False
 
 
-async def serve(found: Opened, port: int, path: str) -> None:
-    """Open ``path`` in the browser, and answer until Ctrl-C. Raises Misconfigured."""
+async def serve_scan_dashboard(ledger: LedgerView, port: int, path: str) -> None:
+    """Serve the dashboard for ``ledger`` until Ctrl-C, and open ``path`` in the browser. Raises Misconfigured."""
     absent: Any = None
-    parts = _Stored(absent, absent, absent, found.pages, found=found)
+    parts = _LedgerOnlyParts(absent, absent, absent, ledger.pages_base_url, found=ledger)
     settings = DashboardSettings(port, LOOPBACK, open=AnonymousAccess.EVERYTHING)
     dashboard = Dashboard(settings, parts, secrets.token_bytes(32))
     dashboard.pages = (
@@ -70,17 +76,17 @@ async def serve(found: Opened, port: int, path: str) -> None:
         *search.PAGES,
         *related.PAGES,
         # These get no menu entry, and are served only because other pages link to them.
-        *(replace(one, menu=None) for one in (agents.PAGES[0], *runs.PAGES)),
+        *(replace(page, menu=None) for page in (agents.PAGES[0], *runs.PAGES)),
     )
     server = Server(dashboard)
-    with listen(LOOPBACK, port, PORT_VARIABLE) as listening:
-        answering = asyncio.create_task(server.serve(sockets=[listening]))
-        address = url_of(listening) + path
-        show(f"\nDashboard: {address} (Ctrl-C ends it)", err=True)
+    with listen(LOOPBACK, port, PORT_VARIABLE) as listener:
+        server_task = asyncio.create_task(server.serve(sockets=[listener]))
+        address = url_of(listener) + path
+        print_safe_text(f"\nDashboard: {address} (Ctrl-C ends it)", err=True)
         threading.Thread(target=webbrowser.open, args=(address,), daemon=True).start()
         try:
-            await asyncio.shield(answering)
+            await asyncio.shield(server_task)
         finally:
             dashboard.live.closed.set()
             server.should_exit = True
-            await asyncio.wait({answering})
+            await asyncio.wait({server_task})

@@ -1,37 +1,40 @@
-"""Opens the dashboard in the browser, signed in: that of this process, or of a bot that runs already."""
+"""Opens the dashboard of this process, or of a bot that runs already, in the browser with the user signed in."""
 
 import webbrowser
 from collections.abc import Mapping
 from threading import Thread
 
-from bot.cli.output.formatting import show
+from bot.cli.output.formatting import print_safe_text
 from bot.config.folder import get_bot_address_path, get_dashboard_address_path
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 
-BROWSER_SECONDS = 5
-"""How long a second ``ecos up`` waits. With some browsers, the call returns only when they are closed."""
+BROWSER_WAIT_SECONDS = 5
+"""How long a second ``ecos up`` waits for the browser to open.
+
+With some browsers, the call that opens them returns only when they are closed.
+"""
 
 
 def show_dashboard(address: str, *, in_browser: bool) -> Thread | None:
-    """Print ``address``. Returns the thread that opens the browser."""
-    show(f"Dashboard: {address}")
+    """Print the dashboard's ``address``. With ``in_browser``, also open it, and return the thread that does so."""
+    print_safe_text(f"Dashboard: {address}")
     if not in_browser:
         return None
-    opening = Thread(target=webbrowser.open, args=(address,), daemon=True)
-    opening.start()
-    return opening
+    thread = Thread(target=webbrowser.open, args=(address,), daemon=True)
+    thread.start()
+    return thread
 
 
-def open_running(environment: Mapping[str, str], *, in_browser: bool) -> bool:
-    """Show the dashboard of the bot in the data folder. Returns whether one runs.
+def show_running_dashboard(environment: Mapping[str, str], *, in_browser: bool) -> bool:
+    """Show the dashboard of the bot that already runs in the data folder, and return whether there is such a bot.
 
-    Raises UserMistake and Misconfigured.
+    Raises UserMistake or Misconfigured.
     """
     folder = get_data_dir(environment)
     refuse_git_tracked_folder(folder)
-    if not (get_bot_address_path(folder).exists() and _is_answering(environment)):
+    if not (get_bot_address_path(folder).exists() and _is_bot_answering(environment)):
         return False
     try:
         address = get_dashboard_address_path(folder).read_text("utf-8").strip()
@@ -43,18 +46,18 @@ def open_running(environment: Mapping[str, str], *, in_browser: bool) -> bool:
         raise Misconfigured(
             f"{get_dashboard_address_path(folder)} has no address of a dashboard: stop ecos, and delete it"
         )
-    show("ecos runs already.")
-    if opening := show_dashboard(address, in_browser=in_browser):
-        opening.join(BROWSER_SECONDS)
+    print_safe_text("ecos runs already.")
+    if thread := show_dashboard(address, in_browser=in_browser):
+        thread.join(BROWSER_WAIT_SECONDS)
     return True
 
 
-def _is_answering(environment: Mapping[str, str]) -> bool:
-    """Whether the address is that of a running bot, and not left from a crash."""
-    from bot.cli.client.loopback import speak  # noqa: PLC0415 httpx takes long to import
+def _is_bot_answering(environment: Mapping[str, str]) -> bool:
+    """Return whether a bot answers at the saved address, which may also be left over from a crash."""
+    from bot.cli.client.loopback import send_operator_request  # noqa: PLC0415 httpx takes long to import
 
     try:
-        speak(environment, {"report": True}, timeout=5)
+        send_operator_request(environment, {"report": True}, timeout=5)
     except Outage:
         return False
     return True

@@ -1,13 +1,13 @@
-"""The command ``ecos up``. It imports each step when that begins, so that its first line comes at once."""
+"""Defines the command ``ecos up``. Each step is imported only when it begins, so that the first line prints at once."""
 
 from typing import Any
 
 import click
 
 from bot.cli.init.options import Options, list_options
-from bot.cli.output.formatting import show
+from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import Terminal
-from bot.cli.up.browser import open_running
+from bot.cli.up.browser import show_running_dashboard
 from bot.cli.up.place import choose_data_folder, is_hidden_by_scan, is_set_up
 from bot.config.installation import remember_installation
 from bot.config.variables import DEFAULT_DATA_DIR
@@ -34,24 +34,24 @@ def up_command(
     options = Options(**chosen, command="up")
     folder = choose_data_folder(terminal.environment)
     if is_hidden_by_scan(folder, terminal.environment):
-        show(
+        print_safe_text(
             f"Other commands in this folder still read the old scan in {DEFAULT_DATA_DIR}: delete it."
         )
     terminal.environment = {**terminal.environment, "ECOS_DATA_DIR": str(folder)}
-    if open_running(terminal.environment, in_browser=not no_browser):
+    if show_running_dashboard(terminal.environment, in_browser=not no_browser):
         if agent or model or options.replace:
-            show(
+            print_safe_text(
                 "Your options were not used: stop ecos with Ctrl-C in its terminal, and try again."
             )
         return
-    verb = "Starting" if is_set_up(terminal.settings()) else "Setting up"
-    show(f"{verb} ecos in {folder}")
+    verb = "Starting" if is_set_up(terminal.load_settings()) else "Setting up"
+    print_safe_text(f"{verb} ecos in {folder}")
 
-    from bot.cli.up.preparation import prepare  # noqa: PLC0415
+    from bot.cli.up.preparation import prepare_start  # noqa: PLC0415
 
-    chosen_agent = prepare(terminal, options, agent, model)
+    chosen_agent = prepare_start(terminal, options, agent, model)
     remember_installation(terminal.environment, folder)
 
-    from bot.cli.up.together import run_together  # noqa: PLC0415
+    from bot.cli.up.together import run_bot_and_runner  # noqa: PLC0415
 
-    run_together(terminal, chosen_agent, in_browser=not no_browser)
+    run_bot_and_runner(terminal, chosen_agent, in_browser=not no_browser)

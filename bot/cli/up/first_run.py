@@ -1,60 +1,78 @@
-"""Asks for the agent and its tests, and says what it would do before it first runs."""
+"""Asks the user for a coding agent and its test commands, and says what it would do before it first runs."""
 
 from functools import partial
 
-from bot.cli.agents.run_tests import confirm_proposals, fetch_proposals
-from bot.cli.client.ledger import opened_or_empty
-from bot.cli.output.formatting import show
-from bot.cli.output.questions import ask
+from bot.cli.agents.run_tests import confirm_test_proposals, fetch_test_proposals
+from bot.cli.client.ledger import open_ledger_view_or_empty
+from bot.cli.output.formatting import print_safe_text
+from bot.cli.output.questions import prompt_until_valid
 from bot.cli.terminal import Terminal
 from bot.cli.up.agent import (
-    NONE,
+    NO_AGENT,
     describe_agent_issues,
-    find_agents,
-    list_busy_repositories,
-    read_agent,
+    find_installed_agents,
+    list_likely_agent_repositories,
+    parse_agent_choice,
 )
 from bot.config.settings import read_settings
 from bot.errors import Outage
 from bot.runner.agents.profiles import load_profile
 from bot.vocabulary import RepoName
 
-MOST_PROPOSALS = 20
+MAX_TEST_PROPOSALS = 20
 
 
-def prepare_agent(terminal: Terminal, given: str | None, *, may_ask: bool) -> str:
-    """Return the profile that was ``given``, or ask for one. It may be ``none``."""
-    settings = terminal.settings()
-    if given is not None and given in (NONE, settings.get("ECOS_AGENT")):
-        return given
-    found = [given] if given else find_agents(settings)
-    if not found:
-        show("\nNo coding agent is on the PATH. Install one, and run `ecos up --agent PROFILE`.")
-        return NONE
-    with opened_or_empty(settings) as ledger:
+def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -> str:
+    """Return the name of the profile to run: ``requested``, or else the user's answer. The name may be ``none``.
+
+    For a new profile, it also shows which issues the agent would take, and with ``may_ask`` offers test
+    commands.
+    """
+    settings = terminal.load_settings()
+    if requested is not None and requested in (NO_AGENT, settings.get("ECOS_AGENT")):
+        return requested
+    candidates = [requested] if requested else find_installed_agents(settings)
+    if not candidates:
+        print_safe_text(
+            "\nNo coding agent is on the PATH. Install one, and run `ecos up --agent PROFILE`."
+        )
+        return NO_AGENT
+    with open_ledger_view_or_empty(settings) as ledger:
         ledger.state.policy = read_settings(settings, complete=False).policy or ledger.state.policy
-        show("\n".join(("", *describe_agent_issues(ledger))))
-        repositories = list_busy_repositories(ledger)
-    name = given or _ask_for_agent(terminal, found)
-    if may_ask and name != NONE:
+        print_safe_text("\n".join(("", *describe_agent_issues(ledger))))
+        repositories = list_likely_agent_repositories(ledger)
+    name = requested or _ask_for_agent(terminal, candidates)
+    if may_ask and name != NO_AGENT:
         profile = load_profile(name, None, settings)
-        _offer_tests(terminal, [repo for repo in repositories if profile.lacks_tests(str(repo))])
+        _offer_test_commands(
+            terminal, [repo for repo in repositories if profile.lacks_tests(str(repo))]
+        )
     return name
 
 
-def _ask_for_agent(terminal: Terminal, found: list[str]) -> str:
-    show("Unless you wrap it, the agent runs as you, and can read all your files and credentials.")
-    question = f"Which agent should ecos start ({', '.join(found)} or {NONE})?"
-    return ask(question, found[0], partial(read_agent, environment=terminal.settings()))
+def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:
+    print_safe_text(
+        "Unless you wrap it, the agent runs as you, and can read all your files and credentials."
+    )
+    question = f"Which agent should ecos start ({', '.join(candidates)} or {NO_AGENT})?"
+    return prompt_until_valid(
+        question, candidates[0], partial(parse_agent_choice, environment=terminal.load_settings())
+    )
 
 
-def _offer_tests(terminal: Terminal, repositories: list[RepoName]) -> None:
-    """A failure must not lose the answers so far: ``ecos run tests`` asks the same later."""
+def _offer_test_commands(terminal: Terminal, repositories: list[RepoName]) -> None:
+    """Propose test commands for ``repositories``, and ask the user to confirm them.
+
+    An outage is only reported, so that the answers so far are not lost. ``ecos run tests`` asks the same
+    later.
+    """
     try:
-        proposals = fetch_proposals(terminal, terminal.settings(), repositories[:MOST_PROPOSALS])
+        proposals = fetch_test_proposals(
+            terminal, terminal.load_settings(), repositories[:MAX_TEST_PROPOSALS]
+        )
     except Outage as outage:
-        show(f"No test commands are proposed: {outage}")
+        print_safe_text(f"No test commands are proposed: {outage}")
         return
     if proposals:
-        show("")
-        confirm_proposals(proposals, terminal.environment)
+        print_safe_text("")
+        confirm_test_proposals(proposals, terminal.environment)

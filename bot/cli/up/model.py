@@ -1,4 +1,4 @@
-"""The model that the user names in one line, and whether its address answers."""
+"""Parses the one line in which the user names a language model, and checks that the model's address answers."""
 
 from collections.abc import Mapping
 
@@ -17,23 +17,23 @@ from bot.errors import Misconfigured
 from bot.system.network.clients import create_client
 from bot.system.network.failures import ConnectionBlocked
 
-NONE = "none"
-EXAMPLE = "http://localhost:4000/v1 my-model GATEWAY_KEY"
+NO_MODEL = "none"
+EXAMPLE_MODEL_LINE = "http://localhost:4000/v1 my-model GATEWAY_KEY"
 TIMEOUT_SECONDS = 10
-_CHANGE = "`ecos up --model 'ADDRESS NAME VARIABLE'`"
+_CHANGE_MODEL_HINT = "`ecos up --model 'ADDRESS NAME VARIABLE'`"
 
 
-def read_model(answer: str, environment: Mapping[str, str]) -> dict[str, str]:
-    """Return the settings for ``ADDRESS NAME [VARIABLE]`` or ``none``. They never have the key itself.
+def parse_model_choice(answer: str, environment: Mapping[str, str]) -> dict[str, str]:
+    """Parse ``ADDRESS NAME [VARIABLE]`` or ``none`` into the settings to save. They never contain the key itself.
 
-    Raises Misconfigured, whose message does not repeat the third word, which may be a key.
+    Raises Misconfigured, whose message does not repeat the third word, since that may be a key.
     """
     words = answer.split()
-    if [word.casefold() for word in words] == [NONE]:
+    if [word.casefold() for word in words] == [NO_MODEL]:
         return {"ECOS_LLM": EXTRACTIVE, "ECOS_LLM_BASE_URL": "", KEY_VARIABLE: ""}
     if len(words) not in (2, 3) or not words[0].lower().startswith(("http://", "https://")):
         raise Misconfigured(
-            f"Write the model's address, its name and the variable with its key, such as {EXAMPLE}; or {NONE}"
+            f"Write the model's address, its name and the variable with its key, such as {EXAMPLE_MODEL_LINE}; or {NO_MODEL}"
         )
     address, name = words[:2]
     if "@" in address.split("/")[2] or "?" in address:
@@ -57,11 +57,13 @@ def read_model(answer: str, environment: Mapping[str, str]) -> dict[str, str]:
     return settings
 
 
-def decide_on_code(
+def decide_code_access(
     model: Mapping[str, str], environment: Mapping[str, str]
 ) -> tuple[dict[str, str], str | None]:
-    """Return the setting that lets the ``model`` of :func:`read_model` read code, and the words that must be shown
-    with it. A user who has turned it off keeps that.
+    """Return the setting that says whether the model may read code, and the notice that must be shown with it.
+
+    ``model`` is the result of :func:`parse_model_choice`. If the user has turned that access off, it stays
+    off.
     """
     address = model["ECOS_LLM_BASE_URL"]
     if environment.get(READS_CODE_VARIABLE, "").strip().casefold() == "false":
@@ -77,7 +79,10 @@ def decide_on_code(
 
 
 async def find_model_fault(model: ModelSettings, environment: Mapping[str, str]) -> str | None:
-    """Ask a gateway for its list of models, which costs nothing. Returns a line with the remedy if that fails."""
+    """Return a line that says what is wrong with the model's key or address and how to fix it, or None.
+
+    It asks a gateway for its list of models, which costs nothing.
+    """
     variable = environment.get(KEY_VARIABLE, "").strip()
     if variable and model.key is None:
         return "The variable with the model's key (see ECOS_LLM_KEY_VARIABLE) is empty: set it, and restart ecos."
@@ -87,14 +92,14 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
     headers = {"authorization": f"Bearer {model.key}"} if model.key else {}
     try:
         async with create_client(address, timeout=TIMEOUT_SECONDS) as client:
-            answer = await client.get(f"{address}/models", headers=headers)
+            response = await client.get(f"{address}/models", headers=headers)
     except (ConnectionBlocked, Misconfigured) as blocked:
         return f"The model at {address} cannot be reached: {blocked}."
     except (httpx.HTTPError, httpx.InvalidURL, UnicodeError):
-        return f"The model does not answer at {address}: start it, or correct the address with {_CHANGE}."
-    if answer.status_code in (401, 403):
-        return f"The model at {address} refuses the key: correct it, or name its variable with {_CHANGE}."
-    is_page = answer.headers.get("content-type", "").startswith("text/html")
-    if answer.status_code == 404 or is_page:
-        return f"{address} lists no models, so it may be wrong. Most end in /v1: correct it with {_CHANGE}."
+        return f"The model does not answer at {address}: start it, or correct the address with {_CHANGE_MODEL_HINT}."
+    if response.status_code in (401, 403):
+        return f"The model at {address} refuses the key: correct it, or name its variable with {_CHANGE_MODEL_HINT}."
+    is_page = response.headers.get("content-type", "").startswith("text/html")
+    if response.status_code == 404 or is_page:
+        return f"{address} lists no models, so it may be wrong. Most end in /v1: correct it with {_CHANGE_MODEL_HINT}."
     return None

@@ -1,75 +1,99 @@
-"""Prints each new entry of what needs the user, since GitHub tells nobody what was written in their name."""
+"""Prints each new thing that needs the user's attention.
+
+GitHub cannot do this, since it notifies nobody of what was written in their own name.
+"""
 
 import asyncio
 import time
 from collections.abc import Collection
 
 from bot.app import Bot
-from bot.cli.output.formatting import one_line, unmarked, visible
+from bot.cli.output.formatting import (
+    collapse_whitespace,
+    replace_hidden_characters,
+    strip_github_markup,
+)
 from bot.features.awareness.needs import describe_entry, list_needs
 from bot.orchestrator.say.audience import Audience
 from bot.system.terminal import substitute_program_name
 from bot.vocabulary import RepoId
 
-LINES = 7
-"""Of entries that appear together."""
-SHORTEST_PAUSE = 0.5
-LONGEST_PAUSE = 60
-"""Seconds between two looks. An entry may also appear because time has passed."""
-REST = 10
-LONGEST_REST = 10
-"""A pause lasts this many times as long as the look before it, which reads every item; and at most these seconds."""
+MAX_LINES_AT_ONCE = 7
+"""The most entries that are printed when several appear together."""
+POLL_INTERVAL_SECONDS = 0.5
+"""How often the printer looks whether the bot's state has changed."""
+MAX_CHECK_INTERVAL_SECONDS = 60
+"""The longest time between two checks for new entries. An entry may also appear just because time has passed."""
+COOLDOWN_FACTOR = 10
+"""The pause after a check lasts this many times as long as the check itself, which reads every item."""
+MAX_COOLDOWN_SECONDS = 10
+"""The upper limit of the pause after a check."""
 
 
 class NeedsPrinter:
-    """A part for the bot's supervisor."""
+    """A background worker, run by the bot's supervisor, that prints each new thing that needs the user."""
 
     def __init__(self, bot: Bot) -> None:
         self.fault: str | None = None
         self._bot = bot
-        self._known: set[str] = set()
-        self._read: set[RepoId] = set()
+        self._known_keys: set[str] = set()
+        self._synced_repos: set[RepoId] = set()
 
     async def run(self) -> None:
         bot = self._bot
         while True:
             state = bot.state
-            began = time.monotonic()
+            started_at = time.monotonic()
             ports = bot.calls.ports
             audience = Audience(state, ports.history.text, bot.settings.github_url, now=ports.now())
-            self._read |= self._find_fresh()
-            self._known, lines = await asyncio.to_thread(
-                describe_news, audience, self._known, self._read
+            self._synced_repos |= self._find_up_to_date_repos()
+            self._known_keys, lines = await asyncio.to_thread(
+                describe_new_needs, audience, self._known_keys, self._synced_repos
             )
             self.fault = None
             for line in lines:
-                tell(f"Needs you: {line}")
-            await asyncio.sleep(min(REST * (time.monotonic() - began), LONGEST_REST))
-            while bot.state is state and time.monotonic() < began + LONGEST_PAUSE:
-                if self._find_fresh() - self._read:
+                print_with_time(f"Needs you: {line}")
+            await asyncio.sleep(
+                min(COOLDOWN_FACTOR * (time.monotonic() - started_at), MAX_COOLDOWN_SECONDS)
+            )
+            while bot.state is state and time.monotonic() < started_at + MAX_CHECK_INTERVAL_SECONDS:
+                if self._find_up_to_date_repos() - self._synced_repos:
                     break
-                await asyncio.sleep(SHORTEST_PAUSE)
+                await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
-    def _find_fresh(self) -> set[RepoId]:
+    def _find_up_to_date_repos(self) -> set[RepoId]:
         why_stale = self._bot.replica.freshness.explain_staleness
         return {repo for repo in self._bot.state.repositories if not why_stale(repo)}
 
 
-def describe_news(
-    audience: Audience, known: Collection[str], read: Collection[RepoId]
+def describe_new_needs(
+    audience: Audience, known_keys: Collection[str], synced_repos: Collection[RepoId]
 ) -> tuple[set[str], list[str]]:
-    """Return the keys of the entries, and lines for those that are not ``known``.
+    """Return the keys of all entries that need a person, and lines for those that are not in ``known_keys``.
 
-    Only repositories that were ``read`` count: what waited in the others may have ended while ecos was off.
+    Only the repositories in ``synced_repos`` count, since what waited in the others may have ended while ecos
+    was off.
     """
-    entries = [entry for entry in list_needs(audience) if not entry.item or entry.item.repo in read]
-    new = [entry for entry in entries if entry.key not in known]
-    lines = [one_line(unmarked(describe_entry(entry, audience))) for entry in new[:LINES]]
-    if new[LINES:]:
-        lines.append(f"{len(new[LINES:])} more, which `ecos brief --all` lists.")
+    entries = [
+        entry for entry in list_needs(audience) if not entry.item or entry.item.repo in synced_repos
+    ]
+    new_entries = [entry for entry in entries if entry.key not in known_keys]
+    lines = [
+        collapse_whitespace(strip_github_markup(describe_entry(entry, audience)))
+        for entry in new_entries[:MAX_LINES_AT_ONCE]
+    ]
+    if new_entries[MAX_LINES_AT_ONCE:]:
+        lines.append(
+            f"{len(new_entries[MAX_LINES_AT_ONCE:])} more, which `ecos brief --all` lists."
+        )
     return {entry.key for entry in entries}, lines
 
 
-def tell(line: str) -> None:
-    """Print ``line`` with the time. Only with ``print`` does it stay above the runner's table."""
-    print(f"{time.strftime('%H:%M:%S')}  {visible(substitute_program_name(line))}", flush=True)
+def print_with_time(line: str) -> None:
+    """Print ``line`` with the current time. It uses ``print``, since only then does it stay above the
+    runner's table.
+    """
+    print(
+        f"{time.strftime('%H:%M:%S')}  {replace_hidden_characters(substitute_program_name(line))}",
+        flush=True,
+    )

@@ -14,43 +14,54 @@ from bot.system.private_files import has_trusted_owner, make_private_folder, was
 
 
 def choose_data_folder(environment: Mapping[str, str]) -> Path:
-    """Return the named folder, that of a bot here, the user's installation, or a new one. Raises Misconfigured."""
-    _refuse_others(environment)
-    here = Path(DEFAULT_DATA_DIR).absolute()
+    """Return the data folder for ``ecos up``. Raises Misconfigured.
+
+    The choices are, in this order: the folder in ``ECOS_DATA_DIR``, that of a bot in the current folder, the
+    user's installation, and a new folder.
+    """
+    _require_operator(environment)
+    local_folder = Path(DEFAULT_DATA_DIR).absolute()
     if environment.get("ECOS_DATA_DIR", "").strip():
         return get_data_dir(environment).absolute()
-    if get_settings_path(here).exists() or _was_made_by_user(get_operator_token_path(here)):
-        return here
+    if get_settings_path(local_folder).exists() or _was_made_by_user(
+        get_operator_token_path(local_folder)
+    ):
+        return local_folder
     if installation := find_installation(environment):
         return installation
     folder = get_default_data_folder(environment)
-    if _was_made_by_user(get_ledger_path(here)) and not get_ledger_path(folder).exists():
-        return _move_scan(here, folder)
+    if _was_made_by_user(get_ledger_path(local_folder)) and not get_ledger_path(folder).exists():
+        return _move_scan(local_folder, folder)
     return folder
 
 
 def is_hidden_by_scan(folder: Path, environment: Mapping[str, str]) -> bool:
-    """Whether other commands would use a scan in the current folder, and not ``folder``."""
-    usual = get_data_dir(environment).absolute()
-    return usual != folder and get_ledger_path(usual).exists()
+    """Return whether other commands would use a scan in the current folder, and not ``folder``."""
+    usual_folder = get_data_dir(environment).absolute()
+    return usual_folder != folder and get_ledger_path(usual_folder).exists()
 
 
 def is_set_up(settings: Mapping[str, str]) -> bool:
-    """Whether there is a policy or an App, as after ``ecos init`` or ``ecos setup``."""
+    """Return whether the settings name a policy or an App, as they do after ``ecos init`` or ``ecos setup``."""
     texts = read_variables_with_defaults(settings)
     return bool(texts["ECOS_ECOSYSTEM"] or texts["ECOS_APP_ID"])
 
 
 def _was_made_by_user(file: Path) -> bool:
-    """Whether ``file`` is as private as ecos makes it. A downloaded ledger could approve texts and request runs."""
+    """Return whether ``file`` belongs to this user and is as private as ecos makes its files.
+
+    Other files are not trusted, since a downloaded ledger could approve texts and request runs.
+    """
     try:
         return file.exists() and has_trusted_owner(file) and was_made_private(file)
     except OSError:
         return False
 
 
-def _refuse_others(environment: Mapping[str, str]) -> None:
-    """Raise Misconfigured for all but the operator: ``ecos up`` prints the address that signs the operator in."""
+def _require_operator(environment: Mapping[str, str]) -> None:
+    """Raise Misconfigured unless the caller is the operator, since ``ecos up`` prints the operator's sign-in
+    address.
+    """
     if is_in_agent_run(environment):
         raise Misconfigured(
             "`ecos up` is for the operator, and not for a program that ecos started"
@@ -62,18 +73,18 @@ def _refuse_others(environment: Mapping[str, str]) -> None:
             )
 
 
-def _move_scan(scan: Path, folder: Path) -> Path:
-    """Move the data of a scan to ``folder``, and return where it is then.
+def _move_scan(scan_folder: Path, folder: Path) -> Path:
+    """Try to move the data of a scan to ``folder``, and return the folder that has the data afterwards.
 
-    If it stayed, commands in this folder would go on showing the old scan.
+    If the data stayed, commands in the current folder would go on showing the old scan.
     """
-    refuse_git_tracked_folder(scan)
+    refuse_git_tracked_folder(scan_folder)
     with suppress(OSError):  # such as on another drive
-        has_more = any(path.is_dir() for path in scan.iterdir())
-        if has_trusted_owner(scan) and not is_link(scan) and not has_more:
+        has_subfolders = any(path.is_dir() for path in scan_folder.iterdir())
+        if has_trusted_owner(scan_folder) and not is_link(scan_folder) and not has_subfolders:
             make_private_folder(folder.parent)
             if folder.exists():  # A start that failed has left it.
                 remove_file(folder / ".gitignore")
                 folder.rmdir()
-            return scan.rename(folder)
-    return scan
+            return scan_folder.rename(folder)
+    return scan_folder

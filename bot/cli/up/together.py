@@ -1,17 +1,20 @@
-"""Runs bot, dashboard and runner in one process. Ctrl-C stops the runner first, since it needs the bot to end well."""
+"""Runs the bot, the dashboard and the runner in one process.
+
+Ctrl-C stops the runner first, since the runner needs the bot to shut down cleanly.
+"""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 
 import click
 
-from bot.cli.admin.serve import prepare_settings, start_bot, wait_until
-from bot.cli.output.formatting import show
+from bot.cli.admin.serve import prepare_settings, start_bot, wait_for_stop
+from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.logs import hide_routine_logs
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_dashboard
 from bot.cli.up.model import find_model_fault
-from bot.cli.up.needs import NeedsPrinter, tell
+from bot.cli.up.needs import NeedsPrinter, print_with_time
 from bot.config.folder import get_dashboard_address_path
 from bot.config.settings import Settings
 from bot.crews.missing import check_crewai
@@ -25,63 +28,66 @@ from bot.system.signals import add_stop_signal_handler, create_stop_event
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
 
-_NEEDS = "what needs you"
-_PORTS = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
+_NEEDS_WORKER_NAME = "what needs you"
+_PORT_VARIABLES = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
 
 
-def run_together(terminal: Terminal, agent: str | None, *, in_browser: bool) -> None:
-    """Run until Ctrl-C. A port that the user has not chosen is any free one."""
+def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: bool) -> None:
+    """Run the bot, the dashboard and the runner until Ctrl-C. Where the user has chosen no port, a free one is used."""
     hide_routine_logs(STANDING_BACK_MESSAGE)
-    environment = terminal.settings()
-    ports = {name: environment.get(name, "").strip() or "0" for name in _PORTS}
+    environment = terminal.load_settings()
+    ports = {name: environment.get(name, "").strip() or "0" for name in _PORT_VARIABLES}
     settings = prepare_settings({**environment, **ports, "ECOS_POLL": "yes"}, None)
     with asyncio.Runner(loop_factory=new_event_loop) as runner:
-        runner.run(_run(terminal, settings, agent, in_browser=in_browser))
-    show(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))
+        runner.run(_run_until_stopped(terminal, settings, agent, in_browser=in_browser))
+    print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))
 
 
-async def _run(
+async def _run_until_stopped(
     terminal: Terminal, settings: Settings, agent: str | None, *, in_browser: bool
 ) -> None:
     stop = create_stop_event()
     address_file = get_dashboard_address_path(settings.data_dir)
     async with start_bot(settings) as replica:
-        address = _format_sign_in(replica)
+        address = _format_sign_in_url(replica)
         write_private_file(address_file, f"{address}\n")
         show_dashboard(address, in_browser=in_browser)
-        show("ecos runs until you press Ctrl-C.")
+        print_safe_text("ecos runs until you press Ctrl-C.")
         supervisor = replica.bot.supervisor
-        supervisor.keep_running(_NEEDS, NeedsPrinter(replica.bot))
+        supervisor.keep_running(_NEEDS_WORKER_NAME, NeedsPrinter(replica.bot))
         tasks = [
-            asyncio.create_task(_check_model(terminal, settings)),
+            asyncio.create_task(_warn_of_model_problems(terminal, settings)),
             supervisor.start_essential("runner", _run_agent(terminal, agent, stop)),
         ]
         try:
-            await wait_until(stop, replica)
+            await wait_for_stop(stop, replica)
         finally:
             remove_file(address_file)
-            await supervisor.stop_parts(_NEEDS)
+            await supervisor.stop_parts(_NEEDS_WORKER_NAME)
             await cancel_and_wait(*tasks, repeat_seconds=10)
 
 
-def _format_sign_in(replica: Running) -> str:
+def _format_sign_in_url(replica: Running) -> str:
     key = replica.dashboard_key
     return f"{replica.dashboard}/?key={key}" if key else str(replica.dashboard)
 
 
-async def _check_model(terminal: Terminal, settings: Settings) -> None:
+async def _warn_of_model_problems(terminal: Terminal, settings: Settings) -> None:
     if settings.crews:
-        fault = await find_model_fault(settings.crews.model, terminal.settings())
+        fault = await find_model_fault(settings.crews.model, terminal.load_settings())
         if fault:
-            tell(terminal.redaction(fault))
-    if missing := await asyncio.to_thread(check_crewai, settings.crews):
-        tell(missing)
+            print_with_time(terminal.redaction(fault))
+    if crewai_problem := await asyncio.to_thread(check_crewai, settings.crews):
+        print_with_time(crewai_problem)
 
 
 async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event) -> None:
-    """Run the runner, which takes over Ctrl-C, and then set ``stop``. If it cannot run, the bot goes on without it."""
+    """Run the runner for ``agent``, which takes over Ctrl-C, and set ``stop`` when it ends.
+
+    If the runner cannot run, the bot goes on without it.
+    """
     if agent is None:
-        show(
+        print_safe_text(
             substitute_program_name(
                 "No agent works on issues. `ecos up --agent PROFILE` starts one."
             )
@@ -89,10 +95,12 @@ async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event)
     else:
         run_with_limit = await asyncio.to_thread(_import_runner)
         try:
-            await run_with_limit(terminal.settings(), agent)
+            await run_with_limit(terminal.load_settings(), agent)
         except (Misconfigured, UserMistake, Outage) as error:
             add_stop_signal_handler(stop.set)
-            tell(terminal.redaction(f"No agent works until you restart `ecos up`: {error}"))
+            print_with_time(
+                terminal.redaction(f"No agent works until you restart `ecos up`: {error}")
+            )
         except click.Abort:  # a second Ctrl-C
             stop.set()
         else:
@@ -101,7 +109,10 @@ async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event)
 
 
 def _import_runner() -> Callable[[Mapping[str, str], str], Awaitable[None]]:
-    """For a thread: this takes long, and the dashboard must answer meanwhile."""
+    """Import and return ``run_with_limit``.
+
+    Call this in a thread: the import takes long, and the dashboard must answer meanwhile.
+    """
     from bot.cli.up.runner import run_with_limit  # noqa: PLC0415
 
     return run_with_limit

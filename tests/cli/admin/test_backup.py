@@ -5,7 +5,7 @@ from pathlib import Path
 
 import apsw
 
-from bot.cli.orchestrate.folder import make
+from bot.cli.orchestrate.folder import create_group
 from bot.config.folder import get_own_writes_path, get_sessions_path
 from bot.features.sessions.yjs.store import EditStore
 from bot.github.own.journal import SCHEMA, Journal
@@ -58,7 +58,7 @@ def test_a_damaged_ledger_is_copied_and_told(ecos: Ecos, folder: Path, tmp_path:
 def test_sessions_go_into_a_group_and_its_backup(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
     with closing(EditStore(get_sessions_path(folder))) as store:
         store.append_edits("0a", "a", [b"words"])
-    make(folder, ["a"], None)
+    create_group(folder, ["a"], None)
     backup, new = str(tmp_path / "backup"), tmp_path / "new"
     assert "backup.sessions" in ecos("backup", backup).out
     init = ("group", "init", "a=127.0.0.1:7000", "--from", backup, "--folder", f"{new}-group")

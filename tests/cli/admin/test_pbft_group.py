@@ -11,7 +11,7 @@ import pytest
 from bot.app import open_ledger
 from bot.cli.main import main
 from bot.cli.orchestrate import folder
-from bot.cli.orchestrate.pbft import for_replicas
+from bot.cli.orchestrate.pbft import filter_replica_environment
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.untrusted.founding import enrol
 from bot.config.folder import (
@@ -181,7 +181,7 @@ def test_orchestrate_gives_the_ledger_to_all_and_the_rest_to_the_executor() -> N
     data, local = Path("data"), LocalGroup(get_local_group_path(Path("data")))
     append(data, commit=True)
     get_sessions_path(data).touch()
-    assert folder.make(data, [*"abcd"], None, pbft=True) == 1
+    assert folder.create_group(data, [*"abcd"], None, pbft=True) == 1
     assert [*data.rglob("sessions.db")] == [get_sessions_path(local.folder("executor"))]
     assert sorted(one.parent.name for one in data.rglob("ledger.sqlite")) == local.names()
     with LedgerReader(find_ledger_to_read(data)) as ledger:
@@ -193,7 +193,7 @@ def test_orchestrate_gives_the_ledger_to_all_and_the_rest_to_the_executor() -> N
 def test_replicas_get_only_the_settings_that_they_need() -> None:
     names = (*(row.name for row in VARIABLES), "OPENAI_API_KEY", "GITHUB_TOKEN", "PATH")
     expected = "ECOS_APP_ID ECOS_WEBHOOK_SECRET ECOS_GITHUB_API_URL ECOS_DATA_DIR PATH"
-    assert [*for_replicas(dict.fromkeys(names, "x"))] == expected.split()
+    assert [*filter_replica_environment(dict.fromkeys(names, "x"))] == expected.split()
 
 
 def test_mistakes_of_orchestrate_get_one_sentence(tmp_path: Path, capsys: Captured) -> None:
@@ -207,7 +207,7 @@ def test_mistakes_of_orchestrate_get_one_sentence(tmp_path: Path, capsys: Captur
     assert "is reserved" in said(f"{PBFT} --agents a,b,c,executor")
     assert "options for etcd" in said(f"{PBFT} --agents a,b,c,d --state-sync etcd")
     data.mkdir()
-    folder.make(data, [*"abcd"], None, pbft=True)
+    folder.create_group(data, [*"abcd"], None, pbft=True)
     ecos("log verify", str(data))  # a reader leaves files beside the ledger
     capsys.readouterr()
     assert "are a, b, c, d, and a PBFT group has fixed members" in said("--agents a,b,c,e")
@@ -217,5 +217,5 @@ def test_mistakes_of_orchestrate_get_one_sentence(tmp_path: Path, capsys: Captur
     with socket.create_server(member(data / "local-group/files/c.yml").listen):
         assert "reach c, is taken: free it, or change it" in said("--agents d,c,b,a")
     shutil.rmtree(get_local_group_path(data))
-    folder.make(data, ["executor"], None)
+    folder.create_group(data, ["executor"], None)
     assert "has --consensus-algorithm raft" in said(PBFT)

@@ -12,7 +12,7 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 from bot.app import open_ledger
-from bot.cli.admin.group_init import init_pbft, seat_of
+from bot.cli.admin.group_init import init_pbft_group, parse_seat
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.advice import after_lies
@@ -54,7 +54,9 @@ async def test_each_place_has_the_whole_proof(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     files, data = GroupFolder(tmp_path / "files"), tmp_path / "data"
-    init_pbft(data, files, [seat_of(f"{name}={free_address()}") for name in ("executor", *"abcd")])
+    init_pbft_group(
+        data, files, [parse_seat(f"{name}={free_address()}") for name in ("executor", *"abcd")]
+    )
     store_lie(data, files.file("b"))
     file = member(files.file("executor"))
     key = file.members[2].public_key

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.agents.agent_setup import END, SECTION, START
+from bot.cli.agents.agent_setup import INSTRUCTIONS_SECTION, SECTION_END, SECTION_START
 from bot.cli.main import main
 
 URL = "https://ecos.example.org/mcp"
@@ -50,7 +50,7 @@ def test_each_client_gets_its_format_once_and_no_token() -> None:
     assert tomllib.loads(codex) == {
         "mcp_servers": {"ecos": {"url": URL, "bearer_token_env_var": "ECOS_TOKEN"}}
     }
-    assert (AGENTS.read_text(), CLAUDE.read_text()) == (f"{SECTION}\n", "@AGENTS.md\n")
+    assert (AGENTS.read_text(), CLAUDE.read_text()) == (f"{INSTRUCTIONS_SECTION}\n", "@AGENTS.md\n")
     assert b"abc123" not in b"".join(written.values())
     assert {run(client, URL) for client in FILES} == {0}
     assert files() == written
@@ -77,7 +77,10 @@ def test_clients_that_start_the_server_get_no_token_either() -> None:
     assert kilo == {"mcp": {"ecos": local | {"environment": address}}}
     token = {"ECOS_TOKEN": "{env:ECOS_TOKEN}"}
     assert opencode == {"mcp": {"ecos": local | {"environment": address | token}}}
-    assert (AGENTS.read_text(), written[Path("GEMINI.md")]) == (f"{SECTION}\n", b"@./AGENTS.md\n")
+    assert (AGENTS.read_text(), written[Path("GEMINI.md")]) == (
+        f"{INSTRUCTIONS_SECTION}\n",
+        b"@./AGENTS.md\n",
+    )
     assert {run(client) for client in clients} == {0}
     assert files() == written
 
@@ -149,23 +152,23 @@ def test_a_refusal_says_what_to_add(
     client: str, data: bytes, why: str, capfd: pytest.CaptureFixture[str]
 ) -> None:
     FILES[client].write_bytes(data)
-    AGENTS.write_text(f"{START}\nmine")
+    AGENTS.write_text(f"{SECTION_START}\nmine")
     before = files()
 
     assert run(client) == 1
     said = capfd.readouterr().err
-    assert [part for part in (why, URL, SECTION) if part not in said] == []
+    assert [part for part in (why, URL, INSTRUCTIONS_SECTION) if part not in said] == []
     assert before.items() <= files().items()
 
 
 def test_links_stay_and_are_followed_only_within_the_folder(tmp_path: Path) -> None:
-    CLAUDE.write_text(f"before\n{START}\nold\n{END}\nafter")
+    CLAUDE.write_text(f"before\n{SECTION_START}\nold\n{SECTION_END}\nafter")
     AGENTS.symlink_to(CLAUDE)
     FILES["cursor"].symlink_to(tmp_path / "other")
 
     assert (run("claude"), run("cursor")) == (0, 1)
     assert AGENTS.is_symlink()
-    assert CLAUDE.read_text() == f"before\n{SECTION}\nafter"
+    assert CLAUDE.read_text() == f"before\n{INSTRUCTIONS_SECTION}\nafter"
     assert not (tmp_path / "other").exists()
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.agents.session import shown
+from bot.cli.agents.session import render_session
 from bot.cli.main import main
 from bot.running import Running
 from tests.cli.conftest import Output
@@ -165,7 +165,7 @@ def test_it_shows_who_is_ahead_and_no_text_passes_for_a_line() -> None:
         "left_out": {"notes": 3},
     }
 
-    assert [*shown(result, "https://ecos.example/bot/")] == [
+    assert [*render_session(result, "https://ecos.example/bot/")] == [
         "Session 0a of o/r#1, open until 2026-01-02",
         "  strategy      eventual-consistency: Apart.",
         "  replicas      b: in sync",

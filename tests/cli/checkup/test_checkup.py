@@ -10,10 +10,10 @@ import pytest
 from immutables import Map
 
 from bot.cli.checkup import registration
-from bot.cli.checkup.deliveries import SHOWN, noted
+from bot.cli.checkup.deliveries import MAX_DELIVERIES_SHOWN, check_known_missing_deliveries
 from bot.cli.checkup.finding import Finding, Status
-from bot.cli.checkup.machine import replica, settings
-from bot.cli.checkup.policy import policy
+from bot.cli.checkup.machine import check_replica, check_settings
+from bot.cli.checkup.policy import check_policy
 from bot.config.document import Entry
 from bot.config.policy import parse_policy
 from bot.github.grant import EFFECT_IF_MISSING, EVENTS, PERMISSIONS
@@ -54,7 +54,7 @@ def looked_at(
             return {"status": body, "headers": {}, "body": None}
         return {"status": 200, "headers": {"date": date}, "body": body}
 
-    return list(registration.registration(ask, owners, lambda: NOW))
+    return list(registration.check_app_registration(ask, owners, lambda: NOW))
 
 
 def test_where_all_is_well_every_line_is_ok() -> None:
@@ -162,7 +162,7 @@ def test_without_a_policy_nobody_is_unlisted() -> None:
 def test_a_setting_that_is_wrong_is_named_once_with_the_mend(
     name: str, given: str, words: str
 ) -> None:
-    found = [str(one) for one in settings({name: given}, running=False)]
+    found = [str(one) for one in check_settings({name: given}, running=False)]
     (line,) = [one for one in found if one.startswith(f"wrong  {name}: ")]
 
     assert line.startswith(f"wrong  {name}: {words}")
@@ -173,12 +173,12 @@ def test_both_ways_to_the_key_are_one_too_many() -> None:
     both = {"ECOS_PRIVATE_KEY": "a", "ECOS_PRIVATE_KEY_PATH": "b"}
 
     assert "wrong  ECOS_PRIVATE_KEY: is set, and so is ECOS_PRIVATE_KEY_PATH: keep one" in [
-        str(one) for one in settings(both, running=False)
+        str(one) for one in check_settings(both, running=False)
     ]
 
 
 def test_a_folder_that_is_none_does_not_end_the_doctor() -> None:
-    (found,) = replica({"ECOS_DATA_DIR": __file__})
+    (found,) = check_replica({"ECOS_DATA_DIR": __file__})
 
     assert str(found).startswith("wrong  replica: ECOS_DATA_DIR: ")
     assert "name the bot's folder; so GitHub was not asked" in str(found)
@@ -189,10 +189,10 @@ def test_deliveries_that_have_not_come_are_named_the_oldest_first() -> None:
         f"29:{nth}": DeliveryMissed(
             DeliveryId(str(nth)), AttemptId(nth), "issues", "opened", Instant(NOW - nth)
         )
-        for nth in range(SHOWN + 2)
+        for nth in range(MAX_DELIVERIES_SHOWN + 2)
     }
-    assert list(noted(State(), {})) == []
-    (found,) = map(str, noted(replace(State(), missed=Map(missed)), {}))
+    assert list(check_known_missing_deliveries(State(), {})) == []
+    (found,) = map(str, check_known_missing_deliveries(replace(State(), missed=Map(missed)), {}))
 
     assert found.startswith(
         "warn   deliveries: 7 did not arrive, and are requested again: 29:6 (issues, 2026-"
@@ -214,12 +214,12 @@ def test_what_the_policy_names_and_nobody_knows_is_listed() -> None:
         )
     )
     new = replace(State(), policy=said)
-    found = [str(one) for one in policy(replace(new, applied=Index(1)), "", running=False)]
+    found = [str(one) for one in check_policy(replace(new, applied=Index(1)), "", running=False)]
 
     assert [line.split(":")[0] for line in found] == [
         "warn   owner gerivdb",
         "warn   repository gerivdb/Nowhere",
         "warn   master gerivdb/Nowhere#1",
     ]
-    assert [one.verdict for one in policy(State(), "", running=False)] == [Status.OK]
-    assert [one.verdict for one in policy(new, "", running=False)] == [Status.SKIP]
+    assert [one.verdict for one in check_policy(State(), "", running=False)] == [Status.OK]
+    assert [one.verdict for one in check_policy(new, "", running=False)] == [Status.SKIP]

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.checkup.crews import OLDEST, TOO_NEW, crews
+from bot.cli.checkup.crews import FIRST_UNSUPPORTED_CREWAI_VERSION, MIN_CREWAI_VERSION, check_crews
 from bot.cli.checkup.finding import Status
 from bot.record.draft import ModelUsage
 from bot.state.model import State
@@ -24,7 +24,7 @@ SECRET = "sk-nobody-is-to-see-this"
 def told(state: State | None = None, **variables: str) -> dict[str, str]:
     """By what each line is about, its verdict and words."""
     given = {"ECOS_CREW_PYTHON": "/nowhere/python"} | variables
-    found = list(crews(given, state or State(), NOW))
+    found = list(check_crews(given, state or State(), NOW))
     assert SECRET not in repr(found)
     assert all(one.verdict is not Status.WRONG for one in found), "the template drafts all the same"
     return {one.about.removeprefix("crews, "): f"{one.verdict} {one.words}" for one in found}
@@ -75,7 +75,7 @@ def test_an_interpreter_without_crewai_is_told() -> None:
 
 def test_the_bound_is_that_of_the_package() -> None:
     package = tomllib.loads((Path(__file__).parents[3] / "pyproject.toml").read_text("utf-8"))
-    spelled = f"crewai>={'.'.join(map(str, OLDEST))},<{'.'.join(map(str, TOO_NEW))}"
+    spelled = f"crewai>={'.'.join(map(str, MIN_CREWAI_VERSION))},<{'.'.join(map(str, FIRST_UNSUPPORTED_CREWAI_VERSION))}"
     assert spelled in package["project"]["optional-dependencies"]["crew"]
 
 

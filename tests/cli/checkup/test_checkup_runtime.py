@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.checkup.runtime import clock, runtime, tasks
+from bot.cli.checkup.runtime import check_background_tasks, check_clock_jump, check_runtime
 from bot.config.folder import get_ledger_path
 from bot.log import snapshots
 from bot.log.history import Change
@@ -21,7 +21,7 @@ from tests.log.test_ledger import fill, slots
 
 
 def lines(folder: Path) -> list[str]:
-    return [str(one) for one in runtime({"ECOS_DATA_DIR": str(folder)})]
+    return [str(one) for one in check_runtime({"ECOS_DATA_DIR": str(folder)})]
 
 
 def test_a_log_in_the_future_is_named_with_its_first_such_entry(tmp_path: Path) -> None:
@@ -51,7 +51,7 @@ async def test_a_ledger_that_was_deleted_under_the_bot_is_named(
 
 
 def test_a_clock_that_github_has_not_confirmed_is_a_warning() -> None:
-    (found,) = clock({"clock": {"now": 0, "ahead": DAY, "refuted": False}})
+    (found,) = check_clock_jump({"clock": {"now": 0, "ahead": DAY, "refuted": False}})
     assert str(found).startswith("warn   time: the machine's clock says 1970-01-02 00:00")
     assert "goes by 1970-01-01 00:00" in found.words
 
@@ -59,7 +59,7 @@ def test_a_clock_that_github_has_not_confirmed_is_a_warning() -> None:
 def test_a_fault_of_messaging_is_not_named_twice() -> None:
     down = {"events": "Redis is down"}
     told = {"background": {"faults": down | {"snapshots": "full"}}, "messaging": {"faults": down}}
-    assert [one.about for one in tasks(told)] == ["task snapshots"]
+    assert [one.about for one in check_background_tasks(told)] == ["task snapshots"]
 
 
 @pytest.mark.long

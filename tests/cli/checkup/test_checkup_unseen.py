@@ -67,20 +67,24 @@ def test_free_space_is_checked_even_before_the_folder_is_made(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, free: int, verdict: str
 ) -> None:
     given = {"ECOS_DATA_DIR": str(tmp_path / "not/yet")}
-    assert f" MB free for {tmp_path}/not/yet" in machine.disk(given).words
-    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=free * machine.MB))
+    assert f" MB free for {tmp_path}/not/yet" in machine.check_disk(given).words
+    monkeypatch.setattr(
+        shutil, "disk_usage", lambda _: SimpleNamespace(free=free * machine.BYTES_PER_MB)
+    )
 
-    assert machine.disk(given).verdict == verdict
+    assert machine.check_disk(given).verdict == verdict
 
 
 def test_too_little_space_for_a_backup_is_a_warning(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     get_ledger_path(tmp_path).touch()
-    os.truncate(get_ledger_path(tmp_path), 700 * machine.MB)  # sparse
-    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=600 * machine.MB))
+    os.truncate(get_ledger_path(tmp_path), 700 * machine.BYTES_PER_MB)  # sparse
+    monkeypatch.setattr(
+        shutil, "disk_usage", lambda _: SimpleNamespace(free=600 * machine.BYTES_PER_MB)
+    )
 
-    assert machine.disk({"ECOS_DATA_DIR": str(tmp_path)}).verdict == "warn"
+    assert machine.check_disk({"ECOS_DATA_DIR": str(tmp_path)}).verdict == "warn"
 
 
 @pytest.mark.parametrize("body", [b"<html>", b"{}", b'{"checks": {}}'])
@@ -94,7 +98,7 @@ def test_another_program_at_the_bots_address_is_no_running_bot(tmp_path: Path, b
     with HTTPServer(("127.0.0.1", 0), Other) as server:
         get_bot_address_path(tmp_path).write_text(f"http://127.0.0.1:{server.server_port}")
         threading.Thread(target=server.handle_request, daemon=True).start()
-        (found,) = machine.replica({"ECOS_DATA_DIR": str(tmp_path)})
+        (found,) = machine.check_replica({"ECOS_DATA_DIR": str(tmp_path)})
 
     assert re.match("wrong  replica: what answers at .* is not ecos", str(found))
 
@@ -126,7 +130,7 @@ def test_githubs_list_is_compared_with_the_log(
     row = {"id": 1, "guid": "g", "delivered_at": at, "event": "issues", "action": "opened"}
     answer = {"at": now, "status": 200, "body": [{**row, "status_code": 502, **changes}]}
 
-    (found,) = deliveries.listed(lambda *_: answer, APP_ID, history, state)
+    (found,) = deliveries.compare_deliveries_with_log(lambda *_: answer, APP_ID, history, state)
 
     assert str(found).startswith(line)
 
@@ -143,7 +147,7 @@ def test_githubs_list_is_compared_with_the_log(
 def test_what_the_bot_has_not_seen_either_does_not_pass(
     history: LedgerReader, report: Mapping[str, Any], line: str
 ) -> None:
-    (found,) = doctor._report(State(), history, report, running=True)
+    (found,) = doctor._check_bot_report(State(), history, report, running=True)
 
     assert str(found).startswith(line)
 
@@ -151,8 +155,8 @@ def test_what_the_bot_has_not_seen_either_does_not_pass(
 def test_work_that_stays_in_progress_is_a_warning() -> None:
     wait = Wait(BacklogKind.UPDATES, 1, Instant(0), IN_PROGRESS_REASON)
 
-    assert doctor._wait(wait, doctor.STALLED).verdict == "ok"
-    assert doctor._wait(wait, doctor.STALLED + 1).verdict == "warn"
+    assert doctor._check_waiting_work(wait, doctor.STALLED_AFTER_MS).verdict == "ok"
+    assert doctor._check_waiting_work(wait, doctor.STALLED_AFTER_MS + 1).verdict == "warn"
 
 
 def required_from(app: int) -> Mapping[str, Any]:
@@ -175,13 +179,13 @@ def test_a_gate_passes_only_if_its_check_must_come_from_ecos(rules: Any, words: 
     def ask(path: str, installation: int | None) -> Any:
         return rules if "/rules/" in path else {"status": 200, "body": {"default_branch": "main"}}
 
-    found = gates._gate(ask, 7, WAZAA, InstallationId(1))
+    found = gates._check_gate(ask, 7, WAZAA, InstallationId(1))
 
     assert re.match(words, f"{found.verdict} {found.words}")
 
 
 @pytest.mark.parametrize("answer", [{"status": 502}, {"status": 404}, {"reason": "timeout"}])
 def test_a_list_that_cannot_be_read_is_a_warning(history: LedgerReader, answer: Any) -> None:
-    (found,) = deliveries.listed(lambda *_: answer, APP_ID, history, State())
+    (found,) = deliveries.compare_deliveries_with_log(lambda *_: answer, APP_ID, history, State())
 
     assert str(found).startswith("warn   deliveries: cannot be checked, so some may be missing")

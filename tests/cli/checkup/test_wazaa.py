@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.admin.group_init import seat_of
-from bot.cli.checkup.design.model import SOURCES
-from bot.cli.checkup.design.work import APPEND
+from bot.cli.admin.group_init import parse_seat
+from bot.cli.checkup.design.model import SOURCE_BY_RULE
+from bot.cli.checkup.design.work import APPEND_RETRY_SECONDS
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.member import TIMEOUT
@@ -29,7 +29,7 @@ def empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 def write_group(words: str) -> None:
     """The hosts of the members; behind a slash, those of etcd. Nothing connects to them."""
     hosts, _, nodes = words.partition("/")
-    seats = [seat_of(f"m{n}={host}:{7000 + n}") for n, host in enumerate(hosts.split())]
+    seats = [parse_seat(f"m{n}={host}:{7000 + n}") for n, host in enumerate(hosts.split())]
     etcd = EtcdAddress(tuple(f"https://{one}.invalid" for one in nodes.split()), "")
     (folder := Path("ecos-group")).mkdir()
     GroupFolder(folder).fill(seats, ReplicaId("replica-1"), 2, etcd if nodes else None)
@@ -127,6 +127,6 @@ def test_it_does_not_pass_what_it_has_not_seen(options: tuple[str, ...], capfd: 
 
 
 def test_rules_are_documented() -> None:
-    assert APPEND == TIMEOUT
-    for rule in SOURCES:
+    assert APPEND_RETRY_SECONDS == TIMEOUT
+    for rule in SOURCE_BY_RULE:
         assert f"`{rule}`" in (ROOT / "docs/reference/configuration.md").read_text()

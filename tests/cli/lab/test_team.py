@@ -8,7 +8,7 @@ import pytest
 import uvloop
 
 from bot.api.arguments import JsonObject
-from bot.cli.lab.stories import TEAM, read_story, story_path
+from bot.cli.lab.stories import TEAM_STORY, read_story, resolve_story_path
 from bot.cli.main import main
 from bot.features.claims.tools import arguments as tools
 from bot.lab.audit.teamwork import audit_team, ref_named
@@ -32,7 +32,7 @@ def visited(tmp_path_factory: pytest.TempPathFactory) -> Visited:
 
 
 async def visit(folder: Path) -> Visited:
-    story, lines = read_story(story_path(TEAM)), list[str]()
+    story, lines = read_story(resolve_story_path(TEAM_STORY)), list[str]()
     async with demo_run(story, folder, 0) as stage:
         team = Team(stage, lines.append, watched=True, pace=0)
         await team.gather(story.acts)

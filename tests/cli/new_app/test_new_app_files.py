@@ -27,7 +27,7 @@ def test_a_full_disk_changes_nothing_and_the_next_try_succeeds(
 ) -> None:
     """``room``: how many files fit."""
     if replaced:
-        files.write(tmp_path, OLD, {}, replace=False)
+        files.write_app_files(tmp_path, OLD, {}, replace=False)
     before, synced = contents(tmp_path), []
 
     def full(descriptor: int) -> None:
@@ -38,10 +38,10 @@ def test_a_full_disk_changes_nothing_and_the_next_try_succeeds(
     with monkeypatch.context() as disk:
         disk.setattr(os, "fsync", full)
         with pytest.raises(OSError, match="No space left"):
-            files.write(tmp_path, NEW, {}, replace=replaced)
+            files.write_app_files(tmp_path, NEW, {}, replace=replaced)
     assert contents(tmp_path) == before
 
-    files.write(tmp_path, NEW, {}, replace=replaced)
+    files.write_app_files(tmp_path, NEW, {}, replace=replaced)
     assert (tmp_path / "app.pem").read_text() == NEW.key
     assert read_settings_file(tmp_path)["ECOS_APP_ID"] == "8"
     assert {file.stat().st_mode & 0o777 for file in tmp_path.iterdir()} == {0o600}
@@ -50,11 +50,11 @@ def test_a_full_disk_changes_nothing_and_the_next_try_succeeds(
 def test_a_file_that_is_there_already_is_kept_if_it_is_the_same(tmp_path: Path) -> None:
     """The first try ended between the two files."""
     (tmp_path / "app.pem").write_text(NEW.key)
-    files.write(tmp_path, NEW, {}, replace=False)
+    files.write_app_files(tmp_path, NEW, {}, replace=False)
     assert read_settings_file(tmp_path)["ECOS_APP_ID"] == "8"
 
     with pytest.raises(FileExistsError, match=r"app\.pem'"):
-        files.write(tmp_path, OLD, {}, replace=False)
+        files.write_app_files(tmp_path, OLD, {}, replace=False)
     assert (tmp_path / "app.pem").read_text() == NEW.key
 
 
@@ -63,7 +63,7 @@ def test_no_hard_links_are_needed(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
         raise PermissionError("this file system has none")
 
     monkeypatch.setattr(os, "link", refuse)
-    files.write(tmp_path, NEW, {}, replace=False)
+    files.write_app_files(tmp_path, NEW, {}, replace=False)
 
     assert len(contents(tmp_path)) == 2
 
@@ -75,7 +75,7 @@ def test_a_new_app_replaces_the_old_ones_settings_and_no_other_line(tmp_path: Pa
         "# ours\nECOS_PRIVATE_KEY='old'\nexport ECOS_APP_ID=7\n\n# why\nECOS_PORT=9000 # free\n"
     )
     file.chmod(0o600)
-    files.write(tmp_path, NEW, {"ECOS_GITHUB_API_URL": "https://a.example"}, replace=True)
+    files.write_app_files(tmp_path, NEW, {"ECOS_GITHUB_API_URL": "https://a.example"}, replace=True)
 
     assert file.read_text() == (
         "# ours\n\n# why\nECOS_PORT=9000 # free\nECOS_APP_ID=8\nECOS_PRIVATE_KEY_PATH=app.pem\n"

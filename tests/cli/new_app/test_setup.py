@@ -10,10 +10,15 @@ import pytest
 
 from bot.cli.main import main
 from bot.cli.new_app import files
-from bot.cli.new_app.account import Account, account_kind
+from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
-from bot.cli.new_app.manifest import NewApp, api_at, hook_at, why_public
-from bot.cli.new_app.site import BACK, Site
+from bot.cli.new_app.manifest import (
+    PlannedApp,
+    derive_api_url,
+    derive_webhook_url,
+    explain_why_public,
+)
+from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
 from bot.config.saved import read_settings_file
 from bot.errors import Misconfigured, Outage
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
@@ -25,8 +30,10 @@ MADE = RegisteredApp(
 )
 
 
-def new(api: str = "http://127.0.0.1:1/api", org: str = "") -> NewApp:
-    return NewApp(api, "http://127.0.0.1:1", "https://ecos.example/webhooks", org, "mine", False)
+def new(api: str = "http://127.0.0.1:1/api", org: str = "") -> PlannedApp:
+    return PlannedApp(
+        api, "http://127.0.0.1:1", "https://ecos.example/webhooks", org, "mine", False
+    )
 
 
 @pytest.mark.parametrize(
@@ -41,86 +48,96 @@ def new(api: str = "http://127.0.0.1:1/api", org: str = "") -> NewApp:
     ],
 )
 def test_github_is_named_by_its_pages_or_its_api(written: str, api: str) -> None:
-    assert api_at(written) == api
+    assert derive_api_url(written) == api
 
 
 @pytest.mark.parametrize("server", ["https://git.example.org", "https://github.com"])
 def test_a_page_is_not_taken_for_the_api(server: str) -> None:
     with pytest.raises(Misconfigured, match=f"address of the server, {server}, .* with --org"):
-        api_at(f"{server}/orgs/acme")
+        derive_api_url(f"{server}/orgs/acme")
 
 
 def test_a_webhook_address_must_be_one_that_github_reaches() -> None:
     pages = "https://github.com"
 
-    assert hook_at("https://ecos.example/", pages) == "https://ecos.example/webhooks"
-    assert hook_at("https://a.example/b/webhooks", pages) == "https://a.example/b/webhooks"
+    assert derive_webhook_url("https://ecos.example/", pages) == "https://ecos.example/webhooks"
+    assert (
+        derive_webhook_url("https://a.example/b/webhooks", pages) == "https://a.example/b/webhooks"
+    )
     with pytest.raises(Misconfigured, match=r"github\.com cannot reach"):
-        hook_at("http://localhost:8000", pages)
+        derive_webhook_url("http://localhost:8000", pages)
 
 
 def test_an_app_for_other_accounts_than_its_owners_must_be_public() -> None:
-    assert why_public(["Geri"], "geri") == ""
-    assert why_public(["geri", "Geri"], "") == ""
-    assert why_public([], "acme") == ""
-    assert why_public(["geri"], "acme") == "it belongs to acme, and ecos serves geri"
-    assert why_public(["geri", "acme"], "acme") == "ecos serves several accounts (geri, acme)"
+    assert explain_why_public(["Geri"], "geri") == ""
+    assert explain_why_public(["geri", "Geri"], "") == ""
+    assert explain_why_public([], "acme") == ""
+    assert explain_why_public(["geri"], "acme") == "it belongs to acme, and ecos serves geri"
+    assert (
+        explain_why_public(["geri", "acme"], "acme") == "ecos serves several accounts (geri, acme)"
+    )
 
 
 def test_whoever_needs_org_learns_it_before_the_app_is_registered() -> None:
     """Without it the App is private and a person's, and an organization cannot install it."""
-    assert "start it again with --org Geri" in replace(new(), owners=("Geri",)).doubt
-    assert "start it again with --org NAME" in new().doubt
-    assert new(org="Geri").doubt == replace(new(), public=True).doubt == ""
+    assert "start it again with --org Geri" in replace(new(), owners=("Geri",)).ownership_warning
+    assert "start it again with --org NAME" in new().ownership_warning
+    assert new(org="Geri").ownership_warning == replace(new(), public=True).ownership_warning == ""
 
 
 def test_the_advice_about_org_follows_what_github_says_of_the_account() -> None:
     meant = replace(new(), owners=("Geri",))
 
-    assert "Since Geri is an organization" in replace(meant, kind=Account.ORGANIZATION).doubt
-    assert replace(meant, kind=Account.PERSON).doubt.endswith("sign in as Geri")
-    assert "check the name after --org" in replace(new(org="Gery"), kind=Account.HIDDEN).doubt
+    assert (
+        "Since Geri is an organization"
+        in replace(meant, kind=AccountKind.ORGANIZATION).ownership_warning
+    )
+    assert replace(meant, kind=AccountKind.PERSON).ownership_warning.endswith("sign in as Geri")
+    assert (
+        "check the name after --org"
+        in replace(new(org="Gery"), kind=AccountKind.HIDDEN).ownership_warning
+    )
 
 
 @pytest.mark.anyio
 async def test_github_is_asked_what_kind_an_account_is(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         api = life.box.api_url
-        kinds = [await account_kind(api, login) for login in ("Anna", "gerivdb", "no/body")]
+        kinds = [await fetch_account_kind(api, login) for login in ("Anna", "gerivdb", "no/body")]
         life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET"),))
-        failing = await account_kind(api, "anna")
+        failing = await fetch_account_kind(api, "anna")
 
-    assert kinds == [Account.PERSON, Account.ORGANIZATION, Account.HIDDEN]
-    assert failing is await account_kind(api, "anna") is Account.UNKNOWN
+    assert kinds == [AccountKind.PERSON, AccountKind.ORGANIZATION, AccountKind.HIDDEN]
+    assert failing is await fetch_account_kind(api, "anna") is AccountKind.UNKNOWN
 
 
 def test_whom_a_private_app_keeps_out_is_said_before_it_is_registered() -> None:
-    assert "only you can sign in to the dashboard" in new().privacy
-    assert "only members of Geri can sign in" in new(org="Geri").privacy
-    assert replace(new(), public=True).privacy == ""
+    assert "only you can sign in to the dashboard" in new().privacy_note
+    assert "only members of Geri can sign in" in new(org="Geri").privacy_note
+    assert replace(new(), public=True).privacy_note == ""
 
 
 def test_a_private_app_that_ended_up_with_another_owner_is_told() -> None:
     """Somebody forgot ``--org``."""
     meant = replace(new(), owners=("Geri",))
 
-    assert meant.out_of_reach("geri", "mine") == ""
-    assert replace(meant, public=True).out_of_reach("anna", "mine") == ""
-    assert meant.out_of_reach("anna", "mine") == (
+    assert meant.advise_making_public("geri", "mine") == ""
+    assert replace(meant, public=True).advise_making_public("anna", "mine") == ""
+    assert meant.advise_making_public("anna", "mine") == (
         "The App belongs to anna, and ecos should serve Geri: "
         "make it public on http://127.0.0.1:1/settings/apps/mine/advanced"
     )
 
 
 def test_an_organizations_app_is_made_on_its_own_page() -> None:
-    assert new().form("s") == "http://127.0.0.1:1/settings/apps/new?state=s"
-    assert "/organizations/a%2Fb/settings/apps/new?" in new(org="a/b").form("s")
+    assert new().build_form_url("s") == "http://127.0.0.1:1/settings/apps/new?state=s"
+    assert "/organizations/a%2Fb/settings/apps/new?" in new(org="a/b").build_form_url("s")
 
 
 def test_what_is_there_is_replaced_only_if_asked(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    files.write(tmp_path, MADE, {}, replace=False)
+    files.write_app_files(tmp_path, MADE, {}, replace=False)
     later = RegisteredApp(8, "b", "b", "", "another key", "another secret")
     given = {"ECOS_DATA_DIR": str(tmp_path)}
 
@@ -128,12 +145,12 @@ def test_what_is_there_is_replaced_only_if_asked(
     assert "app.pem and " in (told := capsys.readouterr().err)
     assert "--replace" in told
     with pytest.raises(FileExistsError):
-        files.write(tmp_path, later, {}, replace=False)
+        files.write_app_files(tmp_path, later, {}, replace=False)
     assert (tmp_path / "app.pem").read_text() == "a key\n"
 
     with (tmp_path / "ecos.env").open("a") as file:
         file.write("ECOS_PORT=9000\n")
-    files.write(tmp_path, later, {}, replace=True)
+    files.write_app_files(tmp_path, later, {}, replace=True)
     kept = read_settings_file(tmp_path)
     assert (kept["ECOS_APP_ID"], kept["ECOS_PORT"]) == ("8", "9000")
     assert (tmp_path / "app.pem").read_text() == "another key"
@@ -170,13 +187,13 @@ async def test_a_state_counts_once_and_nothing_is_lost_when_something_fails(tmp_
             raise Outage("the disk is full")
         stored.append(made)
 
-    site = Site(new(), "http://127.0.0.1:1", tmp_path, keep, told.append)
+    site = SetupSite(new(), "http://127.0.0.1:1", tmp_path, keep, told.append)
     first = site.state
-    wire = httpx.ASGITransport(site.app())
+    wire = httpx.ASGITransport(site.build_asgi_app())
     async with httpx.AsyncClient(transport=wire, base_url="http://127.0.0.1:1") as browser:
 
         async def back(state: str) -> httpx.Response:
-            return await browser.get(BACK, params={"code": "<b>", "state": state})
+            return await browser.get(CALLBACK_PATH, params={"code": "<b>", "state": state})
 
         assert (await back("a stranger's")).status_code == 400
         assert (await back("")).status_code == 400
@@ -186,9 +203,9 @@ async def test_a_state_counts_once_and_nothing_is_lost_when_something_fails(tmp_
         assert f"code=%3Cb%3E&amp;state={site.state}" in away.text
         assert (await back(first)).status_code == 400
 
-        site.unstored = MADE
+        site.received_app = MADE
         assert "the disk is full" in (await back(site.state)).text
-        assert MADE.install in (await back(site.state)).text
+        assert MADE.install_url in (await back(site.state)).text
     assert stored == [MADE, MADE]
-    assert site.made.result() == MADE
+    assert site.stored_app.result() == MADE
     assert "a key" not in " ".join(told)

@@ -5,7 +5,7 @@ from contextlib import nullcontext
 
 import pytest
 
-from bot.cli.client.ledger import Opened
+from bot.cli.client.ledger import LedgerView
 from bot.features.claims.runs import arguments as runs
 from tests.cli.conftest import Ecos
 from tests.features.awareness.team import Team
@@ -17,8 +17,8 @@ def test_the_brief_is_as_of_the_end_of_the_log(ecos: Ecos, monkeypatch: pytest.M
     assert ecos("brief").out == "Nothing needs a person.\n"
     stalled(team := Team())
     team.skip(2)
-    log = nullcontext(Opened(team.history, team.state))
-    monkeypatch.setattr("bot.cli.plans.brief.opened", lambda _: log)
+    log = nullcontext(LedgerView(team.history, team.state))
+    monkeypatch.setattr("bot.cli.plans.brief.open_ledger_view", lambda _: log)
     assert "12h or 7d" in ecos("brief", "--since", "soon").err
     review, line = json.loads(ecos("brief", "--json").out)["lines"]
     told = ecos("brief", "--since", "3d")
@@ -39,13 +39,13 @@ def test_the_brief_is_as_of_the_end_of_the_log(ecos: Ecos, monkeypatch: pytest.M
 
     assert "Silences" not in told.err
     team.ask(line["silence"].removeprefix("/ecos "))
-    log = nullcontext(Opened(team.history, team.state))
+    log = nullcontext(LedgerView(team.history, team.state))
     assert "Silences in force: 1." in ecos("brief").err
 
 
 def test_since_keeps_a_paused_profile(ecos, monkeypatch):
     harness = RunHarness()
     harness.ask(runs.Set(PROFILE, paused=True))
-    log = nullcontext(Opened(harness.history, harness.state))
-    monkeypatch.setattr("bot.cli.plans.brief.opened", lambda _: log)
+    log = nullcontext(LedgerView(harness.history, harness.state))
+    monkeypatch.setattr("bot.cli.plans.brief.open_ledger_view", lambda _: log)
     assert f"ecos run resume {PROFILE}" in ecos("brief", "--since").out

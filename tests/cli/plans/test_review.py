@@ -3,7 +3,7 @@
 import json
 from contextlib import nullcontext
 
-from bot.cli.client.ledger import Opened
+from bot.cli.client.ledger import LedgerView
 from tests.features.claims.runs.crew import RunHarness
 
 
@@ -12,8 +12,10 @@ def test_the_review_follows_the_merge_order(ecos, monkeypatch):
     later = harness.part(body=f"Depends on {harness.issue}")
     harness.settle()
     harness.deliver(harness.job())
-    ledger = nullcontext(Opened(harness.history, harness.state))
-    monkeypatch.setattr("bot.cli.plans.comment_commands.opened_or_empty", lambda _: ledger)
+    ledger = nullcontext(LedgerView(harness.history, harness.state))
+    monkeypatch.setattr(
+        "bot.cli.plans.comment_commands.open_ledger_view_or_empty", lambda _: ledger
+    )
 
     answer = json.loads(ecos("plan", harness.plan, "--json").out)
     assert [pull["item"]["name"] for pull in answer["review"]["pull_requests"]] == ["WAZAA#60"]

@@ -71,7 +71,7 @@ def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", os.devnull)
     monkeypatch.setenv("GIT_CONFIG_NOSYSTEM", "1")
     monkeypatch.setenv("GIT_CEILING_DIRECTORIES", str(tmp_path))
-    monkeypatch.setattr(github, "PAUSES", (0, 0))
+    monkeypatch.setattr(github, "RETRY_DELAYS_SECONDS", (0, 0))
     monkeypatch.chdir(here)
     return folder
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.cli.client.targets import of_checkout, target_of
+from bot.cli.client.targets import find_checkout_repository, parse_target
 from tests.cli.scan.conftest import Shell, complaint, git
 from tests.cli.scan.hub import Hub
 
@@ -29,7 +29,7 @@ FORMS = {
 
 @pytest.mark.parametrize("meant", FORMS)
 def test_each_form_of_a_target(meant: str) -> None:
-    found = {words: str(target_of(words, "github.com")) for words in FORMS[meant]}
+    found = {words: str(parse_target(words, "github.com")) for words in FORMS[meant]}
 
     assert found == dict.fromkeys(FORMS[meant], meant)
 
@@ -54,7 +54,7 @@ def test_upstream_comes_before_origin_and_origin_before_others() -> None:
         ("upstream", "https://github.com/octo/upstream.git"),
     ):
         git("remote", "add", name, url)
-        assert str(of_checkout("github.com")) == f"octo/{name}"
+        assert str(find_checkout_repository("github.com")) == f"octo/{name}"
 
 
 def test_without_a_target_the_checkout_is_scanned(run: Shell, hub: Hub) -> None:

@@ -6,7 +6,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.cli.scan.github import ReadOnly
+from bot.cli.scan.github import ReadOnlyGitHub
 from bot.errors import BrokenInvariant
 from bot.github.port import Call, GitHubAnswer
 from bot.vocabulary import InstallationId
@@ -143,7 +143,7 @@ class Counting:
 
 @pytest.mark.anyio
 async def test_only_get_is_sent_and_four_at_a_time() -> None:
-    github = ReadOnly(client := Counting(), OTHER, "GH_TOKEN")
+    github = ReadOnlyGitHub(client := Counting(), OTHER, "GH_TOKEN")
     for method in ("POST", "PUT", "PATCH", "DELETE"):
         with pytest.raises(BrokenInvariant, match=method):
             await github.send(Call(InstallationId(1), method, "/user"))

@@ -10,7 +10,7 @@ from itertools import cycle
 from pathlib import Path
 
 from bot.app import Adapters, Timeouts
-from bot.cli.admin.group_init import init, seat_of
+from bot.cli.admin.group_init import init_group, parse_seat
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.service import GroupService
 from bot.config.group import EtcdAddress, read_group_file
@@ -118,8 +118,8 @@ async def bots(
     backup: Path | None = None,
 ) -> AsyncIterator[Bots]:
     """From when all vote and have read the sandbox. Webhooks go to the last one."""
-    group, seats = Bots(life, folder), [seat_of(f"{name}={free_address()}") for name in names]
-    await asyncio.to_thread(init, folder / names[0], group.files, seats, etcd, backup)
+    group, seats = Bots(life, folder), [parse_seat(f"{name}={free_address()}") for name in names]
+    await asyncio.to_thread(init_group, folder / names[0], group.files, seats, etcd, backup)
     try:
         for name in reversed(names):
             await group.start(name)

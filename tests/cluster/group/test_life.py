@@ -7,8 +7,8 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.cli.admin.group import add, ask
-from bot.cli.admin.group_init import seat_of
+from bot.cli.admin.group import add_member, send_group_request
+from bot.cli.admin.group_init import parse_seat
 from bot.cli.main import main
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
@@ -64,26 +64,32 @@ def test_members_are_added_and_removed_down_to_one(tmp_path: Path) -> None:
     async def story() -> None:
         async with sandbox(tmp_path) as life, bots(life, tmp_path, "a", "b") as group:
             at_b = group.environment("b")
-            await asyncio.to_thread(add, at_b, group.files, seat_of(f"c={free_address()}"))
+            await asyncio.to_thread(
+                add_member, at_b, group.files, parse_seat(f"c={free_address()}")
+            )
             with pytest.raises(UserMistake, match="c cannot lead now"):
-                await asyncio.to_thread(ask, at_b, "transfer", name="c")
+                await asyncio.to_thread(send_group_request, at_b, "transfer", name="c")
             await group.start("c")
             await group.healthy()
             await group.stop("c")
             with pytest.raises(UserMistake, match="too few members would be up"):
-                await asyncio.to_thread(ask, at_b, "remove", name="a")
+                await asyncio.to_thread(send_group_request, at_b, "remove", name="a")
             await group.start("c")
             for name in ("c", "a"):
                 await group.healthy()
-                assert (await asyncio.to_thread(ask, at_b, "transfer", name=name)).leader == name
-                await asyncio.to_thread(ask, at_b, "remove", name=name)
+                assert (
+                    await asyncio.to_thread(send_group_request, at_b, "transfer", name=name)
+                ).leader == name
+                await asyncio.to_thread(send_group_request, at_b, "remove", name=name)
                 with pytest.raises(Misconfigured, match=f"{name} was removed"):
                     await group.up[name].wait_for_failure()
                 await group.stop(name)
                 await answered_once(group, "b")
             with pytest.raises(UserMistake, match="too few"):
-                await asyncio.to_thread(ask, at_b, "remove", name="b")
-            await asyncio.to_thread(add, at_b, group.files, seat_of(f"a={free_address()}"))
+                await asyncio.to_thread(send_group_request, at_b, "remove", name="b")
+            await asyncio.to_thread(
+                add_member, at_b, group.files, parse_seat(f"a={free_address()}")
+            )
             await group.start("a")  # with new files, and the disk that it had
             await group.healthy()
             await answered_once(group, "a")
@@ -143,7 +149,9 @@ def test_with_etcd_a_removed_leader_stops_though_no_member_can_tell_it(
             leader = await group.leader()
             (other,) = group.up.keys() - {leader}
             monkeypatch.setattr("bot.cluster.mesh.link.Link.send", lambda *_: False)
-            await asyncio.to_thread(ask, group.environment(other), "remove", name=leader)
+            await asyncio.to_thread(
+                send_group_request, group.environment(other), "remove", name=leader
+            )
             with pytest.raises(Misconfigured, match="was removed"):
                 await group.up[leader].wait_for_failure()
             await group.stop(leader)

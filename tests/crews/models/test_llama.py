@@ -12,7 +12,7 @@ from threading import Thread
 import httpx
 import pytest
 
-from bot.cli.checkup.crews import crews
+from bot.cli.checkup.crews import check_crews
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.lab.demo.run import Variant
@@ -117,6 +117,6 @@ async def test_each_command_ends_within_its_budget(llama: dict[str, str], tmp_pa
 
 
 def test_the_doctor_says_what_the_model_answered(llama: dict[str, str]) -> None:
-    (found,) = (one for one in crews(llama, None, Instant(0)) if one.about == "crews, model")
+    (found,) = (one for one in check_crews(llama, None, Instant(0)) if one.about == "crews, model")
 
     assert re.search("answered a small question|no usable answer.*(no valid|cut off)", found.words)

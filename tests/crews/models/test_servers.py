@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from bot.cli.checkup.crews import crews
+from bot.cli.checkup.crews import check_crews
 from bot.crews.answers import Part, extract_answer_blocks, parse_matched_pairs
 from bot.crews.brief import Brief, Theory, TheoryFact
 from bot.crews.matching import match_by_similar_words
@@ -212,7 +212,7 @@ def test_the_doctor_asks_one_question(
         "ECOS_LLM_RECORD": str(tmp_path / "tape"),
     }
 
-    (found,) = (one for one in crews(given, None, Instant(0)) if one.about == "crews, model")
+    (found,) = (one for one in check_crews(given, None, Instant(0)) if one.about == "crews, model")
 
     assert re.match(line, f"{found.verdict} {found.words}")
     assert len(provider.asked) == 1

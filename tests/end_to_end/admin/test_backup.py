@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.admin.log import KEEP_PRIVATE
+from bot.cli.admin.log import KEEP_PRIVATE_WARNING
 from bot.cli.main import main
 from bot.lab.sandbox.wire import Observer
 from tests.cli.living import lived_in, sandbox, settled
@@ -23,7 +23,7 @@ async def test_a_bot_goes_on_from_the_backup_of_a_running_one(
             await settled(life, replica)
             told = await ecos(life.environment, "log", "backup", str(copy))
             intact = f"{replica.bot.ledger.head().index} entries, all intact"
-            assert told == (0, f"{intact}\n{KEEP_PRIVATE}\n", "")
+            assert told == (0, f"{intact}\n{KEEP_PRIVATE_WARNING}\n", "")
             assert (copy.stat().st_mode & 0o777, len(list(copy.parent.iterdir()))) == (0o600, 1)
 
         life.environment["ECOS_DATA_DIR"] = str(copy.parent)

@@ -11,7 +11,7 @@ from signal import SIGINT
 
 import pytest
 
-from bot.cli.client.loopback import speak
+from bot.cli.client.loopback import send_operator_request
 from bot.errors import UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
@@ -182,4 +182,4 @@ async def test_a_request_that_names_no_thread_is_refused(
 ) -> None:
     async with adopted(tmp_path, observer) as (life, _):
         with pytest.raises(UserMistake, match="leave needs an item"):
-            await asyncio.to_thread(speak, life.environment, {"leave": "{}"})
+            await asyncio.to_thread(send_operator_request, life.environment, {"leave": "{}"})

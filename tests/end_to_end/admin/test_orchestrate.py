@@ -253,15 +253,17 @@ async def test_with_etcd_one_member_is_enough(tmp_path: Path) -> None:
 async def test_a_member_that_stays_frozen_is_killed_and_pauses_grow(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(child, "FROZEN", 2)
-    monkeypatch.setattr(child, "LOG_BYTES", 10)
-    monkeypatch.setattr(child, "STABLE_S", 3_600)
+    monkeypatch.setattr(child, "MAX_UNANSWERED_REQUESTS", 2)
+    monkeypatch.setattr(child, "MAX_LOG_BYTES", 10)
+    monkeypatch.setattr(child, "BACKOFF_RESET_AFTER_S", 3_600)
     lines = asyncio.Queue[str]()
     async with sandbox(tmp_path) as life, httpx.AsyncClient(trust_env=False) as client:
-        await asyncio.to_thread(folder.make, tmp_path / "data", ["a"], None)
+        await asyncio.to_thread(folder.create_group, tmp_path / "data", ["a"], None)
         with socket.create_server(("127.0.0.1", 0)) as listening:
-            member = child.Child("a", life.environment, Shared(listening, "t"), lines.put_nowait)
-            keeping = asyncio.create_task(member.keep(client))
+            member = child.MemberProcess(
+                "a", life.environment, Shared(listening, "t"), lines.put_nowait
+            )
+            keeping = asyncio.create_task(member.keep_running(client))
             try:
                 for sign, pause in ((SIGSTOP, "0.5"), (SIGKILL, "1")):
                     while "restart" not in (line := await lines.get()):
@@ -314,12 +316,12 @@ def test_mistakes_get_one_sentence(tmp_path: Path, capsys: pytest.CaptureFixture
         data.mkdir()
         with closing(open_ledger(get_ledger_path(data))):
             assert "another ecos is writing" in said("--agents a")
-        folder.make(data, ["a"], None)
+        folder.create_group(data, ["a"], None)
         assert "has --state-sync distributed" in said(f"--etcd {url}")
         for words in ("serve", "group status"):
             assert "start it with `ecos orchestrate`" in refused(capsys, given, words)
         assert "members/NAME" in refused(capsys, given, "events --group g")
-        with folder.locked(data):
+        with folder.lock_data_folder(data):
             assert "already runs" in said("")
         file = read_group_file(LocalGroup(get_local_group_path(data)).files.file("a"))
         with socket.create_server(file.listen):

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.lab.stories import story_path
+from bot.cli.lab.stories import resolve_story_path
 from bot.lab.audit.auditor import gather
 from bot.lab.audit.evidence import Evidence
 from bot.lab.audit.expectations import replies_to
@@ -23,7 +23,7 @@ from bot.lab.sandbox.stories.story import load_story
 from tests.end_to_end.demo.test_demo import DRAFTED, SMALL, demo, report
 
 POLLED = SMALL.with_name("polled.yml")
-FIRST, ECOSYSTEM, SHOWCASE = map(story_path, ("first", "ecosystem", "showcase"))
+FIRST, ECOSYSTEM, SHOWCASE = map(resolve_story_path, ("first", "ecosystem", "showcase"))
 TOKEN, APP = PollAs.TOKEN, PollAs.APP
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.lab.stories import read_story, story_path
+from bot.cli.lab.stories import read_story, resolve_story_path
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.plan import Plan
@@ -46,7 +46,7 @@ def test_a_visitor_may_stop_an_agent(tmp_path: Path) -> None:
 
 
 async def stop_and_release(tmp_path: Path) -> None:
-    async with run_lab(tmp_path, read_story(story_path("run"))) as lab:
+    async with run_lab(tmp_path, read_story(resolve_story_path("run"))) as lab:
         plan = Plan(lab, lambda line: None, watched=True)
         playing = asyncio.create_task(plan.play())
         for command, awaited in (

@@ -11,7 +11,7 @@ from itertools import takewhile
 import httpx
 import pytest
 
-from bot.cli.lab.stories import SHOWCASE, read_story, story_path
+from bot.cli.lab.stories import SHOWCASE_STORY, read_story, resolve_story_path
 from tests.end_to_end.demo.test_demo import demo, report, staying
 
 
@@ -88,7 +88,7 @@ def test_the_demo_shows_what_it_promises() -> None:
 
 
 def test_the_showcase_has_the_size_that_the_demo_names() -> None:
-    ecosystem = read_story(story_path(SHOWCASE)).ecosystem
+    ecosystem = read_story(resolve_story_path(SHOWCASE_STORY)).ecosystem
     items = [item for repo in ecosystem.repositories for item in repo.items]
 
     assert [owner.organization for owner in ecosystem.owners] == [False]
@@ -109,6 +109,6 @@ def test_ctrl_c_ends_it_while_it_loads() -> None:
 
 @pytest.mark.long
 def test_the_showcase_passes_the_audit() -> None:
-    ended = demo("--once", "--json", "--port", "0", "--story", SHOWCASE)
+    ended = demo("--once", "--json", "--port", "0", "--story", SHOWCASE_STORY)
 
     assert (report(ended)["failures"], ended.returncode) == ([], 0)

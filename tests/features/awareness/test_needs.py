@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.cli.scan.report import Report
+from bot.cli.scan.report import PlanReport
 from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.claims.tools.arguments import Claim
 from bot.lab.sandbox import acts
@@ -122,7 +122,7 @@ def test_a_scan_beside_a_bot_has_its_proposals_and_what_changed_since():
     harness.settle()
 
     def scan(audience):
-        lines = Report(audience, harness.state.repositories).summary(served)["attention"]
+        lines = PlanReport(audience, harness.state.repositories).build_summary(served)["attention"]
         return {(line["rule"], line["item"].partition("/")[2]) for line in lines}
 
     assert scan(scanned_first) == {("review", "WAZAA#30"), ("proposal", "WAZAA#29")}

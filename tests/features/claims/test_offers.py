@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from bot.api.arguments import Named
-from bot.cli.agents.crewai import _team
+from bot.cli.agents.crewai import _render_team
 from bot.config.policy import compute_policy_hash
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.teams.fit import validate_and_sort_input
@@ -242,4 +242,4 @@ def test_who_is_full_loses_its_offers(harness: AgentHarness) -> None:
 
 
 def test_a_team_says_how_much_it_can_take(harness: AgentHarness) -> None:
-    assert "It can take at most 3 of them now." in _team(harness.staff(FormTeam()), "")
+    assert "It can take at most 3 of them now." in _render_team(harness.staff(FormTeam()), "")

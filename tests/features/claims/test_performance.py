@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from bot.cli.agents.performance import _lines
+from bot.cli.agents.performance import _render_report
 from bot.features.claims.performance.progress import StatusTracker
 from bot.features.claims.performance.report import (
     WORK_METRICS,
@@ -123,7 +123,7 @@ def test_a_verdict_needs_an_hour_of_work(story: Story) -> None:
     for minute, said in ((0, "is not met"), (60, "too little to judge")):
         found = reported(harness, start + minute * MINUTE)
         result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": found.total}
-        assert said in "".join(_lines(result, WORK_METRICS, found.worked, claimed=True))
+        assert said in "".join(_render_report(result, WORK_METRICS, found.worked, claimed=True))
 
 
 def test_a_lost_race_counts_once() -> None:

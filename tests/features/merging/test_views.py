@@ -1,6 +1,6 @@
 """The brief, ``ecos plan`` and the review page show what has become of a request to merge."""
 
-from bot.cli.client.ledger import Opened
+from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.checks.review import describe_review
@@ -16,7 +16,7 @@ def test_a_request_is_shown_while_it_waits_and_when_it_has_stopped(capsys):
     anna, page = Visitor(desk, "anna"), f"/review/gerivdb/{desk.plan.replace('#', '/')}"
 
     def read_views():
-        audience = Opened(desk.history, desk.state).audience()
+        audience = LedgerView(desk.history, desk.state).build_audience()
         (need,) = (entry for entry in list_needs(audience) if entry.item == desk.id(FIRST))
         show_review(describe_review(desk.id(desk.plan), audience, audience.language))
         brief = "\n".join(

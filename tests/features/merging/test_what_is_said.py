@@ -32,7 +32,7 @@ def test_the_list_warns_of_requested_changes_a_running_repair_and_a_retest():
     harness.settle()
     assert list_warnings(harness) == []
     harness.says("anna", first, "/ecos repair round half to even")
-    lines = list(cli._describe(harness.ask(ListMerge(harness.plan))))
+    lines = list(cli._describe_merge_list(harness.ask(ListMerge(harness.plan))))
     assert lines[-1].startswith(f"Warning: gerivdb/{first} has an open request for changes")
     repair = harness.job()
     (warning,) = list_warnings(harness)
@@ -127,7 +127,9 @@ def test_it_says_when_everything_is_merged(monkeypatch, capfd):
     desk.say("anna", desk.plan, "/ecos merge")
     desk.settle()
     assert "merged already" in desk.read_last_comment()
-    monkeypatch.setattr(cli, "as_operator", lambda environment, operation, asked: desk.ask(asked))
+    monkeypatch.setattr(
+        cli, "call_as_operator", lambda environment, operation, asked: desk.ask(asked)
+    )
     assert main(("merge", desk.plan), {}) == 0
     assert "merged already" in capfd.readouterr().out
 
@@ -140,7 +142,7 @@ def test_the_offer_shows_a_plain_path(tmp_path, monkeypatch):
     environment = {"ECOS_ECOSYSTEM": str(tmp_path / "data" / ".." / "ecosystem.yml")}
     listed = MergeList("WAZAA#1", False, True, (), (), (), False)
     with pytest.raises(UserMistake, match="Merging is off"):
-        cli._offer_to_turn_on(environment, listed, may_ask=True)
+        cli._offer_to_enable_merging(environment, listed, may_ask=True)
     assert questions == [f"Set `merge: true` in {tmp_path / 'ecosystem.yml'}?"]
 
 

@@ -14,7 +14,7 @@ from immutables import Map
 from structlog.testing import capture_logs
 
 from bot.app import Adapters
-from bot.cli.output.redaction import Redaction, secrets_of
+from bot.cli.output.redaction import Redaction, list_secret_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
 from bot.dashboard.service import cookie_key
@@ -142,7 +142,7 @@ async def test_the_client_picks_up_a_renewed_token_and_it_is_hidden_from_then_on
 
 
 def test_a_token_in_the_environment_is_hidden_in_any_format() -> None:
-    hidden = Redaction(secrets_of({"GH_TOKEN": FIRST, "GITHUB_TOKEN": SECOND}))
+    hidden = Redaction(list_secret_settings({"GH_TOKEN": FIRST, "GITHUB_TOKEN": SECOND}))
 
     assert hidden(f"{FIRST} {SECOND}") == "(removed) (removed)"
 

@@ -129,7 +129,7 @@ class Trial:
 
 async def set_limits(lab: Lab, limits: Mapping[str, Any]) -> None:
     """As a person does. A profile's file takes only whole minutes."""
-    client = lab.stage.client(local_bot.token(lab.environment()))
+    client = lab.stage.client(local_bot.read_terminal_token(lab.environment()))
     await client.call(ENROLL, runs.Enroll(PROFILE))
     await client.call(SET, runs.Set(PROFILE, runs.Limits(**limits)))
 

@@ -78,7 +78,7 @@ async def open_slot(lab: Lab, profile: Profile) -> AsyncIterator[Slot]:
     environment = lab.environment()
     api = lab.stage.box.api_url
     folder = Folder(lab.folder / "runner")
-    bot = BotConnection(partial(remote.address, environment), Duration(60_000))
+    bot = BotConnection(partial(remote.resolve_address, environment), Duration(60_000))
     auth = build_user_auth("127.0.0.1", environment)
     async with aclosing(bot), RunnerGitHub(api, auth) as github:
         await bot.call(ENROLL, runs.Enroll(PROFILE))

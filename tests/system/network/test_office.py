@@ -226,7 +226,7 @@ def test_research_names_the_proxy(service):
 
 @pytest.mark.usefixtures("locked_proxy")
 def test_scan_and_doctor_have_the_remedy(tmp_path, capsys, monkeypatch):
-    monkeypatch.setattr("bot.cli.scan.github.PAUSES", ())
+    monkeypatch.setattr("bot.cli.scan.github.RETRY_DELAYS_SECONDS", ())
     variables = {"ECOS_GITHUB_API_URL": API, "ECOS_DATA_DIR": str(tmp_path), "GH_TOKEN": "token"}
     assert main(["scan", "acme"], variables) == 1
     assert f"No answer from {HOST}: the proxy in HTTPS_PROXY wants" in capsys.readouterr().err

@@ -1,4 +1,4 @@
-"""The description of a set-up, and what the checks say about it."""
+"""The data types of ``ecos wazaa``: the description of a set-up, and the findings of the checks."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -12,75 +12,83 @@ from bot.vocabulary import Duration
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
-    """``machines``: the host of each member. ``voting``: those that are up. ``None`` means unknown.
-
-    With PBFT, ``machines`` has the replicas, and ``executor`` the executor's host. ``liars``: those with a proof.
-    """
+class GroupLayout:
+    """The members of a group, the machines that they run on, and their consensus engine."""
 
     machines: Mapping[str, str | None]
+    """The host of each member, or None where it is unknown. With PBFT, only the replicas are listed here."""
     engine: str | None
+    """The consensus engine, such as "raft", "etcd" or "pbft", or None if it is unknown."""
     endpoints: tuple[str, ...] = ()
+    """The addresses of etcd, if the group uses it."""
     voting: frozenset[str] | None = None
+    """The names of the members that are up, or None if that is unknown."""
     executor: str | None = None
+    """The host of the executor of a PBFT group."""
     liars: tuple[str, ...] = ()
+    """The names of the PBFT replicas that are proven to have lied."""
 
 
 @dataclass(frozen=True, slots=True)
-class Queues:
-    """``idle``: jobs that wait in queues where none runs. ``unread``: for each group of readers, the age of its oldest
-    unconfirmed event. ``None`` means unknown.
-    """
+class QueueOverview:
+    """What is known about the job queues and the readers of events."""
 
     local: tuple[str, ...]
+    """The queues whose jobs the bot runs itself."""
     idle: Mapping[str, int] | None
+    """The number of waiting jobs in each queue in which no job runs, or None if that is unknown."""
     unread: Mapping[str, Duration] | None
+    """For each group of readers, the age of its oldest unconfirmed event, or None if that is unknown."""
 
 
 @dataclass(frozen=True, slots=True)
 class Setup:
-    """Without a ``ledger``, ``state`` has only the policy. ``parties``: how many run the members, if somebody said so.
-
-    ``deciders``: who wrote tasks and decisions, in the eventual sessions that could be read.
-    """
+    """Everything about an installation of ecos that the design checks look at."""
 
     state: State
+    """The state from the ledger. Without a ledger, it has only the policy."""
     ledger: bool
-    group: Group | None
+    """Whether a ledger was found."""
+    group: GroupLayout | None
     parties: int | None
+    """The number of parties that run the members, if the user has stated it."""
     request_deadline: Duration
     crews: CrewSettings
     tokens: tuple[Grant, ...]
-    queues: Queues
+    queues: QueueOverview
     deciders: Mapping[SessionId, frozenset[str]]
+    """For each eventually consistent session that could be read, the participants who took tasks or wrote decisions."""
 
     @property
-    def members(self) -> int:
-        """Those that can write on GitHub, run jobs and keep sessions. With PBFT only the executor can."""
+    def acting_member_count(self) -> int:
+        """The number of members that can write on GitHub, run jobs and keep sessions. With PBFT, only the
+        executor can.
+        """
         return len(self.group.machines) if self.group and self.group.engine != "pbft" else 1
 
-    def workers(self, queue: str) -> list[str]:
-        return [one.name for one in self.tokens if queue in one.queues]
+    def list_worker_tokens(self, queue: str) -> list[str]:
+        """Return the names of the tokens that may take jobs from ``queue``."""
+        return [token.name for token in self.tokens if queue in token.queues]
 
 
-class Level(StrEnum):
+class FindingLevel(StrEnum):
     WRONG = "wrong"
     WARN = "warn"
     UNCHECKED = "unchecked"
     OK = "ok"
 
 
-_RAFT = (
+_RAFT_PAPER = (
     "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), section 2"
 )
-SOURCES = {
-    "even-members": _RAFT,
+SOURCE_BY_RULE = {
+    "even-members": _RAFT_PAPER,
     "shared-machine": "docs/machines.md#which-to-choose",
     "member-down": "docs/machines.md#when-something-fails",
     "member-lied": "docs/machines.md#pbft",
     "one-endpoint": "docs/machines.md#when-etcd-fails",
     "gate-without-spare": "docs/checks.md#when-ecos-is-down",
-    "distrust": _RAFT,
+    "distrust": _RAFT_PAPER,
     "request-deadline": "docs/dev/consensus.md#times-and-sizes",
     "model-retries": "docs/reference/configuration.md#rules-of-ecos-wazaa",
     "one-person": "docs/agents.md#add-an-agent",
@@ -95,27 +103,36 @@ SOURCES = {
     "session-strong": "docs/reference/limits.md#sizes",
     "unchecked": "docs/machines.md#check-the-design",
 }
-"""All rules."""
-NAME_THE_LEDGER = "Run this on the bot's machine, with its ECOS_DATA_DIR."
-START_THE_BOT = "Run this on the bot's machine while the bot runs."
+"""Every rule of ``ecos wazaa``, with the paper or the page of the documentation that explains it."""
+USE_LEDGER_ADVICE = "Run this on the bot's machine, with its ECOS_DATA_DIR."
+START_BOT_ADVICE = "Run this on the bot's machine while the bot runs."
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
-    """``id``: a rule, or ``rule:subject``."""
+class DesignFinding:
+    """One result of a design check of ``ecos wazaa``."""
 
     id: str
+    """The name of the rule, or ``rule:subject``."""
     reason: str
     mend: str = ""
-    level: Level = Level.WARN
+    """The advice on how to fix the problem."""
+    level: FindingLevel = FindingLevel.WARN
 
     @property
     def rule(self) -> str:
         return self.id.partition(":")[0]
 
-    def is_named(self, name: str) -> bool:
-        return self.level is not Level.OK and name.casefold() in (self.rule, self.id.casefold())
+    def is_accepted_by(self, name: str) -> bool:
+        """Return whether ``--accept name`` covers this finding, by its rule or its full id. It never covers a
+        passed check.
+        """
+        return self.level is not FindingLevel.OK and name.casefold() in (
+            self.rule,
+            self.id.casefold(),
+        )
 
 
-def unchecked(what: str, reason: str, mend: str = NAME_THE_LEDGER) -> Finding:
-    return Finding(f"unchecked:{what}", reason, mend, Level.UNCHECKED)
+def report_unchecked(subject: str, reason: str, advice: str = USE_LEDGER_ADVICE) -> DesignFinding:
+    """Return a finding which says that ``subject`` could not be checked, and why."""
+    return DesignFinding(f"unchecked:{subject}", reason, advice, FindingLevel.UNCHECKED)

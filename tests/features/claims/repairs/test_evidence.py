@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.cli.agents.work import LINES
+from bot.cli.agents.work import RENDERER_BY_TOOL
 from bot.features.claims.tools.arguments import Context, Inbox
 from bot.features.claims.tools.pull_report import MAX_INBOX_REPORT_CHARS
 from bot.github.port import GitHubAnswer, NoAnswer
@@ -49,7 +49,7 @@ def end_job(conclusion="failure", name="build", output=OUTPUT):
 def render(shift):
     """Return the runner's prompt and what the terminal prints."""
     context = shift.call("ada", Context(ISSUE))
-    printed = "\n".join(LINES[operation_of(Context(ISSUE))](context))
+    printed = "\n".join(RENDERER_BY_TOOL[operation_of(Context(ISSUE))](context))
     return render_prompt(AttemptSituation(ISSUE, turn=True), context), printed
 
 

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from bot.cli.agents.work import LINES
+from bot.cli.agents.work import RENDERER_BY_TOOL
 from bot.features.claims.tools.arguments import Context, Inbox
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.port import Call, GitHubAnswer
@@ -59,7 +59,7 @@ def test_the_branch_checks_conflicts_and_reviews(shift: Shift, asked: Any) -> No
     ]
     assert "EVIL" not in json.dumps(answer)
     assert answer["left_out"]["untrusted_reviews"] == 2
-    printed = "\n".join(LINES[operation_of(asked)](answer))
+    printed = "\n".join(RENDERER_BY_TOOL[operation_of(asked)](answer))
     for words in ("branch fix-login, has conflicts", "ci/build failed", "README.md:1", "Rename it"):
         assert words in printed
     assert "Finished by" not in printed

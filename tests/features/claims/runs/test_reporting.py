@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from bot.cli.admin.footprint import Footprint
-from bot.cli.agents.performance import _lines
-from bot.cli.client.ledger import Opened
+from bot.cli.agents.performance import _render_report
+from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.why import _explain_item
 from bot.features.claims.performance.report import (
     RUNNER_METRICS,
@@ -134,7 +134,7 @@ def test_the_comment_needs_an_adoption_and_goes_with_it() -> None:
 
     harness.says("gerivdb", "WAZAA#29", "/ecos adopt")
     assert "| aucune modification |" in shown(harness)[0]
-    things = Footprint().things(harness.history, harness.state)
+    things = Footprint().list_objects(harness.history, harness.state)
     assert [one.kind for one in things if one.item == harness.id(harness.issue)].count(
         "run comment"
     ) == 1
@@ -183,7 +183,9 @@ def test_why_shows_the_last_report_of_each_attempt(capsys: pytest.CaptureFixture
     for minutes in (5, 3):
         work(harness, minutes, job := harness.job())
         harness.end(job, AttemptEnding.CRASHED)
-    _explain_item(harness.id(harness.issue), harness.issue, Opened(harness.history, harness.state))
+    _explain_item(
+        harness.id(harness.issue), harness.issue, LedgerView(harness.history, harness.state)
+    )
 
     assert re.findall(r"ran for (\d+) s", capsys.readouterr().out) == ["300", "180"]
 
@@ -265,7 +267,9 @@ def test_failed_attempts_and_unmerged_issues_add_to_the_cost_of_a_merge() -> Non
 
     total = figures(harness) | {"utilization": None}
     result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": total}
-    assert [line.split() for line in _lines(result, RUNNER_METRICS, 0, claimed=True)][2:4] == [
+    assert [line.split() for line in _render_report(result, RUNNER_METRICS, 0, claimed=True)][
+        2:4
+    ] == [
         ["Runner", *(figure.name for figure in RUNNER_METRICS)],
         ["in", "all", "3", "2", "50.0%", "-", "$7.00", "3.00", "$7.00"],
     ]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.cli.plans.file_argument import name_file, names_file
+from bot.cli.plans.file_argument import is_file_argument, parse_file_argument
 from bot.errors import Misconfigured, UserMistake
 from bot.features.drafts.plan_files.arguments import FileNamed
 from bot.features.drafts.plan_files.defusing import defuse_markdown
@@ -133,21 +133,23 @@ def test_a_files_own_numbers_order_its_tasks_and_no_items():
     ],
 )
 def test_the_forms_of_a_file_in_a_repository(argument, expected):
-    assert names_file(argument)
-    assert name_file(argument, None, "github.com") == expected
+    assert is_file_argument(argument)
+    assert parse_file_argument(argument, None, "github.com") == expected
 
 
 @pytest.mark.parametrize("argument", ["C:\\plans\\x.md", "c:/plans/x.md", "\\\\nas\\plans\\x.md"])
 def test_a_path_of_windows_is_a_local_file(argument):
     with pytest.raises(UserMistake, match="add --repository"):
-        name_file(argument, None, "github.com")
+        parse_file_argument(argument, None, "github.com")
 
 
 @pytest.mark.parametrize("item", ["api#1", "12", "--issue", "https://github.com/a/b/issues/1#top"])
 def test_an_item_is_no_file(item):
-    assert not names_file(item)
+    assert not is_file_argument(item)
 
 
 def test_an_address_on_another_host_is_refused():
     with pytest.raises(Misconfigured, match=r"not on github\.com"):
-        name_file("https://github.com.example.test/acme/api/blob/main/a.md", None, "github.com")
+        parse_file_argument(
+            "https://github.com.example.test/acme/api/blob/main/a.md", None, "github.com"
+        )

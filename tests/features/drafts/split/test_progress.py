@@ -34,7 +34,7 @@ def test_each_place_shows_the_stage_and_the_call(monkeypatch, capsys):
     plan = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart")
     harness.settle()
     monkeypatch.setattr(Life, "run", run_slowly)
-    monkeypatch.setattr(draft_progress, "opened", lambda _: nullcontext(harness))
+    monkeypatch.setattr(draft_progress, "open_ledger_view", lambda _: nullcontext(harness))
     harness.say("anna", plan, "/ecos split")
     harness.wait(60_000)
     (name,) = OPEN_DRAFTS.of(harness.state)
@@ -43,15 +43,15 @@ def test_each_place_shows_the_stage_and_the_call(monkeypatch, capsys):
     for expected in (PLANNING, REVIEWING):
         harness.say("anna", plan, "/ecos drafts")
         harness.wait(60_000)
-        terminal.show_after(5)
-        terminal.show_after(5)
+        terminal.record_wait(5)
+        terminal.record_wait(5)
 
         assert any(expected in comment for comment in harness.said(plan))
         assert expected in Visitor(harness, "anna").html(
             f"/issues/gerivdb/{plan.replace('#', '/')}"
         )
         assert capsys.readouterr().err.count(expected) == 1
-        assert terminal.still_for == 5
+        assert terminal.seconds_without_change == 5
         assert "au modèle" in describe_activity(
             OPEN_DRAFTS.of(harness.state)[name], Language.FRENCH
         )
