@@ -20,7 +20,7 @@ from benchmarks.inputs import plans, sandbox
 from bot.config.folder import get_events_path
 from bot.config.settings import read_settings
 from bot.dashboard.cookies import Cookies
-from bot.dashboard.service import cookie_key
+from bot.dashboard.service import derive_cookie_key
 from bot.log.reader import LedgerReader
 from bot.messaging.events.store import Store
 from bot.system.clock import wall_clock
@@ -135,8 +135,8 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
         ):
             events.resume()
             events.add((), log.head().index)  # the bot need not publish the past year
-        cookies = Cookies(cookie_key(settings), wall_clock, secure=False)
-        owner = f"{cookies.name('user')}={cookies.of_user(plans.owner_of(there), 'visit')}"
+        cookies = Cookies(derive_cookie_key(settings), wall_clock, secure=False)
+        owner = f"{cookies.get_cookie_name('user')}={cookies.build_session_value(plans.owner_of(there), 'visit')}"
         with (
             Process(python("sandbox", api, folder / "key", *served), core=machine.LOAD_CORE),
             Process(python("dashboard"), environment) as bot,

@@ -15,11 +15,17 @@ from statistics import median
 from typing import Any, NamedTuple
 
 from benchmarks.harness.report import percentile, spread
-from bot.dashboard.bootstrap import TRIALS, WINDOW, Days, count_periods, days_until
+from bot.dashboard.bootstrap import (
+    TRIAL_COUNT,
+    WINDOW_WEEKS,
+    DaysEstimate,
+    count_items_per_period,
+    estimate_days_left,
+)
 
 SIZES = (5, 10, 20, 50, 100)
 STARTS = 25
-HISTORY = 7 * WINDOW
+HISTORY = 7 * WINDOW_WEEKS
 _MERGE = re.compile(r"\tMerge (pull request )?#\d|\tAuto merge of #|\(#\d+\)\t|\t\S+/pull/\d+$")
 _BOT = re.compile("dependabot|renovate|pre-commit-ci|pyup|greenkeeper|github-actions")
 
@@ -28,7 +34,7 @@ class Case(NamedTuple):
     """``took``: days until ``size`` more were merged, None if the history ends first; it ends after ``seen`` days."""
 
     size: int
-    said: Days | None
+    said: DaysEstimate | None
     took: int | None
     seen: int
 
@@ -48,30 +54,32 @@ def merge_days(git_dir: Path) -> list[int]:
     return days
 
 
-def shipped(known: list[int], today: int, size: int, weeks: int | None = None) -> Days | None:
+def shipped(
+    known: list[int], today: int, size: int, weeks: int | None = None
+) -> DaysEstimate | None:
     """The forecast that counts in weeks. With ``weeks``, as for a master issue of that age."""
     recent = known[bisect_right(known, today - 7 * weeks) :] if weeks else known
-    said = days_until(size, count_periods(today, recent))
-    return said if isinstance(said, Days) else None
+    said = estimate_days_left(size, count_items_per_period(today, recent))
+    return said if isinstance(said, DaysEstimate) else None
 
 
-def textbook(known: list[int], today: int, size: int) -> Days | None:
+def textbook(known: list[int], today: int, size: int) -> DaysEstimate | None:
     """Draws single days, at a constant pace. Asked only where ecos gives a date."""
     if shipped(known, today, size) is None:
         return None
     merged, dice = Counter(known), Random(today)
     daily = [merged[today - back] for back in range(HISTORY)]
     ends: list[float] = []
-    for _ in range(TRIALS):
+    for _ in range(TRIAL_COUNT):
         days, left = 0, size
         while left > 0:
             days, left = days + 1, left - daily[int(dice.random() * HISTORY)]
         ends.append(days)
     ends.sort()
-    return Days(ceil(percentile(ends, 0.5)), ceil(percentile(ends, 0.85)))
+    return DaysEstimate(ceil(percentile(ends, 0.5)), ceil(percentile(ends, 0.85)))
 
 
-Method = Callable[[list[int], int, int], Days | None]
+Method = Callable[[list[int], int, int], DaysEstimate | None]
 METHODS: dict[str, Method] = {
     "ecos": shipped,
     "ecos, 8 weeks of history": partial(shipped, weeks=8),

@@ -10,7 +10,7 @@ from random import Random
 from statistics import median
 from typing import NamedTuple
 
-from bot.dashboard.bootstrap import Days, days_until, pace_at
+from bot.dashboard.bootstrap import DaysEstimate, estimate_days_left, measure_pace
 
 SHORTEST_DAYS = 5
 LONGEST_DAYS = 20
@@ -86,7 +86,7 @@ def _simulate_plan(habits: Habits, dice: Random) -> History:
 def score_forecasts(habits: Habits, plans: int, seed: int) -> dict[str, float]:
     """Forecast each plan on each evening from its third day with a closing on, and compare with its end."""
     asked = 0
-    outcomes: list[tuple[Days, int]] = []
+    outcomes: list[tuple[DaysEstimate, int]] = []
     for opened, finished in islice(generate_histories(habits, seed), plans):
         closing_days = sorted(set(finished))
         if len(closing_days) < 3:
@@ -94,9 +94,9 @@ def score_forecasts(habits: Habits, plans: int, seed: int) -> dict[str, float]:
         for today in range(closing_days[2], finished[-1]):
             known = opened[: bisect_right(opened, today)]
             done = finished[: bisect_right(finished, today)]
-            estimate = days_until(len(known) - len(done), pace_at(today, done, known))
+            estimate = estimate_days_left(len(known) - len(done), measure_pace(today, done, known))
             asked += 1
-            if isinstance(estimate, Days):
+            if isinstance(estimate, DaysEstimate):
                 outcomes.append((estimate, finished[-1] - today))
     counts: dict[str, float] = {"asked": asked, "dated": len(outcomes)}
     if not outcomes:

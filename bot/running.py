@@ -141,7 +141,7 @@ async def _start_dashboard(
     )
     settings = replace(bot.settings, dashboard=dashboard_settings)
     messaging = bot.messaging
-    parts = page.Parts(
+    parts = page.BotParts(
         bot.calls,
         messaging.feed,
         bot.sessions,
@@ -152,7 +152,7 @@ async def _start_dashboard(
         settings.policy_file if bot.group is None else None,
         member=bot.member,
     )
-    serving = service.serving(
+    serving = service.serve_dashboard(
         settings, parts, bot.meters.count_refused_connection, bot.supervisor, adapters.dashboard
     )
     return await stack.enter_async_context(serving), dashboard_settings.key

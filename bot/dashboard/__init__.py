@@ -1,1 +1,1 @@
-"""The pages for people, on a port of their own."""
+"""The web dashboard: the pages for people, served on a port of their own."""

@@ -1,13 +1,24 @@
-"""What the forms of ``actions.html`` do. Each checks the role again. Most are decided like their comment command."""
+"""Handles the dashboard's forms, which are defined in ``actions.html``.
+
+Each handler checks the viewer's role again. Most forms are decided like the matching comment command.
+"""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from bot.dashboard.page import Data, Forbidden, NotFound, Parts, Request, Viewer, iso
-from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_run
-from bot.dashboard.starting.plan_files import REFUSALS, find_file
+from bot.dashboard.page import (
+    BotParts,
+    Forbidden,
+    NotFound,
+    PageData,
+    Request,
+    Viewer,
+    format_iso_time,
+)
+from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_start_agents
+from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted
@@ -43,17 +54,21 @@ from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId
 
-TIMEOUT = 20.0
-"""Seconds that a form waits for the decision."""
-LONGEST_ANSWER = 4_000
-_CHANGED = message(
+DECISION_TIMEOUT_SECONDS = 20.0
+"""How long a submitted form waits for the bot's decision."""
+MAX_ANSWER_LENGTH = 4_000
+_PAGE_OUTDATED_MESSAGE = message(
     "This has changed since you loaded the page. Go back, reload, and read it again."
 )
-_NO_RIGHT = message(
+_NO_RIGHT_MESSAGE = message(
     "Your role on GitHub does not allow this. A draft needs write rights in its repository, all else triage rights."
 )
-_OUTDATED = (MistakeKind.NO_SUCH_ITEM, MistakeKind.NO_SUCH_DRAFT, MistakeKind.DRAFT_EDITED_SINCE)
-_NO_OPEN_LINES = message(
+_OUTDATED_MISTAKE_KINDS = (
+    MistakeKind.NO_SUCH_ITEM,
+    MistakeKind.NO_SUCH_DRAFT,
+    MistakeKind.DRAFT_EDITED_SINCE,
+)
+_NO_OPEN_LINES_MESSAGE = message(
     "Nothing to propose from a checklist: this issue has no unticked line that lacks an issue. "
     "A proposal appears only if a language model finds other work."
 )
@@ -61,209 +76,242 @@ _NO_OPEN_LINES = message(
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """What an action has to say on the page that had its form."""
+    """A message that a form's handler wants shown on the page that had the form."""
 
     text: str
 
 
-def target(viewer: Viewer, item: IssueId) -> str:
-    """How forms and paths name ``item``."""
+def format_item_path(viewer: Viewer, item: IssueId) -> str:
+    """Return ``OWNER/REPO/NUMBER``, by which forms and URL paths name ``item``."""
     return f"{viewer.audience.state.repositories[item.repo].snapshot.name}/{item.number}"
 
 
-async def question(viewer: Viewer, item: IssueId) -> Data | None:
-    """The open question of ``item``, for the macro ``answer``."""
-    if (asked := find_open_question(item, viewer.audience.state)) is None:
+async def describe_open_question(viewer: Viewer, item: IssueId) -> PageData | None:
+    """Return the data about the open question of ``item`` for the template macro ``answer``, or None if it has none."""
+    if (pending := find_open_question(item, viewer.audience.state)) is None:
         return None
-    may = await viewer.may(Permission.TRIAGE, item.repo)
+    may_answer = await viewer.has_permission(Permission.TRIAGE, item.repo)
     return {
-        "item": viewer.item(item),
-        "target": target(viewer, item),
-        "by": str(asked.by),
-        "text": viewer.audience.words(asked.text) or "",
-        "at": iso(asked.at),
-        "not_planned": asked.not_planned,
-        "version": asked.text if may else None,
-        "longest": LONGEST_ANSWER,
+        "item": viewer.describe_item(item),
+        "target": format_item_path(viewer, item),
+        "by": str(pending.by),
+        "text": viewer.audience.words(pending.text) or "",
+        "at": format_iso_time(pending.at),
+        "not_planned": pending.not_planned,
+        "version": pending.text if may_answer else None,
+        "longest": MAX_ANSWER_LENGTH,
     }
 
 
-def homes_of(agent: Agent, parts: Parts) -> list[RepoId]:
-    """The repositories in which the profile may work."""
-    known = parts.state.repositories
+def list_profile_repositories(agent: Agent, parts: BotParts) -> list[RepoId]:
+    """Return the repositories in which the profile ``agent`` may work, and in which ecos is installed."""
+    repositories = parts.state.repositories
     return sorted(
-        one
-        for one in find_agent_repositories(agent, parts.state)
-        if known[one].installation is not None
+        repo
+        for repo in find_agent_repositories(agent, parts.state)
+        if repositories[repo].installation is not None
     )
 
 
-def sees_profile(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
-    """A profile's use and pauses tell of each repository in which it may work."""
-    homes = homes_of(agent, parts)
-    return bool(homes) and viewer.sees.issuperset(homes)
+def can_see_profile(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
+    """Return whether the viewer may see the profile, which requires seeing every repository in which it may work.
+
+    A profile's usage and pauses reveal something about each of those repositories.
+    """
+    repos = list_profile_repositories(agent, parts)
+    return bool(repos) and viewer.sees.issuperset(repos)
 
 
-def owns_profile(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
-    """An operator, or the person for whom the agent acts."""
+def is_profile_owner(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
+    """Return whether the viewer is an operator, or the person for whom the agent acts."""
     owner = find_consenting_user(agent, parts.state)
     return bool(viewer.user and (viewer.operates or (owner and owner.id == viewer.user.id)))
 
 
-async def decided(parts: Parts, inbound: FeatureInbound, *texts: Text) -> Sequence[Message]:
-    """The messages of the decision. Raises Outage."""
+async def submit_for_decision(
+    parts: BotParts, inbound: FeatureInbound, *texts: Text
+) -> Sequence[Message]:
+    """Submit ``inbound`` to the bot, and return the messages of its decision. Raises Outage if it takes too long."""
     try:
-        _, messages = await wait_for(parts.calls.decide(inbound, *texts), TIMEOUT)
+        _, messages = await wait_for(parts.calls.decide(inbound, *texts), DECISION_TIMEOUT_SECONDS)
     except TimeoutError:
         raise Outage("a form is not decided yet") from None
     return messages
 
 
-async def _submit(viewer: Viewer, request: Request, inbound: FeatureInbound, *texts: Text) -> None:
-    """Raises UserMistake if the decision refuses it."""
-    answers = await decided(request.parts, inbound, *texts)
+async def _submit_or_raise(
+    viewer: Viewer, request: Request, inbound: FeatureInbound, *texts: Text
+) -> None:
+    """Submit ``inbound`` to the bot, and raise UserMistake or Forbidden if the decision refuses it."""
+    answers = await submit_for_decision(request.parts, inbound, *texts)
     refusals = tuple(answer for answer in answers if answer.failed)
     kinds = {refusal.kind for refusal in refusals if isinstance(refusal, MistakeNoted)}
     if MistakeKind.NOT_PERMITTED in kinds:
-        raise Forbidden(_NO_RIGHT)
-    if kinds.intersection(_OUTDATED):
-        raise UserMistake(_CHANGED)
+        raise Forbidden(_NO_RIGHT_MESSAGE)
+    if kinds.intersection(_OUTDATED_MISTAKE_KINDS):
+        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
     if refusals:
-        where = viewer.audience.state.repositories[inbound.item.repo].snapshot
-        text = render_reply(refusals, replace(viewer.audience, where=where))
+        repository = viewer.audience.state.repositories[inbound.item.repo].snapshot
+        text = render_reply(refusals, replace(viewer.audience, where=repository))
         raise UserMistake(strip_markdown(text))
 
 
-async def _item(
+async def _authorize_form_item(
     viewer: Viewer, request: Request, needed: Permission = Permission.TRIAGE
 ) -> IssueId:
-    """The form's item. Who lacks the role adds nothing to the log."""
+    """Return the item that the form names, after checking that the viewer has the ``needed`` role in its repository.
+
+    The check comes first, so that a viewer who lacks the role adds nothing to the log.
+    """
     names = request.form.get("item", "").split("/")
     if len(names) != 3:
         raise NotFound
-    item = viewer.find(*names)
+    item = viewer.find_item(*names)
     if not (await viewer.role(item.repo)).is_at_least(needed):
-        raise Forbidden(_NO_RIGHT)
+        raise Forbidden(_NO_RIGHT_MESSAGE)
     return item
 
 
-async def _stop(viewer: Viewer, request: Request) -> None:
+async def _handle_stop(viewer: Viewer, request: Request) -> None:
     assert viewer.user is not None
-    item = await _item(viewer, request)
-    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("stop",)))
+    item = await _authorize_form_item(viewer, request)
+    await _submit_or_raise(viewer, request, CommandSubmitted(item, viewer.user, ("stop",)))
 
 
-async def _release(viewer: Viewer, request: Request) -> None:
-    """Only ends the wait that the page showed. It never takes the issue from whoever has claimed it."""
+async def _handle_release(viewer: Viewer, request: Request) -> None:
+    """End an issue's wait for a person, but only the wait that the page showed.
+
+    It never takes the issue away from whoever has claimed it.
+    """
     assert viewer.user is not None
-    item = await _item(viewer, request)
-    shown = TextId(request.form.get("version", ""))
-    if shown != identify_wait_for_person(item, request.parts.state):
-        raise UserMistake(_CHANGED)
-    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("release",), shown))
+    item = await _authorize_form_item(viewer, request)
+    shown_version = TextId(request.form.get("version", ""))
+    if shown_version != identify_wait_for_person(item, request.parts.state):
+        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
+    await _submit_or_raise(
+        viewer, request, CommandSubmitted(item, viewer.user, ("release",), shown_version)
+    )
 
 
-async def _answer(viewer: Viewer, request: Request) -> None:
+async def _handle_answer(viewer: Viewer, request: Request) -> None:
+    """Submit the viewer's answer to an item's open question, unless the question has changed since the page
+    was loaded.
+    """
     assert viewer.user is not None
-    item = await _item(viewer, request)
+    item = await _authorize_form_item(viewer, request)
     version = request.form.get("version")
     words = request.form.get("text", "").replace("\r\n", "\n").strip()
-    if not 0 < len(words) <= LONGEST_ANSWER:
+    if not 0 < len(words) <= MAX_ANSWER_LENGTH:
         raise UserMistake(message("An answer needs 1 to 4,000 characters. Go back and change it."))
-    asked = find_open_question(item, request.parts.state)
-    if asked is None or asked.text != version:
-        raise UserMistake(_CHANGED)
+    pending = find_open_question(item, request.parts.state)
+    if pending is None or pending.text != version:
+        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
     text = request.parts.calls.text(words, item)
-    await _submit(viewer, request, AnswerSubmitted(item, viewer.user, asked.text, text.id), text)
+    await _submit_or_raise(
+        viewer, request, AnswerSubmitted(item, viewer.user, pending.text, text.id), text
+    )
 
 
-async def _judge(verb: str, viewer: Viewer, request: Request) -> str:
-    """The draft's page is gone afterwards, so it leads to the first page."""
+async def _handle_draft_verdict(verb: str, viewer: Viewer, request: Request) -> str:
+    """Approve or reject a draft, as ``verb`` says. Return the home page's path, since the draft's page is then gone."""
     assert viewer.user is not None
-    item = await _item(viewer, request, APPROVAL_PERMISSION)
-    name = DraftId(request.form.get("draft", ""))
-    shown = TextId(request.form.get("version", ""))
-    draft = OPEN_DRAFTS.of(viewer.audience.state).get(name)
-    if draft is None or (draft.item, draft.body) != (item, shown):
-        raise UserMistake(_CHANGED)
+    item = await _authorize_form_item(viewer, request, APPROVAL_PERMISSION)
+    draft_id = DraftId(request.form.get("draft", ""))
+    shown_version = TextId(request.form.get("version", ""))
+    draft = OPEN_DRAFTS.of(viewer.audience.state).get(draft_id)
+    if draft is None or (draft.item, draft.body) != (item, shown_version):
+        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
     if verb == "approve" and (choice := request.form.get("together")):
         # First, since a runner may take the issues as soon as they are filed.
-        await _choose_together(item, viewer, request.parts, together=choice == "yes")
-    await _submit(viewer, request, CommandSubmitted(item, viewer.user, (verb, name), shown))
+        await _record_together_choice(item, viewer, request.parts, together=choice == "yes")
+    await _submit_or_raise(
+        viewer, request, CommandSubmitted(item, viewer.user, (verb, draft_id), shown_version)
+    )
     return "/"
 
 
-async def _track(viewer: Viewer, request: Request) -> str:
+async def _handle_track(viewer: Viewer, request: Request) -> str:
+    """Make the form's item a master issue, and return the path of its page."""
     assert viewer.user is not None
-    item = await _item(viewer, request)
-    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("track",)))
-    return f"/masters/{target(viewer, item)}"
+    item = await _authorize_form_item(viewer, request)
+    await _submit_or_raise(viewer, request, CommandSubmitted(item, viewer.user, ("track",)))
+    return f"/masters/{format_item_path(viewer, item)}"
 
 
-async def _split(viewer: Viewer, request: Request) -> Notice | None:
+async def _handle_split(viewer: Viewer, request: Request) -> Notice | None:
+    """Ask for a split of the form's item. Return a notice if it has no open checklist lines to make issues from."""
     assert viewer.user is not None
-    item = await _item(viewer, request)
-    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("split",)))
-    return None if list_lines_without_work(item, viewer.audience) else Notice(_NO_OPEN_LINES)
+    item = await _authorize_form_item(viewer, request)
+    await _submit_or_raise(viewer, request, CommandSubmitted(item, viewer.user, ("split",)))
+    return (
+        None if list_lines_without_work(item, viewer.audience) else Notice(_NO_OPEN_LINES_MESSAGE)
+    )
 
 
-async def _split_file(viewer: Viewer, request: Request) -> str:
-    """Lead to the file's master issue, whose page shows the proposal."""
+async def _handle_split_file(viewer: Viewer, request: Request) -> str:
+    """Have a plan file split, and return the path of its master issue, whose page shows the proposal."""
     assert viewer.user is not None
     repo, path = find_file(viewer, request.form)
     if not (await viewer.role(repo)).is_at_least(REQUIRED_PERMISSION):
-        raise Forbidden(REFUSALS[FileRefusalReason.NO_RIGHT])
+        raise Forbidden(SPLIT_REFUSAL_TEXTS[FileRefusalReason.NO_RIGHT])
     try:
         item = await split_file(request.parts.calls, viewer.user, viewer.role, repo, path)
     except FileRefused as refusal:
-        raise UserMistake(REFUSALS[refusal.reason]) from None
-    return f"/issues/{target(viewer, item)}"
+        raise UserMistake(SPLIT_REFUSAL_TEXTS[refusal.reason]) from None
+    return f"/issues/{format_item_path(viewer, item)}"
 
 
-async def _ask_for_changes(viewer: Viewer, request: Request) -> None:
+async def _handle_change_request(viewer: Viewer, request: Request) -> None:
+    """Submit the viewer's request for changes as a ``repair`` command, with their text as its remark."""
     assert viewer.user is not None
-    item = await _item(viewer, request)
+    item = await _authorize_form_item(viewer, request)
     words = request.form.get("text", "").replace("\r\n", "\n").strip()
-    if not 0 < len(words) <= LONGEST_ANSWER:
+    if not 0 < len(words) <= MAX_ANSWER_LENGTH:
         raise UserMistake(message("A request needs 1 to 4,000 characters. Go back and change it."))
     text = request.parts.calls.text(words, item)
     remark = Span(text.id, 0, len(text.content))
     command = CommandSubmitted(item, viewer.user, ("repair",), remark=remark)
-    await _submit(viewer, request, command, text)
+    await _submit_or_raise(viewer, request, command, text)
 
 
-async def _run(viewer: Viewer, request: Request) -> str | None:
-    """Record that the operator wants an issue run, or the issues of a plan. It starts no process."""
+async def _handle_run(viewer: Viewer, request: Request) -> str | None:
+    """Record that the operator wants agents to work on an issue, or on the issues of a plan. It starts no process."""
     assert viewer.user is not None
     if not viewer.operates:
         raise Forbidden(message("Only the operator may start agents."))
-    item = await _item(viewer, request)
+    item = await _authorize_form_item(viewer, request)
     parts = request.parts
     if is_plan(item, viewer.audience.work):
         if choice := request.form.get("together"):
-            await _choose_together(item, viewer, parts, together=choice == "yes")
-        return await _run_plan(item, viewer, parts)
-    wanted = RunRequest(viewer.user, despite_base=is_base_failing(item.repo, parts.state))
+            await _record_together_choice(item, viewer, parts, together=choice == "yes")
+        return await _request_plan_runs(item, viewer, parts)
+    run_request = RunRequest(viewer.user, despite_base=is_base_failing(item.repo, parts.state))
     approved = request.form.get("approved", "")
-    page = f"/issues/{target(viewer, item)}"
-    if await _request_run(item, wanted, parts, approved):
+    page = f"/issues/{format_item_path(viewer, item)}"
+    if await _try_request_run(item, run_request, parts, approved):
         return page
     if approved:
-        raise UserMistake(_CHANGED)
+        raise UserMistake(_PAGE_OUTDATED_MESSAGE)
     return f"{page}/approve"
 
 
-async def _choose_together(plan: IssueId, viewer: Viewer, parts: Parts, *, together: bool) -> None:
-    """Record a new choice, before any issue is requested. Raises Outage."""
+async def _record_together_choice(
+    plan: IssueId, viewer: Viewer, parts: BotParts, *, together: bool
+) -> None:
+    """Record whether the issues of ``plan`` run together, if that choice has changed. Raises Outage.
+
+    Call it before any of the issues is requested.
+    """
     assert viewer.user is not None
     if together == has_active_joint_run(plan, parts.state):
         return
-    if not await may_run(viewer, plan.repo):
+    if not await may_start_agents(viewer, plan.repo):
         raise Forbidden(message("Only the operator may start agents."))
     operator = await act_as_operator(parts)
     try:
         await wait_for(
-            set_run_together(parts.calls, operator, plan, viewer.user, together), TIMEOUT
+            set_run_together(parts.calls, operator, plan, viewer.user, together),
+            DECISION_TIMEOUT_SECONDS,
         )
     except RunsWithOtherPlan:
         # The refusal names that plan, which the viewer may not see.
@@ -277,22 +325,35 @@ async def _choose_together(plan: IssueId, viewer: Viewer, parts: Parts, *, toget
         raise Outage("a form is not decided yet") from None
 
 
-async def _run_plan(plan: IssueId, viewer: Viewer, parts: Parts) -> str | None:
-    """Approve no text: it leads to the first text that needs that."""
+async def _request_plan_runs(plan: IssueId, viewer: Viewer, parts: BotParts) -> str | None:
+    """Request agent runs for the waiting issues of ``plan``, without approving any issue's text.
+
+    Return the path of the approval page for the first text that needs approval, or None if none does.
+    """
     assert viewer.user is not None
     waiting = list_issues_to_request(plan, viewer.audience.work)
-    issues = [issue for issue in waiting if await may_run(viewer, issue.repo)]
-    wanted = RunRequest(viewer.user)
-    recorded = await asyncio.gather(*(_request_run(issue, wanted, parts) for issue in issues))
+    issues = [issue for issue in waiting if await may_start_agents(viewer, issue.repo)]
+    run_request = RunRequest(viewer.user)
+    recorded = await asyncio.gather(
+        *(_try_request_run(issue, run_request, parts) for issue in issues)
+    )
     unapproved = [issue for issue, is_done in zip(issues, recorded, strict=True) if not is_done]
-    return f"/issues/{target(viewer, unapproved[0])}/approve" if unapproved else None
+    return f"/issues/{format_item_path(viewer, unapproved[0])}/approve" if unapproved else None
 
 
-async def _request_run(item: IssueId, wanted: RunRequest, parts: Parts, approved: str = "") -> bool:
-    """Return whether it was recorded: not if the text needs an approval. Raises Outage."""
+async def _try_request_run(
+    item: IssueId, run_request: RunRequest, parts: BotParts, approved: str = ""
+) -> bool:
+    """Request an agent run for ``item``, and return whether the request was recorded.
+
+    It is not recorded if the issue's text needs an approval. Raises Outage.
+    """
     operator = await act_as_operator(parts)
     try:
-        await wait_for(request_run(parts.calls, operator, item, wanted, approved), TIMEOUT)
+        await wait_for(
+            request_run(parts.calls, operator, item, run_request, approved),
+            DECISION_TIMEOUT_SECONDS,
+        )
     except TextNotApproved:
         return False
     except TimeoutError:
@@ -300,14 +361,18 @@ async def _request_run(item: IssueId, wanted: RunRequest, parts: Parts, approved
     return True
 
 
-async def _pause(viewer: Viewer, request: Request, *, paused: bool) -> None:
-    """Who may write wherever a profile works can pause it. To resume spends money, which is for its owner."""
+async def _handle_pause(viewer: Viewer, request: Request, *, paused: bool) -> None:
+    """Pause or resume the profile that the form names.
+
+    Anybody with write rights in all of the profile's repositories can pause it. Only its owner can resume it,
+    since that spends money.
+    """
     parts = request.parts
     agent = find_agent_by_name(request.form.get("profile", ""), parts.state)
-    if agent is None or not sees_profile(viewer, agent, parts):
+    if agent is None or not can_see_profile(viewer, agent, parts):
         raise NotFound
-    if not owns_profile(viewer, agent, parts) and not (
-        paused and await _writes(viewer, agent, parts)
+    if not is_profile_owner(viewer, agent, parts) and not (
+        paused and await _can_write_profile_repositories(viewer, agent, parts)
     ):
         raise Forbidden(
             message(
@@ -315,31 +380,35 @@ async def _pause(viewer: Viewer, request: Request, *, paused: bool) -> None:
                 "Only its user or an operator resumes it."
             )
         )
-    await decided(parts, LimitsCalled(agent.name, (), (), paused, by_agent=False))
+    await submit_for_decision(parts, LimitsCalled(agent.name, (), (), paused, by_agent=False))
 
 
-async def _writes(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
-    for repo in homes_of(agent, parts):
+async def _can_write_profile_repositories(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
+    for repo in list_profile_repositories(agent, parts):
         if not (await viewer.role(repo)).is_at_least(Permission.WRITE):
             return False
     return True
 
 
-ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | Notice | None]]] = {
-    "/actions/track": _track,
-    "/actions/split": _split,
-    "/actions/split-file": _split_file,
-    "/actions/run": _run,
-    "/actions/changes": _ask_for_changes,
-    "/actions/stop": _stop,
-    "/actions/release": _release,
-    "/actions/answer": _answer,
-    "/actions/approve": partial(_judge, "approve"),
-    "/actions/reject": partial(_judge, "reject"),
-    "/actions/pause": partial(_pause, paused=True),
-    "/actions/resume": partial(_pause, paused=False),
+FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | Notice | None]]] = {
+    "/actions/track": _handle_track,
+    "/actions/split": _handle_split,
+    "/actions/split-file": _handle_split_file,
+    "/actions/run": _handle_run,
+    "/actions/changes": _handle_change_request,
+    "/actions/stop": _handle_stop,
+    "/actions/release": _handle_release,
+    "/actions/answer": _handle_answer,
+    "/actions/approve": partial(_handle_draft_verdict, "approve"),
+    "/actions/reject": partial(_handle_draft_verdict, "reject"),
+    "/actions/pause": partial(_handle_pause, paused=True),
+    "/actions/resume": partial(_handle_pause, paused=False),
 }
-"""Each returns the page to show next; a notice or ``None``: the one that had the form."""
+"""The handler for each form's path.
+
+A handler returns the path of the page to show next. If it returns a notice or ``None``, the page that had the
+form is shown again.
+"""
 CONFIRMATIONS = {
     "/actions/run": message("A runner takes the work once it is ready and its text is approved."),
     "/actions/changes": message("Your request is saved. The agent gets it with its next attempt."),
@@ -348,4 +417,4 @@ CONFIRMATIONS = {
     "/actions/reject": message("The draft is rejected."),
     "/actions/release": message("The issue no longer waits for you."),
 }
-"""For the actions after which their row is gone."""
+"""The success message for each action whose row disappears from the page afterwards."""

@@ -1,7 +1,7 @@
-"""Computes the data of pages off the event loop, and keeps it for viewers who see the same repositories.
+"""Computes the data of pages off the event loop, and caches it for viewers who see the same repositories.
 
-For a few seconds after a change, a large installation gets the last result at once, while the next one is computed. No
-result is used after one of its texts was erased, or one of its items was removed.
+For a few seconds after a change, a large installation gets the last result at once, while the next one is
+computed. No result is used after one of its texts was erased, or one of its items was removed.
 """
 
 import asyncio
@@ -13,67 +13,81 @@ from time import monotonic, thread_time
 
 import structlog
 
-from bot.dashboard.page import Data, Parts, Viewer
-from bot.dashboard.threads import Jobs, in_thread
-from bot.dashboard.titles import Titles
+from bot.dashboard.page import BotParts, PageData, Viewer
+from bot.dashboard.threads import SharedJobs, run_in_thread
+from bot.dashboard.titles import TitleCache
 from bot.features.awareness.open_work import UsualClosingDays, compute_usual_closing_days
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 log = structlog.get_logger()
-LARGE = 2_000
+LARGE_INSTALLATION_ITEMS = 2_000
 """With at least this many items, pages may lag behind the state."""
-OLDEST = 60_000
-"""Milliseconds after which a result is not used, even if the log has not grown: pages depend on the time."""
-REST = 3
-LEAST_REST = 1_500
-"""A result is not renewed before ``REST`` times the CPU time that it took, nor before ``LEAST_REST`` milliseconds."""
-RENEWAL = 2_500
-"""Milliseconds allowed for a renewal. After a change, a result is used for this long plus its ``rest``."""
-LONGEST_PAUSE = 1.5
+MAX_RESULT_AGE_MS = 60_000
+"""A result of this age is not used any more, even if the log has not grown, because pages depend on the time."""
+COOLDOWN_CPU_FACTOR = 3
+"""A result is not refreshed before this multiple of the CPU time that it took has passed."""
+MIN_COOLDOWN_MS = 1_500
+"""A result is not refreshed before this time has passed, however quickly it was computed."""
+REFRESH_ALLOWANCE_MS = 2_500
+"""The time allowed for a refresh. After a change, a result is used for this long plus its cooldown (``rest``)."""
+MAX_YIELD_SECONDS = 1.5
 """A job that nobody waits for pauses for others, but only until this many seconds after its start."""
-KEPT = 256
-"""Results of each kind."""
+MAX_RESULTS_PER_KIND = 256
+"""The most results of one kind that the cache holds."""
 
-Compute = Callable[[Viewer], Data]
+ComputePageData = Callable[[Viewer], PageData]
 
 
 @dataclass(frozen=True, slots=True)
-class _Result:
-    data: Data
+class _CachedResult:
+    """The computed data of a page, with all that is needed to tell whether it is still valid."""
+
+    data: PageData
     applied: Index
+    """The last log entry that the data reflects."""
     at: Instant
     rest: float
+    """The cooldown: the milliseconds after ``at`` before which the result is not refreshed."""
     texts: set[TextId]
+    """The texts that were read to compute the data."""
     items: list[IssueId]
+    """The items whose titles were used for the data."""
 
 
 @dataclass(eq=False, slots=True)
-class _Slot:
-    """``due``: the last request that the result was too old for."""
+class _CacheSlot:
+    """The cached result for one key, and the state of its background refresh."""
 
-    result: _Result | None = None
-    due: tuple[Viewer, Compute] | None = None
+    result: _CachedResult | None = None
+    due: tuple[Viewer, ComputePageData] | None = None
+    """The last request for which the result was too old."""
     renewing: asyncio.Task[None] | None = None
 
 
-class Cache:
-    """``renewals`` counts the results that were replaced in the background: open pages must look again."""
+class PageCache:
+    """Caches the data of pages, and refreshes outdated results in the background."""
 
-    def __init__(self, parts: Parts) -> None:
+    def __init__(self, parts: BotParts) -> None:
         self._parts = parts
-        self._titles = parts.kept(Titles)
-        self._slots: defaultdict[str, dict[Hashable, _Slot]] = defaultdict(dict)
-        self._jobs = Jobs[_Result](at_once=2)
-        self._turn = asyncio.Lock()
-        self._oldest = Index(0)
+        self._titles = parts.get_shared(TitleCache)
+        self._slots: defaultdict[str, dict[Hashable, _CacheSlot]] = defaultdict(dict)
+        self._jobs = SharedJobs[_CachedResult](max_concurrent=2)
+        self._refresh_lock = asyncio.Lock()
+        self._min_applied_index = Index(0)
         self._habits: tuple[Instant, UsualClosingDays] | None = None
-        self.renewals = 0
+        self.refresh_count = 0
+        """The number of results that were replaced in the background. When it changes, open pages must check
+        their data again.
+        """
 
-    async def get(self, name: Hashable, viewer: Viewer, compute: Compute, kind: str = "") -> Data:
-        """``compute`` may depend on ``name`` and on the viewer's audience alone. Do not change what is returned.
+    async def get_or_compute(
+        self, name: Hashable, viewer: Viewer, compute: ComputePageData, kind: str = ""
+    ) -> PageData:
+        """Return the cached page data for ``name`` and the viewer's repositories, or compute it in a thread.
 
-        A result evicts only others of its ``kind``.
+        ``compute`` may depend only on ``name`` and on the viewer's audience. Callers must not change what is
+        returned. A result evicts only other results of its ``kind``.
         """
         state = viewer.audience.state
         slots = self._slots[kind]
@@ -82,99 +96,125 @@ class Cache:
             frozenset(state.repositories),
             frozenset(state.include_unreachable_repos().repositories),
         )
-        slots[key] = slot = slots.pop(key, None) or _Slot()
-        if len(slots) > KEPT:
+        slots[key] = slot = slots.pop(key, None) or _CacheSlot()
+        if len(slots) > MAX_RESULTS_PER_KIND:
             slots.pop(next(iter(slots))).due = None
-        while (result := slot.result) is None or not self._usable(result, viewer):
+        while (result := slot.result) is None or not self._is_usable(result, viewer):
             slot.due = None
-            result = await self._jobs.run(slot, partial(self._compute, slot, viewer, compute))
-            if result.applied >= state.applied and not self._erased(result):
+            result = await self._jobs.run(
+                slot, partial(self._compute_and_store, slot, viewer, compute)
+            )
+            if result.applied >= state.applied and not self._has_erased_text(result):
                 return result.data
-        if result.applied < state.applied or self._parts.now() - result.at > OLDEST / 2:
+        if result.applied < state.applied or self._parts.now() - result.at > MAX_RESULT_AGE_MS / 2:
             slot.due = viewer, compute
             if slot.renewing is None or slot.renewing.done():
-                slot.renewing = asyncio.create_task(self._renew(slot, result))
+                slot.renewing = asyncio.create_task(self._refresh_in_background(slot, result))
         return result.data
 
-    def catch_up(self) -> None:
-        """No later page lacks what is in the log now. Whoever has just acted expects to see the effect."""
-        self._oldest = self._parts.state.applied
+    def require_current_state(self) -> None:
+        """Make sure that every later page reflects all that is in the log now.
 
-    def _usable(self, result: _Result, viewer: Viewer) -> bool:
+        Whoever has just acted expects to see the effect.
+        """
+        self._min_applied_index = self._parts.state.applied
+
+    def _is_usable(self, result: _CachedResult, viewer: Viewer) -> bool:
         state = self._parts.state
         return (
-            0 <= self._parts.now() - result.at < OLDEST
-            and (result.applied >= viewer.audience.state.applied or self._may_lag(result))
+            0 <= self._parts.now() - result.at < MAX_RESULT_AGE_MS
+            and (result.applied >= viewer.audience.state.applied or self._may_serve_stale(result))
             and all(item in state.items for item in result.items)
-            and not self._erased(result)
+            and not self._has_erased_text(result)
         )
 
-    def _may_lag(self, result: _Result) -> bool:
-        if len(self._parts.state.items) < LARGE or result.applied < self._oldest:
+    def _may_serve_stale(self, result: _CachedResult) -> bool:
+        """Tell whether ``result`` may still be served although the log has grown since it was computed."""
+        if (
+            len(self._parts.state.items) < LARGE_INSTALLATION_ITEMS
+            or result.applied < self._min_applied_index
+        ):
             return False
-        lacks_since = get_entry_time(self._parts.ledger, Index(result.applied + 1))
-        return abs(self._parts.now() - lacks_since) < result.rest + RENEWAL
+        stale_since = get_entry_time(self._parts.ledger, Index(result.applied + 1))
+        return abs(self._parts.now() - stale_since) < result.rest + REFRESH_ALLOWANCE_MS
 
-    def _erased(self, result: _Result) -> bool:
+    def _has_erased_text(self, result: _CachedResult) -> bool:
+        """Tell whether a text that ``result`` used has been erased, and remove such texts from the title cache."""
         erased = result.texts - self._parts.ledger.texts(result.texts).keys()
         self._titles.forget(erased)
         return bool(erased)
 
-    async def _compute(self, slot: _Slot, viewer: Viewer, compute: Compute) -> _Result:
+    async def _compute_and_store(
+        self, slot: _CacheSlot, viewer: Viewer, compute: ComputePageData
+    ) -> _CachedResult:
+        """Run ``compute`` in a thread and record the texts and items that it uses. Store the result unless
+        ``slot`` has a newer one.
+        """
         texts: dict[TextId, str | None] = {}
-        deadline = monotonic() + LONGEST_PAUSE
+        deadline = monotonic() + MAX_YIELD_SECONDS
 
-        def words(text: TextId) -> str | None:
-            self._jobs.give_way(slot, deadline)
+        def read_text(text: TextId) -> str | None:
+            self._jobs.yield_to_awaited_jobs(slot, deadline)
             if text not in texts:
-                texts[text] = self._titles.known(text) or viewer.audience.words(text)
+                texts[text] = self._titles.get_cached(text) or viewer.audience.words(text)
             return texts[text]
 
-        audience = replace(viewer.audience, words=words, titled=set())
+        audience = replace(viewer.audience, words=read_text, titled=set())
         state = audience.state
-        at = audience.now or self._parts.now()
-        reader = replace(viewer, audience=audience, habits=await self._shared_habits())
-        data, took = await in_thread(_timed, compute, reader)
-        read = {text for text, content in texts.items() if content is not None}
+        computed_at = audience.now or self._parts.now()
+        tracked_viewer = replace(viewer, audience=audience, habits=await self._get_shared_habits())
+        data, cpu_ms = await run_in_thread(_compute_with_cpu_time, compute, tracked_viewer)
+        texts_read = {text for text, content in texts.items() if content is not None}
         items = [item for item in audience.titled if item in state.items]
-        result = _Result(
+        result = _CachedResult(
             data=data,
             applied=state.applied,
-            at=at,
-            rest=max(LEAST_REST, REST * took),
-            texts=read,
+            at=computed_at,
+            rest=max(MIN_COOLDOWN_MS, COOLDOWN_CPU_FACTOR * cpu_ms),
+            texts=texts_read,
             items=items,
         )
         if slot.result is None or slot.result.applied <= state.applied:
             slot.result = result
         return result
 
-    async def _shared_habits(self) -> UsualClosingDays | None:
-        """They sum up a year, and take longer than the rest of a plan's page. So they may be as old as a result."""
+    async def _get_shared_habits(self) -> UsualClosingDays | None:
+        """Return the cached habits of all repositories, or None in a small installation.
+
+        Habits sum up a year, and take longer to compute than the rest of a plan's page. So they may be as old
+        as a cached result.
+        """
         state = self._parts.state
         now = self._parts.now()
-        if len(state.items) < LARGE:
+        if len(state.items) < LARGE_INSTALLATION_ITEMS:
             return None
-        if self._habits is None or not 0 <= now - self._habits[0] < OLDEST:
-            self._habits = now, await in_thread(compute_usual_closing_days, state, now)
+        if self._habits is None or not 0 <= now - self._habits[0] < MAX_RESULT_AGE_MS:
+            self._habits = now, await run_in_thread(compute_usual_closing_days, state, now)
         return self._habits[1]
 
-    async def _renew(self, slot: _Slot, old: _Result) -> None:
-        await asyncio.sleep((old.rest - max(0, self._parts.now() - old.at)) / 1000)
-        async with self._turn:  # leaves a thread for those who wait for their page
-            due = slot.due
+    async def _refresh_in_background(self, slot: _CacheSlot, old_result: _CachedResult) -> None:
+        """Wait for the cooldown of ``old_result``, then recompute the result of ``slot`` if a request still
+        needs that.
+        """
+        await asyncio.sleep((old_result.rest - max(0, self._parts.now() - old_result.at)) / 1000)
+        async with self._refresh_lock:  # leaves a thread for those who wait for their page
+            pending_request = slot.due
             slot.due = None
-            if due is None:
+            if pending_request is None:
                 return
             try:
-                await self._jobs.run(slot, partial(self._compute, slot, *due), ahead=True)
+                await self._jobs.run(
+                    slot,
+                    partial(self._compute_and_store, slot, *pending_request),
+                    in_background=True,
+                )
             except Exception:
                 slot.result = None  # the next request shows the error
                 log.exception("a page could not be renewed")
-            self.renewals += 1
+            self.refresh_count += 1
 
 
-def _timed(compute: Compute, viewer: Viewer) -> tuple[Data, float]:
-    """With the milliseconds of CPU that it took."""
+def _compute_with_cpu_time(compute: ComputePageData, viewer: Viewer) -> tuple[PageData, float]:
+    """Run ``compute``, and return its data with the milliseconds of CPU time that it took."""
     start = thread_time()
     return compute(viewer), 1000 * (thread_time() - start)

@@ -1,4 +1,7 @@
-"""Signed cookies. They hold all of a sign-in, so every member of a group accepts what another one set."""
+"""Signs and reads the dashboard's cookies.
+
+The cookies hold the whole state of a sign-in, so every member of a group accepts what another member has set.
+"""
 
 import hmac
 import json
@@ -13,76 +16,93 @@ from starlette.responses import Response
 from bot.record.snapshots import Actor
 from bot.vocabulary import Instant
 
-LIFETIMES = {"user": 12 * 3600, "local": 12 * 3600, "sign-in": 600, "done": 30}
-"""Seconds, for each kind of cookie. ``local`` is as ``user``, but is only sent below :attr:`Cookies.prefix`."""
+COOKIE_LIFETIME_SECONDS = {"user": 12 * 3600, "local": 12 * 3600, "sign-in": 600, "done": 30}
+"""The lifetime of each kind of cookie. ``local`` is like ``user``, but is only sent below :attr:`Cookies.prefix`."""
 
 
 @dataclass(frozen=True, slots=True)
-class Visit:
-    """One sign-in, with a random ``id``."""
+class SignInSession:
+    """One sign-in of a user, identified by a random ``id``."""
 
     user: Actor
     id: str
 
 
-def encoded(raw: bytes) -> str:
+def encode_base64url(raw: bytes) -> str:
     return urlsafe_b64encode(raw).decode().rstrip("=")
 
 
-def same(one: str, other: str) -> bool:
-    return hmac.compare_digest(one.encode(), other.encode())
+def is_equal_constant_time(first: str, second: str) -> bool:
+    return hmac.compare_digest(first.encode(), second.encode())
 
 
 class Cookies:
+    """Creates, verifies and deletes the dashboard's signed cookies."""
+
     def __init__(self, key: bytes, now: Callable[[], Instant], secure: bool) -> None:
         self._key = key
         self._now = now
         self._secure = secure
-        self._ended: dict[str, int] = {}
+        self._revoked_until: dict[str, int] = {}
         self.prefix = f"/{hmac.digest(key, b'path prefix', 'sha256').hex()[:32]}"
-        """A secret path; see ``prefix.py``."""
+        """The secret path prefix below which the ``local`` cookie is sent; see ``prefix.py``."""
 
-    def name(self, kind: str) -> str:
-        """``__Host-`` keeps other hosts of the domain from setting it. It allows no path but ``/``."""
+    def get_cookie_name(self, kind: str) -> str:
+        """Return the name of the cookie of this ``kind``.
+
+        The name prefix ``__Host-`` keeps other hosts of the domain from setting the cookie. It allows no path
+        but ``/``, so the ``local`` cookie cannot have it.
+        """
         return f"__Host-ecos-{kind}" if self._secure and kind != "local" else f"ecos-{kind}"
 
     def sign(self, purpose: str, text: str) -> str:
-        return encoded(hmac.digest(self._key, f"{purpose} {text}".encode(), "sha256"))
+        """Return the signature of ``text``, which is valid only for this ``purpose``."""
+        return encode_base64url(hmac.digest(self._key, f"{purpose} {text}".encode(), "sha256"))
 
-    def seal(self, kind: str, *values: object) -> str:
-        text = encoded(json.dumps([self._now() + LIFETIMES[kind] * 1000, *values]).encode())
+    def build_signed_value(self, kind: str, *values: object) -> str:
+        """Return a signed cookie value that holds ``values`` and expires after the lifetime of ``kind``."""
+        text = encode_base64url(
+            json.dumps([self._now() + COOKIE_LIFETIME_SECONDS[kind] * 1000, *values]).encode()
+        )
         return f"{text}.{self.sign(kind, text)}"
 
     def read(self, request: Request, kind: str) -> list[Any] | None:
-        text, _, signature = request.cookies.get(self.name(kind), "").partition(".")
-        if not same(signature, self.sign(kind, text)):
+        """Return the values in the request's cookie of this ``kind``, or None if it is missing, forged or expired."""
+        text, _, signature = request.cookies.get(self.get_cookie_name(kind), "").partition(".")
+        if not is_equal_constant_time(signature, self.sign(kind, text)):
             return None
-        until, *values = json.loads(urlsafe_b64decode(f"{text}=="))
-        return values if self._now() < until else None
+        expires_at, *values = json.loads(urlsafe_b64decode(f"{text}=="))
+        return values if self._now() < expires_at else None
 
     def set(self, response: Response, kind: str, value: str) -> Response:
-        """An empty ``value`` deletes it."""
-        age = LIFETIMES[kind] if value else 0
+        """Set the cookie of this ``kind`` on ``response``, and return the response. An empty ``value``
+        deletes the cookie.
+        """
+        age = COOKIE_LIFETIME_SECONDS[kind] if value else 0
         path = f"{self.prefix}/" if kind == "local" else "/"
         response.set_cookie(
-            self.name(kind), value, age, path=path, secure=self._secure, httponly=True
+            self.get_cookie_name(kind), value, age, path=path, secure=self._secure, httponly=True
         )
         return response
 
-    def of_user(self, user: Actor, visit: str, kind: str = "user") -> str:
-        return self.seal(kind, visit, user.id, user.login)
+    def build_session_value(self, user: Actor, session_id: str, kind: str = "user") -> str:
+        """Return the signed cookie value that keeps ``user`` signed in."""
+        return self.build_signed_value(kind, session_id, user.id, user.login)
 
-    def visit(self, request: Request) -> Visit | None:
-        found = self.read(request, "local") or self.read(request, "user")
-        if not found or found[0] in self._ended:
+    def read_session(self, request: Request) -> SignInSession | None:
+        """Return the sign-in that the cookies of ``request`` prove, or None if there is none or it was revoked."""
+        values = self.read(request, "local") or self.read(request, "user")
+        if not values or values[0] in self._revoked_until:
             return None
-        return Visit(Actor(*found[1:]), found[0])
+        return SignInSession(Actor(*values[1:]), values[0])
 
-    def csrf(self, visit: str) -> str:
-        return self.sign("csrf", visit)
+    def build_csrf_token(self, session_id: str) -> str:
+        return self.sign("csrf", session_id)
 
-    def end(self, visit: Visit) -> None:
-        """From now on this process refuses copies of its cookie."""
+    def revoke_session(self, session: SignInSession) -> None:
+        """Revoke a sign-in: from now on, this process refuses copies of its cookie."""
         now = self._now()
-        self._ended = {one: until for one, until in self._ended.items() if until > now}
-        self._ended[visit.id] = now + LIFETIMES["user"] * 1000
+        self._revoked_until = {
+            session_id: until for session_id, until in self._revoked_until.items() if until > now
+        }
+        self._revoked_until[session.id] = now + COOKIE_LIFETIME_SECONDS["user"] * 1000

@@ -1,10 +1,10 @@
-"""The filters in a page's address, and which items pass them. ``templates/filters.html`` has their form."""
+"""Parses the filters in a page's URL, and decides which items pass them. ``templates/filters.html`` has their form."""
 
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict, dataclass, fields, replace
 
-from bot.dashboard.page import Data
+from bot.dashboard.page import PageData
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
@@ -25,21 +25,26 @@ from bot.work.order import prefilter_by_status
 from bot.work.reasons import Status
 from bot.work.status import Work
 
-LONGEST = 300
-MOST_WORDS = 20
-STATUSES = tuple(one.value for one in reversed(Status))
-_NUMBER = re.compile(r"(?:([\w./-]*)#)?([0-9]{1,11})")
-_ADDRESS = re.compile(r"https?://[^/]+/([^/]+/[^/]+)/(?:issues|pull)/([0-9]{1,11})(?:[/?#].*)?")
+MAX_FILTER_LENGTH = 300
+MAX_SEARCH_WORDS = 20
+STATUS_CHOICES = tuple(status.value for status in reversed(Status))
+_ITEM_NUMBER_PATTERN = re.compile(r"(?:([\w./-]*)#)?([0-9]{1,11})")
+_ITEM_URL_PATTERN = re.compile(
+    r"https?://[^/]+/([^/]+/[^/]+)/(?:issues|pull)/([0-9]{1,11})(?:[/?#].*)?"
+)
 
 
-def searchable(text: str) -> str:
-    """``text`` without case and accents."""
+def normalize_for_search(text: str) -> str:
+    """Return ``text`` in lower case and without accents, so that a search ignores both."""
     return strip_accents(text).casefold().replace("œ", "oe").replace("\u2019", "'")
 
 
 @dataclass(frozen=True, slots=True)
-class Term:
-    """A word of a search. It finds the titles that contain it, the items that it ``names``, and all in ``repos``."""
+class SearchTerm:
+    """One word of a search, with the items and repositories that the word names.
+
+    It matches the items whose title contains ``word``, the items in ``names``, and all items of ``repos``.
+    """
 
     word: str
     names: frozenset[IssueId]
@@ -48,143 +53,188 @@ class Term:
 
 @dataclass(frozen=True, slots=True)
 class Filters:
-    """An empty one lets all items pass. It is false if all are empty, and can be part of a cache's key."""
+    """The filters that a visitor has chosen for a list of items.
+
+    An empty filter lets all items pass. The object is false if all filters are empty. It can be part of a
+    cache key.
+    """
 
     q: str = ""
+    """The search text."""
     repository: str = ""
     label: str = ""
     status: str = ""
     worker: str = ""
 
     @classmethod
-    def of(cls, query: Mapping[str, str]) -> "Filters":
-        """Raises UserMistake."""
-        found = cls(*(" ".join(query.get(one.name, "").split()) for one in fields(cls)))
-        found = replace(found, status=found.status.casefold())
-        if len(found.q.split()) > MOST_WORDS or any(
-            len(one) > LONGEST for one in found.query.values()
+    def from_query(cls, query: Mapping[str, str]) -> "Filters":
+        """Parse the filters from the query of a URL. Raises UserMistake if one is too long or the status is unknown."""
+        filters = cls(
+            *(" ".join(query.get(filter_field.name, "").split()) for filter_field in fields(cls))
+        )
+        filters = replace(filters, status=filters.status.casefold())
+        if len(filters.q.split()) > MAX_SEARCH_WORDS or any(
+            len(value) > MAX_FILTER_LENGTH for value in filters.query.values()
         ):
             raise UserMistake(message("This search is too long. Use fewer words."))
-        if found.status not in ("", *STATUSES):
+        if filters.status not in ("", *STATUS_CHOICES):
             raise UserMistake(
                 message(
                     "The status must be ready, in progress, in review, blocked, on hold, dropped or done."
                 )
             )
-        return found
+        return filters
 
     def __bool__(self) -> bool:
         return bool(self.query)
 
     @property
     def query(self) -> dict[str, str]:
-        """For links that keep the filters."""
+        """The filters that are set, as query parameters for links that keep them."""
         return {name: value for name, value in asdict(self).items() if value}
 
-    def data(self, audience: Audience, offered: Iterable[RepoId]) -> Data:
-        """For the macro ``bar``."""
-        known = audience.state.repositories
-        names = sorted({str(known[one].snapshot.name) for one in offered}, key=str.casefold)
-        chosen = self.repositories(audience.state) if self.repository else ()
-        full = str(known[min(chosen)].snapshot.name) if len(chosen) == 1 else self.repository
+    def build_form_data(self, audience: Audience, offered_repos: Iterable[RepoId]) -> PageData:
+        """Return the data for the filter form, which the template macro ``bar`` renders."""
+        repositories = audience.state.repositories
+        names = sorted(
+            {str(repositories[repo].snapshot.name) for repo in offered_repos}, key=str.casefold
+        )
+        chosen = self.find_repositories(audience.state) if self.repository else ()
+        full_name = (
+            str(repositories[min(chosen)].snapshot.name) if len(chosen) == 1 else self.repository
+        )
         return {
             **asdict(self),
-            "repository": full,
+            "repository": full_name,
             "query": self.query,
             "repositories": names,
-            "statuses": [*STATUSES],
+            "statuses": [*STATUS_CHOICES],
         }
 
-    def repositories(self, state: State) -> frozenset[RepoId]:
-        """Those whose items may pass."""
-        return _named(self.repository, state)
+    def find_repositories(self, state: State) -> frozenset[RepoId]:
+        """Return the repositories whose items can pass the repository filter."""
+        return _find_repositories_by_name(self.repository, state)
 
     @property
     def words(self) -> list[str]:
-        """The words of ``q``, without the quotation marks and commas around them."""
-        return [*dict.fromkeys(one.strip('"“”«»,;') or one for one in searchable(self.q).split())]
+        """The normalized words of the search text, without the quotation marks and commas around them."""
+        return [
+            *dict.fromkeys(
+                word.strip('"“”«»,;') or word for word in normalize_for_search(self.q).split()
+            )
+        ]
 
-    def terms(self, state: State) -> list[Term]:
-        return [Term(one, items_named(one, state), _named(one, state)) for one in self.words]
+    def build_search_terms(self, state: State) -> list[SearchTerm]:
+        return [
+            SearchTerm(
+                word, parse_item_reference(word, state), _find_repositories_by_name(word, state)
+            )
+            for word in self.words
+        ]
 
-    def candidates(self, work: Work) -> Iterable[ItemSnapshot]:
-        """All items that may pass. It is much faster than to test each; it does not look at ``q``."""
+    def find_candidates(self, work: Work) -> Iterable[ItemSnapshot]:
+        """Return a superset of the items that pass the filters. This ignores the search text.
+
+        It is much faster than testing each item.
+        """
         state = work.state
         items: Iterable[ItemSnapshot] = state.items.values()
         if self.label:
             label = hash_label(self.label)
             marks = MARKS.of(state).items()
-            ids = (one for one, its in marks if label in its.marks.labels + its.marks.skills)
+            ids = (
+                item_id for item_id, row in marks if label in row.marks.labels + row.marks.skills
+            )
             items = filter(None, map(state.items.get, ids))
         elif self.worker:
-            items = filter(None, map(state.items.get, _touched_by(_login(self.worker), state)))
+            items = filter(
+                None,
+                map(
+                    state.items.get,
+                    _find_candidates_of_worker(_normalize_login(self.worker), state),
+                ),
+            )
         if self.repository:
-            repos = self.repositories(state)
-            items = (one for one in items if one.id.repo in repos)
+            repos = self.find_repositories(state)
+            items = (snapshot for snapshot in items if snapshot.id.repo in repos)
         return prefilter_by_status(Status(self.status), items, work) if self.status else items
 
-    def passes(self, audience: Audience) -> Callable[[IssueId], bool]:
-        """The test for an item. An item that the audience does not know fails, unless there is no filter."""
+    def build_predicate(self, audience: Audience) -> Callable[[IssueId], bool]:
+        """Return a function that tells whether an item passes the filters.
+
+        An item that the audience does not know fails, unless no filter is set.
+        """
         if not self:
             return lambda _: True
         state = audience.state
         label = hash_label(self.label)
-        repos = self.repositories(state)
-        terms = self.terms(state)
-        worker = _login(self.worker)
+        repos = self.find_repositories(state)
+        terms = self.build_search_terms(state)
+        worker = _normalize_login(self.worker)
 
-        def has_terms(item: IssueId) -> bool:
-            title = searchable(audience.get_title_text(item) or "")
+        def matches_all_terms(item: IssueId) -> bool:
+            title = normalize_for_search(audience.get_title_text(item) or "")
             return all(
-                one.word in title or item in one.names or item.repo in one.repos for one in terms
+                term.word in title or item in term.names or item.repo in term.repos
+                for term in terms
             )
 
         return lambda item: (
             item.repo in repos
             and item in state.items
             and (not self.label or has_label(item, label, state))
-            and (not self.worker or worker in _workers(item, state))
+            and (not self.worker or worker in _list_worker_logins(item, state))
             and (not self.status or audience.work.get_status(item) == self.status)
-            and (not terms or has_terms(item))
+            and (not terms or matches_all_terms(item))
         )
 
 
-def _named(name: str, state: State) -> frozenset[RepoId]:
-    """The repositories for ``api`` or ``acme/api``; all without a name."""
-    wanted = name.casefold()
+def _find_repositories_by_name(name: str, state: State) -> frozenset[RepoId]:
+    """Return the repositories that match a name such as ``api`` or ``acme/api``. An empty name matches all."""
+    folded_name = name.casefold()
     return frozenset(
         repo
-        for repo, one in state.repositories.items()
-        if wanted in ("", one.snapshot.name.name.casefold(), str(one.snapshot.name).casefold())
+        for repo, repository in state.repositories.items()
+        if folded_name
+        in ("", repository.snapshot.name.name.casefold(), str(repository.snapshot.name).casefold())
     )
 
 
-def items_named(word: str, state: State) -> frozenset[IssueId]:
-    """The items for ``12``, ``#12``, ``api#12``, ``acme/api#12``, or an address on GitHub."""
-    if (found := _NUMBER.fullmatch(word) or _ADDRESS.fullmatch(word)) is None:
+def parse_item_reference(word: str, state: State) -> frozenset[IssueId]:
+    """Return the ids that ``word`` may refer to, if it is ``12``, ``#12``, ``api#12``, ``acme/api#12`` or a
+    URL on GitHub.
+    """
+    if (match := _ITEM_NUMBER_PATTERN.fullmatch(word) or _ITEM_URL_PATTERN.fullmatch(word)) is None:
         return frozenset()
-    return frozenset(IssueId(repo, int(found[2])) for repo in _named(found[1] or "", state))
+    return frozenset(
+        IssueId(repo, int(match[2])) for repo in _find_repositories_by_name(match[1] or "", state)
+    )
 
 
-def _workers(item: IssueId, state: State) -> set[str]:
-    """Whoever has taken it, its assignees, and the author of a pull request."""
-    known = state.items[item]
-    held = find_taken_reason(item, state)
+def _list_worker_logins(item: IssueId, state: State) -> set[str]:
+    """Return the logins of whoever has taken ``item``, of its assignees, and of its author if it is a pull request."""
+    snapshot = state.items[item]
+    taken_by = find_taken_reason(item, state)
     names = [*get_stored_marks(item, state).marks.assignees]
-    names += [held.by] if held and held.by else []
-    names += [known.author.login] if known.kind is ItemKind.PULL_REQUEST else []
-    return {*map(_login, names)}
+    names += [taken_by.by] if taken_by and taken_by.by else []
+    names += [snapshot.author.login] if snapshot.kind is ItemKind.PULL_REQUEST else []
+    return {*map(_normalize_login, names)}
 
 
-def _touched_by(worker: str, state: State) -> set[IssueId]:
-    """At least the items that have ``worker`` among their :func:`_workers`."""
+def _find_candidates_of_worker(worker: str, state: State) -> set[IssueId]:
+    """Return a superset of the items that have ``worker`` among their :func:`_list_worker_logins`."""
     marks = MARKS.of(state).items()
-    found = {one for one, its in marks if worker in map(_login, its.marks.assignees)}
-    for one in state.items.values():
-        if one.kind is ItemKind.PULL_REQUEST and _login(one.author.login) == worker:
-            found.update((one.id, *list_issues_closed_by(one.id, state)))
-    return found.union(CLAIMS.of(state))
+    candidates = {
+        item for item, row in marks if worker in map(_normalize_login, row.marks.assignees)
+    }
+    for snapshot in state.items.values():
+        if (
+            snapshot.kind is ItemKind.PULL_REQUEST
+            and _normalize_login(snapshot.author.login) == worker
+        ):
+            candidates.update((snapshot.id, *list_issues_closed_by(snapshot.id, state)))
+    return candidates.union(CLAIMS.of(state))
 
 
-def _login(name: str) -> str:
+def _normalize_login(name: str) -> str:
     return name.removeprefix("@").casefold()

@@ -1,7 +1,7 @@
-"""When the work of a master issue will be done, and how it went so far. Pure.
+"""Forecasts when the work of a master issue will be done, and counts its past progress. All functions are pure.
 
-An item belongs to the scope from the day when it was opened. The date of its link would not do: an imported link has
-that of the last change to its text, and people who begin with ecos link many old items in one day.
+An item belongs to the scope from the day when it was opened. The date of its link would not do: an imported
+link has that of the last change to its text, and people who begin with ecos link many old items in one day.
 """
 
 from bisect import bisect_right
@@ -12,16 +12,16 @@ from graphlib import CycleError, TopologicalSorter
 from typing import NamedTuple
 
 from bot.dashboard.bootstrap import (
-    HORIZON,
-    LEAST_DAYS,
-    LEAST_WEEKS,
-    WINDOW,
-    Days,
+    HORIZON_WEEKS,
+    MIN_ACTIVE_DAYS,
+    MIN_ACTIVE_WEEKS,
+    WINDOW_WEEKS,
+    DaysEstimate,
+    NoDateReason,
     Pace,
-    Refusal,
-    count_periods,
-    days_until,
-    pace_at,
+    count_items_per_period,
+    estimate_days_left,
+    measure_pace,
 )
 from bot.dashboard.translation import Translations, message
 from bot.orchestrator.say.audience import Audience
@@ -43,175 +43,212 @@ from bot.work.plan import (
 from bot.work.reasons import Status
 from bot.work.status import Work
 
-Waits = dict[IssueId, dict[IssueId, bool]]
-"""For each item, the open ones that it waits for: true for a blocker, false for a part."""
-LEAST_PERIODS = 2
-"""Past forecasts that overlap hold or fail together, so a record needs some that do not."""
-_SUNDAY = 3
-"""The first one of 1970."""
+WaitGraph = dict[IssueId, dict[IssueId, bool]]
+"""Maps each item to the open items that it waits for. The flag is true for a blocker, and false for a part."""
+MIN_INDEPENDENT_BACKTESTS = 2
+"""A track record needs this many past forecasts that do not overlap, since overlapping ones hold or fail together."""
+_FIRST_SUNDAY = 3
+"""The number of the day that is the first Sunday of 1970."""
 
 
 @dataclass(frozen=True, slots=True)
 class Forecast:
-    """``p50`` and ``p85`` are both days or both absent. ``held`` of ``past`` earlier forecasts met their P85.
-
-    Plain text: ``summary`` is one sentence with ``p85``, or why there is none. ``details`` say what it rests on.
-    ``record`` says how often earlier forecasts held, and is empty without dates. ``so_far``: the pace, if it is too
-    early for a date. ``obstacle``: in a few words, what keeps the plan from ending at any pace.
-    """
+    """When a plan will probably be done, or why there is no date. All its strings are plain text."""
 
     summary: str
+    """One sentence that gives ``p85``, or says why there is no date."""
     p50: Instant | None = None
+    """The day by which the work is done with a chance of 50 %. It is set exactly if ``p85`` is."""
     p85: Instant | None = None
+    """The day by which the work is done with a chance of 85 %."""
     record: str = ""
+    """A sentence about how often earlier forecasts held. It is empty if there are no dates."""
     details: tuple[str, ...] = ()
+    """Sentences that say what the forecast is based on."""
     past: int = 0
+    """The number of earlier forecasts that were tested."""
     held: int = 0
+    """How many of the ``past`` forecasts met their P85."""
     so_far: str = ""
+    """The pace so far, if it is too early for a date."""
     obstacle: str = ""
+    """A few words about what keeps the plan from ending at any pace."""
 
 
 @dataclass(frozen=True, slots=True)
 class Count:
-    """How many pieces of work were done at ``end``, and how many there were."""
+    """How many pieces of work were done at the time ``end``, and how many there were in total."""
 
     end: Instant
     done: int
     total: int
 
 
-class History(NamedTuple):
-    """Ascending days on which items were opened, finished, and dropped. ``kept``: opened, and not dropped since."""
+class WorkHistory(NamedTuple):
+    """The days on which the items of a plan were opened, finished and dropped, each in ascending order."""
 
     opened: tuple[int, ...]
     finished: tuple[int, ...]
     dropped: tuple[int, ...]
     kept: tuple[int, ...]
+    """The opening days of the items that have not been dropped since."""
 
-    def at(self, end: int) -> tuple[int, int]:
-        """Done and total at the end of a day, as a roll-up counts them."""
+    def count_progress_at(self, end: int) -> tuple[int, int]:
+        """Return the numbers of done and of all items at the end of the day ``end``, as a roll-up counts them."""
         total = bisect_right(self.opened, end) - bisect_right(self.dropped, end)
         return bisect_right(self.finished, end), total
 
 
-class Chains(NamedTuple):
-    """The most items that wait for one another in turn, among the open ones and among the finished ones."""
+class ChainLengths(NamedTuple):
+    """The lengths of the longest chains of dependencies among the open items and among the finished items."""
 
     left: int
     finished: int
 
 
-class Past(NamedTuple):
-    """A forecast from the day ``made``, that ``size`` more items would be finished by the day ``due``."""
+class PastForecast(NamedTuple):
+    """A backtest: the forecast, as of the day ``made``, that ``size`` more items would be finished by the day
+    ``due``.
+    """
 
     made: int
     size: int
     due: int
     held: bool
+    """Whether the forecast came true."""
 
 
-def forecast(
+def forecast_completion(
     master: IssueId,
     audience: Audience,
     language: Language = Language.ENGLISH,
     *,
     with_record: bool = True,
 ) -> Forecast:
-    """The forecast on the day of ``audience.now``, from the items that the audience may see.
+    """Forecast when the plan ``master`` will be done, as of ``audience.now``, from the items that the audience may see.
 
     ``with_record`` also tests the method on the past weeks of the plan, which takes most of the time.
     """
-    say = Translations(language).gettext
+    translate = Translations(language).gettext
     if not audience.is_open(master):
-        return Forecast(say(message("This plan is closed.")))
+        return Forecast(translate(message("This plan is closed.")))
     work = audience.work
-    inside = find_contained_work(master, work)
-    plans = [master, *(item for item in inside if has_own_work_items(item, work))]
+    contained_items = find_contained_work(master, work)
+    plans = [master, *(item for item in contained_items if has_own_work_items(item, work))]
     items = {item for plan in plans for item in compute_progress(plan, work).items} - {master}
-    left = set(filter(work.is_open, items))
+    open_items = set(filter(work.is_open, items))
     items |= find_closed_parts_of_dropped_items(items, work)
     unticked = [task for tasks in list_open_tasks(master, work).values() for task in tasks]
     required = {work.resolve_duplicate(item) for task in unticked for item in task.requires}
     required.update(blocker.item for blocker in work.find_blockers(master))
-    waits = _waits({*left, *filter(work.is_open, required)}, audience)
+    waits = _build_wait_graph({*open_items, *filter(work.is_open, required)}, audience)
     required.update(blocker.item for item in waits for blocker in work.find_blockers(item))
     if dropped := [item for item in required if work.get_final_status(item) is Status.DROPPED]:
-        name = {"item": audience.render_short_name(min(dropped))}
-        return Forecast(say(_DROPPED) % name, obstacle=say(message("waits for dropped work")))
+        placeholders = {"item": audience.render_short_name(min(dropped))}
+        return Forecast(
+            translate(_DROPPED_DEPENDENCY_TEXT) % placeholders,
+            obstacle=translate(message("waits for dropped work")),
+        )
     if stuck := [item for item in (master, *waits) if work.list_unresolved_references(item)]:
-        name = {"item": audience.render_short_name(min(stuck))}
-        return Forecast(say(_UNRESOLVED) % name, obstacle=say(message("waits for an unknown item")))
-    if not left and not unticked:
-        return Forecast(say(message("No work is open.")))
+        placeholders = {"item": audience.render_short_name(min(stuck))}
+        return Forecast(
+            translate(_UNRESOLVED_DEPENDENCY_TEXT) % placeholders,
+            obstacle=translate(message("waits for an unknown item")),
+        )
+    if not open_items and not unticked:
+        return Forecast(translate(message("No work is open.")))
     if assess_activity(master, work).liveness is Liveness.DORMANT:
-        return Forecast(say(_DORMANT) % _LIMITS, obstacle=say(message("dormant")))
+        return Forecast(
+            translate(_DORMANT_PLAN_TEXT) % _LIMIT_PLACEHOLDERS,
+            obstacle=translate(message("dormant")),
+        )
     try:
-        chains = Chains(_longest_chain(waits), _longest_finished_chain(items, work))
+        chains = ChainLengths(
+            _measure_longest_open_chain(waits), _measure_longest_finished_chain(items, work)
+        )
     except CycleError:
-        return Forecast(say(message("No date yet: items wait for one another in a cycle.")))
-    counts = len(left), len(unticked), len(waits.keys() - inside.keys() - left - {master})
-    history = _history(zip(items), audience)
-    result = _forecast(history, work.today, counts, chains, language)
+        return Forecast(translate(message("No date yet: items wait for one another in a cycle.")))
+    counts = (
+        len(open_items),
+        len(unticked),
+        len(waits.keys() - contained_items.keys() - open_items - {master}),
+    )
+    history = _build_history(zip(items), audience)
+    result = _build_forecast(history, work.today, counts, chains, language)
     if with_record and result.p85:
-        result = _with_record(result, history, work.today, language)
-    if not (deeper := items - compute_progress(master, work).items):
+        result = _add_track_record(result, history, work.today, language)
+    if not (sub_items := items - compute_progress(master, work).items):
         return result
-    note = say(_DEEPER) % {"open": len(deeper & left), "closed": len(deeper - left)}
+    note = translate(_SUB_ITEMS_TEXT) % {
+        "open": len(sub_items & open_items),
+        "closed": len(sub_items - open_items),
+    }
     return replace(result, details=(*result.details, note))
 
 
-def trend(master: IssueId, audience: Audience, weeks: int = 12) -> list[Count]:
-    """The last ``weeks`` weeks, oldest first; the last one ends now."""
+def count_weekly_progress(master: IssueId, audience: Audience, weeks: int = 12) -> list[Count]:
+    """Return the progress of ``master`` in each of the last ``weeks`` weeks, oldest first. The last week ends now."""
     now = audience.now or audience.state.recorded_at
-    ends = (Instant(now - 7 * DAY * back) for back in reversed(range(weeks)))
-    return counts_at(ends, master, audience)
+    ends = (Instant(now - 7 * DAY * weeks_ago) for weeks_ago in reversed(range(weeks)))
+    return count_progress_on_days(ends, master, audience)
 
 
-def counts_at(ends: Iterable[Instant], master: IssueId, audience: Audience) -> list[Count]:
-    """The progress at the end of each of these days. Checklists have no dates, and count as they are today."""
-    found = compute_progress(master, audience.work)
-    pieces = (one.items for one in found.pieces if one.items)
-    tasks = found.tasks
-    history = _history(pieces, audience)
+def count_progress_on_days(
+    ends: Iterable[Instant], master: IssueId, audience: Audience
+) -> list[Count]:
+    """Return the progress of ``master`` at the end of each day in ``ends``.
+
+    Checklists have no dates, so they count as they are today.
+    """
+    plan_progress = compute_progress(master, audience.work)
+    pieces = (piece.items for piece in plan_progress.pieces if piece.items)
+    tasks = plan_progress.tasks
+    history = _build_history(pieces, audience)
     ticked = sum(bool(task.ticked) for task in tasks)
-    counts = ((end, *history.at(end // DAY)) for end in ends)
+    counts = ((end, *history.count_progress_at(end // DAY)) for end in ends)
     return [Count(end, done + ticked, total + len(tasks)) for end, done, total in counts]
 
 
-def past_forecasts(history: History, today: int) -> Iterator[Past]:
-    """One for each Sunday of the window: when four weeks' worth of the items then open would be finished.
+def backtest_forecasts(history: WorkHistory, today: int) -> Iterator[PastForecast]:
+    """Yield, for each Sunday of the window, the forecast that would have been made then, and whether it held.
 
-    Only those whose P85 has passed: counting early successes before the failures are known would flatter the record.
+    Each says when four weeks' worth of the items then open would be finished. Only forecasts whose P85 has
+    passed are included: counting early successes before the failures are known would flatter the record.
     """
-    last = today - (today - _SUNDAY) % 7
-    for made in range(last - 7 * WINDOW, last, 7):
-        done = bisect_right(history.finished, made)
-        (closed, total) = history.at(made)
+    last_sunday = today - (today - _FIRST_SUNDAY) % 7
+    for sunday in range(last_sunday - 7 * WINDOW_WEEKS, last_sunday, 7):
+        done = bisect_right(history.finished, sunday)
+        (closed, total) = history.count_progress_at(sunday)
         if not done or closed >= total:
             continue
-        pace = count_periods(made, history.finished)
-        recent = pace.done[-WINDOW:]
+        pace = count_items_per_period(sunday, history.finished)
+        recent = pace.done[-WINDOW_WEEKS:]
         size = min(total - closed, max(1, 4 * sum(recent) // len(recent)))
-        days = days_until(size, pace)
-        if isinstance(days, Days) and (due := made + days.p85) < today:
-            yield Past(made, size, due, bisect_right(history.finished, due) >= done + size)
+        days = estimate_days_left(size, pace)
+        if isinstance(days, DaysEstimate) and (due := sunday + days.p85) < today:
+            yield PastForecast(
+                sunday, size, due, bisect_right(history.finished, due) >= done + size
+            )
 
 
-def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> History:
-    """Each of ``pieces`` begins with its first item, and ends with its last."""
+def _build_history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> WorkHistory:
+    """Collect the days on which ``pieces`` were opened, finished and dropped.
+
+    A piece begins when its first item is opened, and ends when its last item ends.
+    """
     state = audience.state
     work = audience.work
-    lists = [list[int]() for _ in History._fields]
+    lists = [list[int]() for _ in WorkHistory._fields]
     opened, finished, dropped, kept = lists
     for items in pieces:
         began = FOREVER
         ended = Instant(0)
         is_open = False
-        for one in items:
-            known = state.items[one]
-            began = min(began, known.created_at)
-            ended = max(ended, state.since.get(one, known.updated_at))
-            is_open |= known.state is ItemState.OPEN
+        for item in items:
+            snapshot = state.items[item]
+            began = min(began, snapshot.created_at)
+            ended = max(ended, state.since.get(item, snapshot.updated_at))
+            is_open |= snapshot.state is ItemState.OPEN
         opened.append(began // DAY)
         if combine_final_statuses(items, work) is Status.DROPPED:
             dropped.append(ended // DAY)
@@ -219,25 +256,30 @@ def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> Histo
         if not is_open:
             finished.append(ended // DAY)
         kept.append(opened[-1])
-    return History(*(tuple(sorted(days)) for days in lists))
+    return WorkHistory(*(tuple(sorted(days)) for days in lists))
 
 
-def _waits(left: set[IssueId], audience: Audience) -> Waits:
-    """For the items of ``left``, and for what they wait for in turn."""
-    waits: Waits = {}
-    unseen = list(left)
+def _build_wait_graph(open_items: set[IssueId], audience: Audience) -> WaitGraph:
+    """Map each of ``open_items``, and all that they wait for directly or indirectly, to the items that it waits for."""
+    waits: WaitGraph = {}
+    unseen = list(open_items)
     work = audience.work
     while unseen:
         item = unseen.pop()
         if item not in waits:
-            blockers = {one.item for one in work.find_blockers(item)}
-            waits[item] = {one: one in blockers for one in work.list_awaited_items(item)}
+            blockers = {blocker.item for blocker in work.find_blockers(item)}
+            waits[item] = {
+                awaited: awaited in blockers for awaited in work.list_awaited_items(item)
+            }
             unseen += waits[item]
     return waits
 
 
-def _longest_chain(waits: Waits) -> int:
-    """An item can end together with its last part. Raises CycleError."""
+def _measure_longest_open_chain(waits: WaitGraph) -> int:
+    """Return the length of the longest chain of items that wait for one another. Raises CycleError.
+
+    A part does not lengthen the chain, since an item can end together with its last part.
+    """
     lengths: dict[IssueId, int] = {}
     waiting = {item: awaited for item, awaited in waits.items() if awaited}
     for item in TopologicalSorter(waiting).static_order():
@@ -246,8 +288,8 @@ def _longest_chain(waits: Waits) -> int:
     return max(lengths.values(), default=1)
 
 
-def _longest_finished_chain(items: Iterable[IssueId], work: Work) -> int:
-    """Return the most ``items`` that were finished in turn, each after one that it depends on."""
+def _measure_longest_finished_chain(items: Iterable[IssueId], work: Work) -> int:
+    """Return the length of the longest chain of ``items`` that were each finished after one that they depend on."""
     finished = (item for item in items if work.get_final_status(item) is Status.DONE)
     lengths: dict[IssueId, int] = {}
     for item in sorted(finished, key=lambda item: (work.state.since.get(item, 0), item)):
@@ -259,103 +301,153 @@ def _longest_finished_chain(items: Iterable[IssueId], work: Work) -> int:
 
 
 @lru_cache(maxsize=1024)
-def _forecast(
-    history: History, today: int, counts: tuple[int, int, int], chains: Chains, language: Language
+def _build_forecast(
+    history: WorkHistory,
+    today: int,
+    counts: tuple[int, int, int],
+    chains: ChainLengths,
+    language: Language,
 ) -> Forecast:
-    """``counts``: open items, unticked tasks, and blockers outside the work."""
-    say = Translations(language).gettext
-    pace = pace_at(today, history.finished, history.kept)
+    """Estimate the dates from ``history``, and put the forecast into words.
+
+    ``counts`` has the numbers of open items, of unticked tasks, and of blockers outside the plan's work.
+    """
+    translate = Translations(language).gettext
+    pace = measure_pace(today, history.finished, history.kept)
     # Agents may finish several steps of a chain in a day, which matters if the plan takes only days.
     steps_a_day = max(1, chains.finished / len(set(history.finished))) if pace.is_daily else 1
-    estimate = days_until(sum(counts), pace, chains.left / steps_a_day)
-    details = tuple(say(text) % values for text, values in _basis(pace, counts, chains.left))
-    if isinstance(estimate, Refusal):
-        reason = say(_REASONS[estimate]) % _LIMITS
-        if estimate is Refusal.LITTLE_HISTORY and (so_far := _so_far(history, today, language)):
-            summary = say(message("Too early for a date: %(pace)s.")) % {"pace": so_far}
+    estimate = estimate_days_left(sum(counts), pace, chains.left / steps_a_day)
+    details = tuple(
+        translate(text) % values
+        for text, values in _list_forecast_details(pace, counts, chains.left)
+    )
+    if isinstance(estimate, NoDateReason):
+        reason = translate(_NO_DATE_TEXTS[estimate]) % _LIMIT_PLACEHOLDERS
+        if estimate is NoDateReason.LITTLE_HISTORY and (
+            so_far := _describe_pace_so_far(history, today, language)
+        ):
+            summary = translate(message("Too early for a date: %(pace)s.")) % {"pace": so_far}
             return Forecast(summary, details=(*details, reason), so_far=so_far)
         return Forecast(reason, details=details)
     p50, p85 = (Instant((today + days) * DAY) for days in estimate)
     dates = {"early": format_day(p50), "late": format_day(p85)}
-    return Forecast(say(_LIKELY) % dates, p50, p85, details=(say(_CHANCES) % dates, *details))
+    return Forecast(
+        translate(_LIKELY_DATE_TEXT) % dates,
+        p50,
+        p85,
+        details=(translate(_CHANCES_TEXT) % dates, *details),
+    )
 
 
 @lru_cache(maxsize=1024)
-def _with_record(made: Forecast, history: History, today: int, language: Language) -> Forecast:
-    say = Translations(language).gettext
-    past = list(past_forecasts(history, today))
-    held = sum(one.held for one in past)
-    enough = _apart(past) >= LEAST_PERIODS
-    record = say(_RECORD) % {"held": held, "past": len(past)} if enough else say(_NO_RECORD)
-    return replace(made, record=record, past=len(past), held=held)
+def _add_track_record(
+    base_forecast: Forecast, history: WorkHistory, today: int, language: Language
+) -> Forecast:
+    """Return ``base_forecast`` with the results of testing the method on the plan's past weeks."""
+    translate = Translations(language).gettext
+    backtests = list(backtest_forecasts(history, today))
+    held_count = sum(backtest.held for backtest in backtests)
+    has_enough_backtests = _count_non_overlapping(backtests) >= MIN_INDEPENDENT_BACKTESTS
+    record = (
+        translate(_TRACK_RECORD_TEXT) % {"held": held_count, "past": len(backtests)}
+        if has_enough_backtests
+        else translate(_NO_TRACK_RECORD_TEXT)
+    )
+    return replace(base_forecast, record=record, past=len(backtests), held=held_count)
 
 
-_LIKELY = message("Likely done by %(late)s.")
-_CHANCES = message("The chance is 50\u00a0%% by %(early)s, and 85\u00a0%% by %(late)s.")
-_RECORD = message("Tried on this plan's past, %(held)s of %(past)s four-week forecasts held.")
-_NO_RECORD = message("This plan's past is too short to check the forecast against.")
-_DEEPER = message(
+_LIKELY_DATE_TEXT = message("Likely done by %(late)s.")
+_CHANCES_TEXT = message("The chance is 50\u00a0%% by %(early)s, and 85\u00a0%% by %(late)s.")
+_TRACK_RECORD_TEXT = message(
+    "Tried on this plan's past, %(held)s of %(past)s four-week forecasts held."
+)
+_NO_TRACK_RECORD_TEXT = message("This plan's past is too short to check the forecast against.")
+_SUB_ITEMS_TEXT = message(
     "Unlike the progress bar, this counts sub-items: %(open)s open, %(closed)s closed."
 )
-_DROPPED = message("No date: this plan waits for %(item)s, which was dropped.")
-_UNRESOLVED = message("No date: %(item)s waits for something that ecos cannot find or show here.")
-_DORMANT = message(
+_DROPPED_DEPENDENCY_TEXT = message("No date: this plan waits for %(item)s, which was dropped.")
+_UNRESOLVED_DEPENDENCY_TEXT = message(
+    "No date: %(item)s waits for something that ecos cannot find or show here."
+)
+_DORMANT_PLAN_TEXT = message(
     "No date: this plan is dormant. Nothing was finished, started or added in %(idle)s weeks."
 )
-_REASONS = {
-    Refusal.IDLE: message("No date yet: nothing was finished in the last %(idle)s weeks."),
-    Refusal.LITTLE_HISTORY: message(
+_NO_DATE_TEXTS = {
+    NoDateReason.IDLE: message("No date yet: nothing was finished in the last %(idle)s weeks."),
+    NoDateReason.LITTLE_HISTORY: message(
         "No date yet: it takes finished items on %(days)s different days of the last %(weeks)s weeks."
     ),
-    Refusal.OUTGROWN: message("No date yet: work is added at least as fast as it is finished."),
-    Refusal.TOO_FAR: message("No date yet: at this pace it may take more than %(years)s years."),
+    NoDateReason.OUTGROWN: message(
+        "No date yet: work is added at least as fast as it is finished."
+    ),
+    NoDateReason.TOO_FAR: message(
+        "No date yet: at this pace it may take more than %(years)s years."
+    ),
 }
-_LIMITS = {
+_LIMIT_PLACEHOLDERS = {
     "idle": DORMANT_AFTER_WEEKS,
-    "days": LEAST_DAYS,
-    "weeks": LEAST_WEEKS,
-    "years": HORIZON // 52,
+    "days": MIN_ACTIVE_DAYS,
+    "weeks": MIN_ACTIVE_WEEKS,
+    "years": HORIZON_WEEKS // 52,
 }
-_LEFT = (
+_REMAINING_WORK_TEXTS = (
     message("Open items: %(count)s."),
     message("Tasks without an issue: %(count)s."),
     message("Blockers outside the plan: %(count)s."),
 )
 
 
-def _so_far(history: History, today: int, language: Language) -> str:
-    """From the window's first finished item until today; empty if it has none."""
-    if not (recent := [one for one in history.finished if today - 7 * WINDOW < one <= today]):
+def _describe_pace_so_far(history: WorkHistory, today: int, language: Language) -> str:
+    """Say how many items were finished in how many days, from the window's first finished item until today.
+
+    The text is empty if no item was finished in the window.
+    """
+    if not (
+        recent := [
+            finished_day
+            for finished_day in history.finished
+            if today - 7 * WINDOW_WEEKS < finished_day <= today
+        ]
+    ):
         return ""
     days = today - recent[0] + 1
-    one = message("%(done)s finished in 1 day")
-    many = message("%(done)s finished in %(days)s days")
-    return Translations(language).gettext(many if days > 1 else one) % {
+    singular = message("%(done)s finished in 1 day")
+    plural = message("%(done)s finished in %(days)s days")
+    return Translations(language).gettext(plural if days > 1 else singular) % {
         "done": len(recent),
         "days": days,
     }
 
 
-def _basis(
-    pace: Pace, counts: tuple[int, int, int], chain: int
+def _list_forecast_details(
+    pace: Pace, counts: tuple[int, int, int], chain_length: int
 ) -> Iterator[tuple[str, dict[str, int]]]:
-    """Texts, with their values."""
-    yield from ((text, {"count": one}) for text, one in zip(_LEFT, counts, strict=True) if one)
+    """Yield the untranslated sentences that say what a forecast is based on, each with the values for its
+    placeholders.
+    """
+    yield from (
+        (text, {"count": count})
+        for text, count in zip(_REMAINING_WORK_TEXTS, counts, strict=True)
+        if count
+    )
     window = pace.window
     values = {"count": len(window.done), "done": sum(window.done), "added": sum(window.added)}
     if pace.is_daily:
         yield message("In the last %(count)s days: %(done)s finished, %(added)s added."), values
     elif len(window.done) > 1:
         yield message("In the last %(count)s weeks: %(done)s finished, %(added)s added."), values
-    if chain > 1:
-        yield message("%(count)s items must be finished one after another."), {"count": chain}
+    if chain_length > 1:
+        yield (
+            message("%(count)s items must be finished one after another."),
+            {"count": chain_length},
+        )
 
 
-def _apart(past: list[Past]) -> int:
-    """The most forecasts whose periods do not overlap."""
-    count = free = 0
-    for one in sorted(past, key=lambda one: one.due):
-        if one.made >= free:
+def _count_non_overlapping(backtests: list[PastForecast]) -> int:
+    """Return the largest number of ``backtests`` whose periods do not overlap."""
+    count = free_from_day = 0
+    for backtest in sorted(backtests, key=lambda backtest: backtest.due):
+        if backtest.made >= free_from_day:
             count = count + 1
-            free = one.due
+            free_from_day = backtest.due
     return count

@@ -1,4 +1,7 @@
-"""Server-sent events that tell an open page the version of its data. What its viewer cannot see causes no event."""
+"""Sends server-sent events that tell an open page the version of its data.
+
+A change that the page's viewer cannot see causes no event.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -10,88 +13,112 @@ from starlette.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
 from bot.api.connection import STREAMS
-from bot.dashboard.cache import Cache
-from bot.dashboard.page import Parts
+from bot.dashboard.cache import PageCache
+from bot.dashboard.page import BotParts
 from bot.errors import Outage, UserMistake
 from bot.system.tasks import wait_for
 from bot.webhooks.client_limits import Quota, get_client_address
 
-TICK = 1.0
-"""Seconds between two looks at the log."""
-ROUND = 16
-"""Ticks after which the data is read anyway: rights, presence and queues change without the log."""
-PAUSE = 0.1
-"""Seconds between the starts of two looks, of all streams together. None waits for another to end."""
-ROOM = Quota(in_all=128, by_address=32)
-GONE = "gone"
+TICK_SECONDS = 1.0
+"""The time between two checks of whether the log has changed."""
+TICKS_PER_FORCED_CHECK = 16
+"""After this many ticks the data is read anyway, since rights, presence and queues change without the log."""
+VERSION_CHECK_GAP_SECONDS = 0.1
+"""The time between the starts of two version checks, across all streams. No check waits for another to end."""
+STREAM_QUOTA = Quota(in_all=128, by_address=32)
+GONE_VERSION = "gone"
 """The version of a page that its viewer may not see any more."""
-Look = Callable[[], Awaitable[str]]
+FetchVersion = Callable[[], Awaitable[str]]
 
 
 @dataclass(eq=False, slots=True)
-class _Use:
+class _StreamUse:
+    """One open stream, as ``STREAM_QUOTA`` counts it."""
+
     address: str
     size: int = 1
 
 
-class Live:
-    def __init__(self, parts: Parts) -> None:
-        self._parts = parts
-        self._turn = asyncio.Lock()
-        self.closed = asyncio.Event()
-        self.uses: set[_Use] = set()
+class LiveUpdates:
+    """Produces the event streams of all open pages, and paces their version checks."""
 
-    async def events(self, look: Look) -> AsyncIterator[str]:
-        sent = ""
-        seen = None
-        cache = self._parts.kept(Cache)
+    def __init__(self, parts: BotParts) -> None:
+        self._parts = parts
+        self._pacing_lock = asyncio.Lock()
+        self.closed = asyncio.Event()
+        self.open_streams: set[_StreamUse] = set()
+
+    async def stream_versions(self, fetch_version: FetchVersion) -> AsyncIterator[str]:
+        """Yield an event whenever the page's version changes, until the page is gone, a check fails or the
+        dashboard closes.
+        """
+        sent_version = ""
+        seen_changes = None
+        cache = self._parts.get_shared(PageCache)
         for tick in count():
-            if due := tick % ROUND == 0:
+            if is_check_due := tick % TICKS_PER_FORCED_CHECK == 0:
                 yield ":\n\n"  # proxies close silent connections
-            changes = self._parts.state.applied, self._parts.reports.change_count, cache.renewals
-            if due or changes != seen:
-                seen = changes
-                if (version := await self._look(look)) is None:
+            changes = (
+                self._parts.state.applied,
+                self._parts.reports.change_count,
+                cache.refresh_count,
+            )
+            if is_check_due or changes != seen_changes:
+                seen_changes = changes
+                if (version := await self._fetch_version_paced(fetch_version)) is None:
                     return
-                if version != sent:
+                if version != sent_version:
                     yield f"data: {version}\n\n"
-                sent = version
-            if sent == GONE or await self._closes():
+                sent_version = version
+            if sent_version == GONE_VERSION or await self._wait_for_close():
                 return
 
-    async def _look(self, look: Look) -> str | None:
-        await self._turn.acquire()
-        asyncio.get_running_loop().call_later(PAUSE, self._turn.release)
+    async def _fetch_version_paced(self, fetch_version: FetchVersion) -> str | None:
+        """Wait for a turn, then return the page's version. Return ``GONE_VERSION`` if it is refused, and None
+        after an error.
+        """
+        await self._pacing_lock.acquire()
+        asyncio.get_running_loop().call_later(VERSION_CHECK_GAP_SECONDS, self._pacing_lock.release)
         try:
-            return await look()
+            return await fetch_version()
         except UserMistake:
-            return GONE
+            return GONE_VERSION
         except Exception as error:  # noqa: BLE001 the browser connects again
             if not isinstance(error, Outage):
                 structlog.get_logger().exception("dashboard: a bug in a page")
             return None
 
-    async def _closes(self) -> bool:
+    async def _wait_for_close(self) -> bool:
+        """Wait for up to one tick, and tell whether the dashboard was closed."""
         try:
-            return await wait_for(self.closed.wait(), TICK)
+            return await wait_for(self.closed.wait(), TICK_SECONDS)
         except TimeoutError:
             return False
 
 
-class Stream(StreamingResponse):
-    """Raises Outage if too many are open. They take no room from other requests."""
+class LiveUpdateResponse(StreamingResponse):
+    """The streaming response that sends the version events of one open page.
 
-    def __init__(self, live: Live, look: Look, scope: Scope) -> None:
-        self._uses = live.uses
-        self._use = _Use(get_client_address(scope["client"], scope["server"]))
-        if ROOM.find_uses_over_limit(self._use, {self._use, *live.uses}):
+    The constructor raises Outage if too many streams are open. Streams do not count against the connection
+    limit of other requests.
+    """
+
+    def __init__(self, live: LiveUpdates, fetch_version: FetchVersion, scope: Scope) -> None:
+        self._open_streams = live.open_streams
+        self._use = _StreamUse(get_client_address(scope["client"], scope["server"]))
+        if STREAM_QUOTA.find_uses_over_limit(self._use, {self._use, *live.open_streams}):
             raise Outage("too many pages are open")
-        super().__init__(live.events(look), 200, {"x-accel-buffering": "no"}, "text/event-stream")
+        super().__init__(
+            live.stream_versions(fetch_version),
+            200,
+            {"x-accel-buffering": "no"},
+            "text/event-stream",
+        )
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         scope[STREAMS] = True
-        self._uses.add(self._use)
+        self._open_streams.add(self._use)
         try:
             await super().__call__(scope, receive, send)
         finally:
-            self._uses.remove(self._use)
+            self._open_streams.remove(self._use)

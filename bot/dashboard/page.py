@@ -1,4 +1,4 @@
-"""What a page is, and what it gets."""
+"""Defines a dashboard page, and the viewer, request and parts of the bot that its functions get."""
 
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
@@ -24,35 +24,39 @@ if TYPE_CHECKING:
     from bot.cluster.group.service import GroupService
     from bot.cluster.untrusted.service import PbftService
 
-Data = dict[str, Any]
-"""Only what JSON can hold."""
+PageData = dict[str, Any]
+"""The data of a page or of a part of it. It contains only what JSON can hold."""
 Kept = TypeVar("Kept")
 
 
 class NotFound(UserMistake):
-    """404, the same for what is hidden and what does not exist. Another UserMistake is 400, an Outage 503."""
+    """Makes the dashboard answer 404, the same for what is hidden as for what does not exist.
+
+    Another UserMistake gives 400, and an Outage gives 503.
+    """
 
 
 class Forbidden(UserMistake):
-    """403. The message says who may."""
+    """Makes the dashboard answer 403. The message says who is allowed."""
 
 
 @dataclass(frozen=True, slots=True)
-class Parts:
-    """The parts of the bot, which hide nothing. ``pages``: GitHub's address."""
+class BotParts:
+    """The parts of the running bot that pages use. They are not filtered by what a viewer may see."""
 
     calls: Calls
     feed: Feed
     sessions: SessionService
     pages: str
+    """The base URL of GitHub's web pages."""
     messaging: Messaging | None = None
     group: "GroupService | PbftService | None" = None
     reports: ReportStore = field(default_factory=ReportStore)
     policy_file: Path | None = None
-    """The file whose changes the bot follows."""
+    """The policy file whose changes the bot follows."""
     member: LaggingMember | None = None
     """The member of a Raft or etcd group, which answers on a shared socket only once it has copied the log."""
-    _kept: dict[object, object] = field(default_factory=dict)
+    _shared_objects: dict[object, object] = field(default_factory=dict)
 
     @property
     def state(self) -> State:
@@ -69,84 +73,100 @@ class Parts:
         """Whether the bot has yet to catch up with one of ``repos``."""
         return self.calls.replica.freshness.find_staleness(repos) is not None
 
-    def kept(self, make: "Callable[[Parts], Kept]") -> Kept:
-        """What ``make`` returned at its first use: a cache or an index that requests share."""
-        if make not in self._kept:
-            self._kept[make] = make(self)
-        return cast("Kept", self._kept[make])
+    def get_shared(self, factory: "Callable[[BotParts], Kept]") -> Kept:
+        """Return the object that ``factory`` created at its first use, such as a cache or an index that
+        requests share.
+        """
+        if factory not in self._shared_objects:
+            self._shared_objects[factory] = factory(self)
+        return cast("Kept", self._shared_objects[factory])
 
 
 @dataclass(frozen=True, slots=True)
 class Viewer:
-    """In the state of ``audience`` only the repositories of ``sees`` exist. ``role`` asks GitHub.
-
-    An ``operator`` may see figures of the whole installation, but no more repositories than others. On a
-    dashboard that shows everything, everybody may. Only a viewer who ``operates`` may also act as an operator.
-    ``habits``: those of all repositories, if the cache has them.
-    """
+    """Whoever looks at a page, with their rights and the part of the state that they may see."""
 
     user: Actor | None
     operator: bool
+    """Whether the viewer may see figures of the whole installation. That shows no more repositories than others see.
+
+    On a dashboard that shows everything, it is true for everybody.
+    """
     sees: frozenset[RepoId]
+    """The repositories that the viewer may see. Only these exist in the state of ``audience``."""
     audience: Audience
     role: Callable[[RepoId], Awaitable[Permission]]
+    """Asks GitHub for the viewer's role in a repository."""
     operates: bool = False
+    """Whether the viewer may also act as an operator."""
     habits: UsualClosingDays | None = None
+    """The habits of all repositories, if the cache has them."""
 
-    async def may(self, needed: Permission, repo: RepoId) -> bool:
-        """Whether to show what needs this role. Not if GitHub cannot say."""
+    async def has_permission(self, needed: Permission, repo: RepoId) -> bool:
+        """Tell whether the viewer has at least the role ``needed`` in ``repo``, to decide what a page shows.
+
+        The answer is False if GitHub cannot say.
+        """
         try:
             return (await self.role(repo)).is_at_least(needed)
         except Outage:
             return False
 
-    def find(self, owner: str, repo: str, number: int | str) -> IssueId:
-        """Raises NotFound."""
+    def find_item(self, owner: str, repo: str, number: int | str) -> IssueId:
+        """Return the item with this owner, repository and number. Raises NotFound if it is hidden or does not exist."""
         state = self.audience.state
-        wanted = f"{owner}/{repo}".casefold()
+        full_name = f"{owner}/{repo}".casefold()
         if str(number).isdecimal() and len(str(number)) < 12:
-            for home, known in state.repositories.items():
-                item = IssueId(home, int(number))
-                if str(known.snapshot.name).casefold() == wanted and item in state.items:
+            for repo_id, repository in state.repositories.items():
+                item = IssueId(repo_id, int(number))
+                if str(repository.snapshot.name).casefold() == full_name and item in state.items:
                     return item
         raise NotFound
 
-    def item(self, item: IssueId) -> Data:
-        """A readable item, for the macro ``item``."""
+    def describe_item(self, item: IssueId) -> PageData:
+        """Return the data for the template macro ``item``. The viewer must be allowed to read ``item``."""
         return self.audience.describe_as_json(item)
 
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """``path``: the parameters in the page's path. ``twin``: it asks for JSON."""
+    """The request that a page's functions get: its parsed path, query and form, and the parts of the bot."""
 
-    parts: Parts
+    parts: BotParts
     path: Mapping[str, Any]
+    """The parameters in the page's path."""
     query: Mapping[str, str]
     form: Mapping[str, str] = field(default_factory=dict)
     twin: bool = False
+    """Whether the request asks for the JSON version of the page."""
 
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """``path`` is written as in Starlette. ``template`` gets the keys of ``data``, which is also the JSON twin.
-
-    Open pages are refreshed when their data changes, so it should not contain the current time.
-    ``menu``: its position in the navigation. ``operators``: others get 403.
-    ``action`` answers a POST of the macro ``form`` by a user who is signed in; then the page is shown again.
-    Unless it is ``live``, it does not change while somebody reads it.
-    """
+    """The definition of one dashboard page: its route, its template, and the functions that serve it."""
 
     path: str
+    """The route, written as in Starlette."""
     title: str
     template: str
-    data: Callable[[Viewer, Request], Awaitable[Data]]
+    """The name of the template, which gets the keys that ``data`` returns."""
+    data: Callable[[Viewer, Request], Awaitable[PageData]]
+    """Computes the page's data, which is also its JSON version.
+
+    Open pages are refreshed when their data changes, so the data should not contain the current time.
+    """
     menu: int | None = None
+    """The page's position in the navigation, if it is listed there."""
     operators: bool = False
+    """Whether the page is only for operators. Others get 403."""
     action: Callable[[Viewer, Request], Awaitable[None]] | None = None
+    """Handles a POST of the macro ``form`` by a user who is signed in. Then the page is shown again."""
     live: bool = True
+    """Whether an open page is refreshed. If not, it does not change while somebody reads it."""
 
 
-def iso(at: int | None) -> str | None:
-    """An Instant as data, for the macros ``time`` and ``day``."""
-    return f"{datetime.fromtimestamp(at // 1000, UTC):%Y-%m-%dT%H:%M:%SZ}" if at else None
+def format_iso_time(instant: int | None) -> str | None:
+    """Format an Instant as an ISO 8601 time in UTC, for the template macros ``time`` and ``day``. None and 0
+    give None.
+    """
+    return f"{datetime.fromtimestamp(instant // 1000, UTC):%Y-%m-%dT%H:%M:%SZ}" if instant else None

@@ -1,19 +1,21 @@
-"""A long list, one page at a time. The URL has the number of the page under the name of the list."""
+"""Splits a long list into pages. The URL has the page number in a query parameter that is named after the list."""
 
 from collections.abc import Callable, Sequence
 from typing import TypeVar
 from urllib.parse import urlencode
 
-from bot.dashboard.page import Data, Request
+from bot.dashboard.page import PageData, Request
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 
-ROWS = 50
+ROWS_PER_PAGE = 50
 Row = TypeVar("Row")
 
 
-def number(request: Request, name: str, default: int) -> int:
-    """Raises UserMistake."""
+def parse_page_number(request: Request, name: str, default: int) -> int:
+    """Return the positive number in the query parameter ``name``, or ``default``. Raises UserMistake if it is
+    invalid.
+    """
     text = request.query.get(name) or str(default)
     if not (text.isdecimal() and len(text) < 16 and int(text)):
         raise UserMistake(
@@ -22,18 +24,29 @@ def number(request: Request, name: str, default: int) -> int:
     return int(text)
 
 
-def paged(request: Request, name: str, rows: Sequence[Row], shown: Callable[[Row], Data]) -> Data:
-    """For the macro ``paged`` in ``paging.html``. A number after the last page means the last."""
-    last = max(1, -(-len(rows) // ROWS))
-    page = min(number(request, name, 1), last)
+def paginate(
+    request: Request, name: str, rows: Sequence[Row], describe_row: Callable[[Row], PageData]
+) -> PageData:
+    """Return the requested page of ``rows``, as data for the macro ``paged`` in ``paging.html``.
 
-    def link(to: int) -> str | None:
-        return f"?{urlencode({**request.query, name: to})}#{name}" if 1 <= to <= last else None
+    A number after the last page means the last page.
+    """
+    last_page = max(1, -(-len(rows) // ROWS_PER_PAGE))
+    page = min(parse_page_number(request, name, 1), last_page)
+
+    def build_page_link(target_page: int) -> str | None:
+        return (
+            f"?{urlencode({**request.query, name: target_page})}#{name}"
+            if 1 <= target_page <= last_page
+            else None
+        )
 
     return {
         "name": name,
         "total": len(rows),
-        "rows": [shown(one) for one in rows[(page - 1) * ROWS : page * ROWS]],
-        "previous": link(page - 1),
-        "next": link(page + 1),
+        "rows": [
+            describe_row(row) for row in rows[(page - 1) * ROWS_PER_PAGE : page * ROWS_PER_PAGE]
+        ],
+        "previous": build_page_link(page - 1),
+        "next": build_page_link(page + 1),
     }

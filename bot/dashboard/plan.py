@@ -1,12 +1,12 @@
-"""The work of one master issue as data for pages. It counts as the roll-up does."""
+"""Describes the work of one master issue as data for pages. It counts the work as the roll-up does."""
 
 from collections.abc import Container, Sequence
 from dataclasses import asdict, replace
 from functools import cached_property
 from itertools import chain
 
-from bot.dashboard.forecast import Forecast, forecast, trend
-from bot.dashboard.page import Data, Viewer, iso
+from bot.dashboard.forecast import Forecast, count_weekly_progress, forecast_completion
+from bot.dashboard.page import PageData, Viewer, format_iso_time
 from bot.features.awareness.ranking import list_plan_silences
 from bot.features.checks.verdict import render_check_run
 from bot.features.rollup.data import PlanSummary
@@ -20,73 +20,92 @@ from bot.work.plan import find_contained_work
 from bot.work.reasons import ReasonKind, Status
 from bot.work.texts import serialize_status
 
-ROWS = 25
-"""Rows of a list on the page of a master issue."""
-NAMED = 5
-"""Items that one row names."""
-STATUSES = ("waiting", "in progress", "on hold", "ready", "done", "dropped")
-"""The lists of ``/work``, and the ``status`` of a row. Both were released before the seven statuses."""
-INDIRECT = "indirect"
-"""The list of the open items that are no work of the master issue, but that its work waits for."""
+MAX_PLAN_ROWS = 25
+"""The most rows of one list on the page of a master issue."""
+MAX_NAMED_ITEMS = 5
+"""The most items that one row names."""
+LIST_STATUSES = ("waiting", "in progress", "on hold", "ready", "done", "dropped")
+"""The names of the lists of ``/work``, which are also the values of a row's ``status``.
+
+Both were released before the seven statuses of ``Status``, so they differ from those.
+"""
+INDIRECT_LIST = "indirect"
+"""The name of the list of open items that are not work of the master issue, but that its work waits for."""
 
 
-class Plan:
+class PlanPresenter:
+    """Builds the page data of one master issue for one viewer."""
+
     def __init__(self, master: IssueId, viewer: Viewer, language: Language | None = None) -> None:
         self.master = master
         self.viewer = viewer
         self.audience = viewer.audience
         self.language = language or self.audience.state.policy.language
-        self.rollup = shown = PlanSummary(master, viewer.audience)
-        self._since = {wait.item: wait.since for wait in shown.waits}
-        lists = self._since, shown.in_progress, shown.on_hold, shown.ready
-        self._open = {one: STATUSES[nth] for nth, items in enumerate(lists) for one in items}
-        self.blockers = {wait.item: wait.blockers for wait in shown.waits}
+        self.rollup = rollup = PlanSummary(master, viewer.audience)
+        self._waiting_since = {wait.item: wait.since for wait in rollup.waits}
+        lists = self._waiting_since, rollup.in_progress, rollup.on_hold, rollup.ready
+        self._open_item_statuses = {
+            item: LIST_STATUSES[index] for index, items in enumerate(lists) for item in items
+        }
+        self.blockers = {wait.item: wait.blockers for wait in rollup.waits}
         name = self.audience.state.repositories[master.repo].snapshot.name
         self.path = f"/masters/{name}/{master.number}"
 
     @cached_property
-    def status(self) -> dict[IssueId, str]:
+    def item_statuses(self) -> dict[IssueId, str]:
+        """The entry of ``LIST_STATUSES`` for each open or ended item of the plan."""
         ends = Status.DONE, Status.DROPPED
-        return self._open | {
-            one: end.value for end in ends for one in chain(*self.rollup.list_ended_pieces(end))
+        return self._open_item_statuses | {
+            item: end.value for end in ends for item in chain(*self.rollup.list_ended_pieces(end))
         }
 
     @cached_property
-    def contained(self) -> dict[IssueId, IssueId]:
+    def contained_items(self) -> dict[IssueId, IssueId]:
+        """The plan's work at any depth, each item mapped to its parent nearest to the plan."""
         return find_contained_work(self.master, self.audience.work)
 
     @cached_property
     def forecast(self) -> Forecast:
-        return forecast(self.master, self.audience, self.language)
+        return forecast_completion(self.master, self.audience, self.language)
 
-    def having(self, status: str) -> list[IssueId]:
-        if status == INDIRECT:
-            return [one for one in self.rollup.open if one not in self.contained]
-        return [one for one, its in self.status.items() if its == status]
+    def list_items_with_status(self, status: str) -> list[IssueId]:
+        if status == INDIRECT_LIST:
+            return [item for item in self.rollup.open if item not in self.contained_items]
+        return [item for item, item_status in self.item_statuses.items() if item_status == status]
 
-    def summary(self, expected: Forecast | None = None) -> Data:
-        shown = self.rollup
-        expected = expected or self.forecast
-        weeks = trend(self.master, self.audience)
-        dates = {"p50": iso(expected.p50), "p85": iso(expected.p85), "details": [*expected.details]}
+    def build_summary(self, prediction: Forecast | None = None) -> PageData:
+        """Return the plan's counts, longest wait, weekly trend and forecast. ``prediction`` replaces the
+        default forecast.
+        """
+        rollup = self.rollup
+        prediction = prediction or self.forecast
+        weeks = count_weekly_progress(self.master, self.audience)
+        dates = {
+            "p50": format_iso_time(prediction.p50),
+            "p85": format_iso_time(prediction.p85),
+            "details": [*prediction.details],
+        }
         return {
-            "item": self.viewer.item(self.master),
+            "item": self.viewer.describe_item(self.master),
             "path": self.path,
-            **shown.count_by_status(),
-            "longest_wait": self.row(shown.waits[0].item) if shown.waits else None,
+            **rollup.count_by_status(),
+            "longest_wait": self.build_row(rollup.waits[0].item) if rollup.waits else None,
             "trend": [{"done": week.done, "total": week.total} for week in weeks],
-            "forecast": asdict(expected) | dates,
+            "forecast": asdict(prediction) | dates,
         }
 
-    def row(self, item: IssueId, drawn: Container[IssueId] = ()) -> Data:
-        """It names the first blockers, and all that are ``drawn``."""
+    def build_row(self, item: IssueId, drawn: Container[IssueId] = ()) -> PageData:
+        """Describe ``item`` as a row of a list or a node of a graph.
+
+        The row names the item's first blockers, and all of its blockers that are in ``drawn``.
+        """
         state = self.audience.state
         blockers = self.blockers.get(item, ())
-        held = find_taken_reason(item, state) if self.audience.is_open(item) else None
-        end = self.audience.work.get_final_status(item) if item in self.contained else None
-        status = self._open.get(item) or (end.value if end else INDIRECT)
+        taken_by = find_taken_reason(item, state) if self.audience.is_open(item) else None
+        end = self.audience.work.get_final_status(item) if item in self.contained_items else None
+        status = self._open_item_statuses.get(item) or (end.value if end else INDIRECT_LIST)
         return {
-            "item": self.viewer.item(item),
+            "item": self.viewer.describe_item(item),
             "status": "not planned"
             if get_end_reason(item, state) is ReasonKind.NOT_PLANNED
             else status,
@@ -96,83 +115,110 @@ class Plan:
                 "work_status",
                 self.audience.words,
             ),
-            "indirect": self.audience.is_open(item) and item not in self.contained,
-            "stage": held.stage.value.replace("-", " ") if held else None,
-            "by": held.by if held else None,
-            "pull": self.viewer.item(held.pull) if held and held.pull else None,
-            "waits_for": some(blockers, self.viewer, drawn),
+            "indirect": self.audience.is_open(item) and item not in self.contained_items,
+            "stage": taken_by.stage.value.replace("-", " ") if taken_by else None,
+            "by": taken_by.by if taken_by else None,
+            "pull": self.viewer.describe_item(taken_by.pull)
+            if taken_by and taken_by.pull
+            else None,
+            "waits_for": describe_first_items(blockers, self.viewer, drawn),
             "failing": len(list_latest_failed_runs(state, item)),
-            "since": iso(self._since.get(item)),
+            "since": format_iso_time(self._waiting_since.get(item)),
             "awaited_by": self.rollup.awaited[item],
         }
 
-    def rows(self, items: Sequence[IssueId]) -> Data:
-        return {"rows": [*map(self.row, items[:ROWS])], "more": len(items[ROWS:])}
+    def build_rows(self, items: Sequence[IssueId]) -> PageData:
+        """Return the rows of the first ``items``, and the number of those that are left out."""
+        return {
+            "rows": [*map(self.build_row, items[:MAX_PLAN_ROWS])],
+            "more": len(items[MAX_PLAN_ROWS:]),
+        }
 
-    def ready(self) -> Data:
-        return self.rows(self.rollup.ready)
+    def build_ready_rows(self) -> PageData:
+        return self.build_rows(self.rollup.ready)
 
-    def working(self) -> Data:
-        """What somebody has taken, of the work and of all that it waits for."""
-        return self.rows(
-            sorted(one for one in self.rollup.open if find_taken_reason(one, self.audience.state))
+    def build_taken_rows(self) -> PageData:
+        """Return the rows of the items that somebody has taken, among the plan's work and all that it waits for."""
+        return self.build_rows(
+            sorted(
+                item for item in self.rollup.open if find_taken_reason(item, self.audience.state)
+            )
         )
 
-    def silences(self) -> Data:
-        found = list_plan_silences(self.master, self.audience)
+    def build_silence_rows(self) -> PageData:
+        """Return the rows that say which awareness rules are silenced for items of the plan, by whom and until when."""
+        silenced = list_plan_silences(self.master, self.audience)
         rows = [
             {
-                "item": self.viewer.item(item),
-                "rule": one.rule.value,
-                "by": one.by,
-                "until": None if one.until == FOREVER else iso(one.until),
+                "item": self.viewer.describe_item(item),
+                "rule": silence.rule.value,
+                "by": silence.by,
+                "until": None if silence.until == FOREVER else format_iso_time(silence.until),
             }
-            for item, one in found[:ROWS]
+            for item, silence in silenced[:MAX_PLAN_ROWS]
         ]
-        return {"rows": rows, "more": len(found[ROWS:])}
+        return {"rows": rows, "more": len(silenced[MAX_PLAN_ROWS:])}
 
-    def checks(self) -> Data:
-        """Of open pull requests that are work, or close some; first those that wait."""
+    def build_check_rows(self) -> PageData:
+        """Return the check results of the open pull requests that are work of the plan, or close some of it.
+
+        Failing pull requests come first, then those that wait for a dependency.
+        """
         state = self.audience.state
-        work = self.contained.keys() & self.rollup.open
+        items = self.contained_items.keys() & self.rollup.open
         model = self.audience.work
-        work.update([pull for one in work for pull in model.get_neighbours(one).solving_items])
-        pulls = [one for one in work if one in state.items and state.items[one].is_open_pull]
+        items.update([pull for item in items for pull in model.get_neighbours(item).solving_items])
+        pulls = [item for item in items if item in state.items and state.items[item].is_open_pull]
 
-        def waits(pull: IssueId) -> bool:
+        def is_waiting(pull: IssueId) -> bool:
             return any(
-                model.is_blocked_by(pull, one) for one, _ in model.find_merge_dependencies(pull)
+                model.is_blocked_by(pull, dependency)
+                for dependency, _ in model.find_merge_dependencies(pull)
             )
 
-        pulls.sort(key=lambda one: (not list_latest_failed_runs(state, one), not waits(one), one))
-        return {"rows": [*map(self._check, pulls[:ROWS])], "more": len(pulls[ROWS:])}
-
-    def _check(self, pull: IssueId) -> Data:
-        state = self.audience.state
-        home = state.repositories[pull.repo].snapshot
-        level = get_check_level(state, pull.repo)
-        found = collect_dependency_findings(pull, replace(self.audience, where=home))
+        pulls.sort(
+            key=lambda pull: (not list_latest_failed_runs(state, pull), not is_waiting(pull), pull)
+        )
         return {
-            "item": self.viewer.item(pull),
-            "free": found.can_merge,
-            "fine": found.can_merge and not list_latest_failed_runs(state, pull),
-            "waits_for": some([one.item for one in found.open], self.viewer, most=2),
-            "dependencies": render_check_run([found], "", level, self.audience).title,
+            "rows": [*map(self._build_check_row, pulls[:MAX_PLAN_ROWS])],
+            "more": len(pulls[MAX_PLAN_ROWS:]),
+        }
+
+    def _build_check_row(self, pull: IssueId) -> PageData:
+        state = self.audience.state
+        repository = state.repositories[pull.repo].snapshot
+        level = get_check_level(state, pull.repo)
+        check_findings = collect_dependency_findings(pull, replace(self.audience, where=repository))
+        return {
+            "item": self.viewer.describe_item(pull),
+            "free": check_findings.can_merge,
+            "fine": check_findings.can_merge and not list_latest_failed_runs(state, pull),
+            "waits_for": describe_first_items(
+                [dependency.item for dependency in check_findings.open], self.viewer, limit=2
+            ),
+            "dependencies": render_check_run([check_findings], "", level, self.audience).title,
             "level": level.value,
             "passed": sum(not run.failed for run in CI_RUNS.of(state).get(pull, ())),
             "failed": [
                 {
                     "name": (run.name and self.audience.words(run.name)) or "workflow",
-                    "url": f"{self.audience.pages}/{home.name}/{run.page_path}",
+                    "url": f"{self.audience.pages}/{repository.name}/{run.page_path}",
                 }
                 for run in list_latest_failed_runs(state, pull)
             ],
         }
 
 
-def some(
-    items: Sequence[IssueId], viewer: Viewer, also: Container[IssueId] = (), most: int = NAMED
-) -> Data:
-    """The first ``most`` items and those of ``also``, and how many more there are."""
-    named = [viewer.item(one) for nth, one in enumerate(items) if nth < most or one in also]
+def describe_first_items(
+    items: Sequence[IssueId],
+    viewer: Viewer,
+    always_named: Container[IssueId] = (),
+    limit: int = MAX_NAMED_ITEMS,
+) -> PageData:
+    """Describe the first ``limit`` items and those in ``always_named``, and count how many more there are."""
+    named = [
+        viewer.describe_item(item)
+        for index, item in enumerate(items)
+        if index < limit or item in always_named
+    ]
     return {"named": named, "more": len(items) - len(named)}

@@ -1,8 +1,8 @@
-"""Keeps a browser's sign-in from the other servers on its machine.
+"""Hides a browser's sign-in cookie from the other servers on its machine, by a secret path prefix.
 
-A browser sends a cookie to every port of its host, but only below the cookie's path. So the cookie's path is a secret
-prefix, and the browser gets all pages below that. Pages know nothing of it: it is removed from each request, and added
-to the addresses in each response. The prefix alone signs nobody in.
+A browser sends a cookie to every port of its host, but only below the cookie's path. So the cookie's path is
+a secret prefix, and the browser gets all pages below that. Pages know nothing of the prefix: it is removed
+from each request, and added to the URLs in each response. The prefix alone signs nobody in.
 """
 
 import re
@@ -13,27 +13,30 @@ from starlette.responses import RedirectResponse, Response
 from starlette.types import Scope
 
 from bot.config.dashboard import LOOPBACK_HOSTS
-from bot.dashboard.cookies import Cookies, same
+from bot.dashboard.cookies import Cookies, is_equal_constant_time
 from bot.record.snapshots import Actor
 
-_OWN_ADDRESS = re.compile(r'(\s(?:href|action|formaction)=")(/(?!/|static/)[^"]*)')
-"""It cannot match what people wrote, in which quotation marks are escaped."""
-_WITH_LINKS = ("text/html", "image/svg+xml")
+_OWN_URL_PATTERN = re.compile(r'(\s(?:href|action|formaction)=")(/(?!/|static/)[^"]*)')
+"""Matches the HTML attributes that link to a dashboard page. It cannot match people's texts, whose quotation
+marks are escaped.
+"""
+_MEDIA_TYPES_WITH_LINKS = ("text/html", "image/svg+xml")
 
 
-def begin_visit(
-    request: Request, cookies: Cookies, user: Actor, back: str, *, host: str | None
+def start_session(
+    request: Request, cookies: Cookies, user: Actor, return_path: str, *, host: str | None
 ) -> Response:
-    """Sign ``user`` in, and lead them to the path ``back``.
+    """Sign ``user`` in, and redirect them to ``return_path``.
 
-    A browser goes below the prefix if ``host``, its name for the dashboard, is loopback. Scripts keep the plain routes.
+    ``host`` is the client's name for the dashboard. If it is loopback, a browser is sent below the secret
+    prefix. Scripts keep the plain routes.
     """
-    response = RedirectResponse(back, 303)
+    response = RedirectResponse(return_path, 303)
     kind = "user"
     if host in LOOPBACK_HOSTS and is_from_browser(request):
         kind = "local"
         add_prefix(response, cookies.prefix)
-    cookie = cookies.of_user(user, secrets.token_urlsafe(16), kind)
+    cookie = cookies.build_session_value(user, secrets.token_urlsafe(16), kind)
     return cookies.set(response, kind, cookie)
 
 
@@ -45,7 +48,7 @@ def is_from_browser(request: Request) -> bool:
 def remove_prefix(scope: Scope, prefix: str) -> bool:
     """Remove ``prefix`` from the path of the request, and tell whether it had it."""
     first, _, rest = scope["path"].removeprefix("/").partition("/")
-    if not same(f"/{first}", prefix):
+    if not is_equal_constant_time(f"/{first}", prefix):
         return False
     scope["path"] = f"/{rest}"
     return True
@@ -54,14 +57,18 @@ def remove_prefix(scope: Scope, prefix: str) -> bool:
 def add_prefix(response: Response, prefix: str) -> None:
     """Put the redirect, links and forms of ``response`` below ``prefix``."""
     if response.headers.get("location", "").startswith("/"):
-        response.headers["location"] = _put_below(prefix, response.headers["location"])
-    if response.media_type in _WITH_LINKS:
+        response.headers["location"] = _prefix_address(prefix, response.headers["location"])
+    if response.media_type in _MEDIA_TYPES_WITH_LINKS:
         page = bytes(response.body).decode()
-        page = _OWN_ADDRESS.sub(lambda found: found[1] + _put_below(prefix, found[2]), page)
+        page = _OWN_URL_PATTERN.sub(
+            lambda match: match[1] + _prefix_address(prefix, match[2]), page
+        )
         response.body = page.encode()
         response.headers["content-length"] = str(len(response.body))
 
 
-def _put_below(prefix: str, address: str) -> str:
-    """An address that was taken from ``Referer`` has the prefix already."""
+def _prefix_address(prefix: str, address: str) -> str:
+    """Put ``prefix`` before ``address`` unless it is there already, as in an address that was taken from
+    ``Referer``.
+    """
     return address if address.startswith(f"{prefix}/") else prefix + address

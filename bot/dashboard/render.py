@@ -1,4 +1,4 @@
-"""Turns a page's data into HTML or JSON, and holds the static files."""
+"""Renders a page's data as HTML or JSON, and serves the static files."""
 
 import json
 from collections.abc import Sequence
@@ -10,62 +10,73 @@ from pathlib import Path
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
-from bot.dashboard.page import Data, NotFound, Page
+from bot.dashboard.page import NotFound, Page, PageData
 from bot.dashboard.translation import Translations
 from bot.vocabulary import Language
 from bot.work.texts import TEXTS
 
-_HERE = Path(__file__).parent
-_TYPES = {".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
+_PACKAGE_DIR = Path(__file__).parent
+_MEDIA_TYPES = {".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
 
 
 @dataclass(frozen=True, slots=True)
-class Frame:
-    """What base.html shows around a page. Errors have no ``version`` of their data."""
+class PageFrame:
+    """The values that ``base.html`` shows around a page, such as the title, the menu and the login."""
 
     title: str
     path: str
     twin: str
+    """The URL of the page's JSON version."""
     menu: Sequence[Page]
     login: str
     csrf: str
     sign_in: str
     language: Language
     version: str = ""
+    """The version of the page's data. It is empty on an error page."""
     incomplete: bool = False
     live: bool = False
     confirmation: str = ""
 
 
 @cache
-def _files() -> dict[str, bytes]:
-    paths = sorted((_HERE / "static").rglob("*.*"), key=lambda one: (one.stem != "base", one))
-    style = b"".join(one.read_bytes() for one in paths if one.suffix == ".css")
-    others = {one.name: one.read_bytes() for one in paths if one.suffix in (".js", ".svg")}
+def _load_static_files() -> dict[str, bytes]:
+    """Return the static files by name. All style sheets are joined into ``style.css``."""
+    paths = sorted(
+        (_PACKAGE_DIR / "static").rglob("*.*"), key=lambda path: (path.stem != "base", path)
+    )
+    style = b"".join(path.read_bytes() for path in paths if path.suffix == ".css")
+    others = {path.name: path.read_bytes() for path in paths if path.suffix in (".js", ".svg")}
     return {"style.css": style, **others}
 
 
 @cache
-def _asset(name: str) -> str:
-    return f"/static/{name}?{sha256(_files()[name]).hexdigest()[:12]}"
+def _build_asset_url(name: str) -> str:
+    """Return the URL of a static file, with a hash of its contents so that browsers notice a change."""
+    return f"/static/{name}?{sha256(_load_static_files()[name]).hexdigest()[:12]}"
 
 
-def _key(*parts: object) -> str:
-    """An element's id. By it a live update keeps focus and open details with their row."""
+def _build_element_id(*parts: object) -> str:
+    """Derive the id of an HTML element from ``parts``.
+
+    By this id, a live update keeps the focus and open details with their row.
+    """
     return f"k{sha256(ascii(parts).encode()).hexdigest()[:12]}"
 
 
-def static(name: str) -> Response:
-    if name not in _files():
+def serve_static_file(name: str) -> Response:
+    if name not in _load_static_files():
         raise NotFound
-    kept = {"cache-control": "max-age=86400"}
-    return Response(_files()[name], headers=kept, media_type=_TYPES[Path(name).suffix])
+    headers = {"cache-control": "max-age=86400"}
+    return Response(
+        _load_static_files()[name], headers=headers, media_type=_MEDIA_TYPES[Path(name).suffix]
+    )
 
 
 @cache
-def templates(language: Language) -> Environment:
+def get_template_environment(language: Language) -> Environment:
     environment = Environment(
-        loader=FileSystemLoader(_HERE / "templates"),
+        loader=FileSystemLoader(_PACKAGE_DIR / "templates"),
         autoescape=True,
         undefined=StrictUndefined,
         trim_blocks=True,
@@ -76,22 +87,25 @@ def templates(language: Language) -> Environment:
     translations = Translations(language)
     environment.install_gettext_translations(translations, newstyle=True)  # type: ignore[attr-defined]
     environment.policies["ext.i18n.trimmed"] = True
-    environment.globals.update(asset=_asset, key=_key)
+    environment.globals.update(asset=_build_asset_url, key=_build_element_id)
     environment.filters["translated"] = translations.gettext
     environment.filters["status_word"] = lambda status: str(TEXTS[language].status(value=status))
     return environment
 
 
-def as_html(template: str, data: Data, frame: Frame, status: int = 200) -> Response:
-    text = templates(frame.language).get_template(template).render(data, frame=frame)
-    kind = _TYPES.get(Path(template).suffix)
-    return HTMLResponse(text.encode(errors="replace"), status, media_type=kind)
+def render_html_response(
+    template: str, data: PageData, frame: PageFrame, status: int = 200
+) -> Response:
+    text = get_template_environment(frame.language).get_template(template).render(data, frame=frame)
+    media_type = _MEDIA_TYPES.get(Path(template).suffix)
+    return HTMLResponse(text.encode(errors="replace"), status, media_type=media_type)
 
 
-def as_json(data: Data, status: int = 200) -> Response:
+def render_json_response(data: PageData, status: int = 200) -> Response:
     text = json.dumps(data, allow_nan=False).replace("<", "\\u003c")
     return Response(text, status, media_type="application/json")
 
 
-def version_of(data: Data, incomplete: bool) -> str:
+def compute_data_version(data: PageData, incomplete: bool) -> str:
+    """Return a short hash of a page's data, by which an open page notices a change."""
     return sha256(json.dumps([data, incomplete]).encode()).hexdigest()[:16]

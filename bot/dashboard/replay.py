@@ -1,6 +1,7 @@
-"""The state of one master issue at an earlier entry of the log.
+"""Replays the log to get the state of one master issue at an earlier entry.
 
-As a program it gets the ledger as its argument, reads the entry, the repository and the number, and prints a snapshot.
+Run as a program, it takes the path of the ledger as its argument. It reads the entry, the repository and the
+issue's number from standard input, and prints a snapshot.
 """
 
 import gc
@@ -28,73 +29,82 @@ from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 from bot.work.changes import WORK_MODEL_TABLES
 
-_LARGEST = ("items", "since", "versions", "turned")
+_LARGEST_TABLES = ("items", "since", "versions", "turned")
 
 
-def replayed(ledger: Reading, upto: Index, master: IssueId) -> State:
-    """It has what is linked to ``master``, and what the status and the rank of its work depend on."""
-    return _around(master, _folded(ledger, upto))
+def replay_plan_state(ledger: Reading, upto: Index, master: IssueId) -> State:
+    """Replay the log up to the entry ``upto``, and return the part of the state that concerns ``master``.
+
+    That part has what is linked to ``master``, and what the status and the rank of its work depend on.
+    """
+    return _extract_plan_state(master, _fold_log_up_to(ledger, upto))
 
 
-def _folded(ledger: Reading, upto: Index) -> State:
+def _fold_log_up_to(ledger: Reading, upto: Index) -> State:
     start = load_latest_snapshot(ledger, upto) or State()
     return add_missing_plan_entries(
-        fold_entries_up_to(ledger.rows(start.applied), upto, start, _LARGEST), ledger
+        fold_entries_up_to(ledger.rows(start.applied), upto, start, _LARGEST_TABLES), ledger
     )
 
 
-def _around(master: IssueId, state: State) -> State:
+def _extract_plan_state(master: IssueId, state: State) -> State:
+    """Return the part of ``state`` with the items that the roll-up of ``master`` reads, and those linked to them."""
     view = trust_unknown_writers(state) if is_filled_by_scan(state) else state.create_branch()
     TRACKED_MASTERS.put(view, master, True, None)
     audience = Audience(view, lambda _: None, "")
     PlanSummary(master, audience)
-    read = {master, *audience.work.consulted_items}
-    return only(
+    consulted = {master, *audience.work.consulted_items}
+    return restrict_to_items(
         state,
-        read.union(
-            get_other_end(link, one) for one in read for link in state.list_links_in_effect(one)
+        consulted.union(
+            get_other_end(link, item)
+            for item in consulted
+            for link in state.list_links_in_effect(item)
         ),
     )
 
 
-def only(state: State, items: Collection[IssueId]) -> State:
-    """What a roll-up reads of ``state``, about ``items`` alone."""
+def restrict_to_items(state: State, items: Collection[IssueId]) -> State:
+    """Return a state with only the tables that a roll-up reads, and in them only the rows about ``items``."""
     part = State(state.applied, state.recorded_at, policy=state.policy, app=state.app)
     for name in ("files", "first_owner", "repositories", "names", "former"):
         setattr(part, name, getattr(state, name))
-    part.items = Map({one: state.items[one] for one in items if one in state.items})
-    part.since = Map({one: state.since[one] for one in items if one in state.since})
+    part.items = Map({item: state.items[item] for item in items if item in state.items})
+    part.since = Map({item: state.since[item] for item in items if item in state.since})
     part.own = Map({key: own for key, own in state.own.items() if key[0] in items})
-    part.moved = Map({one: to for one, to in state.moved.items() if to in items})
+    part.moved = Map({item: new_id for item, new_id in state.moved.items() if new_id in items})
     part.links_of = Map(
         (
-            one,
+            item,
             tuple(
                 link
-                for link in state.list_links_in_effect(one)
-                if get_other_end(link, one) in items
+                for link in state.list_links_in_effect(item)
+                if get_other_end(link, item) in items
             ),
         )
-        for one in items
+        for item in items
     )
     part.links = Map(
         {link: state.links[link] for links in part.links_of.values() for link in links}
     )
     for table in (*WORK_MODEL_TABLES, TRACKED_MASTERS, CI_RUNS):
         rows = table.of(state)
-        kept = Map({one: rows[one] for one in items if one in rows})
-        part.tables = part.tables.set(table.name, kept)
+        kept_rows = Map({item: rows[item] for item in items if item in rows})
+        part.tables = part.tables.set(table.name, kept_rows)
     return part
 
 
 def main(path: str) -> None:
+    """Read one request from standard input, replay the ledger at ``path``, and write the snapshot to standard
+    output.
+    """
     gc.disable()
     register_features()
-    if asked := sys.stdin.readline().split():  # nothing, if the bot has ended
-        upto, repo, number = map(int, asked)
+    if arguments := sys.stdin.readline().split():  # nothing, if the bot has ended
+        upto, repo, number = map(int, arguments)
         with LedgerReader(Path(path)) as ledger:
-            whole = _folded(ledger, Index(upto))  # kept, since freeing it takes long
-        state = _around(IssueId(RepoId(repo), number), whole)
+            whole_state = _fold_log_up_to(ledger, Index(upto))  # kept, since freeing it takes long
+        state = _extract_plan_state(IssueId(RepoId(repo), number), whole_state)
         sys.stdout.buffer.write(snapshot.serialize_state(state))
         sys.stdout.flush()
     os._exit(0)  # Python would take long to clean up

@@ -14,68 +14,80 @@ from bot.api.server import Server, listen, url_of
 from bot.api.shared_socket import Shared
 from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE
 from bot.config.settings import Settings
-from bot.dashboard.page import Parts
-from bot.dashboard.sign_in import Provider
-from bot.dashboard.warming import Warming
+from bot.dashboard.page import BotParts
+from bot.dashboard.sign_in import OAuthProvider
+from bot.dashboard.warming import CacheWarmer
 from bot.dashboard.web import Dashboard
 from bot.system.supervisor import Supervisor
 
-WARMING = "dashboard cache"
-SWITCH = 0.001
-"""Seconds that the event loop waits for the GIL, after each query and system call, while a page is computed."""
+WARMING_TASK_NAME = "dashboard cache"
+GIL_SWITCH_INTERVAL_SECONDS = 0.001
+"""How long the event loop waits for the GIL after each query and system call, while a page is computed."""
 
 
 @asynccontextmanager
-async def serving(
+async def serve_dashboard(
     settings: Settings,
-    parts: Parts,
-    count: Callable[[str], None],
+    parts: BotParts,
+    count_refusal: Callable[[str], None],
     supervisor: Supervisor,
-    shared: socket | None = None,
+    shared_socket: socket | None = None,
 ) -> AsyncIterator[str]:
-    """Yields its address. ``count`` gets the reason of each refused connection. Raises Misconfigured."""
-    own = settings.dashboard
+    """Run the dashboard's server for the duration of the context, and yield its URL. Raises Misconfigured.
+
+    ``count_refusal`` is called with the reason of each refused connection.
+    """
+    dashboard_settings = settings.dashboard
     api = settings.github_api_url
-    assert own is not None
+    assert dashboard_settings is not None
     pages = settings.github_url
-    key = cookie_key(settings)
-    dashboard = Dashboard(own, replace(parts, pages=pages), key, Provider(pages, api))
-    share = usual_limits().connections  # webhooks must still find files to open
-    server = Server(dashboard, count, Limits(replace(share, in_all=share.in_all // 4)))
+    key = derive_cookie_key(settings)
+    dashboard = Dashboard(
+        dashboard_settings, replace(parts, pages=pages), key, OAuthProvider(pages, api)
+    )
+    connection_quota = usual_limits().connections  # webhooks must still find files to open
+    server = Server(
+        dashboard,
+        count_refusal,
+        Limits(replace(connection_quota, in_all=connection_quota.in_all // 4)),
+    )
     with (
-        shared.dup()
-        if shared
-        else listen(own.host, own.port, f"{HOST_VARIABLE}, {PORT_VARIABLE}") as listening
+        shared_socket.dup()
+        if shared_socket
+        else listen(
+            dashboard_settings.host, dashboard_settings.port, f"{HOST_VARIABLE}, {PORT_VARIABLE}"
+        ) as listening
     ):
-        answering = supervisor.start_essential(
+        server_task = supervisor.start_essential(
             "dashboard",
             Shared(listening, "").serve(server, parts.member)
-            if shared and parts.member
+            if shared_socket and parts.member
             else server.serve(sockets=[listening]),
         )
-        sys.setswitchinterval(SWITCH)
-        supervisor.keep_running(WARMING, Warming(own, dashboard.parts))
+        sys.setswitchinterval(GIL_SWITCH_INTERVAL_SECONDS)
+        supervisor.keep_running(WARMING_TASK_NAME, CacheWarmer(dashboard_settings, dashboard.parts))
         try:
-            yield own.url or url_of(listening).replace("//0.0.0.0", "//127.0.0.1")
+            yield dashboard_settings.url or url_of(listening).replace("//0.0.0.0", "//127.0.0.1")
         finally:
             dashboard.live.closed.set()
             server.should_exit = True
-            await supervisor.stop_parts(WARMING)
-            await asyncio.wait({answering})
+            await supervisor.stop_parts(WARMING_TASK_NAME)
+            await asyncio.wait({server_task})
 
 
-def cookie_key(settings: Settings) -> bytes:
-    """Whoever has only the client secret must not be able to sign cookies.
+def derive_cookie_key(settings: Settings) -> bytes:
+    """Derive the key that signs the dashboard's cookies from the App's or the replica's private key.
 
-    With a user's token there is no key to derive it from, so it is random, and sign-ins end with the process.
-    A visit that began with the operator's key ends with that key.
+    Whoever has only the client secret must not be able to sign cookies. With a user's token there is no
+    private key, so the result is random, and sign-ins end with the process. A sign-in that began with the
+    operator's key ends with that key.
     """
     assert settings.dashboard is not None
-    private = "".join(settings.private_key.split()).encode()
+    private_key = "".join(settings.private_key.split()).encode()
     if settings.pbft is not None:  # a replica lacks the App's key
-        private = settings.pbft.key
+        private_key = settings.pbft.key
     return hmac.digest(
-        private or os.urandom(32),
+        private_key or os.urandom(32),
         f"dashboard {settings.dashboard.client_secret or settings.dashboard.key}".encode(),
         "sha256",
     )

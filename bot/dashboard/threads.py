@@ -1,4 +1,6 @@
-"""Work off the event loop. The dashboard has its own threads: the bot needs the default ones to read the log."""
+"""Runs work off the event loop. The dashboard has its own threads, since the bot needs the default ones to
+read the log.
+"""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Hashable
@@ -9,54 +11,65 @@ from typing import Generic, TypeVar, TypeVarTuple
 
 Result = TypeVar("Result")
 Arguments = TypeVarTuple("Arguments")
-_POOL = ThreadPoolExecutor(4, "dashboard")
+_THREAD_POOL = ThreadPoolExecutor(4, "dashboard")
 
 
-async def in_thread(work: Callable[[*Arguments], Result], *arguments: *Arguments) -> Result:
-    return await asyncio.get_running_loop().run_in_executor(_POOL, work, *arguments)
+async def run_in_thread(work: Callable[[*Arguments], Result], *arguments: *Arguments) -> Result:
+    return await asyncio.get_running_loop().run_in_executor(_THREAD_POOL, work, *arguments)
 
 
-class Jobs(Generic[Result]):
-    """Callers with the same key share a job. Once begun, it runs and counts until it ends, even if they all leave."""
+class SharedJobs(Generic[Result]):
+    """Runs a limited number of jobs at once, and lets callers with the same key share one job.
 
-    def __init__(self, at_once: int) -> None:
-        self._at_once = at_once
+    Once begun, a job runs and counts against the limit until it ends, even if all its callers leave.
+    """
+
+    def __init__(self, max_concurrent: int) -> None:
+        self._max_concurrent = max_concurrent
         self._running: dict[Hashable, asyncio.Task[Result]] = {}
-        self._awaited: list[Hashable] = []
+        self._awaited_keys: list[Hashable] = []
         self._changed = Condition()
 
     @property
-    def busy(self) -> bool:
+    def is_busy(self) -> bool:
         return bool(self._running)
 
     async def run(
-        self, key: Hashable, job: Callable[[], Awaitable[Result]], *, ahead: bool = False
+        self, key: Hashable, job: Callable[[], Awaitable[Result]], *, in_background: bool = False
     ) -> Result:
-        """``ahead``: no visitor waits for the result."""
-        while key not in self._running and len(self._running) >= self._at_once:
+        """Return the result of the running job with this ``key``, or start ``job`` once there is room for it.
+
+        ``in_background`` says that no visitor waits for the result.
+        """
+        while key not in self._running and len(self._running) >= self._max_concurrent:
             await asyncio.wait(self._running.values(), return_when=asyncio.FIRST_COMPLETED)
         if key not in self._running:
-            self._running[key] = asyncio.create_task(self._run(key, job))
-        if ahead:
+            self._running[key] = asyncio.create_task(self._run_and_unregister(key, job))
+        if in_background:
             return await asyncio.shield(self._running[key])
         with self._changed:
-            self._awaited.append(key)
+            self._awaited_keys.append(key)
             self._changed.notify_all()
         try:
             return await asyncio.shield(self._running[key])
         finally:
             with self._changed:
-                self._awaited.remove(key)
+                self._awaited_keys.remove(key)
                 self._changed.notify_all()
 
-    def give_way(self, key: Hashable, deadline: float) -> None:
-        """Pause the thread of the job ``key`` while visitors wait only for others: Python's threads share one core."""
+    def yield_to_awaited_jobs(self, key: Hashable, deadline: float) -> None:
+        """Pause the thread of the job ``key`` while visitors wait only for other jobs, at most until ``deadline``.
+
+        This speeds up the other jobs, since Python's threads share one core.
+        """
         with self._changed:
             self._changed.wait_for(
-                lambda: not self._awaited or key in self._awaited, deadline - monotonic()
+                lambda: not self._awaited_keys or key in self._awaited_keys, deadline - monotonic()
             )
 
-    async def _run(self, key: Hashable, job: Callable[[], Awaitable[Result]]) -> Result:
+    async def _run_and_unregister(
+        self, key: Hashable, job: Callable[[], Awaitable[Result]]
+    ) -> Result:
         try:
             return await job()
         finally:

@@ -1,8 +1,8 @@
-"""The dashboard's texts in the language of the policy.
+"""Translates the dashboard's texts into the language of the policy.
 
-Templates use Jinja's ``_()``, ``ngettext()`` and ``{% trans %}``. A text that comes from Python is marked with
-:func:`message`, and a template translates it with the filter ``translated``. ``french/*.toml`` maps each English text
-to its French one, and a singular to the list of both forms.
+Templates use Jinja's ``_()``, ``ngettext()`` and ``{% trans %}``. A text that comes from Python is marked
+with :func:`message`, and a template translates it with the filter ``translated``. ``french/*.toml`` maps each
+English text to its French one, and a singular to the list of both forms.
 """
 
 import tomllib
@@ -14,27 +14,27 @@ from bot.vocabulary import Language
 
 
 def message(text: str) -> str:
-    """Marks a text that needs a translation."""
+    """Mark ``text`` as one that needs a translation, and return it unchanged."""
     return text
 
 
 @cache
-def french() -> dict[str, Any]:
+def load_french_catalog() -> dict[str, Any]:
     files = sorted((Path(__file__).parent / "french").glob("*.toml"))
     tables = [tomllib.loads(file.read_text("utf-8")) for file in files]
-    return {text: words for table in tables for text, words in table.items()}
+    return {text: translation for table in tables for text, translation in table.items()}
 
 
 class Translations:
-    """What Jinja's i18n extension asks for. An unknown text stays as it is."""
+    """Provides the ``gettext`` and ``ngettext`` that Jinja's i18n extension needs. An unknown text stays as it is."""
 
     def __init__(self, language: Language) -> None:
-        self._known = french() if language is Language.FRENCH else {}
+        self._catalog = load_french_catalog() if language is Language.FRENCH else {}
 
     def gettext(self, message: str) -> str:
-        return str(self._known.get(message, message))
+        return str(self._catalog.get(message, message))
 
     def ngettext(self, singular: str, plural: str, n: int) -> str:
-        if singular in self._known:
-            return str(self._known[singular][n > 1])  # in French, 0 takes the singular
+        if singular in self._catalog:
+            return str(self._catalog[singular][n > 1])  # in French, 0 takes the singular
         return singular if n == 1 else plural

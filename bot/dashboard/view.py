@@ -1,4 +1,4 @@
-"""The state as one viewer sees it: other repositories do not exist there, nor their items, nor links to them."""
+"""Filters the state for one viewer, so that hidden repositories, their items and links to them do not exist in it."""
 
 from collections.abc import Callable, Collection, Iterator, Mapping, ValuesView
 from itertools import compress
@@ -12,71 +12,76 @@ from bot.state.table import Key, TableView, Value
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import IssueId, RepoId
 
-_BY_ITEM = (
+_TABLES_KEYED_BY_ITEM = (
     *("items", "since", "heads", "headed", "origins_of", "replies", "limited"),
     *("spoken", "mistaken", "refused", "restores", "bodies"),
 )
 
 
-def seen_by(
+def filter_visible_state(
     state: State,
     sees: Collection[RepoId] | None,
     upstream: Collection[IssueId] | None = None,
     out_of_reach: Collection[RepoId] = (),
 ) -> State:
-    """``state`` with the repositories ``sees`` alone, for reading; ``None``: all of them.
+    """Return a read-only view of ``state`` with only the repositories in ``sees``. None means all repositories.
 
-    ``upstream``: if anything is hidden, only these items remain of the repositories that ecos does not serve.
-    ``out_of_reach``: hidden repositories that the viewer would see otherwise. What they block stays blocked.
+    If anything is hidden, only the items in ``upstream`` remain of the repositories that ecos does not serve.
+    ``out_of_reach`` has the hidden repositories that the viewer would see otherwise. What their items block
+    stays blocked.
 
-    Rows are filtered when they are read, so the cost does not depend on the number of items. Not filtered are the
-    policy, the queues, features' tables that belong to no item, and items that a row refers to, such as the pull
-    request of a claim: ask ``Audience.readable`` before naming one.
+    Rows are filtered when they are read, so the cost does not depend on the number of items. Not filtered are
+    the policy, the queues, features' tables that belong to no item, and items that a row refers to, such as
+    the pull request of a claim: ask the ``Audience`` whether such an item is readable before naming it.
     """
     if sees is None:
         return state
     repos = frozenset(repo for repo in state.repositories if repo in sees)
     if len(repos) == len(state.repositories):
         return state
-    whole = repos
-    named = upstream or ()
+    fully_visible_repos = repos
+    upstream_items = upstream or ()
     if upstream is not None:
-        whole = frozenset(one for one in repos if state.repositories[one].installation is not None)
-        repos = whole.union(item.repo for item in upstream)
+        fully_visible_repos = frozenset(
+            repo for repo in repos if state.repositories[repo].installation is not None
+        )
+        repos = fully_visible_repos.union(item.repo for item in upstream)
 
-    def has(item: IssueId) -> bool:
-        return item.repo in whole or item in named
+    def is_item_visible(item: IssueId) -> bool:
+        return item.repo in fully_visible_repos or item in upstream_items
 
-    def both(link: Link) -> bool:
+    def is_link_visible(link: Link) -> bool:
         return link.source.repo in repos and link.target.repo in repos
 
-    seen = (
-        _Beside(state, seen_by(state, {*sees, *out_of_reach}))
+    visible = (
+        _StateWithWiderView(state, filter_visible_state(state, {*sees, *out_of_reach}))
         if out_of_reach
         else state.create_branch()
     )
-    seen.repositories = Map({repo: state.repositories[repo] for repo in repos})
-    seen.names = _Rows(state.names, lambda name: state.names.get(name) in repos)
-    seen.former = _Rows(state.former, lambda name: state.former.get(name) in repos)
-    seen.imports = _Rows(state.imports, repos.__contains__)
-    seen.changed = _Rows(state.changed, repos.__contains__)
-    seen.files = Map({place: file for place, file in state.files.items() if place.repo in repos})
-    for name in _BY_ITEM:
-        setattr(seen, name, _Rows(getattr(state, name), has))
-    seen.moved = _Rows(state.moved, lambda one: {one.repo, state.moved.get(one, one).repo} <= repos)
-    seen.statements = _Rows(state.statements, lambda origin: origin.item.repo in repos)
-    seen.own = _Rows(state.own, lambda key: key[0].repo in repos)
-    seen.links = _Rows(state.links, both)
-    seen.away = _Rows(state.away, both)
-    seen.links_of = _LinksOf(state.links_of, both)
-    seen.tables = Map(
-        {table.name: _of_feature(table, state, repos) for table in FEATURE_TABLES.rows}
+    visible.repositories = Map({repo: state.repositories[repo] for repo in repos})
+    visible.names = _FilteredRows(state.names, lambda name: state.names.get(name) in repos)
+    visible.former = _FilteredRows(state.former, lambda name: state.former.get(name) in repos)
+    visible.imports = _FilteredRows(state.imports, repos.__contains__)
+    visible.changed = _FilteredRows(state.changed, repos.__contains__)
+    visible.files = Map({place: file for place, file in state.files.items() if place.repo in repos})
+    for name in _TABLES_KEYED_BY_ITEM:
+        setattr(visible, name, _FilteredRows(getattr(state, name), is_item_visible))
+    visible.moved = _FilteredRows(
+        state.moved, lambda item: {item.repo, state.moved.get(item, item).repo} <= repos
     )
-    return seen
+    visible.statements = _FilteredRows(state.statements, lambda origin: origin.item.repo in repos)
+    visible.own = _FilteredRows(state.own, lambda key: key[0].repo in repos)
+    visible.links = _FilteredRows(state.links, is_link_visible)
+    visible.away = _FilteredRows(state.away, is_link_visible)
+    visible.links_of = _FilteredLinks(state.links_of, is_link_visible)
+    visible.tables = Map(
+        {table.name: _filter_feature_table(table, state, repos) for table in FEATURE_TABLES.rows}
+    )
+    return visible
 
 
-class _Beside(State):
-    """A copy of ``state`` that knows a ``wider`` one, with the repositories that are out of reach."""
+class _StateWithWiderView(State):
+    """A copy of a state that also holds a wider state, which includes the repositories that are out of reach."""
 
     def __init__(self, state: State, wider: State) -> None:
         self.__dict__.update(state.__dict__)
@@ -86,17 +91,24 @@ class _Beside(State):
         return self._wider
 
 
-def _of_feature(table: FeatureTable[Any, Any], state: State, repos: Collection[RepoId]) -> Any:
+def _filter_feature_table(
+    table: FeatureTable[Any, Any], state: State, repos: Collection[RepoId]
+) -> Any:
+    """Return the rows of ``table`` that belong to ``repos``, or all rows if the table belongs to no item."""
     rows = table.of(state)
     if table.whole:
         return rows
     if table.item is None:
-        return _Rows(rows, lambda item: item.repo in repos)
-    return _Rows(rows, lambda key: key in rows and table.get_row_item(key, rows[key]).repo in repos)
+        return _FilteredRows(rows, lambda item: item.repo in repos)
+    return _FilteredRows(
+        rows, lambda key: key in rows and table.get_row_item(key, rows[key]).repo in repos
+    )
 
 
-class _Rows(TableView[Key, Value]):
-    """A window that nobody writes to, which makes reading faster."""
+class _FilteredRows(TableView[Key, Value]):
+    """A read-only view of a table that hides some keys. It is a ``Window`` without writes, which makes
+    reading faster.
+    """
 
     __slots__ = ()
 
@@ -121,36 +133,36 @@ class _Rows(TableView[Key, Value]):
         return any(map(self._sees, self._whole))
 
     def values(self) -> ValuesView[Value]:
-        return _Values(self)
+        return _FilteredValues(self)
 
-    def rows(self) -> Iterator[Value]:
-        """Several times as fast as to look up each key."""
+    def iter_values(self) -> Iterator[Value]:
+        """Iterate over the visible values. This is several times as fast as looking up each key."""
         return compress(self._whole.values(), map(self._sees, self._whole))
 
 
-class _Values(ValuesView[Value]):
-    _mapping: _Rows[Any, Value]
+class _FilteredValues(ValuesView[Value]):
+    _mapping: _FilteredRows[Any, Value]
 
     def __iter__(self) -> Iterator[Value]:
-        return self._mapping.rows()
+        return self._mapping.iter_values()
 
 
-class _LinksOf(_Rows[IssueId, tuple[Link, ...]]):
-    """The links at each item that are ``shown``; an item without any has no row."""
+class _FilteredLinks(_FilteredRows[IssueId, tuple[Link, ...]]):
+    """Maps each item to its visible links. An item without any visible link has no row."""
 
     __slots__ = ("_is_visible",)
 
     def __init__(
-        self, whole: Mapping[IssueId, tuple[Link, ...]], shown: Callable[[Link], bool]
+        self, whole: Mapping[IssueId, tuple[Link, ...]], is_visible: Callable[[Link], bool]
     ) -> None:
-        super().__init__(whole, lambda item: any(map(shown, whole.get(item, ()))))
-        self._shown = shown
+        super().__init__(whole, lambda item: any(map(is_visible, whole.get(item, ()))))
+        self._is_visible = is_visible
 
     def __getitem__(self, key: IssueId) -> tuple[Link, ...]:
-        return tuple(filter(self._shown, super().__getitem__(key)))
+        return tuple(filter(self._is_visible, super().__getitem__(key)))
 
-    def rows(self) -> Iterator[tuple[Link, ...]]:
+    def iter_values(self) -> Iterator[tuple[Link, ...]]:
         return map(self.__getitem__, self)
 
     def get(self, key: IssueId, default: Any = None) -> Any:
-        return tuple(filter(self._shown, self._whole.get(key, ()))) or default
+        return tuple(filter(self._is_visible, self._whole.get(key, ()))) or default

@@ -1,4 +1,4 @@
-"""The dashboard as an ASGI application: finds the page, checks who asks, and turns errors into pages."""
+"""The dashboard as an ASGI application, which routes requests, checks who asks, and turns errors into pages."""
 
 import asyncio
 import re
@@ -21,11 +21,11 @@ from bot.config.dashboard import (
     AnonymousAccess,
     DashboardSettings,
 )
-from bot.dashboard.actions import ACTIONS, CONFIRMATIONS, Notice
-from bot.dashboard.cache import Cache
-from bot.dashboard.cookies import Cookies, Visit, same
-from bot.dashboard.live import Live, Stream
-from bot.dashboard.page import Data, Forbidden, NotFound, Page, Parts, Request
+from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS, Notice
+from bot.dashboard.cache import PageCache
+from bot.dashboard.cookies import Cookies, SignInSession, is_equal_constant_time
+from bot.dashboard.live import LiveUpdateResponse, LiveUpdates
+from bot.dashboard.page import BotParts, Forbidden, NotFound, Page, PageData, Request
 from bot.dashboard.pages import (
     activity,
     agents,
@@ -42,16 +42,22 @@ from bot.dashboard.pages import (
     runs,
     search,
 )
-from bot.dashboard.prefix import add_prefix, begin_visit, remove_prefix
-from bot.dashboard.render import Frame, as_html, as_json, static, version_of
+from bot.dashboard.prefix import add_prefix, remove_prefix, start_session
+from bot.dashboard.render import (
+    PageFrame,
+    compute_data_version,
+    render_html_response,
+    render_json_response,
+    serve_static_file,
+)
 from bot.dashboard.review import page as review
-from bot.dashboard.sign_in import Provider, SignIn, own_path
+from bot.dashboard.sign_in import OAuthProvider, SignInFlow, sanitize_redirect_path
 from bot.dashboard.translation import message
-from bot.dashboard.viewers import Viewers
+from bot.dashboard.viewers import ViewerFactory
 from bot.errors import Outage, UserMistake
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 
-HEADERS = {
+SECURITY_HEADERS = {
     "content-security-policy": "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
     "connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
     "cache-control": "no-store",
@@ -62,19 +68,19 @@ HEADERS = {
     "x-frame-options": "DENY",
     "x-robots-tag": "noindex",
 }
-LONGEST_FORM = 40_000
-LONGEST_PATH = 1_000
-_HOST = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
-_NEEDS_SIGN_IN = message("Sign in to see the work in the repositories that you can read.")
-_NEEDS_KEY = message(
+MAX_FORM_BYTES = 40_000
+MAX_PATH_LENGTH = 1_000
+_HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
+_NEEDS_SIGN_IN_TEXT = message("Sign in to see the work in the repositories that you can read.")
+_NEEDS_KEY_TEXT = message(
     "Open the address with the key that ecos printed when it started. Each start has a new key."
 )
-_FOR_OPERATORS = message(
+_OPERATORS_ONLY_TEXT = message(
     "This page is for operators. Ask one to add your login to ECOS_DASHBOARD_OPERATORS."
 )
 
 
-def all_pages() -> tuple[Page, ...]:
+def list_all_pages() -> tuple[Page, ...]:
     return (
         *activity.PAGES,
         *agents.PAGES,
@@ -94,27 +100,31 @@ def all_pages() -> tuple[Page, ...]:
     )
 
 
-class _SignedOut(UserMistake):
-    """401."""
+class _SignInRequired(UserMistake):
+    """Makes the dashboard answer 401, because the visitor is not signed in."""
 
 
 class Dashboard:
-    """``key`` signs the cookies."""
+    """The ASGI application that serves the dashboard. The argument ``key`` signs the cookies."""
 
     def __init__(
-        self, settings: DashboardSettings, parts: Parts, key: bytes, provider: Provider = Provider()
+        self,
+        settings: DashboardSettings,
+        parts: BotParts,
+        key: bytes,
+        provider: OAuthProvider = OAuthProvider(),
     ) -> None:
         self.settings = settings
         self.parts = parts
-        self.pages = all_pages()
+        self.pages = list_all_pages()
         secure = settings.url.startswith("https:")
         self.cookies = Cookies(key, parts.now, secure)
-        self.viewers = Viewers(settings, parts)
-        self.live = Live(parts)
-        self._turn = asyncio.Lock()
-        self._sign_in = SignIn(settings, self.cookies, provider)
-        self._hosts = {*LOOPBACK_HOSTS, urlsplit(settings.url).hostname}
-        self._headers = HEADERS | (
+        self.viewers = ViewerFactory(settings, parts)
+        self.live = LiveUpdates(parts)
+        self._turn_lock = asyncio.Lock()
+        self._sign_in = SignInFlow(settings, self.cookies, provider)
+        self._allowed_hosts = {*LOOPBACK_HOSTS, urlsplit(settings.url).hostname}
+        self._headers = SECURITY_HEADERS | (
             {"strict-transport-security": "max-age=31536000"} if secure else {}
         )
 
@@ -125,208 +135,247 @@ class Dashboard:
         prefixed = remove_prefix(scope, self.cookies.prefix)
         http = Http(scope, receive)
         try:
-            response = await self._answer(http)
+            response = await self._handle_request(http)
         except ClientDisconnect:
             return
         except Exception as error:  # noqa: BLE001 a bug in a page must not stop the bot
-            status, title, advice = _explained(error)
+            status, title, advice = _describe_error(error)
             if scope["path"].endswith(".json"):
-                response = as_json({"error": advice}, status)
+                response = render_json_response({"error": advice}, status)
             else:
-                data = {"error": advice, "back": _way_back(http, status)}
-                response = as_html("error.html", data, self._frame(http, title), status)
+                data = {"error": advice, "back": _choose_back_link(http, status)}
+                response = render_html_response(
+                    "error.html", data, self._build_frame(http, title), status
+                )
         if prefixed:
             add_prefix(response, self.cookies.prefix)
         for name, value in self._headers.items():
             response.headers.setdefault(name, value)
         await response(scope, receive, send)
 
-    async def _answer(self, http: Http) -> Response:
-        host = _HOST.fullmatch(http.headers.get("host", "").lower())
+    async def _handle_request(self, http: Http) -> Response:
+        host = _HOST_HEADER_PATTERN.fullmatch(http.headers.get("host", "").lower())
         path = http.scope["path"]
-        if not host or (host[1] or host[2]) not in self._hosts:
+        if not host or (host[1] or host[2]) not in self._allowed_hosts:
             return PlainTextResponse(
                 f"To use this address, the operator must set {URL_VARIABLE}.\n", 421
             )
         if http.method == "POST":
-            return await self._post(http)
+            return await self._handle_post(http)
         if http.method not in ("GET", "HEAD"):
             return PlainTextResponse("Use GET.\n", 405, {"allow": "GET, HEAD, POST"})
         if path == "/favicon.ico":
-            return static("icon.svg")
+            return serve_static_file("icon.svg")
         if path.startswith("/static/"):
-            return static(path.removeprefix("/static/"))
+            return serve_static_file(path.removeprefix("/static/"))
         if self.settings.client_id and path == "/sign-in":
             return self._sign_in.begin(http)
         if self.settings.client_id and path == SIGN_IN_CALLBACK_PATH:
             return await self._sign_in.finish(http)
         if self.settings.key and "key" in http.query_params:
-            return self._take_key(http)
-        page, request = self._admit(http)
-        live = page.live and not request.query.get("at")
+            return self._sign_in_with_key(http)
+        page, request = self._authorize_request(http)
+        is_live = page.live and not request.query.get("at")
         if http.method == "GET" and http.headers.get("accept") == "text/event-stream":
-            look = partial(self._version, http)
-            return Stream(self.live, look, http.scope) if live else Response(status_code=204)
-        data, incomplete = await self._data(http)
+            fetch_version = partial(self._compute_page_version, http)
+            return (
+                LiveUpdateResponse(self.live, fetch_version, http.scope)
+                if is_live
+                else Response(status_code=204)
+            )
+        data, incomplete = await self._compute_page_data(http)
         if path.endswith(".json"):
-            return as_json(data | {"incomplete": True} if incomplete else data)
-        frame = self._frame(http, page.title)
-        version = version_of(data, incomplete)
-        frame = replace(frame, version=version, incomplete=incomplete, live=live)
-        if "hx-request" in http.headers or not (done := self.cookies.read(http, "done")):
-            return as_html(page.template, data, frame)
-        response = as_html(page.template, data, replace(frame, confirmation=done[0]))
+            return render_json_response(data | {"incomplete": True} if incomplete else data)
+        frame = self._build_frame(http, page.title)
+        version = compute_data_version(data, incomplete)
+        frame = replace(frame, version=version, incomplete=incomplete, live=is_live)
+        if "hx-request" in http.headers or not (confirmation := self.cookies.read(http, "done")):
+            return render_html_response(page.template, data, frame)
+        response = render_html_response(
+            page.template, data, replace(frame, confirmation=confirmation[0])
+        )
         return self.cookies.set(response, "done", "")
 
-    def _take_key(self, http: Http) -> Response:
-        """Exchanges the key for a cookie, and removes it from the address."""
-        if not same(http.query_params["key"], self.settings.key):
-            raise _SignedOut(_NEEDS_KEY)
-        rest = urlencode([pair for pair in http.query_params.multi_items() if pair[0] != "key"])
-        back = own_path(f"{quote(http.scope['path'])}?{rest}".removesuffix("?"))
-        response = begin_visit(http, self.cookies, DASHBOARD_OPERATOR, back, host=http.url.hostname)
+    def _sign_in_with_key(self, http: Http) -> Response:
+        """Exchange the operator's key in the URL for a cookie, and redirect to the URL without the key."""
+        if not is_equal_constant_time(http.query_params["key"], self.settings.key):
+            raise _SignInRequired(_NEEDS_KEY_TEXT)
+        other_query = urlencode(
+            [pair for pair in http.query_params.multi_items() if pair[0] != "key"]
+        )
+        return_path = sanitize_redirect_path(
+            f"{quote(http.scope['path'])}?{other_query}".removesuffix("?")
+        )
+        response = start_session(
+            http, self.cookies, DASHBOARD_OPERATOR, return_path, host=http.url.hostname
+        )
         if http.url.port and not self.settings.url:  # A proxy may have rewritten the port.
             # Python's cookie jars then send it to no other port (RFC 2965). Browsers and curl ignore this.
             response.headers["set-cookie"] += f"; Port={http.url.port}"
         return response
 
-    def _signed_out(self) -> _SignedOut:
-        return _SignedOut(_NEEDS_KEY if self.settings.key else _NEEDS_SIGN_IN)
+    def _build_sign_in_error(self) -> _SignInRequired:
+        return _SignInRequired(_NEEDS_KEY_TEXT if self.settings.key else _NEEDS_SIGN_IN_TEXT)
 
-    def _admit(self, http: Http) -> tuple[Page, Request]:
-        visit = self.cookies.visit(http)
-        if visit is None and self.settings.open is AnonymousAccess.NO:
-            raise self._signed_out()
-        page, values = self._route(http.scope["path"])
-        if not self._may_open(page, visit):
-            raise Forbidden(_NEEDS_KEY if self.settings.key else _FOR_OPERATORS)
-        twin = http.scope["path"].endswith(".json")
-        return page, Request(self.parts, values, dict(http.query_params), twin=twin)
+    def _authorize_request(self, http: Http) -> tuple[Page, Request]:
+        """Find the requested page and check that the visitor may open it. Return the page with its parsed request."""
+        session = self.cookies.read_session(http)
+        if session is None and self.settings.open is AnonymousAccess.NO:
+            raise self._build_sign_in_error()
+        page, values = self._find_page(http.scope["path"])
+        if not self._may_open_page(page, session):
+            raise Forbidden(_NEEDS_KEY_TEXT if self.settings.key else _OPERATORS_ONLY_TEXT)
+        wants_json = http.scope["path"].endswith(".json")
+        return page, Request(self.parts, values, dict(http.query_params), twin=wants_json)
 
-    def _route(self, path: str) -> tuple[Page, dict[str, Any]]:
+    def _find_page(self, path: str) -> tuple[Page, dict[str, Any]]:
+        """Return the page for ``path`` and the parameters in that path. Raises NotFound."""
         path = "/" if path == "/index.json" else path.removesuffix(".json")
-        if len(path) > LONGEST_PATH:
+        if len(path) > MAX_PATH_LENGTH:
             raise NotFound
         for page in self.pages:
-            pattern, _, types = compile_path(page.path)
-            if found := pattern.fullmatch(path):
-                return page, {name: one.convert(found[name]) for name, one in types.items()}
+            pattern, _, convertors = compile_path(page.path)
+            if match := pattern.fullmatch(path):
+                return page, {
+                    name: convertor.convert(match[name]) for name, convertor in convertors.items()
+                }
         raise NotFound
 
-    def _may_open(self, page: Page, visit: Visit | None) -> bool:
+    def _may_open_page(self, page: Page, session: SignInSession | None) -> bool:
         if page.operators:
-            return self.viewers.is_operator(visit.user if visit else None)
-        return visit is not None or self.settings.open is not AnonymousAccess.NO
+            return self.viewers.is_operator(session.user if session else None)
+        return session is not None or self.settings.open is not AnonymousAccess.NO
 
-    async def _data(self, http: Http) -> tuple[Data, bool]:
-        visit = self.cookies.visit(http)
-        (page, request) = self._admit(http)
-        viewer, incomplete = await self.viewers.of(visit.user if visit else None)
-        await self._take_turns()
+    async def _compute_page_data(self, http: Http) -> tuple[PageData, bool]:
+        """Return the data of the requested page, and whether the viewer's view may be incomplete."""
+        session = self.cookies.read_session(http)
+        (page, request) = self._authorize_request(http)
+        viewer, incomplete = await self.viewers.build_viewer(session.user if session else None)
+        await self._yield_to_event_loop()
         data = await page.data(viewer, request)
         if self.parts.is_stale(viewer.sees):
             data = data | {"stale": True}
-        await self._take_turns()
+        await self._yield_to_event_loop()
         return data, incomplete
 
-    async def _take_turns(self) -> None:
-        """One request goes on in each round of the event loop, so that a burst does not hold up the bot."""
-        async with self._turn:
+    async def _yield_to_event_loop(self) -> None:
+        """Let only one request continue in each round of the event loop, so that a burst does not hold up the bot."""
+        async with self._turn_lock:
             await asyncio.sleep(0)
 
-    async def _version(self, http: Http) -> str:
-        return version_of(*await self._data(http))
+    async def _compute_page_version(self, http: Http) -> str:
+        return compute_data_version(*await self._compute_page_data(http))
 
-    async def _post(self, http: Http) -> Response:
-        if (visit := self.cookies.visit(http)) is None:
+    async def _handle_post(self, http: Http) -> Response:
+        """Check the sign-in and the CSRF token, then sign out or run the form's action, and redirect."""
+        if (session := self.cookies.read_session(http)) is None:
             if self.settings.client_id or self.settings.key:
-                raise self._signed_out()
+                raise self._build_sign_in_error()
             raise Forbidden(message("This dashboard is read-only."))
-        form = await _form(http)
-        foreign = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
-        if foreign or not same(form.pop("csrf", ""), self.cookies.csrf(visit.id)):
+        form = await _read_form(http)
+        is_cross_site = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
+        if is_cross_site or not is_equal_constant_time(
+            form.pop("csrf", ""), self.cookies.build_csrf_token(session.id)
+        ):
             raise Forbidden(
                 message("This form is out of date. Go back, reload the page, and try again.")
             )
         if http.scope["path"] == "/sign-out":
-            self.cookies.end(visit)
+            self.cookies.revoke_session(session)
             kind = "local" if self.cookies.read(http, "local") else "user"
             return self.cookies.set(RedirectResponse("/", 303), kind, "")
-        if action := ACTIONS.get(http.scope["path"]):
-            viewer, _ = await self.viewers.of(visit.user)
-            then = await action(viewer, Request(self.parts, {}, {}, form))
-            self.parts.kept(Cache).catch_up()
-            done = then.text if isinstance(then, Notice) else CONFIRMATIONS.get(http.scope["path"])
-            response = RedirectResponse(then if isinstance(then, str) else _referrer(http), 303)
-            if done:
-                self.cookies.set(response, "done", self.cookies.seal("done", done))
+        if action := FORM_HANDLERS.get(http.scope["path"]):
+            viewer, _ = await self.viewers.build_viewer(session.user)
+            outcome = await action(viewer, Request(self.parts, {}, {}, form))
+            self.parts.get_shared(PageCache).require_current_state()
+            confirmation = (
+                outcome.text
+                if isinstance(outcome, Notice)
+                else CONFIRMATIONS.get(http.scope["path"])
+            )
+            response = RedirectResponse(
+                outcome if isinstance(outcome, str) else _get_referrer_path(http), 303
+            )
+            if confirmation:
+                self.cookies.set(
+                    response, "done", self.cookies.build_signed_value("done", confirmation)
+                )
             return response
-        page, request = self._admit(http)
+        page, request = self._authorize_request(http)
         if page.action is None:
             return PlainTextResponse("Use GET.\n", 405, {"allow": "GET, HEAD"})
-        viewer, _ = await self.viewers.of(visit.user)
+        viewer, _ = await self.viewers.build_viewer(session.user)
         await page.action(viewer, replace(request, form=form))
-        self.parts.kept(Cache).catch_up()
-        return RedirectResponse(_address(http, http.scope["path"]), 303)
+        self.parts.get_shared(PageCache).require_current_state()
+        return RedirectResponse(_append_request_query(http, http.scope["path"]), 303)
 
-    def _frame(self, http: Http, title: str) -> Frame:
-        visit = self.cookies.visit(http)
+    def _build_frame(self, http: Http, title: str) -> PageFrame:
+        session = self.cookies.read_session(http)
         path = http.scope["path"]
-        here = _referrer(http) if http.method == "POST" else _address(http, path)
-        menu = [one for one in self.pages if one.menu is not None and self._may_open(one, visit)]
-        return Frame(
+        current_url = (
+            _get_referrer_path(http) if http.method == "POST" else _append_request_query(http, path)
+        )
+        menu = [
+            page
+            for page in self.pages
+            if page.menu is not None and self._may_open_page(page, session)
+        ]
+        return PageFrame(
             title,
             path,
-            twin=_address(http, "/index.json" if path == "/" else f"{path}.json"),
-            menu=sorted(menu, key=lambda one: one.menu or 0),
-            login=visit.user.login if visit else "",
-            csrf=self.cookies.csrf(visit.id) if visit else "",
-            sign_in=self.settings.client_id and f"/sign-in?{urlencode({'next': here})}",
+            twin=_append_request_query(http, "/index.json" if path == "/" else f"{path}.json"),
+            menu=sorted(menu, key=lambda page: page.menu or 0),
+            login=session.user.login if session else "",
+            csrf=self.cookies.build_csrf_token(session.id) if session else "",
+            sign_in=self.settings.client_id and f"/sign-in?{urlencode({'next': current_url})}",
             language=self.parts.state.policy.language,
         )
 
 
-def _address(http: Http, path: str) -> str:
-    """``path`` with the query of the request."""
-    return own_path(f"{quote(path)}?{http.query_params}".removesuffix("?"))
+def _append_request_query(http: Http, path: str) -> str:
+    """Return ``path`` with the query of the request appended, as a safe local URL."""
+    return sanitize_redirect_path(f"{quote(path)}?{http.query_params}".removesuffix("?"))
 
 
-def _referrer(http: Http) -> str:
-    """The page that had the form."""
-    found = re.fullmatch(r"https?://[^/]+(/.*)", http.headers.get("referer", ""))
-    return own_path(found[1]) if found else "/"
+def _get_referrer_path(http: Http) -> str:
+    """Return the local URL of the page from which the request came, such as the one with the form, or ``/``."""
+    match = re.fullmatch(r"https?://[^/]+(/.*)", http.headers.get("referer", ""))
+    return sanitize_redirect_path(match[1]) if match else "/"
 
 
-def _way_back(http: Http, status: int) -> str:
-    """The page that led to an error. After a mistake in a typed query, the page without it."""
+def _choose_back_link(http: Http, status: int) -> str:
+    """Return the link back from an error page, which leads to the page that caused the error.
+
+    After a mistake in a typed query, the link leads to the same page without the query.
+    """
     if (
         http.headers.get("sec-fetch-site", "same-origin") == "same-origin"
-        and _referrer(http) != "/"
+        and _get_referrer_path(http) != "/"
     ):
-        return _referrer(http)
-    typed = http.method == "GET" and status == 400 and http.query_params
-    return own_path(quote(http.scope["path"])) if typed else "/"
+        return _get_referrer_path(http)
+    is_query_mistake = http.method == "GET" and status == 400 and http.query_params
+    return sanitize_redirect_path(quote(http.scope["path"])) if is_query_mistake else "/"
 
 
-async def _form(http: Http) -> dict[str, str]:
+async def _read_form(http: Http) -> dict[str, str]:
     body = b""
     async for chunk in http.stream():
         body += chunk
-        if len(body) > LONGEST_FORM:
+        if len(body) > MAX_FORM_BYTES:
             raise UserMistake(message("This form is too long. Go back and shorten it."))
     return dict(parse_qsl(body.decode(errors="replace")))
 
 
-def _explained(error: Exception) -> tuple[int, str, str]:
-    """Status, title and advice."""
+def _describe_error(error: Exception) -> tuple[int, str, str]:
+    """Return the HTTP status, the title and the advice of the error page for ``error``. Log outages and bugs."""
     match error:
-        case _SignedOut():
+        case _SignInRequired():
             return 401, message("Sign in"), str(error)
         case NotFound():
-            usual = message(
+            default_advice = message(
                 "This page does not exist, or you may not see it. Check the address, and who is signed in."
             )
-            return 404, message("Not found"), str(error) or usual
+            return 404, message("Not found"), str(error) or default_advice
         case Forbidden():
             return 403, message("Not allowed"), str(error)
         case UserMistake():

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.dashboard.web import all_pages
+from bot.dashboard.web import list_all_pages
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import USER, run_lab
 from bot.lab.runs.scripts import Step
@@ -49,7 +49,7 @@ def test_on_the_demo(chromium: str, steps: str) -> None:
         issue = str(
             shown.visitor.get(plan).url.join("/gerivdb/Extension/issues/1").copy_with(fragment=None)
         )
-        paths = [page.path for page in all_pages() if not page.path.startswith("/runs/")]
+        paths = [page.path for page in list_all_pages() if not page.path.startswith("/runs/")]
         paths = [path for path in paths if not path.endswith("/approve")]  # A form leads there.
         paths.remove("/plan-files")  # The demo has no such files, so nothing links to their list.
         assert browse("browser.mjs", steps, chromium, dashboard, "gerivdb", issue, *paths) == 0

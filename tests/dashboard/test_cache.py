@@ -6,9 +6,9 @@ import threading
 import pytest
 
 from bot.dashboard import cache, warming
-from bot.dashboard.page import Data, Page, Request, Viewer
+from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.pages import home
-from bot.dashboard.titles import Titles
+from bot.dashboard.titles import TitleCache
 from bot.lab.sandbox import acts
 from tests.dashboard.test_masters import PAGE
 from tests.dashboard.test_web import listen
@@ -24,20 +24,23 @@ def harness() -> AgentHarness:
 
 def test_visitors_who_leave_start_no_more_threads(harness: AgentHarness) -> None:
     dashboard, threads, go = dashboard_of(harness), list[str](), threading.Event()
-    (viewer, _), kept = harness.run(dashboard.viewers.of(None)), cache.Cache(dashboard.parts)
+    (viewer, _), kept = (
+        harness.run(dashboard.viewers.build_viewer(None)),
+        cache.PageCache(dashboard.parts),
+    )
 
-    def slow(_: Viewer) -> Data:
+    def slow(_: Viewer) -> PageData:
         threads.append(threading.current_thread().name.partition("_")[0])
         return {"done": go.wait()}
 
     async def visit() -> None:
         for name in "aaabcd":
-            asked = asyncio.create_task(kept.get(name, viewer, slow))
+            asked = asyncio.create_task(kept.get_or_compute(name, viewer, slow))
             await asyncio.sleep(0.001)
             asked.cancel()
         go.set()
         for name in "ab":
-            assert await kept.get(name, viewer, slow) == {"done": True}
+            assert await kept.get_or_compute(name, viewer, slow) == {"done": True}
 
     asyncio.run(visit())
     assert threads == ["dashboard"] * 2
@@ -46,9 +49,12 @@ def test_visitors_who_leave_start_no_more_threads(harness: AgentHarness) -> None
 def test_work_that_nobody_waits_for_pauses_for_a_visitor(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(cache, "LONGEST_PAUSE", 3_600)
+    monkeypatch.setattr(cache, "MAX_YIELD_SECONDS", 3_600)
     dashboard, done = dashboard_of(harness), list[str]()
-    (viewer, _), kept = harness.run(dashboard.viewers.of(None)), cache.Cache(dashboard.parts)
+    (viewer, _), kept = (
+        harness.run(dashboard.viewers.build_viewer(None)),
+        cache.PageCache(dashboard.parts),
+    )
     begun, visited, paused = (threading.Event() for _ in range(3))
     wait = kept._jobs._changed.wait
 
@@ -58,26 +64,26 @@ def test_work_that_nobody_waits_for_pauses_for_a_visitor(
 
     monkeypatch.setattr(kept._jobs._changed, "wait", pause)
 
-    def abandoned(viewer: Viewer) -> Data:
+    def abandoned(viewer: Viewer) -> PageData:
         begun.set()
         visited.wait()
-        viewer.item(harness.id("WAZAA#31"))
+        viewer.describe_item(harness.id("WAZAA#31"))
         done.append("abandoned")
         paused.set()
         return {}
 
-    def awaited(_: Viewer) -> Data:
+    def awaited(_: Viewer) -> PageData:
         visited.set()
         paused.wait()
         done.append("awaited")
         return {}
 
     async def visit() -> None:
-        left = asyncio.create_task(kept.get("a", viewer, abandoned))
+        left = asyncio.create_task(kept.get_or_compute("a", viewer, abandoned))
         await asyncio.to_thread(begun.wait)
         left.cancel()
-        await kept.get("b", viewer, awaited)
-        await kept.get("a", viewer, abandoned)
+        await kept.get_or_compute("b", viewer, awaited)
+        await kept.get_or_compute("a", viewer, abandoned)
 
     asyncio.run(visit())
     assert done == ["awaited", "abandoned"]
@@ -85,23 +91,25 @@ def test_work_that_nobody_waits_for_pauses_for_a_visitor(
 
 def test_a_text_that_is_erased_meanwhile_is_not_served(harness: AgentHarness) -> None:
     dashboard, item = dashboard_of(harness), harness.id("WAZAA#31")
-    viewer, _ = harness.run(dashboard.viewers.of(None))
+    viewer, _ = harness.run(dashboard.viewers.build_viewer(None))
 
-    def read(viewer: Viewer) -> Data:
-        data = viewer.item(item)
+    def read(viewer: Viewer) -> PageData:
+        data = viewer.describe_item(item)
         harness.history._texts.pop(harness.state.items[item].title, None)
         return data
 
-    assert not harness.run(cache.Cache(dashboard.parts).get("", viewer, read))["title"]
+    assert not harness.run(cache.PageCache(dashboard.parts).get_or_compute("", viewer, read))[
+        "title"
+    ]
 
 
 def test_lists_and_history_evict_no_overview(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(cache, "KEPT", 1)
+    monkeypatch.setattr(cache, "MAX_RESULTS_PER_KIND", 1)
     visitor = Visitor(harness)
     before = visitor.json("/")
-    monkeypatch.setattr(home, "_overview", lambda *_, **__: {})
+    monkeypatch.setattr(home, "_build_home_data", lambda *_, **__: {})
     for rest in ("/work?page=2", "?at=2001-01-01"):
         visitor.json(PAGE + rest)
     assert visitor.json("/") == before
@@ -109,8 +117,8 @@ def test_lists_and_history_evict_no_overview(
 
 @pytest.fixture
 def large(monkeypatch: pytest.MonkeyPatch) -> AgentHarness:
-    monkeypatch.setattr(cache, "LARGE", 0)
-    monkeypatch.setattr(cache, "REST", 0)  # the time is virtual, but CPU time is not
+    monkeypatch.setattr(cache, "LARGE_INSTALLATION_ITEMS", 0)
+    monkeypatch.setattr(cache, "COOLDOWN_CPU_FACTOR", 0)  # the time is virtual, but CPU time is not
     harness = AgentHarness()
     harness.settle()
     return harness
@@ -153,7 +161,7 @@ def test_no_page_lags_after_an_action(large: AgentHarness) -> None:
         pass
 
     anna = Visitor(large, "anna")
-    anna.dashboard.pages += (Page("/act", "", "", home.overview, action=act),)
+    anna.dashboard.pages += (Page("/act", "", "", home.show_home, action=act),)
     assert not is_closed(anna)
     close_plan(large, 1_000)
     assert anna.post("/act").status_code == 303
@@ -164,9 +172,9 @@ def test_the_first_visitor_finds_the_work_done(
     large: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     anna = Visitor(large, "anna")
-    large.run(warming.Warming(SETTINGS, anna.dashboard.parts).look())
-    monkeypatch.setattr(home, "_overview", pytest.fail)
-    monkeypatch.setattr(Titles, "_read", None)
+    large.run(warming.CacheWarmer(SETTINGS, anna.dashboard.parts).warm_caches())
+    monkeypatch.setattr(home, "_build_home_data", pytest.fail)
+    monkeypatch.setattr(TitleCache, "_load_titles", None)
     assert PAGE in anna.html("/")
     assert anna.json("/search?q=chore")["rows"]
 
@@ -174,12 +182,12 @@ def test_the_first_visitor_finds_the_work_done(
 def test_usual_durations_are_found_once_a_minute(large: AgentHarness) -> None:
     dashboard, found = dashboard_of(large), list[object]()
 
-    def note(viewer: Viewer) -> Data:
+    def note(viewer: Viewer) -> PageData:
         found.append(viewer.habits)
         return {}
 
-    for name, pause in enumerate((0, 10_000, cache.OLDEST)):
+    for name, pause in enumerate((0, 10_000, cache.MAX_RESULT_AGE_MS)):
         large.wait(pause)
-        viewer, _ = large.run(dashboard.viewers.of(None))
-        large.run(dashboard.parts.kept(cache.Cache).get(name, viewer, note))
+        viewer, _ = large.run(dashboard.viewers.build_viewer(None))
+        large.run(dashboard.parts.get_shared(cache.PageCache).get_or_compute(name, viewer, note))
     assert found[0] is found[1] is not found[2]

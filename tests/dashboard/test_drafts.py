@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.dashboard.pages.drafts import as_html
+from bot.dashboard.pages.drafts import render_markdown
 from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.sessions.yjs.store import EditStore
@@ -178,7 +178,7 @@ def test_the_lines_of_a_plan_are_edited() -> None:
 
 def test_a_draft_hides_no_address_and_has_no_markup_of_its_own() -> None:
     text = "<sub>a</sub> <i x=1>b ![c](https://a.test/c) [d](https://a.test) [e](https://github.com/e)\n\n|f|\n|-:|\n|g|"
-    html = as_html(text, "https://github.com")
+    html = render_markdown(text, "https://github.com")
     assert (
         '<p>a &lt;i x=1&gt;b ![c](https://a.test/c) [d](https://a.test) <a href="https://github.com/e">e</a>'
         in html

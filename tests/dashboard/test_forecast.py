@@ -9,9 +9,15 @@ import pytest
 
 from benchmarks import forecast as backtest
 from benchmarks import short_plans
-from bot.dashboard.bootstrap import Days, days_until, pace_at
-from bot.dashboard.forecast import Forecast, History, forecast, past_forecasts, trend
-from bot.dashboard.view import seen_by
+from bot.dashboard.bootstrap import DaysEstimate, estimate_days_left, measure_pace
+from bot.dashboard.forecast import (
+    Forecast,
+    WorkHistory,
+    backtest_forecasts,
+    count_weekly_progress,
+    forecast_completion,
+)
+from bot.dashboard.view import filter_visible_state
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
@@ -47,7 +53,9 @@ class Plan(Scene):
         return one
 
     def said(self) -> Forecast:
-        return forecast(PLAN, Audience(self.state, self.titles.get, "", now=Instant(TODAY * DAY)))
+        return forecast_completion(
+            PLAN, Audience(self.state, self.titles.get, "", now=Instant(TODAY * DAY))
+        )
 
     def weeks(self) -> int:
         p50 = self.said().p50
@@ -73,8 +81,8 @@ def test_a_steady_pace_gives_dates_and_a_record() -> None:
 def test_a_pace_that_drifted_widens_the_forecast() -> None:
     def p85(weekly: list[int]) -> int:
         days = [7 * week for week, count in enumerate(weekly) for _ in range(count)]
-        said = days_until(30, pace_at(days[-1], days))
-        assert isinstance(said, Days)
+        said = estimate_days_left(30, measure_pace(days[-1], days))
+        assert isinstance(said, DaysEstimate)
         return said.p85
 
     assert p85(([1] * 6 + [9] * 6) * 2) > p85([1, 9] * 12) + 14
@@ -126,7 +134,11 @@ def test_without_a_basis_there_is_no_date() -> None:
 def test_past_forecasts_know_nothing_later_and_fail_when_work_stops() -> None:
     opened, steady = (0,) * 500, tuple(range(1, 100, 2))
     stopped, rushed = (
-        [one for one in past_forecasts(History(opened, days, (), opened), 180) if one.made < 100]
+        [
+            one
+            for one in backtest_forecasts(WorkHistory(opened, days, (), opened), 180)
+            if one.made < 100
+        ]
         for days in (steady, steady + (100,) * 300)
     )
     assert [one[:3] for one in stopped] == [one[:3] for one in rushed]
@@ -152,19 +164,21 @@ def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
     harness.flow()
     master, audience = harness.id("WAZAA#29"), Audience(harness.state, harness.history.text, "")
 
-    said = forecast(master, audience)
+    said = forecast_completion(master, audience)
     assert said.p85 is not None
     assert said.details[1:] == (
         "Open items: 1.",
         "Tasks without an issue: 1.",
         "In the last 4 weeks: 5 finished, 0 added.",
     )
-    assert forecast(master, audience, with_record=False) == replace(said, record="") != said
+    assert (
+        forecast_completion(master, audience, with_record=False) == replace(said, record="") != said
+    )
     assert Visitor(harness, "anna").json("/")["masters"][0]["forecast"]["record"] == said.record
-    weeks = [(week.done, week.total) for week in trend(master, audience, 5)]
+    weeks = [(week.done, week.total) for week in count_weekly_progress(master, audience, 5)]
     assert weeks == [(0, 8), (2, 8), (3, 8), (4, 8), (5, 7)]
-    outsider = replace(audience, state=seen_by(harness.state, {master.repo}))
-    assert forecast(master, outsider).details == ("Tasks without an issue: 1.",)
+    outsider = replace(audience, state=filter_visible_state(harness.state, {master.repo}))
+    assert forecast_completion(master, outsider).details == ("Tasks without an issue: 1.",)
 
 
 def test_a_story_with_impossible_dates_is_refused() -> None:
@@ -176,7 +190,7 @@ def test_a_story_with_impossible_dates_is_refused() -> None:
 
 def test_the_backtest_judges_only_what_is_due_and_counts_unfinished_work_as_late() -> None:
     outcomes = ((5, 30), (20, 30), (21, 30), (None, 30), (5, 19))
-    score = backtest.score([backtest.Case(5, Days(10, 20), *one) for one in outcomes])
+    score = backtest.score([backtest.Case(5, DaysEstimate(10, 20), *one) for one in outcomes])
     assert (score["judged"], score["p50 held"], score["p85 held"]) == (4, 0.25, 0.5)
 
 
@@ -227,9 +241,9 @@ def test_hidden_parts_and_what_is_below_them_do_not_count() -> None:
     hidden = team.add("B", f"Part of {team.add('A')}", "Vault")
     team.add("C", f"Part of {hidden}", "Vault")
     master, audience = team.id("WAZAA#29"), team.audience()
-    assert forecast(master, audience).details[0] == "Open items: 3."
-    outsider = replace(audience, state=seen_by(team.state, {master.repo}))
-    assert forecast(master, outsider).details == ("Open items: 1.",)
+    assert forecast_completion(master, audience).details[0] == "Open items: 3."
+    outsider = replace(audience, state=filter_visible_state(team.state, {master.repo}))
+    assert forecast_completion(master, outsider).details == ("Open items: 1.",)
 
 
 @pytest.mark.parametrize("nested", [False, True])
@@ -316,6 +330,8 @@ def test_unticked_boxes_of_an_inner_plan_count_in_the_outer_forecast() -> None:
     harness.rewrite("anna", "WAZAA#29", f"- [ ] {inner}")
     harness.flow()
 
-    said = forecast(harness.id("WAZAA#29"), Audience(harness.state, harness.history.text, ""))
+    said = forecast_completion(
+        harness.id("WAZAA#29"), Audience(harness.state, harness.history.text, "")
+    )
 
     assert said.details[:2] == ("Open items: 2.", "Tasks without an issue: 2.")

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from bot.dashboard import translation
-from bot.dashboard.render import templates
+from bot.dashboard.render import get_template_environment
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
@@ -20,7 +20,7 @@ FOLDER = Path(translation.__file__).parent
 
 def marked() -> Iterator[list[str]]:
     """Each text that is marked for translation, with its plural if it has one."""
-    environment: Any = templates(Language.ENGLISH)
+    environment: Any = get_template_environment(Language.ENGLISH)
     for file in (FOLDER / "templates").rglob("*.*"):
         for _, _, found in environment.extract_translations(file.read_text("utf-8")):
             if forms := [one for one in ([found] if isinstance(found, str) else found) if one]:
@@ -36,7 +36,7 @@ def placeholders(text: str) -> set[str]:
 
 
 def test_each_text_has_its_translation_and_none_is_left_over() -> None:
-    texts, french = {forms[0]: forms for forms in marked()}, translation.french()
+    texts, french = {forms[0]: forms for forms in marked()}, translation.load_french_catalog()
     assert sorted(texts.keys() - french.keys()) == []
     assert sorted(french.keys() - texts.keys()) == []
     for text, forms in texts.items():

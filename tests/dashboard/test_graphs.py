@@ -6,8 +6,8 @@ from random import Random
 
 import pytest
 
-from bot.dashboard.graphs.drawing import CARD, LINE, NODES
-from bot.dashboard.graphs.layout import lay_out
+from bot.dashboard.graphs.drawing import ITEM_NODE_SIZE, MAX_NODES, REPOSITORY_NODE_SIZE
+from bot.dashboard.graphs.layout import lay_out_graph
 from bot.lab.sandbox import acts
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
@@ -29,14 +29,16 @@ def corners(path: str) -> list[tuple[int, int]]:
 @pytest.mark.parametrize("cycles", [False, True])
 def test_nodes_are_apart_and_edges_join_them_without_crossing_one(cycles: bool) -> None:
     for seed in range(600 if LONG else 25):
-        random, size = Random(seed), (CARD, LINE)[seed % 2]
-        count = random.randint(2, NODES)
-        pairs = (random.sample(range(count), 2) for _ in range(random.randrange(2 * NODES)))
+        random, size = Random(seed), (ITEM_NODE_SIZE, REPOSITORY_NODE_SIZE)[seed % 2]
+        count = random.randint(2, MAX_NODES)
+        pairs = (random.sample(range(count), 2) for _ in range(random.randrange(2 * MAX_NODES)))
         edges = sorted({(a, b) if cycles or a > b else (b, a) for a, b in pairs})
-        layout = lay_out(edges, size)
+        layout = lay_out_graph(edges, size)
         places = layout.places
 
-        assert layout == lay_out(edges, size), "or open pages would be updated without a change"
+        assert layout == lay_out_graph(edges, size), (
+            "or open pages would be updated without a change"
+        )
         assert sorted(layout.paths) == edges
         for x, y in places.values():
             assert 0 < x < layout.width - size.width

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from bot.dashboard.pages import home
-from bot.dashboard.render import templates
+from bot.dashboard.render import get_template_environment
 from bot.features.awareness.signal import Concern
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
@@ -53,7 +53,7 @@ def test_what_needs_a_person_in_french(monkeypatch: pytest.MonkeyPatch) -> None:
     assert "WAZAA#33 attend WAZAA#34" in html
     assert "WAZAA#33 waits for WAZAA#34" in page["dropped"]["rows"][0]["text"]
 
-    monkeypatch.setattr(home, "LISTED", 1)
+    monkeypatch.setattr(home, "MAX_ROWS_PER_GROUP", 1)
     harness.says("anna", "WAZAA#31", "Spaces.")
     page = visitor.json("/")
     assert page["questions"]["total"] == 0
@@ -115,7 +115,7 @@ def test_a_plan_in_which_nothing_can_start_is_marked() -> None:
 
 def test_each_rule_and_purpose_has_a_name_for_people() -> None:
     signals, ui = (
-        vars(templates(Language.FRENCH).get_template(name).module)
+        vars(get_template_environment(Language.FRENCH).get_template(name).module)
         for name in ("signals.html", "macros.html")
     )
     words = [*map(signals["label"], Concern), *map(ui["purpose"], DraftPurpose)]

@@ -53,7 +53,7 @@ def test_arrows_lead_to_what_waits_until_the_work_is_done(harness: AgentHarness)
 def test_choosing_a_part_narrows_the_page(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(ecosystem, "NODES", 2)
+    monkeypatch.setattr(ecosystem, "MAX_MAP_NODES", 2)
     anna = Visitor(harness, "anna")
     whole = anna.json("/map")["repositories"]
     assert (len(whole["nodes"]), whole["left_out"], whole["others"][0]["dependencies"]) == (2, 1, 1)

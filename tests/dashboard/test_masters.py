@@ -7,7 +7,7 @@ import xml.etree.ElementTree as ET
 import pytest
 
 from bot.dashboard import cache
-from bot.dashboard.view import seen_by
+from bot.dashboard.view import filter_visible_state
 from bot.lab.sandbox import acts
 from bot.vocabulary import Visibility
 from tests.dashboard.visitor import Visitor
@@ -95,7 +95,7 @@ def test_silences_are_named_to_those_who_see_their_items(harness: AgentHarness) 
 
 def test_a_hidden_repository_does_not_exist_for_the_viewer(harness: AgentHarness) -> None:
     secret, plan = harness.id("Vault#7"), harness.id(PLAN)
-    seen = seen_by(harness.state, set(harness.state.repositories) - {secret.repo})
+    seen = filter_visible_state(harness.state, set(harness.state.repositories) - {secret.repo})
 
     assert set(harness.state.items) - set(seen.items) == {secret}
     (link,) = set(harness.state.links) - set(seen.links)
@@ -140,9 +140,9 @@ def test_the_past_needs_no_texts_and_has_no_stream(harness: AgentHarness) -> Non
 def test_a_large_installation_lags_but_not_in_what_it_hides(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(cache, "LARGE", 0)
-    monkeypatch.setattr(cache, "OLDEST", 10**9)
-    monkeypatch.setattr(cache, "RENEWAL", 10**9)
+    monkeypatch.setattr(cache, "LARGE_INSTALLATION_ITEMS", 0)
+    monkeypatch.setattr(cache, "MAX_RESULT_AGE_MS", 10**9)
+    monkeypatch.setattr(cache, "REFRESH_ALLOWANCE_MS", 10**9)
     visitor = Visitor(harness)
     before = drawn(visitor)
     harness.does(acts.CloseIssue, "anna", "FLUENCE#20")

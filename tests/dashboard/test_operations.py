@@ -40,7 +40,7 @@ def harness() -> AgentHarness:
 
 
 def test_claims_offers_and_notes(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(paging, "ROWS", 2)
+    monkeypatch.setattr(paging, "ROWS_PER_PAGE", 2)
     guest = Visitor(harness)
     page = guest.json("/agents")
     (claim,), (session,) = page["claims"]["rows"], page["sessions"]["rows"]
@@ -61,7 +61,7 @@ def test_activity_has_pages_and_filters(
     anna = Visitor(harness, "anna")
     whole = anna.json("/activity")["events"]
     assert whole == sorted(whole, key=lambda one: one["at"], reverse=True)
-    monkeypatch.setattr(activity, "LISTED", 2)
+    monkeypatch.setattr(activity, "EVENTS_PER_PAGE", 2)
     path, found = "/activity?repository=wazaa", list[object]()
     while path:
         page = anna.json(path)
@@ -90,7 +90,7 @@ def test_a_delivery_from_webhook_to_github(harness: AgentHarness) -> None:
 def test_deliveries_are_searched_in_parts(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(deliveries, "SEARCHED", 25)
+    monkeypatch.setattr(deliveries, "MAX_SCANNED_ENTRIES", 25)
     anna, path, counts = Visitor(harness, "anna"), "/deliveries", []
     while path:
         page = anna.json(path)

@@ -8,12 +8,12 @@ from typing import Any
 import pytest
 
 from bot.dashboard.filters import Filters
-from bot.dashboard.page import Data, Viewer
-from bot.dashboard.plan import INDIRECT, Plan
+from bot.dashboard.page import PageData, Viewer
+from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter
 from bot.dashboard.plan_views import board, tree
-from bot.dashboard.plan_views.burn_up import burn_up
-from bot.dashboard.plan_views.contents import Contents
-from bot.dashboard.plan_views.counts import counts
+from bot.dashboard.plan_views.burn_up import build_burn_up_chart
+from bot.dashboard.plan_views.contents import PlanContents
+from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, Relation
@@ -42,11 +42,11 @@ def visitor() -> Visitor:
     return Visitor(harness)
 
 
-def name(row: Data) -> str:
+def name(row: PageData) -> str:
     return str(row["item"]["name"] if row["item"] else row["task"])
 
 
-def lines(rows: list[Data], level: int = 0) -> Iterator[str]:
+def lines(rows: list[PageData], level: int = 0) -> Iterator[str]:
     for row in rows:
         yield f"{'  ' * level}{name(row)}: {row['status']}"
         yield from lines(row.get("parts", []), level + 1)
@@ -99,7 +99,7 @@ def test_the_counts_by_status_follow_from_the_progress(visitor: Visitor) -> None
 
     scene = test_forecast.Plan(0)
     scene.part(of=scene.left[0], closed=1)
-    found = counts(Contents(plan_of(scene), Filters(q="nothing")))["done"]
+    found = count_plan_contents(PlanContents(plan_of(scene), Filters(q="nothing")))["done"]
     assert {name: count for name, count in found.items() if count} == {"count": 1, "below": 1}
 
 
@@ -169,25 +169,25 @@ def test_each_page_shows_cycles_repeats_and_empty_plans() -> None:
         assert " = " not in visitor.html(f"{PAGE}?view={view}")
 
 
-def plan_of(scene: test_forecast.Plan) -> Plan:
+def plan_of(scene: test_forecast.Plan) -> PlanPresenter:
     audience = Audience(scene.state, scene.titles.get, "", now=Instant(test_forecast.TODAY * DAY))
     unused: Any = None
-    return Plan(test_rollup.PLAN, Viewer(None, False, frozenset(), audience, unused))
+    return PlanPresenter(test_rollup.PLAN, Viewer(None, False, frozenset(), audience, unused))
 
 
 def test_a_deep_tree_with_a_cycle_ends() -> None:
     scene = test_forecast.Plan(0)
     last = scene.left[0]
-    for _ in range(tree.LEVELS + 1):
+    for _ in range(tree.MAX_DEPTH + 1):
         last = scene.part(of=last)
     scene.link(scene.left[0], Relation.PART_OF, last)
-    contents = Contents(plan_of(scene), Filters())
+    contents = PlanContents(plan_of(scene), Filters())
 
-    row = tree.tree(contents, None, 1)["rows"][0]
-    for _ in range(tree.LEVELS - 1):
+    row = tree.build_tree(contents, None, 1)["rows"][0]
+    for _ in range(tree.MAX_DEPTH - 1):
         (row,) = row["parts"]
     assert (row["parts"], row["more"]) == ([], 1)
-    (again,) = tree.tree(contents, last, 1)["rows"]
+    (again,) = tree.build_tree(contents, last, 1)["rows"]
     assert (again["item"]["number"], again["parts"]) == (scene.left[0].number, [])
 
 
@@ -196,7 +196,7 @@ def test_a_closed_item_with_open_parts_is_not_folded_away() -> None:
     scene.part(of=scene.done[3])
     scene.part(of=scene.done[2], closed=1)
 
-    rows = tree.tree(Contents(plan_of(scene), Filters()), None, 1)["rows"]
+    rows = tree.build_tree(PlanContents(plan_of(scene), Filters()), None, 1)["rows"]
 
     assert [one["finished"] for one in rows] == [False] * 11 + [True] * 3
     assert (rows[0]["status"], rows[0]["parts"][0]["status"]) == ("done", "ready")
@@ -209,19 +209,23 @@ def test_the_band_leads_from_today_to_both_dates() -> None:
     master = replace(scene.state.items[test_rollup.PLAN], created_at=began)
     scene.state.items = scene.state.items.set(master.id, master)
 
-    chart = burn_up(plan_of(scene))
+    chart = build_burn_up_chart(plan_of(scene))
 
     assert chart is not None
     assert (chart["from"][:10], chart["to"][:10], chart["top"]) == ("2024-05-03", "2024-11-19", 50)
     assert chart["band"] == "77,20 95,0 100,0", "40 of 50 are done; 154, 190 and 200 days"
     assert chart["done"].split()[:: len(chart["done"].split()) - 1] == ["0,100", "77,20"]
     scene.state.items = scene.state.items.delete(master.id)
-    assert burn_up(plan_of(scene)) is None, "in the past, parts may be known before their plan"
+    assert build_burn_up_chart(plan_of(scene)) is None, (
+        "in the past, parts may be known before their plan"
+    )
 
 
-def plan_in(team: Team) -> Plan:
+def plan_in(team: Team) -> PlanPresenter:
     unused: Any = None
-    return Plan(team.id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused))
+    return PlanPresenter(
+        team.id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused)
+    )
 
 
 def test_a_pull_request_that_solves_a_part_is_inside_the_plan_everywhere() -> None:
@@ -231,11 +235,11 @@ def test_a_pull_request_that_solves_a_part_is_inside_the_plan_everywhere() -> No
     pull = f"WAZAA#{team.act(acts.OpenPull('anna', place(solved).repo, 'P', words)).number}"
     waiting = team.add("B", f"Part of #29\n\nDepends on {pull}")
     plan = plan_in(team)
-    contents = Contents(plan, Filters())
+    contents = PlanContents(plan, Filters())
 
-    assert contents.outside == plan.having(INDIRECT) == []
-    assert [*map(name, tree.tree(contents, None, 1)["rows"])] == [solved, waiting, pull]
-    assert plan.rollup.progress.total == counts(contents)["open"]["own"] == 2
+    assert contents.outside_items == plan.list_items_with_status(INDIRECT_LIST) == []
+    assert [*map(name, tree.build_tree(contents, None, 1)["rows"])] == [solved, waiting, pull]
+    assert plan.rollup.progress.total == count_plan_contents(contents)["open"]["own"] == 2
 
 
 def test_the_open_part_of_a_dropped_item_is_outside_the_plan_everywhere() -> None:
@@ -248,7 +252,11 @@ def test_the_open_part_of_a_dropped_item_is_outside_the_plan_everywhere() -> Non
     team.flow()
     plan = plan_in(team)
 
-    assert Contents(plan, Filters()).outside == plan.having(INDIRECT) == [team.id(part)]
+    assert (
+        PlanContents(plan, Filters()).outside_items
+        == plan.list_items_with_status(INDIRECT_LIST)
+        == [team.id(part)]
+    )
     assert plan.forecast.details == (
         "Open items: 1.",
         "Blockers outside the plan: 1.",

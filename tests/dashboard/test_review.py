@@ -8,7 +8,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.review import page
-from bot.dashboard.review.diffs import LINES_A_FILE, LONGEST_LINE, describe_files
+from bot.dashboard.review.diffs import MAX_LINE_LENGTH, MAX_LINES_PER_FILE, describe_files
 from bot.dashboard.web import Dashboard
 from bot.features.checks.review import describe_review
 from bot.features.claims.runs import arguments as runs
@@ -222,13 +222,13 @@ def test_a_patch_of_100_000_lines_is_cut_and_so_is_a_long_line():
             ChangedFile("app.js", "added", 1, 0, wide),
         ]
     )
-    assert (len(huge["lines"]), huge["omitted"]) == (LINES_A_FILE, "cut")
-    assert minified["lines"][1]["parts"] == [("", "x" * LONGEST_LINE)]
+    assert (len(huge["lines"]), huge["omitted"]) == (MAX_LINES_PER_FILE, "cut")
+    assert minified["lines"][1]["parts"] == [("", "x" * MAX_LINE_LENGTH)]
     assert minified["omitted"] == "cut"
 
 
 def test_files_for_which_the_page_has_no_room_are_named_with_a_link(monkeypatch):
-    monkeypatch.setattr(page, "LINES_A_PAGE", 3)
+    monkeypatch.setattr(page, "MAX_LINES_PER_PAGE", 3)
     harness = RunHarness()
     open_pull(harness, harness.issue, {"a.txt": "first\n", "b.txt": "second\n"})
     shown = Visitor(harness).html(path_of(harness))

@@ -5,7 +5,7 @@ from urllib.parse import urlencode
 
 import pytest
 
-from bot.dashboard.filters import STATUSES, Filters
+from bot.dashboard.filters import STATUS_CHOICES, Filters
 from bot.dashboard.pages import search
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
@@ -63,17 +63,17 @@ def test_filters_narrow_the_search(harness: AgentHarness) -> None:
 
 
 def test_the_candidates_include_all_that_pass(harness: AgentHarness) -> None:
-    audience = harness.run(dashboard_of(harness).viewers.of(None))[0].audience
+    audience = harness.run(dashboard_of(harness).viewers.build_viewer(None))[0].audience
     for asked in product(
-        ("", "wazaa"), ("", "good first issue"), ("", *STATUSES), ("", "ada", "tom", "anna")
+        ("", "wazaa"), ("", "good first issue"), ("", *STATUS_CHOICES), ("", "ada", "tom", "anna")
     ):
         filters = Filters("", *asked)
-        passed = {*filter(filters.passes(audience), audience.state.items)}
-        assert passed <= {one.id for one in filters.candidates(audience.work)}, asked
+        passed = {*filter(filters.build_predicate(audience), audience.state.items)}
+        assert passed <= {one.id for one in filters.find_candidates(audience.work)}, asked
 
 
 def test_pages_keep_the_filters(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(search, "ROWS", 2)
+    monkeypatch.setattr(search, "ROWS_PER_PAGE", 2)
     anna = Visitor(harness, "anna")
     first = anna.json("/search?q=v31")
     last = anna.json(f"/search{first['next']}")

@@ -14,9 +14,9 @@ from structlog.testing import capture_logs
 
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard import live, render, viewers
-from bot.dashboard.page import Data, Page, Request, Viewer
-from bot.dashboard.sign_in import Provider, own_path
-from bot.dashboard.web import HEADERS, Dashboard
+from bot.dashboard.page import Page, PageData, Request, Viewer
+from bot.dashboard.sign_in import OAuthProvider, sanitize_redirect_path
+from bot.dashboard.web import SECURITY_HEADERS, Dashboard
 from bot.errors import Outage, UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shell import create_sandbox
@@ -29,10 +29,10 @@ LOCAL = "http://localhost:8040"
 ERRORS = {"400": UserMistake("<b>"), "503": Outage("Vault"), "500": KeyError("Vault")}
 
 
-async def listing(viewer: Viewer, request: Request) -> Data:
+async def listing(viewer: Viewer, request: Request) -> PageData:
     if "fail" in request.query:
         raise ERRORS[request.query["fail"]]
-    items = map(viewer.item, viewer.audience.state.items)
+    items = map(viewer.describe_item, viewer.audience.state.items)
     return {"error": sorted(f"{one['name']} {one['state']}" for one in items)}
 
 
@@ -55,7 +55,7 @@ class Site:
             client_id=self.app.client_id,
             client_secret=self.app.client_secret,
         )
-        provider = Provider("http://github.test", "http://github.test/api", self.github)
+        provider = OAuthProvider("http://github.test", "http://github.test/api", self.github)
         dashboard = Dashboard(replace(usual, **changes), parts_of(self.harness), key, provider)
         page = Page("/", "Items", "error.html", listing, action=self.act)
         dashboard.pages = page, replace(page, path="/all", menu=1, operators=True)
@@ -133,7 +133,7 @@ def test_a_sign_in_needs_its_own_state_code_and_secret(site: Site) -> None:
 
 def test_only_own_paths_are_returned_to() -> None:
     wrong = ("//a.test", "/\\a.test", "/\t/a.test", "https://a.test", "", "/sign-in", "/a\n")
-    assert set(map(own_path, wrong)) == {"/"}
+    assert set(map(sanitize_redirect_path, wrong)) == {"/"}
 
 
 def test_forms_need_their_token_and_end_with_the_sign_in(site: Site) -> None:
@@ -170,7 +170,7 @@ def test_errors_have_all_headers_and_name_nothing_hidden(site: Site) -> None:
             answer = tom.get(path)
         assert bool(logged) == (status >= 500)
         assert answer.status_code == status
-        assert HEADERS.items() <= answer.headers.items()
+        assert SECURITY_HEADERS.items() <= answer.headers.items()
         assert not re.search("Vault|<b>", answer.text)
 
 
@@ -182,7 +182,7 @@ def test_rights_are_asked_anew_and_a_sign_in_expires(monkeypatch: pytest.MonkeyP
     site.remove_tom()
     site.harness.wait(5 * MINUTE)
     assert "Vault" not in tom.html("/")
-    monkeypatch.setattr(viewers, "CALLS_AN_HOUR", 0)
+    monkeypatch.setattr(viewers, "MAX_CALLS_PER_HOUR", 0)
     assert "Vault" not in anna.html("/")
     assert anna.json("/")["incomplete"]
     assert site.visitor("tom").json("/")["incomplete"]
@@ -191,14 +191,14 @@ def test_rights_are_asked_anew_and_a_sign_in_expires(monkeypatch: pytest.MonkeyP
 
 
 def test_one_user_leaves_calls_to_others(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(viewers, "CALLS_AN_HOUR", 20)
-    monkeypatch.setattr(viewers, "TRUSTED", -1)
+    monkeypatch.setattr(viewers, "MAX_CALLS_PER_HOUR", 20)
+    monkeypatch.setattr(viewers, "ROLE_CACHE_DURATION", -1)
     tom = site.visitor("tom")
     assert [tom.json("/") for _ in range(11)][-1]["incomplete"]
     page = Visitor(site.harness, "anna", tom.dashboard).json("/")
     assert "Vault" in str(page)
     assert "incomplete" not in page
-    monkeypatch.setattr(viewers, "CALLS_AN_HOUR", 100)
+    monkeypatch.setattr(viewers, "MAX_CALLS_PER_HOUR", 100)
     assert tom.json("/")["incomplete"], "the refusal is still remembered"
 
 
@@ -213,9 +213,9 @@ def test_a_slow_page_does_not_stop_the_updates_of_others(site: Site) -> None:
     streams = site.visitor().dashboard.live
 
     async def look() -> None:
-        slow = asyncio.create_task(streams._look(lambda: asyncio.sleep(5, "slow")))
+        slow = asyncio.create_task(streams._fetch_version_paced(lambda: asyncio.sleep(5, "slow")))
         await asyncio.sleep(0)
-        await streams._look(lambda: asyncio.sleep(0, "quick"))
+        await streams._fetch_version_paced(lambda: asyncio.sleep(0, "quick"))
         assert slow.cancel()
 
     asyncio.run(look())
@@ -224,7 +224,7 @@ def test_a_slow_page_does_not_stop_the_updates_of_others(site: Site) -> None:
 def test_the_bot_runs_between_the_pages_of_a_burst(site: Site) -> None:
     anybody, order = site.visitor(open=AnonymousAccess.PUBLIC), list[str]()
 
-    async def data(viewer: Viewer, request: Request) -> Data:
+    async def data(viewer: Viewer, request: Request) -> PageData:
         order.append("page")
         asyncio.get_running_loop().call_soon(order.append, "bot")
         return {}
@@ -272,14 +272,14 @@ def test_an_open_page_hears_only_of_what_its_viewer_sees(monkeypatch: pytest.Mon
     site.remove_tom()
     site.harness.wait(6 * MINUTE)
     assert len(toms) == 3
-    monkeypatch.setattr(live, "ROOM", replace(live.ROOM, in_all=1))
+    monkeypatch.setattr(live, "STREAM_QUOTA", replace(live.STREAM_QUOTA, in_all=1))
     assert listen(tom)[0] == []
     tom.post("/sign-out")
     anybody.dashboard.live.closed.set()
     site.harness.settle()
     assert toms[3:] == [b"gone"]
     assert task.done()
-    assert not tom.dashboard.live.uses
+    assert not tom.dashboard.live.open_streams
 
 
 def test_vendored_scripts_are_those_of_npm() -> None:

@@ -8,7 +8,7 @@ from typing import Any
 import httpx
 
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
-from bot.dashboard.page import Parts
+from bot.dashboard.page import BotParts
 from bot.dashboard.web import Dashboard
 from bot.record.snapshots import Actor
 from bot.vocabulary import UserId
@@ -25,8 +25,8 @@ SETTINGS = DashboardSettings(
 )
 
 
-def parts_of(harness: AgentHarness) -> Parts:
-    return Parts(
+def parts_of(harness: AgentHarness) -> BotParts:
+    return BotParts(
         harness.log_calls,
         harness.feed,
         harness.sessions,
@@ -56,8 +56,10 @@ class Visitor:
         self.csrf = ""
         if self.user:
             cookies = self.dashboard.cookies
-            self.client.cookies.set(cookies.name("user"), cookies.of_user(self.user, "visit"))
-            self.csrf = cookies.csrf("visit")
+            self.client.cookies.set(
+                cookies.get_cookie_name("user"), cookies.build_session_value(self.user, "visit")
+            )
+            self.csrf = cookies.build_csrf_token("visit")
 
     def send(self, method: str, path: str, **more: Any) -> httpx.Response:
         while self.harness.feed.behind:

@@ -31,8 +31,8 @@ from bot.config import agent_rules, agents, profiles
 from bot.config.file_keys import KEYS_BY_FILE_KIND
 from bot.config.policy import _SELECT_KEYS
 from bot.config.variables import VARIABLES
-from bot.dashboard.actions import ACTIONS
-from bot.dashboard.web import all_pages
+from bot.dashboard.actions import FORM_HANDLERS
+from bot.dashboard.web import list_all_pages
 from bot.github.own.seal import find_seal
 from bot.lab.demo.demo_report import NO_BOOKS, ChaosResult, DemoReport
 from bot.lab.sandbox.stories.story import load_story
@@ -186,7 +186,7 @@ class Live:
     async def page(self, line: str) -> bool:
         """The path of a page, or the line about signing in."""
         if not line.startswith("/sign-in "):
-            return line in {one.path for one in all_pages()}
+            return line in {one.path for one in list_all_pages()}
         assert line.endswith("POST /sign-out; each page also with .json (/ as /index.json)")
         home = self.replica.dashboard
         async with httpx.AsyncClient(trust_env=False, follow_redirects=True) as browser:
@@ -308,7 +308,7 @@ def story(line: str) -> bool:
 
 def has_form(line: str) -> bool:
     """Whether the dashboard takes a form such as ``POST /actions/stop``."""
-    return line.removeprefix("POST ") in ACTIONS
+    return line.removeprefix("POST ") in FORM_HANDLERS
 
 
 def has_profile_names(line: str) -> bool:

@@ -7,7 +7,7 @@ from urllib.parse import quote
 from starlette.routing import compile_path
 
 from bot.dashboard.page import Page
-from bot.dashboard.web import all_pages
+from bot.dashboard.web import list_all_pages
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.teams.offers import OFFERS
@@ -82,7 +82,7 @@ def of_item(item: str) -> Values:
 
 def paths(examples: Sequence[Values]) -> Iterator[tuple[Page, str]]:
     """Each page with each example that has the parameters of its path."""
-    for page in all_pages():
+    for page in list_all_pages():
         _, form, names = compile_path(page.path)
         fitting = [one for one in ({}, *examples) if one.keys() == names.keys()]
         assert fitting, f"add an example for the parameters of {page.path}"

@@ -19,12 +19,12 @@ import pytest
 
 from bot.api.arguments import Arguments
 from bot.dashboard import actions, plan, viewers
-from bot.dashboard.forecast import forecast
-from bot.dashboard.graphs.ecosystem import Map
+from bot.dashboard.forecast import forecast_completion
+from bot.dashboard.graphs.ecosystem import DependencyMap
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
 from bot.dashboard.pages import activity, agents, deliveries, ecosystem, home, masters, runs, search
-from bot.dashboard.view import seen_by
-from bot.dashboard.web import Dashboard, all_pages
+from bot.dashboard.view import filter_visible_state
+from bot.dashboard.web import Dashboard, list_all_pages
 from bot.errors import UserMistake
 from bot.features.claims.tools import arguments as tools
 from bot.features.drafts.table import OPEN_DRAFTS
@@ -249,7 +249,7 @@ class World:
     def posts(self) -> Iterator[str]:
         """The answers of all forms. One about something hidden is that about nothing, and adds nothing to the log."""
         visitor, forms = self.visitor, [*self.hidden_forms()]
-        for path in (*actions.ACTIONS, *(one.path for one in all_pages() if one.action)):
+        for path in (*actions.FORM_HANDLERS, *(one.path for one in list_all_pages() if one.action)):
             applied = self.harness.state.applied
             sent = [visitor.post(path, text="Yes", verdict="reject", **form) for form in forms]
             if (
@@ -259,7 +259,7 @@ class World:
                 raise Broken(f"{path} tells what is hidden from what does not exist")
         run = self.examples[-1]
         own = {"item": f"gerivdb/WAZAA/{run['number']}", "profile": "coder", "text": "Yes"}
-        for path in actions.ACTIONS:
+        for path in actions.FORM_HANDLERS:
             answer = visitor.post(path, **own)
             yield f"{path}: {answer.status_code}\n{answer.text}"
             yield self.read(visitor, "/runs")
@@ -299,7 +299,7 @@ def parted(seed: int) -> tuple[World, World]:
 
 @pytest.fixture(autouse=True)
 def tuned(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(activity, "LISTED", 15)
+    monkeypatch.setattr(activity, "EVENTS_PER_PAGE", 15)
     monkeypatch.setattr(
         "bot.features.sessions.yjs.service.PRESENCE_SECONDS", DAY
     )  # by the real clock
@@ -389,7 +389,7 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     "hidden work changes the forecast": (
         plan,
         "forecast",
-        lambda item, audience, language: forecast(item, everything(audience), language),
+        lambda item, audience, language: forecast_completion(item, everything(audience), language),
     ),
     "hidden work counts in events": (
         Record,
@@ -403,19 +403,21 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     "the search reads all items": (
         search,
         "_results",
-        lambda filters, page, titles, viewer, real=search._results: real(
+        lambda filters, page, titles, viewer, real=search._build_search_results: real(
             filters, page, titles, replace(viewer, audience=everything(viewer.audience))
         ),
     ),
     "the map counts hidden work": (
         ecosystem,
         "Map",
-        lambda viewer, real=Map: real(replace(viewer, audience=everything(viewer.audience))),
+        lambda viewer, real=DependencyMap: real(
+            replace(viewer, audience=everything(viewer.audience))
+        ),
     ),
     "the home page counts hidden pull requests": (
         home,
         "needs",
-        lambda viewer, entries, real=home.needs: (
+        lambda viewer, entries, real=home.group_needs: (
             real(viewer, entries)
             | {"reviews": {"rows": [], "total": len(everything(viewer.audience).state.items)}}
         ),
@@ -429,7 +431,7 @@ LEAKS: dict[str, tuple[object, str, object]] = {
 def test_a_planted_leak_is_found(leak: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(*LEAKS[leak])
     if LEAKS[leak][0] is deliveries:
-        monkeypatch.setattr(deliveries, "reads_all", lambda *_: True)
+        monkeypatch.setattr(deliveries, "can_read_all_repositories", lambda *_: True)
 
     with pytest.raises(Broken):
         compare(parted(0))
@@ -437,7 +439,7 @@ def test_a_planted_leak_is_found(leak: str, monkeypatch: pytest.MonkeyPatch) -> 
 
 @pytest.mark.long
 def test_a_planted_leak_in_a_form_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(actions, "sees_profile", lambda *_: True)
+    monkeypatch.setattr(actions, "can_see_profile", lambda *_: True)
 
     with pytest.raises(Broken):
         compare(parted(0), World.posts)
@@ -445,7 +447,9 @@ def test_a_planted_leak_in_a_form_is_found(monkeypatch: pytest.MonkeyPatch) -> N
 
 @pytest.mark.long
 def test_a_planted_leak_of_a_name_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(viewers, "seen_by", lambda state, sees, _: seen_by(state, sees))
+    monkeypatch.setattr(
+        viewers, "filter_visible_state", lambda state, sees, _: filter_visible_state(state, sees)
+    )
     world = World(0, 6)
     world.round()
 

@@ -9,9 +9,9 @@ import pytest
 from pycrdt import Doc, Text
 
 from bot.dashboard import render
-from bot.dashboard.actions import ACTIONS
-from bot.dashboard.pages.masters import VIEWS
-from bot.dashboard.web import all_pages
+from bot.dashboard.actions import FORM_HANDLERS
+from bot.dashboard.pages.masters import PLAN_VIEWS
+from bot.dashboard.web import list_all_pages
 from bot.features.plan_finder.facts import FileList, PlanFilesListed
 from bot.features.sessions.yjs.update import decode_update
 from bot.frozen import replace
@@ -47,7 +47,7 @@ QUERIES = {
     "/map": ("plan=gerivdb/WAZAA/29", "repository=WAZAA"),
     "/masters/{owner}/{repo}/{number:int}": (
         *("view=board", "view=graph", "under=gerivdb/WAZAA%2331"),
-        *(f"view={view}&{{}}" for view in VIEWS),
+        *(f"view={view}&{{}}" for view in PLAN_VIEWS),
     ),
 }
 """They show other templates, or what was typed into the filters."""
@@ -133,7 +133,7 @@ def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
             if not query and answer.is_success and MARK in answer.text and MARK in data.text:
                 shown.add(page.path)
     fields = dict.fromkeys(("item", "version", "draft", "profile", "pair", "verdict"), text)
-    for path in (*ACTIONS, *(one.path for one in all_pages() if one.action)):
+    for path in (*FORM_HANDLERS, *(one.path for one in list_all_pages() if one.action)):
         for form in (fields, fields | {"item": "gerivdb/WAZAA/29", "text": text}):
             answer = anna.post(path, **form)
             assert answer.status_code < 500, path
@@ -145,7 +145,7 @@ def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
 def test_hostile_text_stays_text(text: str) -> None:
     anna, examples = written(text)
 
-    assert check(anna, examples, text) >= {one.path for one in all_pages()} - WITHOUT_TEXTS
+    assert check(anna, examples, text) >= {one.path for one in list_all_pages()} - WITHOUT_TEXTS
     session = anna.json(f"/sessions/{examples[1]['session']}")
     assert (session["item"]["title"], session["pad"]) == (f"{text}.", text)
 
@@ -161,9 +161,9 @@ def test_hostile_text_stays_text(text: str) -> None:
 def test_a_template_that_does_not_escape_is_found(
     template: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    usual = render.templates(Language.ENGLISH)
+    usual = render.get_template_environment(Language.ENGLISH)
     careless = usual.overlay(autoescape=lambda name: name != template, cache_size=99)
-    monkeypatch.setattr(render, "templates", lambda _: careless)
+    monkeypatch.setattr(render, "get_template_environment", lambda _: careless)
 
     with pytest.raises(Injected):
         check(*written(HOSTILE[0]), HOSTILE[0])

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.dashboard.forecast import forecast
+from bot.dashboard.forecast import forecast_completion
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
@@ -154,7 +154,7 @@ def test_discussions_and_lists_are_no_work():
 def test_plan_with_an_unresolved_blocker_has_no_forecast():
     harness = PlanHarness("- [ ] #32 (requires #999)")
     audience = Audience(harness.state, harness.history.text, "", now=harness.now)
-    assert forecast(harness.id(PLAN), audience).obstacle == "waits for an unknown item"
+    assert forecast_completion(harness.id(PLAN), audience).obstacle == "waits for an unknown item"
 
 
 def test_done_alternative_does_not_settle_another_unresolved_blocker():

@@ -14,7 +14,7 @@ from bot.api.server import Server, listen, url_of
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import print_safe_text
 from bot.config.dashboard import PORT_VARIABLE, AnonymousAccess, DashboardSettings
-from bot.dashboard.page import Parts
+from bot.dashboard.page import BotParts
 from bot.dashboard.pages import (
     agents,
     ecosystem,
@@ -37,7 +37,7 @@ LOOPBACK = "127.0.0.1"
 
 
 @dataclass(frozen=True, slots=True)
-class _LedgerOnlyParts(Parts):
+class _LedgerOnlyParts(BotParts):
     """The dashboard's ``Parts`` when no bot runs: only the state and the ledger, which are all that these
     pages need.
     """

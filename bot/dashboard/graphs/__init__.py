@@ -1,1 +1,1 @@
-"""Graphs as data for ``templates/graphs.html``. An arrow always leads from work to what waits for it."""
+"""Builds graphs as data for ``templates/graphs.html``. An arrow always leads from work to what waits for it."""

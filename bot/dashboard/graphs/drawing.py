@@ -1,4 +1,4 @@
-"""What all graphs share: how many nodes and edges are drawn, their places, and the texts that fit into a node."""
+"""Helpers that all graphs share: they limit the nodes and edges, place them, and shorten texts to fit into a node."""
 
 import re
 from collections.abc import Callable, Mapping
@@ -6,78 +6,109 @@ from itertools import accumulate
 from typing import TypeVar
 from unicodedata import east_asian_width
 
-from bot.dashboard.graphs.layout import Size, lay_out
-from bot.dashboard.page import Data
+from bot.dashboard.graphs.layout import NodeSize, lay_out_graph
+from bot.dashboard.page import PageData
 from bot.vocabulary import IssueId, RepoId
 
-NODES = 60
-CARD = Size(232, 52, 56)
-LINE = Size(132, 32, 44)
-"""The node of an item, and that of a repository."""
-NAME = 23
-TITLE = 31
-REPOSITORY = 17
-"""Narrow characters that fit into the two lines of a card, and into a repository's node."""
-_NOT_XML = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
+MAX_NODES = 60
+ITEM_NODE_SIZE = NodeSize(232, 52, 56)
+"""The size of the node of an item."""
+REPOSITORY_NODE_SIZE = NodeSize(132, 32, 44)
+"""The size of the node of a repository."""
+MAX_ITEM_NAME_WIDTH = 23
+"""The number of narrow characters that fit into the first line of an item's node."""
+MAX_TITLE_WIDTH = 31
+"""The number of narrow characters that fit into the second line of an item's node."""
+MAX_REPOSITORY_NAME_WIDTH = 17
+"""The number of narrow characters that fit into a repository's node."""
+_INVALID_XML_CHARACTERS = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
 Node = TypeVar("Node", bound=IssueId | RepoId)
-Edges = dict[tuple[Node, Node], Data]
-"""Each edge with its fields. ``kind``: "waits", "met" once it is done, or "part" from a part to its whole."""
+Edges = dict[tuple[Node, Node], PageData]
+"""Maps each edge to its fields. The field ``kind`` is "waits", "met" once it is done, or "part" from a part
+to its whole.
+"""
 
 
-def fitting(edges: Edges[Node], most: int = NODES) -> Edges[Node]:
-    """Those that fit into a graph of ``most`` nodes and twice as many edges; earlier ones are preferred."""
+def limit_edges(edges: Edges[Node], max_nodes: int = MAX_NODES) -> Edges[Node]:
+    """Return the edges that fit into a graph of ``max_nodes`` nodes and twice as many edges. Earlier edges
+    are preferred.
+    """
     nodes: set[Node] = set()
-    found: Edges[Node] = {}
+    selected: Edges[Node] = {}
     for edge, fields in edges.items():
-        if len(nodes) + sum(end not in nodes for end in edge) <= most:
+        if len(nodes) + sum(end not in nodes for end in edge) <= max_nodes:
             nodes.update(edge)
-            found[edge] = fields
-            if len(found) == 2 * most:
+            selected[edge] = fields
+            if len(selected) == 2 * max_nodes:
                 break
-    return found
+    return selected
 
 
-def ends(edges: Mapping[tuple[Node, Node], object]) -> dict[Node, None]:
+def collect_nodes(edges: Mapping[tuple[Node, Node], object]) -> dict[Node, None]:
+    """Return the nodes of ``edges`` as the keys of a dict, in the order of their first appearance."""
     return dict.fromkeys(end for edge in edges for end in edge)
 
 
-def drawing(edges: Edges[Node], describe: Callable[[Node], Data], size: Size = CARD) -> Data:
-    """``describe`` gives a node's ``url``, ``label`` and ``lines``. Nodes are listed from left to right."""
-    first = {node: nth for nth, node in enumerate(ends(edges))}
-    layout = lay_out([(first[a], first[b]) for a, b in edges], size)
-    places = {node: layout.places[nth] for node, nth in first.items()}
-    order = {node: nth for nth, node in enumerate(sorted(first, key=places.__getitem__))}
+def draw_graph(
+    edges: Edges[Node], describe_node: Callable[[Node], PageData], size: NodeSize = ITEM_NODE_SIZE
+) -> PageData:
+    """Lay out ``edges``, and return the graph as data for a template. Its nodes are listed from left to right.
+
+    ``describe_node`` returns a node's ``url``, ``label`` and ``lines``.
+    """
+    node_numbers = {node: index for index, node in enumerate(collect_nodes(edges))}
+    layout = lay_out_graph(
+        [(node_numbers[source], node_numbers[target]) for source, target in edges], size
+    )
+    places = {node: layout.places[index] for node, index in node_numbers.items()}
+    order = {node: index for index, node in enumerate(sorted(node_numbers, key=places.__getitem__))}
     lines = [
-        {"from": order[a], "to": order[b], "path": layout.paths[first[a], first[b]]}
+        {
+            "from": order[source],
+            "to": order[target],
+            "path": layout.paths[node_numbers[source], node_numbers[target]],
+        }
         | {"critical": False, "count": 1}
         | fields
-        for (a, b), fields in edges.items()
+        for (source, target), fields in edges.items()
     ]
     return {
         "size": [layout.width, layout.height],
         "node_size": [size.width, size.height],
-        "nodes": [describe(node) | {"at": [*places[node]]} for node in order],
+        "nodes": [describe_node(node) | {"at": [*places[node]]} for node in order],
         "edges": lines[::-1],  # the most important are drawn on top
     }
 
 
-def item_texts(item: Data) -> Data:
-    """A node's ``label`` and ``lines``. The number is never cut."""
+def build_item_node_texts(item: PageData) -> PageData:
+    """Return the ``label`` and the ``lines`` of an item's node. The item's number is never cut."""
     name = item["name"]
     title = item["title"]
     number = f"#{item['number']}"
-    short = _fitted(name.removesuffix(number), NAME - len(number)) + number
-    return {"label": _NOT_XML.sub(" ", f"{name} {title}"), "lines": [short, _fitted(title, TITLE)]}
-
-
-def repository_texts(repository: Data) -> Data:
-    return {"label": repository["name"], "lines": [_fitted(repository["short"], REPOSITORY)]}
-
-
-def _fitted(text: str, most: int) -> str:
-    widths = accumulate(
-        2 if east_asian_width(one) in "WF" else 1 + one.isupper() / 4 for one in text
+    short = (
+        _truncate_to_width(name.removesuffix(number), MAX_ITEM_NAME_WIDTH - len(number)) + number
     )
-    fit = sum(width <= most for width in widths)
-    return _NOT_XML.sub(" ", text if fit == len(text) else f"{text[: fit - 1].rstrip()}…")
+    return {
+        "label": _INVALID_XML_CHARACTERS.sub(" ", f"{name} {title}"),
+        "lines": [short, _truncate_to_width(title, MAX_TITLE_WIDTH)],
+    }
+
+
+def build_repository_node_texts(repository: PageData) -> PageData:
+    return {
+        "label": repository["name"],
+        "lines": [_truncate_to_width(repository["short"], MAX_REPOSITORY_NAME_WIDTH)],
+    }
+
+
+def _truncate_to_width(text: str, max_width: int) -> str:
+    """Shorten ``text`` with an ellipsis to the width of ``max_width`` narrow characters, and make it valid in XML."""
+    widths = accumulate(
+        2 if east_asian_width(character) in "WF" else 1 + character.isupper() / 4
+        for character in text
+    )
+    fitting_count = sum(width <= max_width for width in widths)
+    return _INVALID_XML_CHARACTERS.sub(
+        " ", text if fitting_count == len(text) else f"{text[: fitting_count - 1].rstrip()}…"
+    )

@@ -1,195 +1,255 @@
-"""The map: open dependencies, counted between plans and between repositories."""
+"""Builds the map page's graphs, which count the open dependencies between plans and between repositories."""
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable
 from urllib.parse import urlencode
 
 from bot.dashboard.graphs.drawing import (
-    LINE,
+    REPOSITORY_NODE_SIZE,
     Edges,
     Node,
-    drawing,
-    ends,
-    fitting,
-    item_texts,
-    repository_texts,
+    build_item_node_texts,
+    build_repository_node_texts,
+    collect_nodes,
+    draw_graph,
+    limit_edges,
 )
-from bot.dashboard.page import Data, Viewer
+from bot.dashboard.page import PageData, Viewer
 from bot.state.repo_settings import list_masters_in_order
 from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.plan import compute_progress
 
-NODES = 30
-"""Fewer than in a plan's graph: repositories often depend on each other in both directions."""
-LISTED = 50
+MAX_MAP_NODES = 30
+"""The map has fewer nodes than a plan's graph, since repositories often depend on each other in both directions."""
+MAX_LISTED_ROWS = 50
 
-Wait = tuple[IssueId, IssueId]
-"""An item, and one that it blocks."""
+BlockingPair = tuple[IssueId, IssueId]
+"""An item, and another item that it blocks."""
 
 
-class Map:
+class DependencyMap:
+    """Builds the data of the map page for one viewer: for everything, for one repository, or for one plan."""
+
     def __init__(self, viewer: Viewer) -> None:
         self._viewer = viewer
         self._state = viewer.audience.state
         self._work = work = viewer.audience.work
         self._plans = [*filter(work.is_open, dict.fromkeys(list_masters_in_order(self._state)))]
-        self._waits = [
-            (one.item, item)
+        self._blocking_pairs = [
+            (blocker.item, item)
             for item in sorted(filter(work.is_open, work.find_items_with_dependencies()))
-            for one in work.find_blockers(item)
-            if one.of == item  # what its parts inherit would be counted again
+            for blocker in work.find_blockers(item)
+            if blocker.of == item  # what its parts inherit would be counted again
         ]
 
-    def whole(self) -> Data:
+    def build_whole_map(self) -> PageData:
         served = [
             repo
-            for repo, known in self._state.repositories.items()
-            if known.installation is not None and not known.snapshot.archived
+            for repo, repository in self._state.repositories.items()
+            if repository.installation is not None and not repository.snapshot.archived
         ]
         return {
             "repository": None,
             "plan": None,
-            "plans": self._plan_graph(self._plans),
-            "repositories": self._repository_graph(self._waits, served),
+            "plans": self._draw_plan_graph(self._plans),
+            "repositories": self._draw_repository_graph(self._blocking_pairs, served),
             "dependencies": None,
         }
 
-    def of_repository(self, repo: RepoId) -> Data:
-        """The plans that have open work in it, and the repositories that it blocks or waits for."""
-        plans = [one for one in self._plans if repo in {item.repo for item in self._under(one)}]
-        waits = [(a, b) for a, b in self._waits if repo in (a.repo, b.repo)]
+    def build_repository_map(self, repo: RepoId) -> PageData:
+        """Build the map of the plans that have open work in ``repo``, and of the repositories that it blocks
+        or waits for.
+        """
+        plans = [
+            plan
+            for plan in self._plans
+            if repo in {item.repo for item in self._collect_open_work(plan)}
+        ]
+        waits = [
+            (blocker, blocked)
+            for blocker, blocked in self._blocking_pairs
+            if repo in (blocker.repo, blocked.repo)
+        ]
         return {
-            "repository": self._repository(repo),
+            "repository": self._describe_repository(repo),
             "plan": None,
-            "plans": self._plan_graph(plans),
-            "repositories": self._repository_graph(waits, (), repo),
-            "dependencies": self._crossing(lambda item: item.repo == repo),
+            "plans": self._draw_plan_graph(plans),
+            "repositories": self._draw_repository_graph(waits, (), repo),
+            "dependencies": self._list_crossing_dependencies(lambda item: item.repo == repo),
         }
 
-    def of_plan(self, plan: IssueId) -> Data:
-        """The plans that it blocks or waits for, and the repositories of its open work."""
-        own = self._under(plan)
-        waits = [wait for wait in self._waits if not own.isdisjoint(wait)]
+    def build_plan_map(self, plan: IssueId) -> PageData:
+        """Build the map of the plans that ``plan`` blocks or waits for, and of the repositories of its open work."""
+        own_items = self._collect_open_work(plan)
+        waits = [wait for wait in self._blocking_pairs if not own_items.isdisjoint(wait)]
         return {
             "repository": None,
-            "plan": self._plan(plan),
-            "plans": self._plan_graph([plan], plan),
-            "repositories": self._repository_graph(waits, {item.repo for item in own}),
-            "dependencies": self._crossing(own.__contains__),
+            "plan": self._describe_plan(plan),
+            "plans": self._draw_plan_graph([plan], plan),
+            "repositories": self._draw_repository_graph(waits, {item.repo for item in own_items}),
+            "dependencies": self._list_crossing_dependencies(own_items.__contains__),
         }
 
-    def _under(self, plan: IssueId) -> set[IssueId]:
+    def _collect_open_work(self, plan: IssueId) -> set[IssueId]:
+        """Return ``plan`` and its open work at any depth."""
         return {plan, *find_reachable(plan, self._work.find_open_work)}
 
-    def _above(self, item: IssueId) -> set[IssueId]:
-        """The nearest open plans that ``item`` is work of."""
+    def _find_enclosing_plans(self, item: IssueId) -> set[IssueId]:
+        """Return the nearest open plans whose work includes ``item``."""
         work = self._work
-        found = find_reachable(
+        ancestors = find_reachable(
             item,
-            lambda one: (
-                work.list_open_containing_items(one)
-                if one == item or one not in work.masters
+            lambda current: (
+                work.list_open_containing_items(current)
+                if current == item or current not in work.masters
                 else ()
             ),
         )
-        return {one for one in found if one in work.masters}
+        return {ancestor for ancestor in ancestors if ancestor in work.masters}
 
-    def _between_plans(self) -> Edges[IssueId]:
-        counts = Counter[Wait]()
+    def _build_edges_between_plans(self) -> Edges[IssueId]:
+        counts = Counter[BlockingPair]()
         masters = self._work.masters
-        for wait in self._waits:
-            first, then = ({one} if one in masters else self._above(one) for one in wait)
-            counts.update((a, b) for a in first - then for b in then - first)
-        edges = _by_count(counts)
+        for wait in self._blocking_pairs:
+            blocking_plans, blocked_plans = (
+                {item} if item in masters else self._find_enclosing_plans(item) for item in wait
+            )
+            counts.update(
+                (source, target)
+                for source in blocking_plans - blocked_plans
+                for target in blocked_plans - blocking_plans
+            )
+        edges = _rank_edges_by_count(counts)
         for part in self._plans:
-            for whole in sorted(self._above(part)):
+            for whole in sorted(self._find_enclosing_plans(part)):
                 edges.setdefault((part, whole), {"kind": "part"})
         return edges
 
-    def _plan_graph(self, plans: Collection[IssueId], chosen: IssueId | None = None) -> Data:
-        """``plans`` with their neighbours."""
-        wanted = {*plans}
-        found = self._between_plans().items()
-        every = {edge: fields for edge, fields in found if not wanted.isdisjoint(edge)}
-        edges = fitting(every, NODES)
-        drawn = ends(edges)
-        others = [one for one in plans if one not in drawn and one != chosen]
+    def _draw_plan_graph(
+        self, plans: Collection[IssueId], chosen: IssueId | None = None
+    ) -> PageData:
+        """Draw the graph of ``plans`` and their neighbours, and list the plans that are not drawn."""
+        selected = {*plans}
+        all_edges = self._build_edges_between_plans().items()
+        relevant_edges = {
+            edge: fields for edge, fields in all_edges if not selected.isdisjoint(edge)
+        }
+        edges = limit_edges(relevant_edges, MAX_MAP_NODES)
+        drawn = collect_nodes(edges)
+        others = [plan for plan in plans if plan not in drawn and plan != chosen]
 
-        def node(item: IssueId) -> Data:
-            row = self._plan(item)
-            faint = chosen is None and item not in wanted
-            opened = {"url": row["path"]} if item == chosen else {}
+        def describe_node(item: IssueId) -> PageData:
+            row = self._describe_plan(item)
+            is_faint = chosen is None and item not in selected
+            link_override = {"url": row["path"]} if item == chosen else {}
             return (
-                row | item_texts(row["item"]) | opened | {"chosen": item == chosen, "faint": faint}
+                row
+                | build_item_node_texts(row["item"])
+                | link_override
+                | {"chosen": item == chosen, "faint": is_faint}
             )
 
-        return drawing(edges, node) | {
-            "left_out": len(every) - len(edges),
-            "others": {"rows": [*map(self._plan, others[:LISTED])], "more": len(others[LISTED:])},
+        return draw_graph(edges, describe_node) | {
+            "left_out": len(relevant_edges) - len(edges),
+            "others": {
+                "rows": [*map(self._describe_plan, others[:MAX_LISTED_ROWS])],
+                "more": len(others[MAX_LISTED_ROWS:]),
+            },
         }
 
-    def _repository_graph(
-        self, waits: Iterable[Wait], repos: Iterable[RepoId], chosen: RepoId | None = None
-    ) -> Data:
-        """Those of ``waits`` and ``repos`` that are not drawn are listed, each with its number of dependencies."""
-        pairs = [(a.repo, b.repo) for a, b in waits if a.repo != b.repo]
-        every = _by_count(Counter(pairs))
+    def _draw_repository_graph(
+        self, waits: Iterable[BlockingPair], repos: Iterable[RepoId], chosen: RepoId | None = None
+    ) -> PageData:
+        """Draw the graph of the repositories between which ``waits`` lead.
+
+        The repositories of ``waits`` and ``repos`` that are not drawn are listed, each with its number of
+        dependencies.
+        """
+        pairs = [
+            (blocker.repo, blocked.repo)
+            for blocker, blocked in waits
+            if blocker.repo != blocked.repo
+        ]
+        all_edges = _rank_edges_by_count(Counter(pairs))
         counts = Counter(repo for pair in pairs for repo in pair)
-        edges = fitting(every, NODES)
+        edges = limit_edges(all_edges, MAX_MAP_NODES)
 
-        def row(repo: RepoId) -> Data:
-            return self._repository(repo) | {"dependencies": counts[repo], "chosen": repo == chosen}
+        def build_row(repo: RepoId) -> PageData:
+            return self._describe_repository(repo) | {
+                "dependencies": counts[repo],
+                "chosen": repo == chosen,
+            }
 
-        def node(repo: RepoId) -> Data:
-            return row(repo) | repository_texts(row(repo))
+        def describe_node(repo: RepoId) -> PageData:
+            return build_row(repo) | build_repository_node_texts(build_row(repo))
 
-        others = map(row, {*repos, *counts} - ends(edges).keys())
-        return drawing(edges, node, LINE) | {
-            "left_out": len(every) - len(edges),
+        others = map(build_row, {*repos, *counts} - collect_nodes(edges).keys())
+        return draw_graph(edges, describe_node, REPOSITORY_NODE_SIZE) | {
+            "left_out": len(all_edges) - len(edges),
             "others": sorted(
-                others, key=lambda one: (-one["dependencies"], one["name"].casefold())
+                others, key=lambda other: (-other["dependencies"], other["name"].casefold())
             ),
         }
 
-    def _crossing(self, inside: Callable[[IssueId], bool]) -> Data:
-        """The dependencies with one end ``inside``: first what that part waits for, then what it blocks."""
+    def _list_crossing_dependencies(self, is_inside: Callable[[IssueId], bool]) -> PageData:
+        """List the dependencies of which exactly one end ``is_inside``: first what that part waits for, then
+        what it blocks.
+        """
 
-        def end(item: IssueId) -> Data:
-            return {"item": self._viewer.item(item), "status": self._work.get_status(item).value}
+        def describe_end(item: IssueId) -> PageData:
+            return {
+                "item": self._viewer.describe_item(item),
+                "status": self._work.get_status(item).value,
+            }
 
-        def listed(waits: list[Wait]) -> Data:
-            rows = [{"first": end(a), "then": end(b)} for a, b in waits[:LISTED]]
-            return {"rows": rows, "more": len(waits[LISTED:])}
+        def build_rows(waits: list[BlockingPair]) -> PageData:
+            rows = [
+                {"first": describe_end(blocker), "then": describe_end(blocked)}
+                for blocker, blocked in waits[:MAX_LISTED_ROWS]
+            ]
+            return {"rows": rows, "more": len(waits[MAX_LISTED_ROWS:])}
 
         return {
-            "waits_for": listed([(a, b) for a, b in self._waits if inside(b) and not inside(a)]),
-            "blocks": listed([(a, b) for a, b in self._waits if inside(a) and not inside(b)]),
+            "waits_for": build_rows(
+                [
+                    (blocker, blocked)
+                    for blocker, blocked in self._blocking_pairs
+                    if is_inside(blocked) and not is_inside(blocker)
+                ]
+            ),
+            "blocks": build_rows(
+                [
+                    (blocker, blocked)
+                    for blocker, blocked in self._blocking_pairs
+                    if is_inside(blocker) and not is_inside(blocked)
+                ]
+            ),
         }
 
-    def _plan(self, plan: IssueId) -> Data:
-        item = self._viewer.item(plan)
-        found = compute_progress(plan, self._work)
+    def _describe_plan(self, plan: IssueId) -> PageData:
+        item = self._viewer.describe_item(plan)
+        plan_progress = compute_progress(plan, self._work)
         name = f"{item['repository']}/{plan.number}"
         return {
             "item": item,
-            "done": found.done,
-            "total": found.total,
-            "url": _narrowed(plan=name),
+            "done": plan_progress.done,
+            "total": plan_progress.total,
+            "url": _build_map_url(plan=name),
             "path": f"/masters/{name}",
         }
 
-    def _repository(self, repo: RepoId) -> Data:
+    def _describe_repository(self, repo: RepoId) -> PageData:
         name = self._state.repositories[repo].snapshot.name
         short = str(self._viewer.audience.render_repo_name(repo))
-        return {"name": str(name), "short": short, "url": _narrowed(repository=str(name))}
+        return {"name": str(name), "short": short, "url": _build_map_url(repository=str(name))}
 
 
-def _by_count(counts: Counter[tuple[Node, Node]]) -> Edges[Node]:
-    """The most dependencies first."""
+def _rank_edges_by_count(counts: Counter[tuple[Node, Node]]) -> Edges[Node]:
+    """Turn counts of dependencies into edges, those with the most dependencies first."""
     ranked = sorted(counts.items(), key=lambda pair: (-pair[1], pair[0]))
     return {edge: {"kind": "waits", "count": count} for edge, count in ranked}
 
 
-def _narrowed(**query: str) -> str:
+def _build_map_url(**query: str) -> str:
     return f"/map?{urlencode(query, safe='/')}"

@@ -1,112 +1,146 @@
-"""The graph of a plan: the items that have a dependency, and a list of the others."""
+"""Builds the graph of a plan, which draws the items that have a dependency and lists the others."""
 
 from collections import Counter
 from collections.abc import Callable, Sequence
 from itertools import chain, pairwise
 from urllib.parse import urlencode
 
-from bot.dashboard.graphs.drawing import CARD, NODES, Edges, drawing, ends, fitting, item_texts
-from bot.dashboard.graphs.layout import MARGIN
-from bot.dashboard.page import Data
-from bot.dashboard.plan import Plan
-from bot.dashboard.plan_views.contents import Contents
+from bot.dashboard.graphs.drawing import (
+    ITEM_NODE_SIZE,
+    MAX_NODES,
+    Edges,
+    build_item_node_texts,
+    collect_nodes,
+    draw_graph,
+    limit_edges,
+)
+from bot.dashboard.graphs.layout import GRAPH_MARGIN
+from bot.dashboard.page import PageData
+from bot.dashboard.plan import PlanPresenter
+from bot.dashboard.plan_views.contents import PlanContents
 from bot.features.awareness.ranking import find_critical_path
 from bot.vocabulary import IssueId
 from bot.work.reasons import Status
 
-WITH_DONE = 30
+MAX_NODES_WITH_MET_DEPENDENCIES = 30
 """Dependencies that are done are drawn while the graph has no more nodes than this."""
-LISTED = 25
-_ORDER = {status: nth for nth, status in enumerate(reversed(Status))}
+MAX_LISTED_ROWS = 25
+_STATUS_ORDER = {status: index for index, status in enumerate(reversed(Status))}
 
 
-def graph(contents: Contents, query: dict[str, str]) -> Data:
-    """Items that fail the filter are drawn only beside one that passes. ``query`` is kept in links."""
+def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PageData:
+    """Build the dependency graph of a plan. Its links keep the parameters in ``query``.
+
+    An item that fails the filters is drawn only beside one that passes them.
+    """
     plan = contents.plan
-    passes = contents.passes
+    passes = contents.passes_filters
     work = plan.audience.work
     path = find_critical_path(plan.master, plan.audience)
     waits, met = (
         {edge: fields for edge, fields in edges.items() if any(map(passes, edge))}
-        for edges in _dependencies(plan, path)
+        for edges in _collect_dependency_edges(plan, path)
     )
-    edges = fitting(waits)
-    if len(edges) == len(waits) and len(ends(edges)) <= WITH_DONE:
-        edges = fitting(waits | met, WITH_DONE)
-    drawn = ends(edges)
-    waiting = ends(waits)
-    items = (one for one in contents.listed if isinstance(one, IssueId))
-    others = [one for one in items if one not in drawn and one not in waiting and passes(one)]
-    others.sort(key=lambda one: _ORDER[work.get_status(one)])
+    edges = limit_edges(waits)
+    if len(edges) == len(waits) and len(collect_nodes(edges)) <= MAX_NODES_WITH_MET_DEPENDENCIES:
+        edges = limit_edges(waits | met, MAX_NODES_WITH_MET_DEPENDENCIES)
+    drawn = collect_nodes(edges)
+    waiting = collect_nodes(waits)
+    items = (part for part in contents.listed_parts if isinstance(part, IssueId))
+    others = [item for item in items if item not in drawn and item not in waiting and passes(item)]
+    others.sort(key=lambda item: _STATUS_ORDER[work.get_status(item)])
 
-    def node(item: IssueId) -> Data:
-        return _node(plan.row(item, drawn)) | {"critical": item in path, "faint": not passes(item)}
+    def describe_node(item: IssueId) -> PageData:
+        return _build_item_node(plan.build_row(item, drawn)) | {
+            "critical": item in path,
+            "faint": not passes(item),
+        }
 
-    passed = {name: value for name, value in query.items() if value and name != "view"}
-    return drawing(edges, node) | {
+    link_query = {name: value for name, value in query.items() if value and name != "view"}
+    return draw_graph(edges, describe_node) | {
         "critical_path": len(path),
         "left_out": len(waits.keys() - edges.keys()),
-        "others": {"rows": [*map(plan.row, others[:LISTED])], "more": len(others[LISTED:])},
-        "file": f"{plan.path}.svg?{urlencode(passed)}".removesuffix("?"),
-        "board": f"{plan.path}?{urlencode({'view': 'board', **passed})}",
+        "others": {
+            "rows": [*map(plan.build_row, others[:MAX_LISTED_ROWS])],
+            "more": len(others[MAX_LISTED_ROWS:]),
+        },
+        "file": f"{plan.path}.svg?{urlencode(link_query)}".removesuffix("?"),
+        "board": f"{plan.path}?{urlencode({'view': 'board', **link_query})}",
     }
 
 
-def with_all_items(
-    drawn: Data, plan: Plan, query: dict[str, str], passes: Callable[[IssueId], bool]
-) -> Data:
-    """The graph as its JSON was released: ``edges`` hold work up, and ``nodes`` stand for every item.
+def extend_graph_for_json(
+    drawn: PageData, plan: PlanPresenter, query: dict[str, str], passes: Callable[[IssueId], bool]
+) -> PageData:
+    """Convert a drawn graph to its released JSON form, where ``edges`` are open dependencies and ``nodes``
+    cover every item.
 
-    Those that the page does not draw lie below it. What exceeds ``NODES`` is counted in a node for each status.
+    The items that the page does not draw are placed below the graph. What exceeds ``MAX_NODES`` is counted in
+    one node for each status.
     """
-    shown = {(one["item"]["repository"], one["item"]["number"]) for one in drawn["nodes"]}
-    homes = plan.audience.state.repositories
-    rest = [
-        one
-        for one in filter(passes, plan.status)
-        if (str(homes[one.repo].snapshot.name), one.number) not in shown
+    shown = {(node["item"]["repository"], node["item"]["number"]) for node in drawn["nodes"]}
+    repositories = plan.audience.state.repositories
+    undrawn = [
+        item
+        for item in filter(passes, plan.item_statuses)
+        if (str(repositories[item.repo].snapshot.name), item.number) not in shown
     ]
-    room = max(0, NODES - len(shown))
-    at = {"at": query["at"]} if "at" in query else {}
-    nodes = [_node(plan.row(one)) for one in rest[:room]] + [
-        _group(status, count, f"{plan.path}/work?{urlencode({'status': status, **at})}")
-        for status, count in Counter(map(plan.status.__getitem__, rest[room:])).items()
+    room = max(0, MAX_NODES - len(shown))
+    time_query = {"at": query["at"]} if "at" in query else {}
+    nodes = [_build_item_node(plan.build_row(item)) for item in undrawn[:room]] + [
+        _build_overflow_node(
+            status, count, f"{plan.path}/work?{urlencode({'status': status, **time_query})}"
+        )
+        for status, count in Counter(map(plan.item_statuses.__getitem__, undrawn[room:])).items()
     ]
     (width, height) = drawn["size"]
-    step = CARD.height + MARGIN
+    step = ITEM_NODE_SIZE.height + GRAPH_MARGIN
     return drawn | {
-        "size": [max(width, CARD.width + 2 * MARGIN), height + step * len(nodes)],
+        "size": [max(width, ITEM_NODE_SIZE.width + 2 * GRAPH_MARGIN), height + step * len(nodes)],
         "nodes": drawn["nodes"]
-        + [one | {"at": [MARGIN, height + step * nth]} for nth, one in enumerate(nodes)],
-        "edges": [one for one in drawn["edges"] if one["kind"] != "met"],
-        "met": [one for one in drawn["edges"] if one["kind"] == "met"],
+        + [
+            node | {"at": [GRAPH_MARGIN, height + step * index]} for index, node in enumerate(nodes)
+        ],
+        "edges": [edge for edge in drawn["edges"] if edge["kind"] != "met"],
+        "met": [edge for edge in drawn["edges"] if edge["kind"] == "met"],
     }
 
 
-def _node(row: Data) -> Data:
-    texts = item_texts(row["item"])
+def _build_item_node(row: PageData) -> PageData:
+    texts = build_item_node_texts(row["item"])
     texts["lines"].append(row["work_status"])
     return row | texts | {"critical": False, "faint": False, "count": 1, "url": row["item"]["url"]}
 
 
-def _group(status: str, count: int, url: str) -> Data:
+def _build_overflow_node(status: str, count: int, url: str) -> PageData:
+    """Build the node that stands for ``count`` further items with this ``status``."""
     texts = {"label": f"{count:,} more ({status})", "lines": [f"{count:,} more", "", status]}
     return texts | {"item": None, "status": status, "critical": False, "count": count, "url": url}
 
 
-def _dependencies(plan: Plan, path: Sequence[IssueId]) -> tuple[Edges[IssueId], Edges[IssueId]]:
-    """Those that hold work up, the critical path first; and those that are done."""
+def _collect_dependency_edges(
+    plan: PlanPresenter, path: Sequence[IssueId]
+) -> tuple[Edges[IssueId], Edges[IssueId]]:
+    """Return the edges of the dependencies that hold work up, the critical path first, and those of the ones
+    that are done.
+    """
     work = plan.audience.work
     # On this path an item also waits for its parts.
     waits: Edges[IssueId] = {edge: {"kind": "part", "critical": True} for edge in pairwise(path)}
     met: Edges[IssueId] = {}
-    for item in dict.fromkeys(chain(path, plan.status)):
-        for one in work.find_blockers(item):
-            waits[one.item, item] = waits.get((one.item, item), {}) | {"kind": "waits"}
-        for one in work.find_direct_dependencies(item):
-            if work.is_dependency_met(item, one):
-                met[one.item, item] = {"kind": "met"}
+    for item in dict.fromkeys(chain(path, plan.item_statuses)):
+        for dependency in work.find_blockers(item):
+            waits[dependency.item, item] = waits.get((dependency.item, item), {}) | {
+                "kind": "waits"
+            }
+        for dependency in work.find_direct_dependencies(item):
+            if work.is_dependency_met(item, dependency):
+                met[dependency.item, item] = {"kind": "met"}
     return (
-        {(a, b): fields for (a, b), fields in waits.items() if a != b},
+        {
+            (source, target): fields
+            for (source, target), fields in waits.items()
+            if source != target
+        },
         {edge: fields for edge, fields in met.items() if edge not in waits},
     )

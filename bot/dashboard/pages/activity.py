@@ -1,11 +1,11 @@
-"""The events that a viewer may see, the newest first."""
+"""The activity page, which lists the events that a viewer may see, the newest first."""
 
 import asyncio
 from collections.abc import Collection
 from sys import maxsize
 from urllib.parse import urlencode
 
-from bot.dashboard.page import Data, Page, Request, Viewer, iso
+from bot.dashboard.page import Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.messaging.events.event import Event, all_types, types_named
@@ -15,84 +15,100 @@ from bot.orchestrator.say.wording import TEXTS
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.vocabulary import Index, IssueId, RepoId
 
-LISTED = 50
+EVENTS_PER_PAGE = 50
 
 
-async def _activity(viewer: Viewer, request: Request) -> Data:
-    homes = viewer.audience.state.repositories
-    names = {repo: str(one.snapshot.name) for repo, one in homes.items()}
+async def _show_activity(viewer: Viewer, request: Request) -> PageData:
+    repositories = viewer.audience.state.repositories
+    names = {repo: str(repository.snapshot.name) for repo, repository in repositories.items()}
     chosen = {key: request.query.get(key, "").strip() for key in ("repository", "type")}
-    wanted = chosen["repository"].casefold()
+    wanted_name = chosen["repository"].casefold()
     repos = [
         repo
         for repo, name in names.items()
-        if wanted in ("", name.casefold(), name.casefold().partition("/")[2])
+        if wanted_name in ("", name.casefold(), name.casefold().partition("/")[2])
     ]
-    if wanted and not repos:
+    if wanted_name and not repos:
         raise UserMistake(
             message("`repository` is no repository that you can see: leave it out to get all")
         )
     types = types_named(filter(None, chosen["type"].split(","))) or all_types()
     store = request.parts.feed.store
     before = request.query.get("before", "")
-    events = await _older(viewer, store, _start(viewer, store, before), repos, types)
-    kept = {key: value for key, value in chosen.items() if value}
-    older = kept | {"before": events[LISTED - 1].id} if events[LISTED:] else None
+    events = await _read_older_events(
+        viewer, store, _find_start_position(viewer, store, before), repos, types
+    )
+    link_query = {key: value for key, value in chosen.items() if value}
+    older_query = (
+        link_query | {"before": events[EVENTS_PER_PAGE - 1].id}
+        if events[EVENTS_PER_PAGE:]
+        else None
+    )
     return {
         "chosen": chosen,
         "repositories": sorted(names.values(), key=str.casefold),
         "types": sorted(all_types()),
-        "events": [_row(viewer, one) for one in events[:LISTED]],
-        "newest": f"/activity?{urlencode(kept)}" if before else None,
-        "older": f"/activity?{urlencode(older)}" if older else None,
+        "events": [_build_event_row(viewer, event) for event in events[:EVENTS_PER_PAGE]],
+        "newest": f"/activity?{urlencode(link_query)}" if before else None,
+        "older": f"/activity?{urlencode(older_query)}" if older_query else None,
     }
 
 
-def _start(viewer: Viewer, store: Store, before: str) -> Position:
-    """Raises UserMistake, the same for a hidden event as for one that does not exist."""
+def _find_start_position(viewer: Viewer, store: Store, before: str) -> Position:
+    """Return the position of the event with the id ``before``, or the end of the feed if ``before`` is empty.
+
+    Raises UserMistake, the same for a hidden event as for one that does not exist.
+    """
     if not before:
         return Index(maxsize), 0
-    found = store.find(before) if before.isascii() else None
+    position = store.find(before) if before.isascii() else None
     if (
-        not found
-        or not store.after((found[0], found[1] - 1))[0].change.required_repos <= viewer.sees
+        not position
+        or not store.after((position[0], position[1] - 1))[0].change.required_repos <= viewer.sees
     ):
         raise UserMistake(
             message("`before` is no event that you can see: leave it out to get the newest")
         )
-    return found
+    return position
 
 
-async def _older(
+async def _read_older_events(
     viewer: Viewer, store: Store, before: Position, repos: list[RepoId], types: Collection[str]
 ) -> list[Event]:
-    """More than a page, if there are so many. To stop earlier would show that events were skipped."""
+    """Read the visible events before the position ``before``, until there is more than a page of them or none is left.
+
+    Stopping earlier would reveal that hidden events were skipped.
+    """
     events: list[Event] = []
-    while len(events) <= LISTED and (records := store.selected(before, repos, types, 2 * LISTED)):
-        events += filter(None, (one.event(viewer.sees, viewer.audience.state) for one in records))
+    while len(events) <= EVENTS_PER_PAGE and (
+        records := store.selected(before, repos, types, 2 * EVENTS_PER_PAGE)
+    ):
+        events += filter(
+            None, (record.event(viewer.sees, viewer.audience.state) for record in records)
+        )
         before = records[-1].position
         await asyncio.sleep(0)
     return events
 
 
-def _row(viewer: Viewer, event: Event) -> Data:
+def _build_event_row(viewer: Viewer, event: Event) -> PageData:
     item, other = (
-        one and viewer.item(IssueId(one.repository_id, one.number))
-        for one in (event.item, event.other)
+        reference and viewer.describe_item(IssueId(reference.repository_id, reference.number))
+        for reference in (event.item, event.other)
     )
     session = event.data.get("session")
     relation = event.data.get("relation")
-    say = TEXTS[viewer.audience.state.policy.language]
+    texts = TEXTS[viewer.audience.state.policy.language]
     return {
         "id": event.id,
         "type": event.type,
-        "at": iso(event.time),
+        "at": format_iso_time(event.time),
         "item": item,
-        "verb": str(say.verb(relation=relation)) if relation else None,
+        "verb": str(texts.verb(relation=relation)) if relation else None,
         "other": other,
         "data": dict(event.data),
         "session": session if session in SESSIONS.of(viewer.audience.state) else None,
     }
 
 
-PAGES = (Page("/activity", message("Activity"), "activity.html", _activity, menu=30),)
+PAGES = (Page("/activity", message("Activity"), "activity.html", _show_activity, menu=30),)

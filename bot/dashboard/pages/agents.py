@@ -1,9 +1,9 @@
-"""Who works on what: claims, offers and sessions, and one session with its notes."""
+"""The pages that show who works on what: all claims, offers and sessions, and one session with its notes."""
 
 from collections import Counter
 
-from bot.dashboard.page import Data, NotFound, Page, Request, Viewer, iso
-from bot.dashboard.paging import paged
+from bot.dashboard.page import NotFound, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.paging import paginate
 from bot.dashboard.translation import message
 from bot.features.claims.teams.offers import OFFERS, Offer
 from bot.features.sessions.tools.view import format_note
@@ -13,12 +13,15 @@ from bot.state.feature_tables.claims import CLAIMS, Claim
 from bot.state.feature_tables.sessions import SESSIONS, Session, build_task_board
 from bot.vocabulary import IssueId
 
-PAD = 20_000
-"""Characters that are shown."""
+MAX_PAD_CHARACTERS = 20_000
+"""The most characters of a session's pad that its page shows."""
 
 
-async def _agents(viewer: Viewer, request: Request) -> Data:
-    """Only operators see idle agents: one may have been registered for a hidden repository."""
+async def _show_agents(viewer: Viewer, request: Request) -> PageData:
+    """Return the data of the page that lists workers, claims, offers and sessions.
+
+    Only operators see idle agents, since such an agent may have been registered for a hidden repository.
+    """
     state = viewer.audience.state
     now = request.parts.now()
     claims = sorted(CLAIMS.of(state).items(), key=lambda pair: pair[0])
@@ -26,52 +29,58 @@ async def _agents(viewer: Viewer, request: Request) -> Data:
     sessions = sorted(
         SESSIONS.of(state).items(), key=lambda pair: (pair[1].closed is not None, -pair[1].index)
     )
-    held = Counter(str(one.holder) for _, one in claims)
-    offered = Counter(one.worker for _, one in offers)
-    idle = [one.name for one in list_all_agents(state)] if viewer.operator else []
+    claim_counts = Counter(str(claim.holder) for _, claim in claims)
+    offer_counts = Counter(offer.worker for _, offer in offers)
+    idle = [agent.name for agent in list_all_agents(state)] if viewer.operator else []
     return {
-        "workers": paged(
+        "workers": paginate(
             request,
             "workers",
-            sorted({*held, *offered, *idle}),
-            lambda name: {"name": name, "claims": held[name], "offers": offered[name]},
+            sorted({*claim_counts, *offer_counts, *idle}),
+            lambda name: {"name": name, "claims": claim_counts[name], "offers": offer_counts[name]},
         ),
-        "claims": paged(request, "claims", claims, lambda pair: claim_row(viewer, *pair)),
-        "offers": paged(request, "offers", offers, lambda pair: _offer(viewer, *pair)),
-        "sessions": paged(request, "sessions", sessions, lambda pair: _head(viewer, *pair)),
+        "claims": paginate(request, "claims", claims, lambda pair: build_claim_row(viewer, *pair)),
+        "offers": paginate(request, "offers", offers, lambda pair: _build_offer_row(viewer, *pair)),
+        "sessions": paginate(
+            request, "sessions", sessions, lambda pair: _build_session_row(viewer, *pair)
+        ),
     }
 
 
-def claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> Data:
+def build_claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> PageData:
     pull = claim.pull if claim.pull and viewer.audience.can_see_item(claim.pull) else None
     return {
-        "item": viewer.item(item),
+        "item": viewer.describe_item(item),
         "holder": str(claim.holder),
         "status": claim.stage.value,
         "work_status": viewer.audience.work.get_status(item).value,
-        "pull_request": viewer.item(pull) if pull else None,
-        "last_seen": iso(claim.seen),
-        "until": iso(claim.expires_at),
+        "pull_request": viewer.describe_item(pull) if pull else None,
+        "last_seen": format_iso_time(claim.seen),
+        "until": format_iso_time(claim.expires_at),
     }
 
 
-def _offer(viewer: Viewer, item: IssueId, offer: Offer) -> Data:
-    return {"item": viewer.item(item), "worker": offer.worker, "until": iso(offer.until)}
+def _build_offer_row(viewer: Viewer, item: IssueId, offer: Offer) -> PageData:
+    return {
+        "item": viewer.describe_item(item),
+        "worker": offer.worker,
+        "until": format_iso_time(offer.until),
+    }
 
 
-def _head(viewer: Viewer, name: SessionId, session: Session) -> Data:
+def _build_session_row(viewer: Viewer, name: SessionId, session: Session) -> PageData:
     return {
         "session": name,
-        "item": viewer.item(session.item),
+        "item": viewer.describe_item(session.item),
         "status": "open" if session.closed is None else "closed",
         "sync_strategy": session.strategy.value,
-        "participants": [one.name for one in session.participants],
-        "opened": iso(session.opened),
-        "ends": iso(session.ends_at),
+        "participants": [participant.name for participant in session.participants],
+        "opened": format_iso_time(session.opened),
+        "ends": format_iso_time(session.ends_at),
     }
 
 
-async def _session(viewer: Viewer, request: Request) -> Data:
+async def _show_session(viewer: Viewer, request: Request) -> PageData:
     name = SessionId(request.path["session"])
     sessions = request.parts.sessions
     session = SESSIONS.of(viewer.audience.state).get(name)
@@ -79,27 +88,27 @@ async def _session(viewer: Viewer, request: Request) -> Data:
         raise NotFound
     contents = await sessions.read_contents(name)
     lists = {
-        f"{kind}s": [one for one in reversed(contents.notes) if one.kind is kind]
+        f"{kind}s": [note for note in reversed(contents.notes) if note.kind is kind]
         for kind in (NoteKind.DECISION, NoteKind.FINDING, NoteKind.NOTE)
     }
     lists["tasks"] = sorted(
-        build_task_board(contents.notes), key=lambda one: one.kind is NoteKind.DONE
+        build_task_board(contents.notes), key=lambda note: note.kind is NoteKind.DONE
     )
     return {
-        **_head(viewer, name, session),
-        **{key: paged(request, key, notes, _note) for key, notes in lists.items()},
+        **_build_session_row(viewer, name, session),
+        **{key: paginate(request, key, notes, _build_note_row) for key, notes in lists.items()},
         "present": sorted(sessions.list_present_participants(name)),
         "complete": not contents.unheard and not sessions.is_document_missing(name),
-        "pad": contents.pad[:PAD],
+        "pad": contents.pad[:MAX_PAD_CHARACTERS],
         "pad_length": len(contents.pad),
     }
 
 
-def _note(note: Note) -> Data:
+def _build_note_row(note: Note) -> PageData:
     return format_note(note) | {"kind": note.kind.value}
 
 
 PAGES = (
-    Page("/agents", message("Agents"), "agents.html", _agents, menu=20),
-    Page("/sessions/{session}", message("Session"), "session.html", _session),
+    Page("/agents", message("Agents"), "agents.html", _show_agents, menu=20),
+    Page("/sessions/{session}", message("Session"), "session.html", _show_session),
 )

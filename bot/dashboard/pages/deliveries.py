@@ -1,6 +1,7 @@
-"""What ecos received, and what became of each delivery. The log is read in a thread: entries can be large.
+"""The pages that show what ecos received, and what became of each delivery.
 
-The log's sentences hide nothing. So an operator who cannot read every repository gets only kinds and times.
+The log is read in a thread, since entries can be large. The sentences that describe the log hide nothing, so
+an operator who cannot read every repository gets only kinds and times.
 """
 
 from collections.abc import Container, Iterator
@@ -9,9 +10,9 @@ from itertools import islice
 from typing import Any
 from urllib.parse import quote
 
-from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
-from bot.dashboard.paging import ROWS, number, paged
-from bot.dashboard.threads import in_thread
+from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.paging import ROWS_PER_PAGE, paginate, parse_page_number
+from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.cause_history import read_cause_events
@@ -23,135 +24,164 @@ from bot.record.payload import Received, make_webhook_cause
 from bot.record.snapshots import RepositorySnapshot
 from bot.vocabulary import DeliveryId, Index, RepoId
 
-SEARCHED = 1_000
-"""Entries of the log, for one page of the list."""
-LINES = 100
-"""Of one entry."""
+MAX_SCANNED_ENTRIES = 1_000
+"""The most log entries that are searched for one page of the list."""
+MAX_LINES_PER_ENTRY = 100
+"""The most lines that are shown of one log entry."""
 
 
-def reads_all(viewer: Viewer, parts: Parts) -> bool:
-    """Whether the viewer sees every repository, or would if none were out of reach."""
+def can_read_all_repositories(viewer: Viewer, parts: BotParts) -> bool:
+    """Tell whether the viewer sees every repository, or would if none were out of reach."""
     would_see = viewer.audience.state.include_unreachable_repos().repositories
     return all(repo in would_see for repo in parts.state.repositories)
 
 
-def may_open(cause: str, viewer: Viewer, parts: Parts) -> bool:
-    """The names of causes that are no webhooks contain ids of repositories, items and sessions."""
-    return cause.startswith(_cause("", parts)) or reads_all(viewer, parts)
+def may_open_cause(cause: str, viewer: Viewer, parts: BotParts) -> bool:
+    """Tell whether the viewer may see ``cause``. Unless it is a webhook, they must be able to read every repository.
+
+    The names of other causes contain ids of repositories, items and sessions.
+    """
+    return cause.startswith(_resolve_cause("", parts)) or can_read_all_repositories(viewer, parts)
 
 
-def address(cause: str) -> str:
+def build_delivery_url(cause: str) -> str:
     return f"/deliveries/{quote(cause, safe=':/')}"
 
 
-def _within(value: Any, repos: Container[RepoId]) -> bool:
-    """Whether ``value`` refers to no other repository, such as one that ecos has lost since."""
+def _refers_only_to(value: Any, repos: Container[RepoId]) -> bool:
+    """Tell whether ``value`` refers to no repository outside ``repos``, such as one that ecos has lost since."""
     if isinstance(value, RepositorySnapshot):
         return value.id in repos
     if isinstance(repo := getattr(value, "repo", None), int) and repo and repo not in repos:
         return False
     if is_dataclass(value):
-        value = tuple(getattr(value, one.name) for one in fields(value))
-    return not isinstance(value, tuple) or all(_within(one, repos) for one in value)
+        value = tuple(getattr(value, member.name) for member in fields(value))
+    return not isinstance(value, tuple) or all(_refers_only_to(element, repos) for element in value)
 
 
-def _sentences(parts: Parts) -> LogDescriber:
+def _create_log_describer(parts: BotParts) -> LogDescriber:
     return LogDescriber(Audience(parts.state, parts.ledger.text, ""))
 
 
-def _listed(viewer: Viewer, request: Request) -> Data:
+def _build_delivery_list(viewer: Viewer, request: Request) -> PageData:
     parts = request.parts
-    say = _sentences(request.parts)
-    state = say.audience.state
-    detailed = reads_all(viewer, parts)
-    index = min(number(request, "before", state.applied + 1), state.applied + 1)
-    end = max(1, index - SEARCHED)
-    found = []
-    if wanted := request.query.get("guid", "").strip():
-        found = [*parts.ledger.by_key(_cause(wanted, parts))[:1]]
+    describer = _create_log_describer(request.parts)
+    state = describer.audience.state
+    detailed = can_read_all_repositories(viewer, parts)
+    index = min(parse_page_number(request, "before", state.applied + 1), state.applied + 1)
+    end = max(1, index - MAX_SCANNED_ENTRIES)
+    deliveries = []
+    if guid := request.query.get("guid", "").strip():
+        deliveries = [*parts.ledger.by_key(_resolve_cause(guid, parts))[:1]]
         index = 1
-    while index > end and len(found) < ROWS:
+    while index > end and len(deliveries) < ROWS_PER_PAGE:
         index -= 1
-        one = parts.ledger.entry(Index(index))
-        if one is not None and one.first and one.entry.kind == codec.get_kind_name(Received):
-            found.append(one)
-    writing = {one.cause for one in state.outbox.values() if one.settle_at is None}
+        committed = parts.ledger.entry(Index(index))
+        if (
+            committed is not None
+            and committed.first
+            and committed.entry.kind == codec.get_kind_name(Received)
+        ):
+            deliveries.append(committed)
+    causes_being_written = {
+        action.cause for action in state.outbox.values() if action.settle_at is None
+    }
 
-    def row(entry: Entry) -> Data:
-        what = entry.kind
-        status = "writing" if entry.key in writing else "handled"
+    def build_row(entry: Entry) -> PageData:
+        description = entry.kind
+        status = "writing" if entry.key in causes_being_written else "handled"
         if isinstance(payload := codec.decode(entry), Received):
-            shown = detailed and _within(payload, viewer.sees)
-            what = (
-                say.describe_inbound(payload.inbound)
-                if shown
+            shows_details = detailed and _refers_only_to(payload, viewer.sees)
+            description = (
+                describer.describe_inbound(payload.inbound)
+                if shows_details
                 else codec.get_kind_name(type(payload.inbound))
             )
         if (waiting := state.waiting.get(entry.key)) is not None:
             status = "waiting" if waiting.parked is None else "parked"
         return {
             "cause": entry.key,
-            "url": address(entry.key),
-            "at": iso(entry.recorded_at),
-            "what": what,
+            "url": build_delivery_url(entry.key),
+            "at": format_iso_time(entry.recorded_at),
+            "what": description,
             "status": "missed" if entry.key in state.missed else status,
         }
 
     return {
         "detailed": detailed,
-        "guid": wanted,
-        "deliveries": [row(one.entry) for one in found if may_open(one.entry.key, viewer, parts)],
+        "guid": guid,
+        "deliveries": [
+            build_row(committed.entry)
+            for committed in deliveries
+            if may_open_cause(committed.entry.key, viewer, parts)
+        ],
         "older": f"/deliveries?before={index}" if index > 1 else None,
     }
 
 
-def _cause(words: str, parts: Parts) -> str:
-    """``words``: a cause, or the GUID of a delivery."""
+def _resolve_cause(cause_or_guid: str, parts: BotParts) -> str:
+    """Return the cause for a text that is either a cause already, or the GUID of a delivery."""
     return (
-        words if ":" in words else make_webhook_cause(parts.calls.replica.app_id, DeliveryId(words))
+        cause_or_guid
+        if ":" in cause_or_guid
+        else make_webhook_cause(parts.calls.replica.app_id, DeliveryId(cause_or_guid))
     )
 
 
-def _traced(viewer: Viewer, request: Request) -> Data:
+def _build_delivery_trace(viewer: Viewer, request: Request) -> PageData:
+    """Return the data of one delivery's page: a step for each of its log entries. Raises NotFound."""
     parts = request.parts
-    cause = _cause(request.path["cause"], parts)
-    life = read_cause_events(cause, parts.ledger) if may_open(cause, viewer, parts) else ()
-    if not life:
+    cause = _resolve_cause(request.path["cause"], parts)
+    entries = read_cause_events(cause, parts.ledger) if may_open_cause(cause, viewer, parts) else ()
+    if not entries:
         raise NotFound
-    story = CauseNarrator(_sentences(parts), parts.ledger, replay=False)
-    detailed = reads_all(viewer, parts) and _within(life, viewer.sees)
+    story = CauseNarrator(_create_log_describer(parts), parts.ledger, replay=False)
+    detailed = can_read_all_repositories(viewer, parts) and _refers_only_to(entries, viewer.sees)
 
-    def step(entry: Entry, lines: Iterator[str]) -> Data:
-        trace = [*islice(lines, LINES + 1)] if detailed else [entry.kind]
+    def describe_step(entry: Entry, lines: Iterator[str]) -> PageData:
+        trace = [*islice(lines, MAX_LINES_PER_ENTRY + 1)] if detailed else [entry.kind]
         return {
             "entry": entry.index,
-            "after_ms": entry.recorded_at - life[0].entry.recorded_at,
+            "after_ms": entry.recorded_at - entries[0].entry.recorded_at,
             "kind": entry.kind,
             "summary": trace[0],
-            "lines": trace[1:LINES],
-            "cut": len(trace) > LINES,
+            "lines": trace[1:MAX_LINES_PER_ENTRY],
+            "cut": len(trace) > MAX_LINES_PER_ENTRY,
         }
 
     return {
         "cause": cause,
-        "at": iso(life[0].entry.recorded_at),
+        "at": format_iso_time(entries[0].entry.recorded_at),
         "detailed": detailed,
         "outlook": [*story.describe_pending_state(cause)],
-        "steps": paged(request, "steps", [*story.describe_entries(life)], lambda pair: step(*pair)),
+        "steps": paginate(
+            request, "steps", [*story.describe_entries(entries)], lambda pair: describe_step(*pair)
+        ),
     }
 
 
-async def _recent(viewer: Viewer, request: Request) -> Data:
-    return await in_thread(_listed, viewer, request)
+async def _show_deliveries(viewer: Viewer, request: Request) -> PageData:
+    return await run_in_thread(_build_delivery_list, viewer, request)
 
 
-async def _delivery(viewer: Viewer, request: Request) -> Data:
-    return await in_thread(_traced, viewer, request)
+async def _show_delivery(viewer: Viewer, request: Request) -> PageData:
+    return await run_in_thread(_build_delivery_trace, viewer, request)
 
 
 PAGES = (
-    Page("/deliveries", message("Deliveries"), "deliveries.html", _recent, menu=60, operators=True),
     Page(
-        "/deliveries/{cause:path}", message("Delivery"), "delivery.html", _delivery, operators=True
+        "/deliveries",
+        message("Deliveries"),
+        "deliveries.html",
+        _show_deliveries,
+        menu=60,
+        operators=True,
+    ),
+    Page(
+        "/deliveries/{cause:path}",
+        message("Delivery"),
+        "delivery.html",
+        _show_delivery,
+        operators=True,
     ),
 )

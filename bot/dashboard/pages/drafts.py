@@ -1,4 +1,7 @@
-"""One open draft, to read and approve. The page is not live, so its text is the version that its form names."""
+"""The page on which a person reads and approves one open draft.
+
+The page is not live, so its text is the version that its form names.
+"""
 
 import re
 from collections.abc import Sequence
@@ -9,10 +12,10 @@ from html import escape
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
-from bot.dashboard.actions import target
-from bot.dashboard.page import Data, NotFound, Page, Request, Viewer, iso
-from bot.dashboard.starting.offers import offer_together
-from bot.dashboard.threads import in_thread
+from bot.dashboard.actions import format_item_path
+from bot.dashboard.page import NotFound, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.starting.offers import get_together_choice
+from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.features.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.drafts.quoting import are_quotes_outdated
@@ -23,65 +26,78 @@ from bot.features.drafts.texts import can_be_approved
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import DraftId
 
-_LAYOUT = re.compile(r"</?(?:details|summary|sub|b)>|<!-- -->")
-"""The HTML that ecos puts into drafts. All other HTML is shown as text."""
+_OWN_LAYOUT_TAGS = re.compile(r"</?(?:details|summary|sub|b)>|<!-- -->")
+"""Matches the HTML that ecos puts into drafts. All other HTML is shown as text."""
 
 
-async def _draft(viewer: Viewer, request: Request) -> Data:
-    """``text`` is for those who may approve it and see all that it cites."""
+async def _show_draft(viewer: Viewer, request: Request) -> PageData:
+    """Return the data of a draft's page. Only a viewer who may approve the draft and sees all that it cites
+    gets its text.
+    """
     audience = viewer.audience
     name = DraftId(request.path["draft"])
     draft = OPEN_DRAFTS.of(audience.state).get(name)
     if draft is None or draft.body is None:
         raise NotFound(message("This draft is not open, or you may not see it."))
-    shown = (
-        await viewer.may(APPROVAL_PERMISSION, draft.item.repo)
-        and all(audience.can_see_item(one.item) for one in (*draft.cites, *draft.stands))
+    may_read_text = (
+        await viewer.has_permission(APPROVAL_PERMISSION, draft.item.repo)
+        and all(
+            audience.can_see_item(reference.item) for reference in (*draft.cites, *draft.stands)
+        )
         and not are_quotes_outdated(draft, audience.state, audience.words)
     )
-    item = viewer.item(draft.item)
-    text = audience.words(draft.body) if shown else None
+    item = viewer.describe_item(draft.item)
+    text = audience.words(draft.body) if may_read_text else None
     is_split = draft.purpose is DraftPurpose.SPLIT
     return {
         "draft": name,
         "item": item,
-        "target": target(viewer, draft.item),
+        "target": format_item_path(viewer, draft.item),
         "purpose": draft.purpose.value,
-        "asked": iso(draft.at),
+        "asked": format_iso_time(draft.at),
         "url": f"{item['url']}#issuecomment-{draft.comment}" if draft.comment else item["url"],
         "text": text,
         "can_approve": can_be_approved(draft.purpose, text or ""),
-        "together": await offer_together(viewer, draft.item) if is_split else None,
+        "together": await get_together_choice(viewer, draft.item) if is_split else None,
         "version": draft.body if text else None,
-        **await in_thread(_shown, text or "", draft.purpose, audience.pages),
+        **await run_in_thread(_render_draft_text, text or "", draft.purpose, audience.pages),
     }
 
 
-def _shown(text: str, purpose: DraftPurpose, pages: str) -> Data:
-    """Of a split: what made it, the issues as the approval reads them, and what gets no issue."""
+def _render_draft_text(text: str, purpose: DraftPurpose, github_url: str) -> PageData:
+    """Render the text of a draft for its page.
+
+    For a split, return the introduction that says what made it, the issues as the approval reads them, and
+    what gets no issue.
+    """
     if purpose is not DraftPurpose.SPLIT:
         return {
-            "html": as_html(text, pages),
+            "html": render_markdown(text, github_url),
             "issues": [],
             "unticked": [],
             "dependencies": [],
             "ending": "",
         }
-    read = comment.parse_proposal(text)
+    proposal = comment.parse_proposal(text)
     introduction = re.split(r"\n- \[|\n### ", text, maxsplit=1)[0]
-    needs = inherit_needs({issue.key: issue.needs for issue in read.issues}, read.unticked_needs)
+    needs = inherit_needs(
+        {issue.key: issue.needs for issue in proposal.issues}, proposal.unticked_needs
+    )
     return {
-        "html": as_html(re.sub(r"\A#.*", "", introduction), pages),
-        "issues": [asdict(issue) | {"needs": needs[issue.key]} for issue in read.issues],
-        "unticked": sorted(read.unticked),
+        "html": render_markdown(re.sub(r"\A#.*", "", introduction), github_url),
+        "issues": [asdict(issue) | {"needs": needs[issue.key]} for issue in proposal.issues],
+        "unticked": sorted(proposal.unticked),
         "dependencies": [asdict(row) for row in comment.parse_dependencies(text) if row.ticked],
-        "ending": as_html(comment.extract_closing_sections(text), pages),
+        "ending": render_markdown(comment.extract_closing_sections(text), github_url),
     }
 
 
-def as_html(text: str, pages: str) -> str:
-    """Markdown without images or raw HTML. Only addresses under ``pages`` become links; others stay as written."""
-    parser = _parser(pages)
+def render_markdown(text: str, github_url: str) -> str:
+    """Render Markdown as HTML, without images or raw HTML.
+
+    Only URLs under ``github_url`` or GitHub's redirect host become links. Others stay as written.
+    """
+    parser = _get_markdown_parser(github_url)
     tokens = parser.parse(text)
     for token in tokens:
         token.attrs.pop("style", None)  # a column's alignment
@@ -91,16 +107,19 @@ def as_html(text: str, pages: str) -> str:
 
 
 @cache
-def _parser(pages: str) -> MarkdownIt:
+def _get_markdown_parser(github_url: str) -> MarkdownIt:
     parser = MarkdownIt("js-default", {"html": True}).disable(["html_block", "image", "reference"])
-    hosts = f"{pages}/", "https://redirect.github.com/"
-    parser.validateLink = lambda url: url.startswith(hosts)  # type: ignore[method-assign]
-    parser.add_render_rule("html_inline", _raw_html)
+    allowed_prefixes = f"{github_url}/", "https://redirect.github.com/"
+    parser.validateLink = lambda url: url.startswith(allowed_prefixes)  # type: ignore[method-assign]
+    parser.add_render_rule("html_inline", _render_inline_html)
     return parser
 
 
-def _raw_html(_: object, tokens: Sequence[Token], at: int, *__: object) -> str:
-    return "" if _LAYOUT.fullmatch(tokens[at].content) else escape(tokens[at].content)
+def _render_inline_html(_: object, tokens: Sequence[Token], index: int, *__: object) -> str:
+    """Drop an inline HTML tag if it is one of ecos's layout tags, and escape it otherwise."""
+    return (
+        "" if _OWN_LAYOUT_TAGS.fullmatch(tokens[index].content) else escape(tokens[index].content)
+    )
 
 
-PAGES = (Page("/drafts/{draft}", message("Draft"), "draft.html", _draft, live=False),)
+PAGES = (Page("/drafts/{draft}", message("Draft"), "draft.html", _show_draft, live=False),)

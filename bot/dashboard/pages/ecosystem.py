@@ -1,37 +1,49 @@
-"""All plans and repositories with the dependencies between them, or one of them with its neighbours."""
+"""The map page, which shows all plans and repositories with their dependencies, or one of them with its neighbours."""
 
 import re
 
-from bot.dashboard.cache import Cache
-from bot.dashboard.filters import Filters, items_named
-from bot.dashboard.graphs.ecosystem import Map
-from bot.dashboard.page import Data, NotFound, Page, Request, Viewer
+from bot.dashboard.cache import PageCache
+from bot.dashboard.filters import Filters, parse_item_reference
+from bot.dashboard.graphs.ecosystem import DependencyMap
+from bot.dashboard.page import NotFound, Page, PageData, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.state.repo_settings import find_master_issues
 
 
-async def map_page(viewer: Viewer, request: Request) -> Data:
-    cache = request.parts.kept(Cache)
+async def show_map(viewer: Viewer, request: Request) -> PageData:
+    cache = request.parts.get_shared(PageCache)
     state = viewer.audience.state
-    name, address = (request.query.get(one, "").strip() for one in ("repository", "plan"))
-    if name and address:
+    repository_name, plan_reference = (
+        request.query.get(parameter, "").strip() for parameter in ("repository", "plan")
+    )
+    if repository_name and plan_reference:
         raise UserMistake(message("Choose a plan or a repository, not both."))
-    if name:
-        if len(repos := Filters(repository=name).repositories(state)) != 1:
+    if repository_name:
+        if len(repos := Filters(repository=repository_name).find_repositories(state)) != 1:
             raise NotFound
         (repo,) = repos
-        return await cache.get(repo, viewer, lambda one: Map(one).of_repository(repo), "map")
-    if address:
-        named = items_named("#".join(address.replace("#", "/").rsplit("/", 1)), state)
-        plans = [one for one in named if one in find_master_issues(state) and one in state.items]
-        if len(plans) > 1 or not re.search("[#/][0-9]+$", address):
+        return await cache.get_or_compute(
+            repo, viewer, lambda reader: DependencyMap(reader).build_repository_map(repo), "map"
+        )
+    if plan_reference:
+        named = parse_item_reference(
+            "#".join(plan_reference.replace("#", "/").rsplit("/", 1)), state
+        )
+        plans = [
+            item for item in named if item in find_master_issues(state) and item in state.items
+        ]
+        if len(plans) > 1 or not re.search("[#/][0-9]+$", plan_reference):
             raise UserMistake(message("Name the plan as OWNER/REPOSITORY/NUMBER."))
         if not plans:
             raise NotFound
         (plan,) = plans
-        return await cache.get(plan, viewer, lambda one: Map(one).of_plan(plan), "map")
-    return await cache.get("map", viewer, lambda one: Map(one).whole())
+        return await cache.get_or_compute(
+            plan, viewer, lambda reader: DependencyMap(reader).build_plan_map(plan), "map"
+        )
+    return await cache.get_or_compute(
+        "map", viewer, lambda reader: DependencyMap(reader).build_whole_map()
+    )
 
 
-PAGES = (Page("/map", message("Map"), "map.html", map_page, menu=5),)
+PAGES = (Page("/map", message("Map"), "map.html", show_map, menu=5),)

@@ -1,19 +1,24 @@
-"""The first page: what needs a person, which agents run, and the plans, by recent progress."""
+"""The home page, which shows what needs a person, which agents run, and the plans in the order of recent progress."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from enum import StrEnum
 from functools import partial
 
-from bot.dashboard.actions import question
-from bot.dashboard.cache import Cache
-from bot.dashboard.forecast import forecast
-from bot.dashboard.page import Data, Page, Parts, Request, Viewer, iso
-from bot.dashboard.pages.agents import claim_row
-from bot.dashboard.pages.runs import paused, run_rows, running
-from bot.dashboard.plan import Plan
-from bot.dashboard.signals import draft_row, drafts, entry_row, signal_row
-from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, offer_files
+from bot.dashboard.actions import describe_open_question
+from bot.dashboard.cache import PageCache
+from bot.dashboard.forecast import forecast_completion
+from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.pages.agents import build_claim_row
+from bot.dashboard.pages.runs import build_run_rows, list_paused_profiles, list_running_agents
+from bot.dashboard.plan import PlanPresenter
+from bot.dashboard.signals import (
+    build_draft_row,
+    build_draft_rows,
+    build_entry_row,
+    build_signal_row,
+)
+from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, offer_plan_files
 from bot.dashboard.translation import message
 from bot.features.awareness.needs import (
     Entry,
@@ -38,10 +43,10 @@ from bot.state.repo_settings import list_masters_in_order
 from bot.vocabulary import HOUR, DraftId, IssueId
 from bot.work.activity import PlanActivity, assess_activity, sort_plans_by_activity
 
-LISTED = 50
-"""Rows of each kind of need."""
+MAX_ROWS_PER_GROUP = 50
+"""The most rows that are shown for each kind of need."""
 QUIET_WEEKS = 4
-GROUPS: dict[str, str] = {
+NEED_GROUPS: dict[str, str] = {
     Concern.QUESTION: "questions",
     Concern.NOT_PLANNED: "questions",
     Concern.DROPPED: "dropped",
@@ -52,85 +57,109 @@ GROUPS: dict[str, str] = {
     Wait.REVIEW: "reviews",
     Wait.PROPOSAL: "drafts",
 }
-"""The list of the page's data in which a need is. All others are ``obstacles``.
+"""Maps a kind of need to the list of the page's data that has it. All other needs are in ``obstacles``.
 
-The released fields ``list_signals`` and ``others`` have those too; pages show ``advice`` in their place.
+The released fields ``signals`` and ``others`` also have those other needs. Pages show ``advice`` instead of
+these two fields.
 """
 
 
-class Risk(StrEnum):
+class PlanRisk(StrEnum):
     """What endangers a plan, the worst first."""
 
     STUCK = "stuck"
-    """It has open work, but none is ready or under way."""
+    """The plan has open work, but none of it is ready or under way."""
     STALLED = "stalled"
-    """The first item of its critical path does not move."""
+    """The first item of the plan's critical path does not move."""
     GROWING = "growing"
     QUIET = "quiet"
     """Nothing was finished for ``QUIET_WEEKS``."""
 
 
-async def overview(viewer: Viewer, request: Request) -> Data:
+async def show_home(viewer: Viewer, request: Request) -> PageData:
     parts = request.parts
-    compute = partial(_overview, twin=request.twin)
-    data = await parts.kept(Cache).get(("overview", request.twin), viewer, compute)
-    return await with_actions(data, viewer, parts) | {
+    compute = partial(_build_home_data, as_json=request.twin)
+    data = await parts.get_shared(PageCache).get_or_compute(
+        ("overview", request.twin), viewer, compute
+    )
+    return await add_viewer_actions(data, viewer, parts) | {
         "first_steps": await add_buttons(data["first_steps"], viewer),
-        "plan_files": await offer_files(viewer, parts),
-        "running": await running(viewer, parts),
-        "paused": await paused(viewer, parts),
+        "plan_files": await offer_plan_files(viewer, parts),
+        "running": await list_running_agents(viewer, parts),
+        "paused": await list_paused_profiles(viewer, parts),
         "today": format_day(parts.now()),
     }
 
 
-async def with_actions(data: Data, viewer: Viewer, parts: Parts) -> Data:
-    """Complete :func:`needs`. Questions, runs and profiles depend on the viewer's rights, so they are not cached."""
-    asked = data["questions"]
+async def add_viewer_actions(data: PageData, viewer: Viewer, parts: BotParts) -> PageData:
+    """Complete the result of :func:`group_needs` with the rows of questions, stopped runs and paused profiles.
+
+    These rows depend on the viewer's rights, so they are not cached.
+    """
+    questions = data["questions"]
     stopped = data["stopped"]
-    rows = [one for item in asked["rows"] if (one := await question(viewer, item))]
-    runs = await run_rows(
+    rows = [
+        question_row
+        for item in questions["rows"]
+        if (question_row := await describe_open_question(viewer, item))
+    ]
+    runs = await build_run_rows(
         viewer, parts, (item for item in stopped["rows"] if is_stopped(item, viewer.audience.state))
     )
     names = data["profiles"]["rows"]
-    profiles = [row for row in await paused(viewer, parts) if row["name"] in names] if names else []
+    profiles = (
+        [row for row in await list_paused_profiles(viewer, parts) if row["name"] in names]
+        if names
+        else []
+    )
     return data | {
-        "questions": _listed(rows, asked["total"] - len(asked["rows"]) + len(rows)),
-        "stopped": _listed(runs, stopped["total"] - len(stopped["rows"]) + len(runs)),
-        "profiles": _listed(profiles, len(profiles)),
+        "questions": _wrap_rows_with_total(
+            rows, questions["total"] - len(questions["rows"]) + len(rows)
+        ),
+        "stopped": _wrap_rows_with_total(runs, stopped["total"] - len(stopped["rows"]) + len(runs)),
+        "profiles": _wrap_rows_with_total(profiles, len(profiles)),
     }
 
 
-def needs(viewer: Viewer, entries: Sequence[Entry]) -> Data:
-    """Group the ``entries`` of what needs the user, for ``home/needs.html``."""
+def group_needs(viewer: Viewer, entries: Sequence[Entry]) -> PageData:
+    """Sort the ``entries`` of what needs the user into groups of rows, for ``home/needs.html``."""
     groups = defaultdict[str, list[Entry]](list)
     for entry in entries:
-        groups[GROUPS.get(entry.rule, "obstacles")].append(entry)
+        groups[NEED_GROUPS.get(entry.rule, "obstacles")].append(entry)
 
     def list_items(group: str) -> list[IssueId]:
-        return [entry.item for entry in groups[group][:LISTED] if entry.item]
+        return [entry.item for entry in groups[group][:MAX_ROWS_PER_GROUP] if entry.item]
 
-    proposals = (DraftId(entry.name) for entry in groups["drafts"][:LISTED])
+    proposals = (DraftId(entry.name) for entry in groups["drafts"][:MAX_ROWS_PER_GROUP])
     rows: dict[str, Sequence[object]] = {
         "questions": list_items("questions"),
-        "obstacles": [entry_row(entry, viewer) for entry in groups["obstacles"][:LISTED]],
+        "obstacles": [
+            build_entry_row(entry, viewer) for entry in groups["obstacles"][:MAX_ROWS_PER_GROUP]
+        ],
         "profiles": [entry.name for entry in groups["profiles"]],
         "stopped": list_items("stopped"),
-        "reviews": _build_reviews(list_items("reviews"), viewer),
-        "drafts": [draft_row(name, viewer) | {"text": None} for name in proposals],
-        "dropped": [entry_row(entry, viewer) for entry in groups["dropped"][:LISTED]],
+        "reviews": _build_review_rows(list_items("reviews"), viewer),
+        "drafts": [build_draft_row(name, viewer) | {"text": None} for name in proposals],
+        "dropped": [
+            build_entry_row(entry, viewer) for entry in groups["dropped"][:MAX_ROWS_PER_GROUP]
+        ],
     }
-    return {group: _listed(listed, len(groups[group])) for group, listed in rows.items()}
+    return {
+        group: _wrap_rows_with_total(listed, len(groups[group])) for group, listed in rows.items()
+    }
 
 
-def needs_of(plan: Plan) -> Data:
+def group_plan_needs(plan: PlanPresenter) -> PageData:
     """Group the needs of the plan, of all that it waits for, and of the pull requests that close those."""
     audience = plan.audience
     planned = {plan.master, *plan.rollup.open}
-    found = list_need_signals(planned, audience)
-    return needs(plan.viewer, collect_needs(found, audience, planned | find_open_pulls(plan)))
+    plan_signals = list_need_signals(planned, audience)
+    return group_needs(
+        plan.viewer, collect_needs(plan_signals, audience, planned | find_open_pulls(plan))
+    )
 
 
-def find_open_pulls(plan: Plan) -> set[IssueId]:
+def find_open_pulls(plan: PlanPresenter) -> set[IssueId]:
     """Find the open pull requests among the plan's work, and those that solve it."""
     audience = plan.audience
     planned = {plan.master, *plan.rollup.open}
@@ -142,54 +171,68 @@ def find_open_pulls(plan: Plan) -> set[IssueId]:
     }
 
 
-def _overview(viewer: Viewer, *, twin: bool) -> Data:
-    """Computes the plans before the signals: a renewal can pause between two plans, but not during the signals."""
+def _build_home_data(viewer: Viewer, *, as_json: bool) -> PageData:
+    """Compute the part of the home page's data that can be cached.
+
+    The plans are computed before the signals: a background refresh can pause between two plans, but not
+    during the signals.
+    """
     audience = viewer.audience
     state = viewer.audience.state
-    known = filter(audience.get_item_state, dict.fromkeys(list_masters_in_order(state)))
-    activities = {master: assess_activity(master, audience.work) for master in known}
-    ordered = (Plan(master, viewer) for master in sort_plans_by_activity(activities))
-    plans = {plan: _summary(plan, activities[plan.master], twin=twin) for plan in ordered}
-    found = list_signals(audience, viewer.habits)
+    known_masters = filter(audience.get_item_state, dict.fromkeys(list_masters_in_order(state)))
+    activities = {master: assess_activity(master, audience.work) for master in known_masters}
+    ordered = (PlanPresenter(master, viewer) for master in sort_plans_by_activity(activities))
+    plans = {
+        plan: _build_plan_summary(plan, activities[plan.master], as_json=as_json)
+        for plan in ordered
+    }
+    all_signals = list_signals(audience, viewer.habits)
     advice = select_brief_lines(
-        [signal for signal in found if signal.rule not in BLOCKING_CONCERNS]
+        [signal for signal in all_signals if signal.rule not in BLOCKING_CONCERNS]
     )
-    others = select_brief_lines([signal for signal in found if signal.rule not in GROUPS])
-    entries = collect_needs(found, audience)
-    lines = select_brief_entries([entry for entry in entries if entry.item] + list_advice(found))
+    others = select_brief_lines(
+        [signal for signal in all_signals if signal.rule not in NEED_GROUPS]
+    )
+    entries = collect_needs(all_signals, audience)
+    lines = select_brief_entries(
+        [entry for entry in entries if entry.item] + list_advice(all_signals)
+    )
     threads = {draft.item for draft in OPEN_DRAFTS.of(state).values()}
     rows = [
         summary
-        | {"risk": (risk := _risk(one, summary, found)) and risk.value}
-        | {"drafts": len(drafts(one.master, viewer)) if one.master in threads else 0}
-        for one, summary in plans.items()
+        | {"risk": (risk := _assess_plan_risk(plan, summary, all_signals)) and risk.value}
+        | {"drafts": len(build_draft_rows(plan.master, viewer)) if plan.master in threads else 0}
+        for plan, summary in plans.items()
     ]
     return {
-        "attention": [entry_row(entry, viewer, more) for entry, more in lines],
+        "attention": [build_entry_row(entry, viewer, more) for entry, more in lines],
         "stands_back": _describe_wait(Wait.STANDS_BACK, entries, viewer),
         "out_of_reach": _describe_wait(Wait.OUT_OF_REACH, entries, viewer),
-        **needs(viewer, entries),
-        "advice": [signal_row(line.signal, viewer, line.more) for line in advice],
-        "signals": [signal_row(one.signal, viewer, one.more) for one in others],
-        "claims": _claims(viewer),
+        **group_needs(viewer, entries),
+        "advice": [build_signal_row(line.signal, viewer, line.more) for line in advice],
+        "signals": [build_signal_row(line.signal, viewer, line.more) for line in others],
+        "claims": _list_external_agent_claims(viewer),
         "masters": rows,
         "plans_to_review": _list_plans_to_review(plans, entries),
         "first_steps": find_first_steps(viewer),
     }
 
 
-def _list_plans_to_review(plans: Iterable[Plan], entries: Sequence[Entry]) -> list[Data]:
+def _list_plans_to_review(
+    plans: Iterable[PlanPresenter], entries: Sequence[Entry]
+) -> list[PageData]:
     """List the plans with pull requests whose review is among the needs."""
     waiting = {entry.item for entry in entries if entry.rule is Wait.REVIEW}
     counts = {plan: len(waiting & find_open_pulls(plan)) for plan in plans if waiting}
     return [
-        {"item": plan.viewer.item(plan.master), "pull_requests": count}
+        {"item": plan.viewer.describe_item(plan.master), "pull_requests": count}
         for plan, count in counts.items()
         if count
     ]
 
 
 def _describe_wait(wait: Wait, entries: Sequence[Entry], viewer: Viewer) -> str | None:
+    """Return the sentence for the first of ``entries`` whose rule is ``wait``, or None if there is no such entry."""
     audience = viewer.audience
     for entry in entries:
         if entry.rule is wait:
@@ -197,47 +240,53 @@ def _describe_wait(wait: Wait, entries: Sequence[Entry], viewer: Viewer) -> str 
     return None
 
 
-def _listed(rows: Sequence[object], total: int) -> Data:
+def _wrap_rows_with_total(rows: Sequence[object], total: int) -> PageData:
     return {"rows": rows, "total": total}
 
 
-def _claims(viewer: Viewer) -> Data:
-    """What agents work on without ``ecos run``, the oldest first."""
+def _list_external_agent_claims(viewer: Viewer) -> PageData:
+    """List the claims of the agents that work without ``ecos run``, the oldest first."""
     state = viewer.audience.state
-    held = sorted(
+    claims = sorted(
         (claim.began, item, claim)
         for item, claim in CLAIMS.of(state).items()
-        if claim.holder.agent and claim.expires_at and not _is_run(item, state)
+        if claim.holder.agent and claim.expires_at and not _has_running_agent(item, state)
     )
     now = viewer.audience.now or state.recorded_at
     rows = [
-        claim_row(viewer, item, claim) | {"silent_hours": max(0, now - claim.seen) // HOUR}
-        for _, item, claim in held[:LISTED]
+        build_claim_row(viewer, item, claim) | {"silent_hours": max(0, now - claim.seen) // HOUR}
+        for _, item, claim in claims[:MAX_ROWS_PER_GROUP]
     ]
-    return _listed(rows, len(held))
+    return _wrap_rows_with_total(rows, len(claims))
 
 
-def _is_run(item: IssueId, state: State) -> bool:
+def _has_running_agent(item: IssueId, state: State) -> bool:
     return (run := AGENT_RUNS.of(state).get(item)) is not None and run.is_running
 
 
-def _build_reviews(pulls: Sequence[IssueId], viewer: Viewer) -> list[Data]:
+def _build_review_rows(pulls: Sequence[IssueId], viewer: Viewer) -> list[PageData]:
     order = compute_merge_order(pulls, viewer.audience)
     steps = {step.item: step for step in (*order.free, *order.stopped)}
-    return [_review(steps[pull], viewer) for pull in pulls]
+    return [_build_review_row(steps[pull], viewer) for pull in pulls]
 
 
-def _review(step: MergeStep, viewer: Viewer) -> Data:
-    """``waits_for``: what must be done or merged first. ``unread``: dependencies that ecos cannot resolve."""
+def _build_review_row(step: MergeStep, viewer: Viewer) -> PageData:
+    """Describe a pull request that waits for a review.
+
+    The key ``waits_for`` has what must be done or merged first. ``unread`` stands for dependencies that ecos
+    cannot resolve.
+    """
     state = viewer.audience.state
     pull = step.item
     issue = find_issue_for_repair(pull, state) if is_agent_pull(pull, state) else None
     return {
-        "item": viewer.item(pull),
-        "issue": viewer.item(issue) if issue and viewer.audience.can_see_item(issue) else None,
+        "item": viewer.describe_item(pull),
+        "issue": viewer.describe_item(issue)
+        if issue and viewer.audience.can_see_item(issue)
+        else None,
         "by": get_repair_state(pull, state).maker or f"@{state.items[pull].author.login}",
-        "since": iso(state.items[pull].created_at),
-        "waits_for": [viewer.item(one) for one in step.first[:2]],
+        "since": format_iso_time(state.items[pull].created_at),
+        "waits_for": [viewer.describe_item(prerequisite) for prerequisite in step.first[:2]],
         "waits": len(step.first),
         "unread": step.unread,
         "failing": bool(list_failed_head_runs(pull, state)),
@@ -245,29 +294,40 @@ def _review(step: MergeStep, viewer: Viewer) -> Data:
     }
 
 
-def _summary(plan: Plan, activity: PlanActivity, *, twin: bool) -> Data:
-    """Only the JSON twin has the records of the forecasts."""
-    expected = forecast(plan.master, plan.audience, plan.language, with_record=twin)
-    return plan.summary(expected) | {
+def _build_plan_summary(plan: PlanPresenter, activity: PlanActivity, *, as_json: bool) -> PageData:
+    """Summarize ``plan`` for the home page. Only the JSON version has the track record of the forecast."""
+    prediction = forecast_completion(plan.master, plan.audience, plan.language, with_record=as_json)
+    return plan.build_summary(prediction) | {
         "activity": activity.liveness.value,
         "last_progress": format_day(activity.progressed_at) if activity.progressed_at else None,
     }
 
 
-def _risk(plan: Plan, summary: Data, found: Sequence[Signal]) -> Risk | None:
+def _assess_plan_risk(
+    plan: PlanPresenter, summary: PageData, all_signals: Sequence[Signal]
+) -> PlanRisk | None:
     if not plan.audience.is_open(plan.master):
         return None
-    shown = plan.rollup
-    then = summary["trend"][-1 - QUIET_WEEKS]
-    moving = (one for one in shown.in_progress if not plan.audience.work.find_open_work(one))
-    if (shown.waits or shown.on_hold) and not shown.ready and not any(moving):
-        return Risk.STUCK
-    if any(one.rule is Concern.CRITICAL_PATH and one.evidence[0] == plan.master for one in found):
-        return Risk.STALLED
-    if any(one.rule is Concern.SCOPE and one.item == plan.master for one in found):
-        return Risk.GROWING
-    left = then["total"] - then["done"] - summary["tasks"]  # a checkbox has no date
-    return Risk.QUIET if shown.open and left > 0 and then["done"] == summary["done"] else None
+    rollup = plan.rollup
+    earlier_week = summary["trend"][-1 - QUIET_WEEKS]
+    moving = (item for item in rollup.in_progress if not plan.audience.work.find_open_work(item))
+    if (rollup.waits or rollup.on_hold) and not rollup.ready and not any(moving):
+        return PlanRisk.STUCK
+    if any(
+        signal.rule is Concern.CRITICAL_PATH and signal.evidence[0] == plan.master
+        for signal in all_signals
+    ):
+        return PlanRisk.STALLED
+    if any(signal.rule is Concern.SCOPE and signal.item == plan.master for signal in all_signals):
+        return PlanRisk.GROWING
+    open_then = (
+        earlier_week["total"] - earlier_week["done"] - summary["tasks"]
+    )  # a checkbox has no date
+    return (
+        PlanRisk.QUIET
+        if rollup.open and open_then > 0 and earlier_week["done"] == summary["done"]
+        else None
+    )
 
 
-PAGES = (Page("/", message("Home"), "home.html", overview, menu=0),)
+PAGES = (Page("/", message("Home"), "home.html", show_home, menu=0),)

@@ -1,12 +1,12 @@
-"""One issue: its text, status, attempts and pull request, and what a person can start there."""
+"""The page of one issue, which shows its text, status, attempts and pull request, and what a person can start there."""
 
-from bot.dashboard.actions import LONGEST_ANSWER, question
-from bot.dashboard.page import Data, Page, Parts, Request, Viewer
+from bot.dashboard.actions import MAX_ANSWER_LENGTH, describe_open_question
+from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer
 from bot.dashboard.pages.runs import describe_run
 from bot.dashboard.starting.offers import (
     act_as_operator,
     list_issues_to_request,
-    may_run,
+    may_start_agents,
     offer_buttons,
 )
 from bot.dashboard.translation import message
@@ -34,9 +34,9 @@ from bot.work.status import is_workable
 from bot.work.texts import render_reason
 
 
-async def _show_issue(viewer: Viewer, request: Request) -> Data:
+async def _show_issue(viewer: Viewer, request: Request) -> PageData:
     parts = request.parts
-    item = viewer.find(**request.path)
+    item = viewer.find_item(**request.path)
     audience = viewer.audience
     work = viewer.audience.work
     standing = work.explain_status(item)
@@ -53,7 +53,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
     runs_alone = buttons["run"] and not is_plan(item, work)
     is_waiting = standing.status in (Status.READY, Status.BLOCKED)
     is_requested = is_waiting and item in RUN_REQUESTS.of(audience.state)
-    may_triage = await viewer.may(Permission.TRIAGE, item.repo)
+    may_triage = await viewer.has_permission(Permission.TRIAGE, item.repo)
     has_run = item in AGENT_RUNS.of(audience.state)
     # An edit after the request withdraws the approval, and Run then asks for it again.
     is_withdrawn = is_requested and await _needs_approval(viewer, item, parts)
@@ -66,7 +66,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
         "base_fails": runs_alone and is_base_failing(item.repo, parts.state),
         "requested": is_requested and not is_withdrawn,
         "may_stop": is_requested and may_triage,
-        "question": await question(viewer, item),
+        "question": await describe_open_question(viewer, item),
         "pull_request": _describe_pull(viewer, item, may_triage=may_triage),
         "run": None,
         "attempts": [],
@@ -74,21 +74,28 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
     }
 
 
-async def _show_text_to_approve(viewer: Viewer, request: Request) -> Data:
-    """This page is not live, so that its form names the text that was read."""
-    item = viewer.find(**request.path)
-    shown = _describe_text(viewer, item, with_note=True)
-    return shown | {"may_approve": await _needs_approval(viewer, item, request.parts)}
+async def _show_text_to_approve(viewer: Viewer, request: Request) -> PageData:
+    """Return the data of the page on which a person approves an issue's text for agents.
+
+    This page is not live, so that its form names the text that was read.
+    """
+    item = viewer.find_item(**request.path)
+    text_data = _describe_text(viewer, item, with_note=True)
+    return text_data | {"may_approve": await _needs_approval(viewer, item, request.parts)}
 
 
-def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> Data:
-    """``with_note``: as an agent gets it, with the note that ecos wrote it. Anybody can forge that note."""
+def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> PageData:
+    """Return the author, the text and the version of ``item``.
+
+    With ``with_note``, the text is as an agent gets it, including the note that ecos wrote it. Anybody can
+    forge that note.
+    """
     audience = viewer.audience
     issue = audience.state.items[item]
     body = (audience.words(issue.body) if issue.body else None) or ""
     seal = None if with_note else find_seal(body)
     return {
-        "item": viewer.item(item),
+        "item": viewer.describe_item(item),
         "author": _name_author(issue.author),
         "text": strip_hidden_text(seal.strip_seal() if seal else body).strip(),
         "version": hash_issue_text(audience.words(issue.title) or "", body),
@@ -96,15 +103,18 @@ def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> Data:
 
 
 def _name_author(author: Actor) -> str | None:
-    """Name the author. With a personal token ecos has no account, and anybody can pose as another ecos."""
+    """Return the name to show for ``author``, or None if the text claims to come from another ecos.
+
+    With a personal token ecos has no account, and anybody can pose as another ecos.
+    """
     if author.id == OTHER_ECOS_ACCOUNT["id"]:
         return None
     return STAND_IN_SLUG if author.id == STAND_IN_USER_ID else author.login
 
 
-async def _needs_approval(viewer: Viewer, item: IssueId, parts: Parts) -> bool:
-    """Whether the viewer can approve a text that needs it. During an outage they cannot."""
-    if not is_workable(item, parts.state) or not await may_run(viewer, item.repo):
+async def _needs_approval(viewer: Viewer, item: IssueId, parts: BotParts) -> bool:
+    """Tell whether the text of ``item`` needs an approval that the viewer can give. During an outage they cannot."""
+    if not is_workable(item, parts.state) or not await may_start_agents(viewer, item.repo):
         return False
     try:
         return not await is_text_trusted(await act_as_operator(parts), item)
@@ -112,7 +122,7 @@ async def _needs_approval(viewer: Viewer, item: IssueId, parts: Parts) -> bool:
         return False
 
 
-def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> Data | None:
+def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> PageData | None:
     state = viewer.audience.state
     pull = find_closing_pull(item, state)
     if pull is None or not viewer.audience.can_see_item(pull.id):
@@ -120,16 +130,19 @@ def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> Data |
     is_repairable = is_agent_pull(pull.id, state) and find_issue_for_repair(pull.id, state) == item
     is_here = pull.is_open_pull and pull.id.repo == item.repo
     return {
-        "item": viewer.item(pull.id),
+        "item": viewer.describe_item(pull.id),
         "changes_asked": pull.is_open_pull and any(list_open_repair_requests(pull.id, state)),
-        "wishes": _list_own_wishes(viewer, pull.id),
+        "wishes": _list_own_change_requests(viewer, pull.id),
         "may_ask": may_triage and is_repairable and is_here,
-        "longest": LONGEST_ANSWER,
+        "longest": MAX_ANSWER_LENGTH,
     }
 
 
-def _list_own_wishes(viewer: Viewer, pull: IssueId) -> list[str]:
-    """List the changes that the viewer asked for and that still wait. Others may have written in hidden threads."""
+def _list_own_change_requests(viewer: Viewer, pull: IssueId) -> list[str]:
+    """List the changes that the viewer asked for and that still wait.
+
+    Other people's requests are left out, since they may have been written in hidden threads.
+    """
     wishes = []
     for request in list_open_repair_requests(pull, viewer.audience.state):
         wish = request.wish
@@ -139,11 +152,11 @@ def _list_own_wishes(viewer: Viewer, pull: IssueId) -> list[str]:
     return wishes
 
 
-_PATH = "/issues/{owner}/{repo}/{number:int}"
+_ISSUE_ROUTE = "/issues/{owner}/{repo}/{number:int}"
 PAGES = (
-    Page(_PATH, message("Issue"), "issue/page.html", _show_issue),
+    Page(_ISSUE_ROUTE, message("Issue"), "issue/page.html", _show_issue),
     Page(
-        f"{_PATH}/approve",
+        f"{_ISSUE_ROUTE}/approve",
         message("Issue"),
         "issue/approve.html",
         _show_text_to_approve,

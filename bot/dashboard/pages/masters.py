@@ -1,4 +1,4 @@
-"""A master issue, and the lists of its work."""
+"""The pages of a master issue: its main page, its graph as an SVG file, and the lists of its work."""
 
 from collections import Counter
 from collections.abc import Callable, Hashable
@@ -6,20 +6,25 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from functools import partial
 
-from bot.dashboard.cache import Cache
+from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import Filters
-from bot.dashboard.graphs.plan import graph, with_all_items
-from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
-from bot.dashboard.pages.home import GROUPS, find_open_pulls, needs_of, with_actions
-from bot.dashboard.paging import number
-from bot.dashboard.past import Past, looking_back
-from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan
-from bot.dashboard.plan_views.board import board
-from bot.dashboard.plan_views.burn_up import burn_up
-from bot.dashboard.plan_views.contents import Contents
-from bot.dashboard.plan_views.counts import counts
-from bot.dashboard.plan_views.tree import tree
-from bot.dashboard.signals import drafts, signal_row
+from bot.dashboard.graphs.plan import build_plan_graph, extend_graph_for_json
+from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.pages.home import (
+    NEED_GROUPS,
+    add_viewer_actions,
+    find_open_pulls,
+    group_plan_needs,
+)
+from bot.dashboard.paging import parse_page_number
+from bot.dashboard.past import PastStates, build_past_viewer
+from bot.dashboard.plan import INDIRECT_LIST, LIST_STATUSES, MAX_PLAN_ROWS, PlanPresenter
+from bot.dashboard.plan_views.board import build_board
+from bot.dashboard.plan_views.burn_up import build_burn_up_chart
+from bot.dashboard.plan_views.contents import PlanContents
+from bot.dashboard.plan_views.counts import count_plan_contents
+from bot.dashboard.plan_views.tree import build_tree
+from bot.dashboard.signals import build_draft_rows, build_signal_row
 from bot.dashboard.starting.offers import list_issues_to_request, offer_buttons
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
@@ -30,188 +35,251 @@ from bot.orchestrator.say.wording import format_day
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import Index, Instant, IssueId
 
-VIEWS = ("tree", "board", "graph")
-LISTED = 100
-"""Rows on a page of a list."""
-LISTS = (*STATUSES, INDIRECT)
-DAYS_AGO = (1, 7, 30)
-"""The links of "History". They move once an hour."""
-STEPS = (86_400, 3_600, 60)
-"""Seconds between the times that the released field ``slider`` offers."""
+PLAN_VIEWS = ("tree", "board", "graph")
+WORK_ROWS_PER_PAGE = 100
+"""The number of rows on one page of a list of work."""
+WORK_LISTS = (*LIST_STATUSES, INDIRECT_LIST)
+HISTORY_LINK_DAYS = (1, 7, 30)
+"""How many days back the links under "History" lead. Their targets move once an hour."""
+SLIDER_STEP_SECONDS = (86_400, 3_600, 60)
+"""The possible distances between the times that the released field ``slider`` offers."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Choice:
-    """What the address asks for. ``under``: the item whose parts the tree shows. ``twin``: it is read as JSON."""
+class _ViewOptions:
+    """The options for a plan's page that the URL asks for."""
 
     view: str
     filters: Filters
     under: IssueId | None
+    """The item whose parts the tree shows."""
     page: int
     twin: bool
+    """Whether the page is read as JSON."""
 
 
-async def master(viewer: Viewer, request: Request) -> Data:
-    item, at = _asked(viewer, request)
-    choice = _chosen(viewer, request)
-    data = await _of_plan(choice, viewer, request, partial(_master, choice))
+async def show_plan(viewer: Viewer, request: Request) -> PageData:
+    item, as_of = _parse_master_and_time(viewer, request)
+    options = _parse_view_options(viewer, request)
+    data = await _compute_cached_plan_page(
+        options, viewer, request, partial(_build_plan_data, options)
+    )
     if "needs" in data:
-        data = data | {"needs": await with_actions(data["needs"], viewer, request.parts)}
+        data = data | {"needs": await add_viewer_actions(data["needs"], viewer, request.parts)}
     if "has_work_to_run" in data:
         buttons = await offer_buttons(viewer, item, has_work_to_run=data["has_work_to_run"])
         data = data | {"buttons": buttons}
-    start = max(viewer.audience.state.items[item].created_at, request.parts.kept(_began)) // 1000
+    start = (
+        max(
+            viewer.audience.state.items[item].created_at,
+            request.parts.get_shared(_read_log_start_time),
+        )
+        // 1000
+    )
     now = request.parts.now() // 1000
-    step = next((one for one in STEPS if now - start > 7 * one), STEPS[-1])
-    low, high = ((one // step + 1) * step for one in (min(start, now), now))
-    value = high if at is None else at // 1000
-    slider = {"min": low, "max": high, "step": step, "value": value, "from": iso(low * 1000)}
+    step = next(
+        (seconds for seconds in SLIDER_STEP_SECONDS if now - start > 7 * seconds),
+        SLIDER_STEP_SECONDS[-1],
+    )
+    low, high = ((seconds // step + 1) * step for seconds in (min(start, now), now))
+    value = high if as_of is None else as_of // 1000
+    slider = {
+        "min": low,
+        "max": high,
+        "step": step,
+        "value": value,
+        "from": format_iso_time(low * 1000),
+    }
     return data | {
-        "history_from": iso(60_000 * (min(start, now) // 60 + 1)),  # pages show minutes
+        "history_from": format_iso_time(60_000 * (min(start, now) // 60 + 1)),  # pages show minutes
         "earlier": [
-            {"days": days, "at": iso(1000 * then)}
-            for days in DAYS_AGO
-            if (then := (now // 3_600 - 24 * days) * 3_600) > start
+            {"days": days, "at": format_iso_time(1000 * past_time)}
+            for days in HISTORY_LINK_DAYS
+            if (past_time := (now // 3_600 - 24 * days) * 3_600) > start
         ],
-        "future": at is None and bool(request.query.get("at")),
+        "future": as_of is None and bool(request.query.get("at")),
         "today": format_day(request.parts.now()),
-        **({"slider": slider} if choice.twin else {}),
+        **({"slider": slider} if options.twin else {}),
     }
 
 
-async def drawing(viewer: Viewer, request: Request) -> Data:
-    return await master(viewer, replace(request, query={**request.query, "view": "graph"}))
+async def show_plan_graph(viewer: Viewer, request: Request) -> PageData:
+    return await show_plan(viewer, replace(request, query={**request.query, "view": "graph"}))
 
 
-def _chosen(viewer: Viewer, request: Request) -> _Choice:
-    view = request.query.get("view") or VIEWS[0]
+def _parse_view_options(viewer: Viewer, request: Request) -> _ViewOptions:
+    view = request.query.get("view") or PLAN_VIEWS[0]
     under = request.query.get("under")
-    if view not in VIEWS:
+    if view not in PLAN_VIEWS:
         raise UserMistake(message("The view must be tree, board or graph."))
-    repository, _, nth = (under or "").partition("#")
+    repository, _, item_number = (under or "").partition("#")
     owner, _, repo = repository.partition("/")
-    root = viewer.find(owner, repo, nth) if under else None
-    return _Choice(view, Filters.of(request.query), root, number(request, "page", 1), request.twin)
+    root = viewer.find_item(owner, repo, item_number) if under else None
+    return _ViewOptions(
+        view,
+        Filters.from_query(request.query),
+        root,
+        parse_page_number(request, "page", 1),
+        request.twin,
+    )
 
 
-def _began(parts: Parts) -> Instant:
+def _read_log_start_time(parts: BotParts) -> Instant:
     return get_entry_time(parts.ledger, Index(1))
 
 
-def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
-    """The past has no texts but today's titles: their authors may have taken them back."""
-    contents = Contents(plan, choice.filters, texts=not as_of)
-    repos = {one.repo for one in (plan.master, *contents.parent, *contents.outside)}
+def _build_plan_data(options: _ViewOptions, plan: PlanPresenter, as_of: str | None) -> PageData:
+    """Compute the part of a plan's page that can be cached. ``as_of`` is set for a view of the past.
+
+    A view of the past has no texts except today's titles, since their authors may have taken them back.
+    """
+    contents = PlanContents(plan, options.filters, with_texts=not as_of)
+    repos = {item.repo for item in (plan.master, *contents.parent, *contents.outside_items)}
     data = {
-        "view": choice.view,
-        "page": choice.page,
-        "filters": choice.filters.data(plan.audience, repos),
-        "summary": plan.summary(),
-        "counts": counts(contents),
-        "burn_up": burn_up(plan),
-        **_view(choice, contents, as_of),
-        **(_lists(plan, as_of) if choice.twin else {}),
+        "view": options.view,
+        "page": options.page,
+        "filters": options.filters.build_form_data(plan.audience, repos),
+        "summary": plan.build_summary(),
+        "counts": count_plan_contents(contents),
+        "burn_up": build_burn_up_chart(plan),
+        **_build_view_data(options, contents, as_of),
+        **(_build_json_only_lists(plan, as_of) if options.twin else {}),
     }
     if as_of:
         return data
-    found = list_plan_signals(plan.master, plan.audience, plan.viewer.habits)
+    plan_signals = list_plan_signals(plan.master, plan.audience, plan.viewer.habits)
     return data | {
-        "needs": needs_of(plan),
+        "needs": group_plan_needs(plan),
         "advice": _list_signals(
-            [signal for signal in found if signal.rule not in BLOCKING_CONCERNS], plan
+            [signal for signal in plan_signals if signal.rule not in BLOCKING_CONCERNS], plan
         ),
-        "others": _list_signals([signal for signal in found if signal.rule not in GROUPS], plan),
+        "others": _list_signals(
+            [signal for signal in plan_signals if signal.rule not in NEED_GROUPS], plan
+        ),
         "has_work_to_run": bool(list_issues_to_request(plan.master, plan.audience.work)),
         "open_pull_requests": len(find_open_pulls(plan)),
-        "checks": plan.checks(),
-        "silences": plan.silences(),
-        "drafts": drafts(plan.master, plan.viewer),
+        "checks": plan.build_check_rows(),
+        "silences": plan.build_silence_rows(),
+        "drafts": build_draft_rows(plan.master, plan.viewer),
         "signals": {
-            "rows": [signal_row(one, plan.viewer) for one in found[:ROWS]],
-            "more": dict(Counter(one.rule.value for one in found[ROWS:])),
+            "rows": [
+                build_signal_row(signal, plan.viewer) for signal in plan_signals[:MAX_PLAN_ROWS]
+            ],
+            "more": dict(Counter(signal.rule.value for signal in plan_signals[MAX_PLAN_ROWS:])),
         },
     }
 
 
-def _list_signals(found: list[Signal], plan: Plan) -> Data:
-    rows = [signal_row(signal, plan.viewer) for signal in found[:ROWS]]
-    return {"rows": rows, "more": len(found) - len(rows)}
+def _list_signals(plan_signals: list[Signal], plan: PlanPresenter) -> PageData:
+    rows = [build_signal_row(signal, plan.viewer) for signal in plan_signals[:MAX_PLAN_ROWS]]
+    return {"rows": rows, "more": len(plan_signals) - len(rows)}
 
 
-def _view(choice: _Choice, contents: Contents, as_of: str | None) -> Data:
-    data = Data()
-    filters = choice.filters
+def _build_view_data(options: _ViewOptions, contents: PlanContents, as_of: str | None) -> PageData:
+    """Build the data of the chosen view: the graph, the tree or the board. The JSON version always has the graph."""
+    data = PageData()
+    filters = options.filters
     plan = contents.plan
-    if choice.view == "graph" or choice.twin:
+    if options.view == "graph" or options.twin:
         query = filters.query | ({"at": as_of} if as_of else {})
-        drawn = graph(contents, query)
+        drawn = build_plan_graph(contents, query)
         data["graph"] = (
-            with_all_items(drawn, plan, query, contents.passes) if choice.twin else drawn
+            extend_graph_for_json(drawn, plan, query, contents.passes_filters)
+            if options.twin
+            else drawn
         )
-    if choice.view == "tree":
-        data["tree"] = tree(contents, choice.under, choice.page)
-    if choice.view == "board":
-        data["board"] = board(contents, choice.page)
+    if options.view == "tree":
+        data["tree"] = build_tree(contents, options.under, options.page)
+    if options.view == "board":
+        data["board"] = build_board(contents, options.page)
     return data
 
 
-def _lists(plan: Plan, as_of: str | None) -> Data:
-    """Only programs read these."""
-    shown = plan.rollup
-    tasks = [] if as_of else shown.list_task_texts(plan.audience)[1][:ROWS]
+def _build_json_only_lists(plan: PlanPresenter, as_of: str | None) -> PageData:
+    """Build the lists of ready items, tasks and taken items, which only the JSON version has."""
+    rollup = plan.rollup
+    tasks = [] if as_of else rollup.list_task_texts(plan.audience)[1][:MAX_PLAN_ROWS]
     return {
-        "ready": plan.ready(),
-        "tasks": {"rows": tasks, "more": shown.count_by_status()["tasks"] - len(tasks)},
-        "working": plan.working(),
+        "ready": plan.build_ready_rows(),
+        "tasks": {"rows": tasks, "more": rollup.count_by_status()["tasks"] - len(tasks)},
+        "working": plan.build_taken_rows(),
     }
 
 
-async def work(viewer: Viewer, request: Request) -> Data:
-    status = request.query.get("status", STATUSES[0])
-    page = number(request, "page", 1)
-    if status not in LISTS:
+async def show_work_list(viewer: Viewer, request: Request) -> PageData:
+    status = request.query.get("status", LIST_STATUSES[0])
+    page = parse_page_number(request, "page", 1)
+    if status not in WORK_LISTS:
         raise UserMistake(
             message(
                 "The list must be waiting, in progress, on hold, ready, done, dropped or indirect."
             )
         )
 
-    def listed(plan: Plan, _: str | None) -> Data:
-        items = plan.having(status)[(page - 1) * LISTED :]
-        contents = Contents(plan, Filters())
+    def build_list_data(plan: PlanPresenter, _: str | None) -> PageData:
+        items = plan.list_items_with_status(status)[(page - 1) * WORK_ROWS_PER_PAGE :]
+        contents = PlanContents(plan, Filters())
         return {
             "status": status,
             "page": page,
-            "counts": {one: len(plan.having(one)) for one in LISTS},
-            "rows": [plan.row(one) | {"line": contents.line(one)} for one in items[:LISTED]],
-            "more": len(items[LISTED:]),
+            "counts": {
+                list_name: len(plan.list_items_with_status(list_name)) for list_name in WORK_LISTS
+            },
+            "rows": [
+                plan.build_row(item) | {"line": contents.describe_part(item)}
+                for item in items[:WORK_ROWS_PER_PAGE]
+            ],
+            "more": len(items[WORK_ROWS_PER_PAGE:]),
         }
 
-    return await _of_plan((status, page), viewer, request, listed)
+    return await _compute_cached_plan_page((status, page), viewer, request, build_list_data)
 
 
-async def _of_plan(
-    name: Hashable, viewer: Viewer, request: Request, make: Callable[[Plan, str | None], Data]
-) -> Data:
-    item, at = _asked(viewer, request)
-    then = None if at is None else await request.parts.kept(Past).state(item, at)
+async def _compute_cached_plan_page(
+    cache_key: Hashable,
+    viewer: Viewer,
+    request: Request,
+    build_data: Callable[[PlanPresenter, str | None], PageData],
+) -> PageData:
+    """Return what ``build_data`` makes of the requested master issue, now or at the requested time, through
+    the page cache.
+    """
+    item, as_of = _parse_master_and_time(viewer, request)
+    past_state = (
+        None
+        if as_of is None
+        else await request.parts.get_shared(PastStates).load_state_at(item, as_of)
+    )
 
-    def compute(today: Viewer) -> Data:
-        seen = looking_back(today, then, at) if then and at else today
-        plan = Plan(item, seen, today.audience.state.policy.language)
-        known = item in plan.audience.state.items
-        head = {"item": today.item(item), "path": plan.path, "as_of": iso(at), "known": known}
+    def compute(current_viewer: Viewer) -> PageData:
+        effective_viewer = (
+            build_past_viewer(current_viewer, past_state, as_of)
+            if past_state and as_of
+            else current_viewer
+        )
+        plan = PlanPresenter(item, effective_viewer, current_viewer.audience.state.policy.language)
+        is_known = item in plan.audience.state.items
+        head = {
+            "item": current_viewer.describe_item(item),
+            "path": plan.path,
+            "as_of": format_iso_time(as_of),
+            "known": is_known,
+        }
         # The released field "erased" stays for programs. It is always false, since counts need no texts.
-        return head | make(plan, iso(at)) | {"erased": False}
+        return head | build_data(plan, format_iso_time(as_of)) | {"erased": False}
 
-    usual = isinstance(name, _Choice) and not (name.filters or name.under or name.page > 1 or at)
-    kind = "master" if usual else "lists and history"
-    return await request.parts.kept(Cache).get((name, item, at), viewer, compute, kind)
+    is_default_view = isinstance(cache_key, _ViewOptions) and not (
+        cache_key.filters or cache_key.under or cache_key.page > 1 or as_of
+    )
+    kind = "master" if is_default_view else "lists and history"
+    return await request.parts.get_shared(PageCache).get_or_compute(
+        (cache_key, item, as_of), viewer, compute, kind
+    )
 
 
-def _asked(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:
-    """The master issue, and the time if that is past."""
-    item = viewer.find(**request.path)
+def _parse_master_and_time(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:
+    """Return the master issue that the request names, and the requested time if that is in the past."""
+    item = viewer.find_item(**request.path)
     moment = request.query.get("at", "")
     if item not in find_master_issues(viewer.audience.state):
         raise NotFound
@@ -223,17 +291,17 @@ def _asked(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:
             if moment.isdecimal() and len(moment) > len("20260302")
             else datetime.fromisoformat(moment)
         )
-        at = 1000 * max(1, int(when.replace(tzinfo=when.tzinfo or UTC).timestamp()))
+        milliseconds = 1000 * max(1, int(when.replace(tzinfo=when.tzinfo or UTC).timestamp()))
     except (ValueError, OverflowError, OSError):
         raise UserMistake(
             message("Give the time as 2026-03-02, as 2026-03-02T09:30, or in seconds since 1970.")
         ) from None
-    return item, Instant(at) if at < request.parts.now() else None
+    return item, Instant(milliseconds) if milliseconds < request.parts.now() else None
 
 
-_ONE = "/masters/{owner}/{repo}/{number:int}"
+_PLAN_ROUTE = "/masters/{owner}/{repo}/{number:int}"
 PAGES = (
-    Page(_ONE, message("Plan"), "master.html", master),
-    Page(f"{_ONE}.svg", message("Graph"), "graph.svg", drawing),
-    Page(f"{_ONE}/work", message("Work as lists"), "work.html", work),
+    Page(_PLAN_ROUTE, message("Plan"), "master.html", show_plan),
+    Page(f"{_PLAN_ROUTE}.svg", message("Graph"), "graph.svg", show_plan_graph),
+    Page(f"{_PLAN_ROUTE}/work", message("Work as lists"), "work.html", show_work_list),
 )

@@ -1,10 +1,10 @@
-"""The confirmation before a merge, and its progress."""
+"""The page that asks for a confirmation before a merge, and shows the merge's progress."""
 
 import asyncio
 import json
 from dataclasses import asdict
 
-from bot.dashboard.page import Data, Forbidden, Page, Request, Viewer
+from bot.dashboard.page import Forbidden, Page, PageData, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
 from bot.features.merging.arguments import RequestMerge, Shown
@@ -18,36 +18,40 @@ from bot.features.merging.tools.service import (
 )
 from bot.vocabulary import IssueId, Permission
 
-POLICY_LOOKS = 50
-POLICY_PAUSE = 0.2
-"""How often, and after how many seconds, a form looks whether the bot has read the changed policy."""
-_NO_RIGHT = message("To merge, you need write rights in the repository of each pull request.")
+POLICY_POLL_ATTEMPTS = 50
+"""How often a form checks whether the bot has read the changed policy."""
+POLICY_POLL_SECONDS = 0.2
+"""The pause between two checks of whether the bot has read the changed policy."""
+_NO_RIGHT_TEXT = message("To merge, you need write rights in the repository of each pull request.")
 
 
 def _find_item(viewer: Viewer, request: Request) -> IssueId:
-    return viewer.find(request.path["owner"], request.path["repo"], request.path["number"])
+    return viewer.find_item(request.path["owner"], request.path["repo"], request.path["number"])
 
 
-def _may_turn_on(viewer: Viewer, request: Request) -> bool:
+def _may_enable_merging(viewer: Viewer, request: Request) -> bool:
     app = request.parts.state.app
     return viewer.operates and bool(app and app.as_user and request.parts.policy_file)
 
 
-async def _show_merge(viewer: Viewer, request: Request) -> Data:
-    """GitHub is asked only for those who may merge. ``shown``: what the form sends back.
+async def _show_merge(viewer: Viewer, request: Request) -> PageData:
+    """Return the data of the merge page. GitHub is asked only for a viewer who may merge.
 
-    ``unreviewed``: the pull requests with another head than on the review from which the viewer comes.
+    The key ``shown`` is what the form sends back. ``unreviewed`` has the pull requests whose head differs
+    from that on the review page from which the viewer comes.
     """
     item = _find_item(viewer, request)
     audience = viewer.audience
     language = audience.state.policy.language
     send = request.parts.calls.ports.github.send
-    may_write = await viewer.may(Permission.WRITE, item.repo)
+    may_write = await viewer.has_permission(Permission.WRITE, item.repo)
     described = describe_merge(item, MergeListing({}, ()), audience, language)
     if may_write and not described.is_running:
         listing = await fetch_merge_listing(item, audience, send)
         described = describe_merge(item, listing, audience, language)
-        may_write = all([await viewer.may(Permission.WRITE, pull.repo) for pull in listing.pulls])
+        may_write = all(
+            [await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls]
+        )
     reviewed = request.query.get("reviewed")
     unreviewed = [
         row
@@ -55,7 +59,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> Data:
         if reviewed is not None and row.head not in reviewed.split(",")
     ]
     return {
-        "item": viewer.item(item),
+        "item": viewer.describe_item(item),
         "pulls": [asdict(row) for row in described.pulls],
         "unreviewed": [asdict(row) for row in unreviewed],
         "left_out": [asdict(row) for row in described.left_out],
@@ -66,31 +70,35 @@ async def _show_merge(viewer: Viewer, request: Request) -> Data:
         "is_on": described.is_on,
         "is_running": described.is_running,
         "may_write": may_write,
-        "may_turn_on": _may_turn_on(viewer, request),
+        "may_turn_on": _may_enable_merging(viewer, request),
     }
 
 
-async def _act(viewer: Viewer, request: Request) -> None:
+async def _handle_merge_form(viewer: Viewer, request: Request) -> None:
+    """Cancel a merge, turn merging on, or request a merge, as the form says."""
     assert viewer.user is not None
     item = _find_item(viewer, request)
     form = request.form
     calls = request.parts.calls
     if not (await viewer.role(item.repo)).is_at_least(Permission.WRITE):
-        raise Forbidden(_NO_RIGHT)
+        raise Forbidden(_NO_RIGHT_TEXT)
     if form.get("do") == "cancel":
         await cancel_merge(calls, item, viewer.audience)
     elif form.get("do") == "turn-on":
-        await _turn_on(viewer, request)
+        await _enable_merging(viewer, request)
     else:
-        shown = _read_shown(form.get("shown", ""))
-        asked = RequestMerge(viewer.item(item)["name"], shown, "despite_checks" in form)
+        shown = _parse_shown_pulls(form.get("shown", ""))
+        merge_request = RequestMerge(
+            viewer.describe_item(item)["name"], shown, "despite_checks" in form
+        )
         try:
-            await request_merge(calls, viewer.user, item, viewer.audience, asked)
+            await request_merge(calls, viewer.user, item, viewer.audience, merge_request)
         except ListOutdated as outdated:
             raise UserMistake(outdated.explain(viewer.audience.state.policy.language)) from None
 
 
-def _read_shown(field: str) -> tuple[Shown, ...]:
+def _parse_shown_pulls(field: str) -> tuple[Shown, ...]:
+    """Parse the form field that lists the pull requests, heads and bases that the viewer saw. Raises UserMistake."""
     try:
         return tuple(Shown(*map(str, row)) for row in json.loads(field))
     except (ValueError, TypeError, RecursionError):
@@ -98,18 +106,19 @@ def _read_shown(field: str) -> tuple[Shown, ...]:
         raise UserMistake(outdated) from None
 
 
-async def _turn_on(viewer: Viewer, request: Request) -> None:
+async def _enable_merging(viewer: Viewer, request: Request) -> None:
+    """Turn merging on in the policy file, and wait briefly until the bot has read the change."""
     parts = request.parts
-    if parts.policy_file is None or not _may_turn_on(viewer, request):
+    if parts.policy_file is None or not _may_enable_merging(viewer, request):
         raise Forbidden(message("Only the operator may turn merging on."))
     try:
         turn_on_merging(parts.policy_file)
     except Misconfigured as error:
         raise UserMistake(str(error)) from None
-    for _ in range(POLICY_LOOKS):
+    for _ in range(POLICY_POLL_ATTEMPTS):
         if parts.state.policy.merge:
             return
-        await asyncio.sleep(POLICY_PAUSE)
+        await asyncio.sleep(POLICY_POLL_SECONDS)
 
 
 # It is not live: the commits must not change while somebody reads them.
@@ -119,7 +128,7 @@ PAGES = (
         message("Merge"),
         "plan/merge.html",
         _show_merge,
-        action=_act,
+        action=_handle_merge_form,
         live=False,
     ),
 )

@@ -1,6 +1,6 @@
-"""For operators: what waits, what GitHub refused, what is left of its rate limits, and the replicas.
+"""The operators' pages, which show what waits, what GitHub refused, what is left of its rate limits, and the replicas.
 
-Reasons are free text that may name a repository, so they are for those who can read every one.
+Reasons are free text that may name a repository, so only viewers who can read every repository get them.
 """
 
 import asyncio
@@ -9,10 +9,14 @@ from dataclasses import asdict
 from typing import Any
 
 from bot import __version__
-from bot.dashboard.page import Data, Page, Parts, Request, Viewer, iso
-from bot.dashboard.pages.deliveries import address, may_open, reads_all
-from bot.dashboard.paging import ROWS, paged
-from bot.dashboard.threads import in_thread
+from bot.dashboard.page import BotParts, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.pages.deliveries import (
+    build_delivery_url,
+    can_read_all_repositories,
+    may_open_cause,
+)
+from bot.dashboard.paging import ROWS_PER_PAGE, paginate
+from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.messaging.bus.queue import JobRow
@@ -22,114 +26,144 @@ from bot.state.pending import Refusal
 from bot.state.views import WaitingRow, list_parked_causes
 from bot.vocabulary import IssueId
 
-TIMEOUT = 2.0
-"""Seconds to wait for the list of jobs."""
+JOB_LIST_TIMEOUT_SECONDS = 2.0
+"""How long the page waits for the list of jobs."""
 
 
-async def _queues(viewer: Viewer, request: Request) -> Data:
+async def _show_queues(viewer: Viewer, request: Request) -> PageData:
     parts = request.parts
     report = {
         **parts.calls.replica.build_status_report(),
         **(await parts.group.work() if parts.group else {}),
     }
-    jobs = await _jobs(parts)
-    detailed = reads_all(viewer, parts)
+    jobs = await _fetch_jobs(parts)
+    detailed = can_read_all_repositories(viewer, parts)
     faults = parts.messaging.report()["faults"] if parts.messaging else {}
-    blank = {} if detailed else {"key": "", "reason": ""}
-    return await in_thread(_backlog, viewer, request, report) | {
+    redacted_fields = {} if detailed else {"key": "", "reason": ""}
+    return await run_in_thread(_describe_backlog, viewer, request, report) | {
         "detailed": detailed,
         "jobs_known": jobs is not None,
-        "jobs": paged(request, "jobs", jobs or [], lambda job: asdict(job) | blank),
+        "jobs": paginate(request, "jobs", jobs or [], lambda job: asdict(job) | redacted_fields),
         "faults": [
-            f"{what}: {why}" if detailed else message("Something does not work: run ecos doctor.")
-            for what, why in sorted((faults | report["missing"]).items())[:ROWS]
+            f"{component}: {fault}"
+            if detailed
+            else message("Something does not work: run ecos doctor.")
+            for component, fault in sorted((faults | report["missing"]).items())[:ROWS_PER_PAGE]
         ],
         "failed_calls": [
             {"call": call, "reason": reason, "count": count}
             for call, reason, count in report["refused"]
         ],
-        "limits": paged(request, "limits", report["allowances"], lambda one: _limit(viewer, one)),
+        "limits": paginate(
+            request,
+            "limits",
+            report["allowances"],
+            lambda allowance: _build_rate_limit_row(viewer, allowance),
+        ),
     }
 
 
-async def _jobs(parts: Parts) -> list[JobRow] | None:
-    """``None`` during an outage, when the rest of the page is needed most."""
+async def _fetch_jobs(parts: BotParts) -> list[JobRow] | None:
+    """Fetch the list of jobs. Return None during an outage, when the rest of the page is needed most."""
     try:
-        async with asyncio.timeout(TIMEOUT):
+        async with asyncio.timeout(JOB_LIST_TIMEOUT_SECONDS):
             return await parts.messaging.board.jobs(Nothing()) if parts.messaging else []
     except (Outage, TimeoutError):
         return None
 
 
-def _backlog(viewer: Viewer, request: Request, report: Mapping[str, Any]) -> Data:
-    """It grows with what waits, so it runs in a thread."""
+def _describe_backlog(viewer: Viewer, request: Request, report: Mapping[str, Any]) -> PageData:
+    """Describe what waits, what is parked, and what GitHub refused. The cost grows with the backlog, so run
+    it in a thread.
+    """
     state = request.parts.state
-    detailed = reads_all(viewer, request.parts)
+    detailed = can_read_all_repositories(viewer, request.parts)
 
-    def wait(one: Wait) -> Data:
-        why = one.why if detailed else ""
-        return {"what": one.what.value, "count": one.number, "since": iso(one.since), "why": why}
-
-    def stuck(one: WaitingRow) -> Data:
+    def build_wait_row(entry: Wait) -> PageData:
+        reason = entry.why if detailed else ""
         return {
-            "cause": one.cause,
-            "url": address(one.cause),
-            "why": one.parked if detailed else "",
+            "what": entry.what.value,
+            "count": entry.number,
+            "since": format_iso_time(entry.since),
+            "why": reason,
         }
 
-    def refusal(item: IssueId, one: Refusal) -> Data:
-        what = one.what if detailed else one.what.partition(" ")[0]
-        return {"item": viewer.item(item), "what": what, "status": one.refused.status}
+    def build_parked_row(row: WaitingRow) -> PageData:
+        return {
+            "cause": row.cause,
+            "url": build_delivery_url(row.cause),
+            "why": row.parked if detailed else "",
+        }
+
+    def build_refusal_row(item: IssueId, refused_write: Refusal) -> PageData:
+        description = refused_write.what if detailed else refused_write.what.partition(" ")[0]
+        return {
+            "item": viewer.describe_item(item),
+            "what": description,
+            "status": refused_write.refused.status,
+        }
 
     causes = [
-        one for one in list_parked_causes(state) if may_open(one.cause, viewer, request.parts)
+        row for row in list_parked_causes(state) if may_open_cause(row.cause, viewer, request.parts)
     ]
     refused = viewer.audience.state.refused
     items = sorted(filter(viewer.audience.can_see_item, refused))
-    refusals = [(item, one) for item in items for one in refused[item]]
+    refusals = [(item, refused_write) for item in items for refused_write in refused[item]]
     return {
-        "waiting": paged(
-            request, "waiting", [*list_pending_work(state, request.parts.ledger, report)], wait
+        "waiting": paginate(
+            request,
+            "waiting",
+            [*list_pending_work(state, request.parts.ledger, report)],
+            build_wait_row,
         ),
         "missed": len(state.missed),
-        "parked": paged(request, "parked", causes, stuck),
-        "refusals": paged(request, "refusals", refusals, lambda pair: refusal(*pair)),
+        "parked": paginate(request, "parked", causes, build_parked_row),
+        "refusals": paginate(request, "refusals", refusals, lambda pair: build_refusal_row(*pair)),
     }
 
 
-def _limit(viewer: Viewer, allowance: Data) -> Data:
-    home = allowance["installation"]
-    known = viewer.audience.state.repositories.values()
-    owners = (one.snapshot.name.owner for one in known if one.installation == home)
-    account = next(owners, f"installation {home}")
-    return allowance | {"account": account, "reset": iso(allowance["reset"])}
+def _build_rate_limit_row(viewer: Viewer, allowance: PageData) -> PageData:
+    installation = allowance["installation"]
+    repositories = viewer.audience.state.repositories.values()
+    owners = (
+        repository.snapshot.name.owner
+        for repository in repositories
+        if repository.installation == installation
+    )
+    account = next(owners, f"installation {installation}")
+    return allowance | {"account": account, "reset": format_iso_time(allowance["reset"])}
 
 
-async def _replicas(_: Viewer, request: Request) -> Data:
+async def _show_replicas(_: Viewer, request: Request) -> PageData:
     state = request.parts.state
     group = request.parts.group
-    own: Data = {"release": __version__, "entry": state.applied, "term": state.term}
-    own |= {"recorded_at": iso(state.recorded_at), "events_behind": request.parts.feed.behind}
+    own_status: PageData = {"release": __version__, "entry": state.applied, "term": state.term}
+    own_status |= {
+        "recorded_at": format_iso_time(state.recorded_at),
+        "events_behind": request.parts.feed.behind,
+    }
     if group is None:
-        return own | {"summary": message("ecos runs as a single replica."), "group": None}
+        return own_status | {"summary": message("ecos runs as a single replica."), "group": None}
     # Only a member of a group loads the code of replication.
     from bot.cluster.group.status import summary  # noqa: PLC0415
     from bot.cluster.untrusted.advice import HOW_TO_VERIFY, after_lies  # noqa: PLC0415
 
     status = group.status()
     members = [
-        asdict(one) | {"repositories": len(one.repositories), "healthy": one.healthy}
-        for one in status.members
+        asdict(member) | {"repositories": len(member.repositories), "healthy": member.healthy}
+        for member in status.members
     ]
     details = {
         "summary": summary(status),
         "advice": after_lies(status),
         "how_to_verify": HOW_TO_VERIFY,
     }
-    return own | details | {"group": asdict(status) | {"members": members}}
+    return own_status | details | {"group": asdict(status) | {"members": members}}
 
 
 PAGES = (
-    Page("/queues", message("Queues"), "queues.html", _queues, menu=70, operators=True),
-    Page("/replicas", message("Replicas"), "replicas.html", _replicas, menu=80, operators=True),
+    Page("/queues", message("Queues"), "queues.html", _show_queues, menu=70, operators=True),
+    Page(
+        "/replicas", message("Replicas"), "replicas.html", _show_replicas, menu=80, operators=True
+    ),
 )

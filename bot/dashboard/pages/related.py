@@ -1,13 +1,13 @@
-"""The newest open issues, each with its most similar items and its likely master issue."""
+"""The page that lists the newest open issues, each with its most similar items and its likely master issue."""
 
 import heapq
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from bot.dashboard.actions import decided
-from bot.dashboard.cache import Cache
-from bot.dashboard.page import Data, Forbidden, Page, Parts, Request, Viewer
+from bot.dashboard.actions import submit_for_decision
+from bot.dashboard.cache import PageCache
+from bot.dashboard.page import BotParts, Forbidden, Page, PageData, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.suggestions.search import SuggestionSearch
@@ -19,123 +19,165 @@ from bot.state.visibility import may_link_items
 from bot.text.words import extract_keywords
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
-ISSUES = 20
-_RELATIONS = {
+MAX_LISTED_ISSUES = 20
+_RELATION_BY_VERDICT = {
     "related": Relation.RELATES,
     "duplicate": Relation.DUPLICATES,
     "reject": Relation.RELATES,
 }
-_NO_RIGHT = message(
+_NO_RIGHT_TEXT = message(
     "As for /ecos link, you need triage rights in one item's repository, where the other may be named."
 )
-_RECORD: Data = {
+_LEGACY_RECORD_FIELDS: PageData = {
     **dict.fromkeys(("threshold", "precision", "lower_bound")),
     **dict.fromkeys(("tuned", "tested", "answered", "right", "answers_needed", "bound_needed"), 0),
     **dict.fromkeys(("searched", "days")),
 }
-"""Released fields about a test of the search, which is not made any more."""
+"""Empty values for the released fields about a test of the search, which is not made any more."""
 
 
-async def _data(viewer: Viewer, request: Request) -> Data:
-    """A verdict shows at once, even where pages may lag."""
-    name = "related", len(VERDICTS.of(viewer.audience.state))
-    return await request.parts.kept(Cache).get(name, viewer, partial(_issues, request.parts))
+async def _show_related(viewer: Viewer, request: Request) -> PageData:
+    """Return the data of the page of related issues.
+
+    The number of verdicts is part of the cache key, so a verdict shows at once, even where pages may lag.
+    """
+    cache_key = "related", len(VERDICTS.of(viewer.audience.state))
+    return await request.parts.get_shared(PageCache).get_or_compute(
+        cache_key, viewer, partial(_describe_newest_issues, request.parts)
+    )
 
 
-def _issues(parts: Parts, viewer: Viewer) -> Data:
+def _describe_newest_issues(parts: BotParts, viewer: Viewer) -> PageData:
     state = viewer.audience.state
     issues = (
-        one
-        for one in state.items.values()
-        if (one.kind, one.state) == (ItemKind.ISSUE, ItemState.OPEN)
-        and state.repositories[one.id.repo].installation is not None
+        snapshot
+        for snapshot in state.items.values()
+        if (snapshot.kind, snapshot.state) == (ItemKind.ISSUE, ItemState.OPEN)
+        and state.repositories[snapshot.id.repo].installation is not None
     )
     # The cache checks at each request that the texts which were read still exist. Only those that are shown need that.
     search = SuggestionSearch(replace(viewer.audience, words=parts.ledger.text))
-    newest = heapq.nlargest(ISSUES, issues, key=get_creation_sort_key)
-    return {"issues": [_issue(one.id, search, viewer) for one in newest]}
+    newest = heapq.nlargest(MAX_LISTED_ISSUES, issues, key=get_creation_sort_key)
+    return {"issues": [_build_issue_row(snapshot.id, search, viewer) for snapshot in newest]}
 
 
-def _issue(item: IssueId, search: SuggestionSearch, viewer: Viewer) -> Data:
-    found = search.find_suggestions(item)
+def _build_issue_row(item: IssueId, search: SuggestionSearch, viewer: Viewer) -> PageData:
+    result = search.find_suggestions(item)
     return {
-        "item": viewer.item(item),
-        "master": viewer.item(found.master) if found.master else None,
-        "reason": found.reason.value if found.reason else None,
-        "similar": [_similar(item, other, score, viewer) for other, score in found.similar],
+        "item": viewer.describe_item(item),
+        "master": viewer.describe_item(result.master) if result.master else None,
+        "reason": result.reason.value if result.reason else None,
+        "similar": [
+            _build_similar_row(item, other, score, viewer) for other, score in result.similar
+        ],
     }
 
 
-def _similar(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> Data:
-    """``pair``: for the form; ``None`` if they are linked, or cannot be."""
+def _build_similar_row(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> PageData:
+    """Describe ``other`` as an item that is similar to ``item``.
+
+    The key ``pair`` names both for the form. It is None if they are linked already, or cannot be linked.
+    """
     state = viewer.audience.state
-    ends = (viewer.item(item), viewer.item(other))
-    linked = any(
+    ends = (viewer.describe_item(item), viewer.describe_item(other))
+    is_linked = any(
         get_other_end(link, item) == other for link in viewer.audience.list_visible_links(item)
     )
-    offered = not linked and (
+    can_link = not is_linked and (
         may_link_items(state, item, other) or may_link_items(state, other, item)
     )
-    pair = " ".join(f"{one['repository']}/{one['number']}" for one in ends) if offered else None
-    return {"other": ends[1], "score": round(score, 3), "linked": linked, "pair": pair}
+    pair = " ".join(f"{end['repository']}/{end['number']}" for end in ends) if can_link else None
+    return {"other": ends[1], "score": round(score, 3), "linked": is_linked, "pair": pair}
 
 
-def _offered(data: Data) -> Iterator[Data]:
+def _list_linkable_pairs(data: PageData) -> Iterator[PageData]:
     for issue in data["issues"]:
-        yield from ({"item": issue["item"], **one} for one in issue["similar"] if one["pair"])
+        yield from (
+            {"item": issue["item"], **similar} for similar in issue["similar"] if similar["pair"]
+        )
 
 
-async def _with_released_fields(viewer: Viewer, request: Request) -> Data:
-    data = await _data(viewer, request)
+async def _show_legacy_suggestions(viewer: Viewer, request: Request) -> PageData:
+    """Return the data of the page of related issues, with the further fields that were released for
+    ``/suggestions``.
+    """
+    data = await _show_related(viewer, request)
     verdicts = VERDICTS.of(viewer.audience.state).values()
     accepted = [
-        one.accepted for one in verdicts if all(map(viewer.audience.can_see_item, one.pair))
+        verdict.accepted
+        for verdict in verdicts
+        if all(map(viewer.audience.can_see_item, verdict.pair))
     ]
     return {
         **data,
         "status": "shown",
-        "record": {**_RECORD, "accepted": accepted.count(True), "rejected": accepted.count(False)},
-        "suggestions": [{**one, "words": _shared(one)} for one in _offered(data)],
+        "record": {
+            **_LEGACY_RECORD_FIELDS,
+            "accepted": accepted.count(True),
+            "rejected": accepted.count(False),
+        },
+        "suggestions": [
+            {**pair, "words": _list_shared_title_words(pair)} for pair in _list_linkable_pairs(data)
+        ],
     }
 
 
-def _shared(pair: Data) -> list[str]:
-    """The words of the first title that the other has too."""
-    theirs = {*extract_keywords(pair["other"]["title"])}
+def _list_shared_title_words(pair: PageData) -> list[str]:
+    """Return the words of the first item's title that the other item's title has too."""
+    other_keys = {*extract_keywords(pair["other"]["title"])}
     return [
         word
         for word in pair["item"]["title"].split()
-        if theirs.intersection(extract_keywords(word))
+        if other_keys.intersection(extract_keywords(word))
     ]
 
 
-async def _answer(viewer: Viewer, request: Request) -> None:
-    """Takes only a pair that the page offers."""
+async def _handle_verdict_form(viewer: Viewer, request: Request) -> None:
+    """Record the viewer's verdict on a pair of similar items. Only a pair that the page offers is accepted."""
     pair = request.form.get("pair", "")
     verdict = request.form.get("verdict", "")
-    if verdict not in _RELATIONS:
+    if verdict not in _RELATION_BY_VERDICT:
         raise UserMistake(message("The verdict must be one of: related, duplicate, reject."))
-    if pair not in (one["pair"] for one in _offered(await _data(viewer, request))):
+    if pair not in (
+        suggestion["pair"]
+        for suggestion in _list_linkable_pairs(await _show_related(viewer, request))
+    ):
         raise UserMistake(message("This pair is not suggested at present. Load the page again."))
-    source, target = (viewer.find(*end.split("/")) for end in pair.split())
+    source, target = (viewer.find_item(*end.split("/")) for end in pair.split())
     assert viewer.user is not None
-    link = Link(source, _RELATIONS[verdict], target)
-    place = await _place(viewer, source, target)
+    link = Link(source, _RELATION_BY_VERDICT[verdict], target)
+    place = await _choose_linking_item(viewer, source, target)
     inbound = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
-    if await decided(request.parts, inbound):
-        raise Forbidden(_NO_RIGHT)
+    if await submit_for_decision(request.parts, inbound):
+        raise Forbidden(_NO_RIGHT_TEXT)
 
 
-async def _place(viewer: Viewer, source: IssueId, target: IssueId) -> IssueId:
-    """The end where the viewer could write ``/ecos link``. The decision asks GitHub again."""
+async def _choose_linking_item(viewer: Viewer, source: IssueId, target: IssueId) -> IssueId:
+    """Return the end of the link at which the viewer could write ``/ecos link``. Raises Forbidden if there is none.
+
+    The decision asks GitHub for the viewer's rights again.
+    """
     for here, there in ((source, target), (target, source)):
-        named = may_link_items(viewer.audience.state, here, there)
-        if named and (await viewer.role(here.repo)).is_at_least(Permission.TRIAGE):
+        can_link = may_link_items(viewer.audience.state, here, there)
+        if can_link and (await viewer.role(here.repo)).is_at_least(Permission.TRIAGE):
             return here
-    raise Forbidden(_NO_RIGHT)
+    raise Forbidden(_NO_RIGHT_TEXT)
 
 
 PAGES = (
-    Page("/related", message("Related"), "related.html", _data, menu=35, action=_answer),
-    Page("/suggestions", message("Related"), "related.html", _with_released_fields, action=_answer),
+    Page(
+        "/related",
+        message("Related"),
+        "related.html",
+        _show_related,
+        menu=35,
+        action=_handle_verdict_form,
+    ),
+    Page(
+        "/suggestions",
+        message("Related"),
+        "related.html",
+        _show_legacy_suggestions,
+        action=_handle_verdict_form,
+    ),
 )

@@ -1,13 +1,19 @@
-"""The runs of ``ecos run``, its profiles, and one run with its attempts and output.
+"""The pages that show the agent runs of ``ecos run``, its profiles, and one run with its attempts and output.
 
 Cost and output are for those who may write in the issue's repository. An open dashboard shows no output.
 """
 
 from collections.abc import Iterable
 
-from bot.dashboard.actions import homes_of, owns_profile, question, sees_profile, target
-from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
-from bot.dashboard.paging import paged
+from bot.dashboard.actions import (
+    can_see_profile,
+    describe_open_question,
+    format_item_path,
+    is_profile_owner,
+    list_profile_repositories,
+)
+from bot.dashboard.page import BotParts, NotFound, Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.paging import paginate
 from bot.dashboard.translation import message
 from bot.features.claims.rules import identify_wait_for_person
 from bot.features.claims.runs.comment.feature import TEXTS
@@ -32,208 +38,242 @@ from bot.state.feature_tables.holds import find_open_question
 from bot.vocabulary import IssueId, Permission
 from bot.work.status import is_workable
 
-MOST_RUNNING = 100
+MAX_RUNNING_ROWS = 100
 
 
-async def running(viewer: Viewer, parts: Parts) -> list[Data]:
-    """The agents at work, the oldest first, for the macro ``runs``."""
-    return await run_rows(viewer, parts, _at_work(viewer, parts)[:MOST_RUNNING])
+async def list_running_agents(viewer: Viewer, parts: BotParts) -> list[PageData]:
+    """Return the rows of the agents that are at work, the oldest first, for the template macro ``runs``."""
+    return await build_run_rows(
+        viewer, parts, _list_running_items(viewer, parts)[:MAX_RUNNING_ROWS]
+    )
 
 
-async def paused(viewer: Viewer, parts: Parts) -> list[Data]:
-    """The profiles that are paused or at a limit of the day, for the macro ``profiles``."""
-    profiles = await _profiles(viewer, parts)
+async def list_paused_profiles(viewer: Viewer, parts: BotParts) -> list[PageData]:
+    """Return the rows of the profiles that are paused or have reached a daily limit, for the template macro
+    ``profiles``.
+    """
+    profiles = await _list_profile_rows(viewer, parts)
     return [profile for profile in profiles if profile["paused"] or profile["spent_limit"]]
 
 
-def _at_work(viewer: Viewer, parts: Parts) -> list[IssueId]:
+def _list_running_items(viewer: Viewer, parts: BotParts) -> list[IssueId]:
+    """Return the visible issues on which an agent is running, the oldest first."""
     state = viewer.audience.state
-    booked = sorted(list_running_bookings(parts.state), key=lambda one: one.token)
+    booked = sorted(list_running_bookings(parts.state), key=lambda booking: booking.token)
     return [
-        one.item for one in booked if one.item in AGENT_RUNS.of(state) and one.item in state.items
+        booking.item
+        for booking in booked
+        if booking.item in AGENT_RUNS.of(state) and booking.item in state.items
     ]
 
 
-async def run_rows(viewer: Viewer, parts: Parts, items: Iterable[IssueId]) -> list[Data]:
-    return [await _row(viewer, parts, item) for item in items]
+async def build_run_rows(
+    viewer: Viewer, parts: BotParts, items: Iterable[IssueId]
+) -> list[PageData]:
+    return [await _build_run_row(viewer, parts, item) for item in items]
 
 
-async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
+async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> PageData:
     state = viewer.audience.state
-    triage = await viewer.may(Permission.TRIAGE, item.repo)
+    may_triage = await viewer.has_permission(Permission.TRIAGE, item.repo)
     run = AGENT_RUNS.of(state)[item]
     need = find_intervention_reason(item, state)
-    last = _current(run.attempts[-1], parts) if run.attempts else None
-    at_work = run.is_running
+    last_attempt = _add_live_usage(run.attempts[-1], parts) if run.attempts else None
+    is_running = run.is_running
     workable = is_workable(item, state)
     total = (
-        run.total + Usage(time=last.time, cost=last.cost or 0) if last and at_work else run.total
+        run.total + Usage(time=last_attempt.time, cost=last_attempt.cost or 0)
+        if last_attempt and is_running
+        else run.total
     )
     if need is InterventionReason.STOPPED and workable:
-        how = "stopping" if at_work else "stopped"
-    elif at_work:
-        how = "running"
+        run_state = "stopping" if is_running else "stopped"
+    elif is_running:
+        run_state = "running"
     else:
-        how = "asking" if find_open_question(item, state) else "ended"
+        run_state = "asking" if find_open_question(item, state) else "ended"
     return {
-        "item": viewer.item(item),
-        "target": target(viewer, item),
-        "url": f"/runs/{target(viewer, item)}",
-        "state": how,
+        "item": viewer.describe_item(item),
+        "target": format_item_path(viewer, item),
+        "url": f"/runs/{format_item_path(viewer, item)}",
+        "state": run_state,
         "status": viewer.audience.work.get_status(item).value,
-        "result": _result(viewer, last) if last else "",
-        "profile": last.profile if last else "",
-        "attempts": last.number if last else 0,
+        "result": _describe_attempt_result(viewer, last_attempt) if last_attempt else "",
+        "profile": last_attempt.profile if last_attempt else "",
+        "attempts": last_attempt.number if last_attempt else 0,
         "seconds": total.time // 1000,
-        "dollars": total.cost / MICROS_PER_DOLLAR if await _sees_cost(viewer, item) else None,
-        "pull_request": _pull(viewer, run),
-        "question": await question(viewer, item),
-        "may_stop": triage and workable and how == "running",
-        "may_release": triage
-        and how == "stopped"
+        "dollars": total.cost / MICROS_PER_DOLLAR if await _may_see_cost(viewer, item) else None,
+        "pull_request": _describe_run_pull(viewer, run),
+        "question": await describe_open_question(viewer, item),
+        "may_stop": may_triage and workable and run_state == "running",
+        "may_release": may_triage
+        and run_state == "stopped"
         and identify_wait_for_person(item, state) is not None,
     }
 
 
-async def _sees_cost(viewer: Viewer, item: IssueId) -> bool:
-    return viewer.operator or await viewer.may(Permission.WRITE, item.repo)
+async def _may_see_cost(viewer: Viewer, item: IssueId) -> bool:
+    return viewer.operator or await viewer.has_permission(Permission.WRITE, item.repo)
 
 
-def _current(attempt: AgentAttempt, parts: Parts) -> AgentAttempt:
-    """With the time and cost so far, if it runs."""
+def _add_live_usage(attempt: AgentAttempt, parts: BotParts) -> AgentAttempt:
+    """Return ``attempt`` with its time and cost so far if it is still running, and else unchanged."""
     if attempt.ending or not (booking := find_booking(attempt.profile, attempt.token, parts.state)):
         return attempt
-    booking = _reported(booking, parts)
+    booking = _apply_latest_report(booking, parts)
     return replace(attempt, time=booking.time, cost=booking.cost)
 
 
-def _reported(booking: Booking, parts: Parts) -> Booking:
-    """The log has only some of a runner's reports."""
+def _apply_latest_report(booking: Booking, parts: BotParts) -> Booking:
+    """Return ``booking`` with the time and cost of the runner's latest report. The log has only some of the reports."""
     report = parts.reports.get(booking.item)
     if report and report.token == booking.token and report.time >= booking.time:
         return replace(booking, time=report.time, cost=report.cost)
     return booking
 
 
-def _result(viewer: Viewer, attempt: AgentAttempt) -> str:
-    """In the words of the run's comment."""
+def _describe_attempt_result(viewer: Viewer, attempt: AgentAttempt) -> str:
+    """Say how ``attempt`` ended, in the same words as the run's comment on GitHub."""
     texts = TEXTS[viewer.audience.state.policy.language]
     return str(texts.result(ending=attempt.ending or "", turn=bool(attempt.repairs)))
 
 
-def _pull(viewer: Viewer, run: Run) -> Data | None:
-    return viewer.item(run.pull) if run.pull and viewer.audience.can_see_item(run.pull) else None
+def _describe_run_pull(viewer: Viewer, run: Run) -> PageData | None:
+    return (
+        viewer.describe_item(run.pull)
+        if run.pull and viewer.audience.can_see_item(run.pull)
+        else None
+    )
 
 
-async def _runs(viewer: Viewer, request: Request) -> Data:
+async def _show_runs(viewer: Viewer, request: Request) -> PageData:
     state = viewer.audience.state
     parts = request.parts
-    at_work = _at_work(viewer, parts)
+    running_items = _list_running_items(viewer, parts)
     runs = dict(AGENT_RUNS.of(state).items())
 
-    def newest(item: IssueId) -> tuple[int, IssueId]:
+    def rank_newest_first(item: IssueId) -> tuple[int, IssueId]:
         run = runs[item]
         return -(run.attempts[-1].began if run.attempts else run.began), item
 
-    others = sorted((item for item in runs.keys() - {*at_work} if item in state.items), key=newest)
-    held = {
+    others = sorted(
+        (item for item in runs.keys() - {*running_items} if item in state.items),
+        key=rank_newest_first,
+    )
+    waiting = {
         item
         for item in others
         if (runs[item].need is InterventionReason.STOPPED or find_open_question(item, state))
         and is_workable(item, state)
     }
     lists = {
-        "running": at_work,
-        "waiting": [item for item in others if item in held],
-        "ended": [item for item in others if item not in held],
+        "running": running_items,
+        "waiting": [item for item in others if item in waiting],
+        "ended": [item for item in others if item not in waiting],
     }
     data = {}
     for name, items in lists.items():
-        page = paged(request, name, items, lambda item: {"id": item})
+        page = paginate(request, name, items, lambda item: {"id": item})
         data[name] = page | {
-            "rows": await run_rows(viewer, parts, (one["id"] for one in page["rows"]))
+            "rows": await build_run_rows(viewer, parts, (row["id"] for row in page["rows"]))
         }
-    return {**data, "profiles": await _profiles(viewer, parts)}
+    return {**data, "profiles": await _list_profile_rows(viewer, parts)}
 
 
-async def _profiles(viewer: Viewer, parts: Parts) -> list[Data]:
-    """GitHub is asked about one repository of each. To ask about all takes many calls, so that waits for a pause."""
+async def _list_profile_rows(viewer: Viewer, parts: BotParts) -> list[PageData]:
+    """Return the rows of the runner profiles that the viewer may see.
+
+    GitHub is asked about only one repository of each profile. Asking about all takes many calls, so that is
+    done only when somebody pauses the profile.
+    """
     rows = []
     for name in sorted(PROFILE_ACCOUNTS.of(parts.state)):
-        if (agent := find_agent_by_name(name, parts.state)) and sees_profile(viewer, agent, parts):
-            owns = owns_profile(viewer, agent, parts)
-            pauses = owns or await viewer.may(Permission.WRITE, homes_of(agent, parts)[0])
-            if pauses or viewer.operator:
-                rows.append(_profile(viewer, parts, agent, owns=owns, pauses=pauses))
+        if (agent := find_agent_by_name(name, parts.state)) and can_see_profile(
+            viewer, agent, parts
+        ):
+            is_owner = is_profile_owner(viewer, agent, parts)
+            may_pause = is_owner or await viewer.has_permission(
+                Permission.WRITE, list_profile_repositories(agent, parts)[0]
+            )
+            if may_pause or viewer.operator:
+                rows.append(
+                    _build_profile_row(viewer, parts, agent, is_owner=is_owner, may_pause=may_pause)
+                )
     return rows
 
 
-def _profile(viewer: Viewer, parts: Parts, agent: Agent, *, owns: bool, pauses: bool) -> Data:
-    """``today`` is for operators and the profile's user."""
+def _build_profile_row(
+    viewer: Viewer, parts: BotParts, agent: Agent, *, is_owner: bool, may_pause: bool
+) -> PageData:
+    """Describe a runner profile. Only operators and the profile's user get its use of the day, under the key
+    ``today``.
+    """
     budget = build_budget(agent.name, parts.state, parts.now())
     account = budget.account
     pause = budget.pause
     use = sum(
-        (_reported(one, parts).usage for one in account.running),
+        (_apply_latest_report(booking, parts).usage for booking in account.running),
         get_usage_today(account, budget.now),
     )
-    most = budget.limits.get("daily_dollars")
+    daily_limit = budget.limits.get("daily_dollars")
     today = {
         "seconds": use.time // 1000,
         "dollars": use.cost / MICROS_PER_DOLLAR,
-        "most_dollars": None if most is None else most / MICROS_PER_DOLLAR,
+        "most_dollars": None if daily_limit is None else daily_limit / MICROS_PER_DOLLAR,
     }
     return {
         "name": agent.name,
         "running": len(account.running),
         "paused": str(pause.cause or "paused") if pause else None,
-        "paused_until": iso(pause.until) if pause else None,
+        "paused_until": format_iso_time(pause.until) if pause else None,
         "spent_limit": budget.exhausted_daily_limit and str(budget.exhausted_daily_limit),
-        "today": today if owns or viewer.operator else None,
-        "may_pause": pauses and pause is None,
-        "may_resume": owns and pause is not None and pause == account.pause,
+        "today": today if is_owner or viewer.operator else None,
+        "may_pause": may_pause and pause is None,
+        "may_resume": is_owner and pause is not None and pause == account.pause,
     }
 
 
-async def _run(viewer: Viewer, request: Request) -> Data:
+async def _show_run(viewer: Viewer, request: Request) -> PageData:
     parts = request.parts
-    item = viewer.find(**request.path)
+    item = viewer.find_item(**request.path)
     if item not in AGENT_RUNS.of(viewer.audience.state):
         raise NotFound(message("No runner has worked on this issue."))
-    writes = await viewer.may(Permission.WRITE, item.repo)
+    may_write = await viewer.has_permission(Permission.WRITE, item.repo)
     report = parts.reports.get(item)
-    output = (report.output if report else "") if writes else None
+    output = (report.output if report else "") if may_write else None
     return await describe_run(viewer, parts, item) | {"output": output}
 
 
-async def describe_run(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
+async def describe_run(viewer: Viewer, parts: BotParts, item: IssueId) -> PageData:
     """Describe the run of ``item`` and its attempts, the newest first."""
     run = AGENT_RUNS.of(viewer.audience.state)[item]
-    attempts = [_current(one, parts) for one in reversed(run.attempts)]
-    with_cost = await _sees_cost(viewer, item)
+    attempts = [_add_live_usage(attempt, parts) for attempt in reversed(run.attempts)]
+    with_cost = await _may_see_cost(viewer, item)
     return {
-        "run": await _row(viewer, parts, item),
-        "attempts": [_attempt(viewer, one, with_cost=with_cost) for one in attempts],
+        "run": await _build_run_row(viewer, parts, item),
+        "attempts": [
+            _build_attempt_row(viewer, attempt, with_cost=with_cost) for attempt in attempts
+        ],
     }
 
 
-def _attempt(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool) -> Data:
+def _build_attempt_row(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool) -> PageData:
     return {
         "number": attempt.number,
         "repair": bool(attempt.repairs),
         "profile": attempt.profile,
-        "began": iso(attempt.began),
+        "began": format_iso_time(attempt.began),
         "seconds": attempt.time // 1000,
         "dollars": attempt.cost / MICROS_PER_DOLLAR
         if with_cost and attempt.cost is not None
         else None,
         "estimated": with_cost and attempt.estimated,
         "ending": attempt.ending.value if attempt.ending else None,
-        "result": _result(viewer, attempt),
+        "result": _describe_attempt_result(viewer, attempt),
     }
 
 
 PAGES = (
-    Page("/runs", message("Runs"), "runs.html", _runs, menu=10),
-    Page("/runs/{owner}/{repo}/{number:int}", message("One run"), "run.html", _run),
+    Page("/runs", message("Runs"), "runs.html", _show_runs, menu=10),
+    Page("/runs/{owner}/{repo}/{number:int}", message("One run"), "run.html", _show_run),
 )

@@ -1,4 +1,8 @@
-"""Finds items in all repositories: those named by their number first, then the open ones, the last changed first."""
+"""The search page, which finds items in all repositories.
+
+Items that the search names by their number come first, then the open ones. Within each group, the last
+changed comes first.
+"""
 
 import heapq
 from collections.abc import Iterator
@@ -7,76 +11,95 @@ from functools import partial
 from itertools import islice
 from urllib.parse import urlencode
 
-from bot.dashboard.cache import Cache
+from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import Filters
-from bot.dashboard.page import Data, Page, Request, Viewer, iso
-from bot.dashboard.paging import ROWS, number
-from bot.dashboard.titles import Titles
+from bot.dashboard.page import Page, PageData, Request, Viewer, format_iso_time
+from bot.dashboard.paging import ROWS_PER_PAGE, parse_page_number
+from bot.dashboard.titles import TitleCache
 from bot.dashboard.translation import message
 from bot.state.feature_tables.claims import find_taken_reason
 from bot.vocabulary import IssueId, ItemKind, ItemState
 
 
-async def search(viewer: Viewer, request: Request) -> Data:
-    filters = Filters.of(request.query)
-    page = number(request, "page", 1)
-    compute = partial(_results, filters, page, request.parts.kept(Titles))
-    return await request.parts.kept(Cache).get((filters, page), viewer, compute, "search")
+async def show_search(viewer: Viewer, request: Request) -> PageData:
+    filters = Filters.from_query(request.query)
+    page = parse_page_number(request, "page", 1)
+    compute = partial(_build_search_results, filters, page, request.parts.get_shared(TitleCache))
+    return await request.parts.get_shared(PageCache).get_or_compute(
+        (filters, page), viewer, compute, "search"
+    )
 
 
-def _results(filters: Filters, page: int, titles: Titles, viewer: Viewer) -> Data:
-    """There is no total, since that could need the status of every item."""
+def _build_search_results(
+    filters: Filters, page: int, titles: TitleCache, viewer: Viewer
+) -> PageData:
+    """Build one page of search results. There is no total, since that could need the status of every item."""
     audience = viewer.audience
-    found = filter(replace(filters, q="").passes(audience), _candidates(filters, titles, viewer))
-    items = [*islice(found, (page - 1) * ROWS, page * ROWS + 1)]
+    matches = filter(
+        replace(filters, q="").build_predicate(audience),
+        _iter_ranked_candidates(filters, titles, viewer),
+    )
+    items = [*islice(matches, (page - 1) * ROWS_PER_PAGE, page * ROWS_PER_PAGE + 1)]
 
-    def link(to: int) -> str:
-        return f"?{urlencode({**filters.query, 'page': to})}"
+    def build_page_link(target_page: int) -> str:
+        return f"?{urlencode({**filters.query, 'page': target_page})}"
 
     return {
-        "filters": filters.data(audience, audience.state.repositories),
-        "rows": [_row(one, viewer) for one in filter(filters.passes(audience), items[:ROWS])],
-        "previous": link(page - 1) if page > 1 else None,
-        "next": link(page + 1) if len(items) > ROWS else None,
+        "filters": filters.build_form_data(audience, audience.state.repositories),
+        "rows": [
+            _build_result_row(item, viewer)
+            for item in filter(filters.build_predicate(audience), items[:ROWS_PER_PAGE])
+        ],
+        "previous": build_page_link(page - 1) if page > 1 else None,
+        "next": build_page_link(page + 1) if len(items) > ROWS_PER_PAGE else None,
     }
 
 
-def _candidates(filters: Filters, titles: Titles, viewer: Viewer) -> Iterator[IssueId]:
-    """The items with all words of the search, in order. Most that fail another filter are left out."""
+def _iter_ranked_candidates(
+    filters: Filters, titles: TitleCache, viewer: Viewer
+) -> Iterator[IssueId]:
+    """Yield the items that match all words of the search, in the order of the results.
+
+    Most items that fail another filter are left out, but not all.
+    """
     state = viewer.audience.state
     named = set[IssueId]()
-    found = filters.candidates(viewer.audience.work)
-    for term in sorted(filters.terms(state), key=lambda one: not one.names):  # numbers find few
+    matches = filters.find_candidates(viewer.audience.work)
+    for term in sorted(
+        filters.build_search_terms(state), key=lambda search_term: not search_term.names
+    ):  # numbers find few
         named |= term.names
-        found = titles.having(term, found)
-    items = [*found]
-    first = [one for one in items if one.id in named] if named else []
-    for group in (first, items):
+        matches = titles.find_matching_items(term, matches)
+    items = [*matches]
+    named_items = [item for item in items if item.id in named] if named else []
+    for group in (named_items, items):
         for is_open in (True, False):
             heap = [
-                (-one.updated_at, one.id.repo, -one.id.number, one.id)
-                for one in group
-                if (one.state is ItemState.OPEN) is is_open
+                (-item.updated_at, item.id.repo, -item.id.number, item.id)
+                for item in group
+                if (item.state is ItemState.OPEN) is is_open
             ]
             heapq.heapify(heap)  # sorting would hold the event loop, even in a thread
             ordered = (heapq.heappop(heap)[-1] for _ in range(len(heap)))
-            yield from (one for one in ordered if group is first or one not in named)
+            yield from (
+                item_id for item_id in ordered if group is named_items or item_id not in named
+            )
 
 
-def _row(item: IssueId, viewer: Viewer) -> Data:
+def _build_result_row(item: IssueId, viewer: Viewer) -> PageData:
     audience = viewer.audience
-    shown = viewer.item(item)
-    known = audience.state.items[item]
-    held = find_taken_reason(item, audience.state)
+    described = viewer.describe_item(item)
+    snapshot = audience.state.items[item]
+    taken_by = find_taken_reason(item, audience.state)
     is_plan = item in audience.work.masters
     return {
-        "item": shown,
+        "item": described,
         "status": audience.work.get_status(item).value,
-        "pull": known.kind is ItemKind.PULL_REQUEST,
-        "plan": f"/masters/{shown['repository']}/{item.number}" if is_plan else None,
-        "by": held.by if held and held.by else None,
-        "updated": iso(known.updated_at),
+        "pull": snapshot.kind is ItemKind.PULL_REQUEST,
+        "plan": f"/masters/{described['repository']}/{item.number}" if is_plan else None,
+        "by": taken_by.by if taken_by and taken_by.by else None,
+        "updated": format_iso_time(snapshot.updated_at),
     }
 
 
-PAGES = (Page("/search", message("Search"), "search/results.html", search),)
+PAGES = (Page("/search", message("Search"), "search/results.html", show_search),)

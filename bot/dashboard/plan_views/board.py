@@ -1,42 +1,52 @@
-"""A plan as a board: a column for each status, and one for the tasks that have no issue."""
+"""Shows a plan as a board, with a column for each status and one for the tasks that have no issue."""
 
 from itertools import starmap
 
-from bot.dashboard.page import Data
-from bot.dashboard.plan_views.contents import Contents, Part, Task
+from bot.dashboard.page import PageData
+from bot.dashboard.plan_views.contents import PlanContents, PlanPart, PlanTask
 from bot.work.reasons import Status
 
-CARDS = 20
-ENDED = 8
-LISTED = 100
-"""The most cards of a column: usually, if it is done or dropped, and on a page filtered by its status."""
-COLUMNS = (
+MAX_CARDS_PER_COLUMN = 20
+"""The most cards that a column usually shows."""
+MAX_CARDS_PER_ENDED_COLUMN = 8
+"""The most cards that the columns of done and of dropped work show."""
+CARDS_PER_FILTERED_PAGE = 100
+"""The most cards that a column shows on a page that is filtered by its status."""
+COLUMN_STATUSES = (
     *(None, Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW),
     *(Status.BLOCKED, Status.ON_HOLD, Status.DONE, Status.DROPPED),
 )
 
 
-def board(contents: Contents, page: int) -> Data:
-    """Ready items are in the order of ``ecos ready``, the longest waits first, and the newest of what has ended."""
-    columns: dict[Status | None, list[Part]] = {status: [] for status in COLUMNS}
-    for part in filter(contents.matches, contents.listed):
-        columns[contents.status(part)].append(part)
+def build_board(contents: PlanContents, page: int) -> PageData:
+    """Build the columns of a plan's board.
 
-    def card(part: Part) -> Data:
-        outside = not isinstance(part, Task) and part not in contents.parent
-        return contents.line(part) | {"outside": outside}
+    Ready items are in the order of ``ecos ready``. Of the waiting items the longest wait comes first, and of
+    the ended items the newest.
+    """
+    columns: dict[Status | None, list[PlanPart]] = {status: [] for status in COLUMN_STATUSES}
+    for part in filter(contents.matches_filters, contents.listed_parts):
+        columns[contents.get_status(part)].append(part)
 
-    def column(status: Status | None, found: list[Part]) -> Data:
+    def build_card(part: PlanPart) -> PageData:
+        is_outside = not isinstance(part, PlanTask) and part not in contents.parent
+        return contents.describe_part(part) | {"outside": is_outside}
+
+    def build_column(status: Status | None, column_parts: list[PlanPart]) -> PageData:
         start = 0
-        size = ENDED if status in (Status.DONE, Status.DROPPED) else CARDS
+        size = (
+            MAX_CARDS_PER_ENDED_COLUMN
+            if status in (Status.DONE, Status.DROPPED)
+            else MAX_CARDS_PER_COLUMN
+        )
         if contents.filters.status:
-            start = (page - 1) * LISTED
-            size = LISTED
+            start = (page - 1) * CARDS_PER_FILTERED_PAGE
+            size = CARDS_PER_FILTERED_PAGE
         return {
             "status": status and status.value,
-            "count": len(found),
-            "rows": [*map(card, found[start : start + size])],
-            "more": len(found[start + size :]),
+            "count": len(column_parts),
+            "rows": [*map(build_card, column_parts[start : start + size])],
+            "more": len(column_parts[start + size :]),
         }
 
-    return {"columns": [*starmap(column, columns.items())]}
+    return {"columns": [*starmap(build_column, columns.items())]}

@@ -1,56 +1,69 @@
-"""The burn-up chart of a plan: finished work and all work over time, and the forecast as a band."""
+"""Builds the burn-up chart of a plan, which shows finished work and all work over time, and the forecast as a band."""
 
-from bot.dashboard.forecast import counts_at
-from bot.dashboard.page import Data, iso
-from bot.dashboard.plan import Plan
+from bot.dashboard.forecast import count_progress_on_days
+from bot.dashboard.page import PageData, format_iso_time
+from bot.dashboard.plan import PlanPresenter
 from bot.vocabulary import DAY, Instant
 
-SHORTEST = 7
-"""Days of the past that the chart shows at least."""
-POINTS = 120
+MIN_CHART_DAYS = 7
+"""The chart shows at least this many days of the past."""
+CHART_SAMPLE_COUNT = 120
 
 
-def burn_up(plan: Plan) -> Data | None:
-    """Places are in percent of the chart, from its top left corner. A plan without issues has no history."""
+def build_burn_up_chart(plan: PlanPresenter) -> PageData | None:
+    """Build the data of a plan's burn-up chart, or return None for a plan without issues, which has no history.
+
+    Coordinates are in percent of the chart, from its top left corner.
+    """
     audience = plan.audience
-    expected = plan.forecast
+    prediction = plan.forecast
     state = audience.state
     items = plan.rollup.progress.items
     if not items or not plan.rollup.progress.total or plan.master not in state.items:
         return None
-    last = (audience.now or state.recorded_at) // DAY
+    last_day = (audience.now or state.recorded_at) // DAY
     if not audience.is_open(plan.master) and not plan.rollup.open:
-        last = min(
-            last, max(map(audience.get_state_change_time, (plan.master, *items))) // DAY or last
+        last_day = min(
+            last_day,
+            max(map(audience.get_state_change_time, (plan.master, *items))) // DAY or last_day,
         )
     began = max(
-        state.items[plan.master].created_at, min(state.items[one].created_at for one in items)
+        state.items[plan.master].created_at, min(state.items[item].created_at for item in items)
     )
-    span = max(SHORTEST, last - began // DAY + 1)
-    days = sorted({last - span * nth // POINTS for nth in range(POINTS + 1)})
-    counts = counts_at((Instant(one * DAY) for one in days), plan.master, audience)
-    now = counts[-1]
-    top = max(1, *(one.total for one in counts))
+    span = max(MIN_CHART_DAYS, last_day - began // DAY + 1)
+    days = sorted(
+        {last_day - span * index // CHART_SAMPLE_COUNT for index in range(CHART_SAMPLE_COUNT + 1)}
+    )
+    counts = count_progress_on_days(
+        (Instant(day_number * DAY) for day_number in days), plan.master, audience
+    )
+    latest = counts[-1]
+    top = max(1, *(sample.total for sample in counts))
     start = counts[0].end
-    end = expected.p85 or now.end
+    end = prediction.p85 or latest.end
 
-    def x(at: Instant) -> float:
-        return round(100 * (at - start) / (end - start), 2)
+    def scale_time(instant: Instant) -> float:
+        return round(100 * (instant - start) / (end - start), 2)
 
-    def place(at: Instant, count: int) -> str:
-        return f"{x(at):g},{100 - 100 * count / top:.4g}"
+    def format_point(instant: Instant, count: int) -> str:
+        return f"{scale_time(instant):g},{100 - 100 * count / top:.4g}"
 
     chart = {
-        "from": iso(start),
-        "to": iso(end),
-        "now": x(now.end),
+        "from": format_iso_time(start),
+        "to": format_iso_time(end),
+        "now": scale_time(latest.end),
         "top": top,
-        "done": " ".join(place(one.end, one.done) for one in counts),
-        "total": " ".join([*(place(one.end, one.total) for one in counts), place(end, now.total)]),
+        "done": " ".join(format_point(sample.end, sample.done) for sample in counts),
+        "total": " ".join(
+            [
+                *(format_point(sample.end, sample.total) for sample in counts),
+                format_point(end, latest.total),
+            ]
+        ),
         "band": None,
-        "undated": any(one.ticked for one in plan.rollup.progress.tasks),
+        "undated": any(task.ticked for task in plan.rollup.progress.tasks),
     }
-    if expected.p50:
-        corners = (now.end, now.done), (expected.p50, now.total), (end, now.total)
-        return chart | {"band": " ".join(place(*one) for one in corners)}
+    if prediction.p50:
+        corners = (latest.end, latest.done), (prediction.p50, latest.total), (end, latest.total)
+        return chart | {"band": " ".join(format_point(*corner) for corner in corners)}
     return chart

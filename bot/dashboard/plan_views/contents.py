@@ -1,13 +1,15 @@
-"""All that a plan contains, at any depth, and what the filters leave of it. The tree and the board show this."""
+"""Collects all that a plan contains at any depth, and applies the filters to it. The tree and the board show
+the result.
+"""
 
 import re
 from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
 
-from bot.dashboard.filters import Filters, searchable
-from bot.dashboard.page import Data
-from bot.dashboard.plan import INDIRECT, Plan, some
+from bot.dashboard.filters import Filters, normalize_for_search
+from bot.dashboard.page import PageData
+from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter, describe_first_items
 from bot.record.fact import PlanEntry
 from bot.state.feature_tables.claims import ClaimStage, find_taken_reason
 from bot.state.feature_tables.runs import list_latest_failed_runs
@@ -17,110 +19,131 @@ from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
 from bot.work.texts import render_reason
 
-_ADDRESS = re.compile(
+_ITEM_URL_PATTERN = re.compile(
     r"https://github\.com/[\w.-]+/([\w.-]+)/(?:issues|pull)/(\d+)(?![\d…])[\w#/-]*"
 )
 
 
-class Task(NamedTuple):
-    """An entry of the plan ``of`` that stands for no item."""
+class PlanTask(NamedTuple):
+    """An entry of a plan that stands for no issue or pull request."""
 
     of: IssueId
+    """The plan that has the entry."""
     entry: PlanEntry
 
 
-Part = IssueId | Task
+PlanPart = IssueId | PlanTask
 
 
-class Contents:
-    """``parts``: those of the plan and of each item that has work, in the order of its text; parents come first.
+class PlanContents:
+    """The items and tasks that a plan contains at any depth, with the filters that the visitor has chosen."""
 
-    ``parent``: of an item that several contain, the one nearest to the plan. ``outside``: the open items that the plan
-    only waits for. ``listed``: all of these items, the open ones first, and the plan's tasks. Without ``texts``, tasks
-    have no words.
-    """
-
-    def __init__(self, plan: Plan, filters: Filters, *, texts: bool = True) -> None:
+    def __init__(self, plan: PlanPresenter, filters: Filters, *, with_texts: bool = True) -> None:
+        """Collect the contents of ``plan``. Unless ``with_texts`` is true, tasks have no words."""
         self.plan = plan
         self.filters = filters
-        self._texts = texts
+        self._with_texts = with_texts
         self.work = work = plan.audience.work
-        self.passes = cache(filters.passes(plan.audience))
-        self.parent = plan.contained
-        self.outside = plan.having(INDIRECT)
-        self._open = {*plan.rollup.open}
-        wholes = (plan.master, *(one for one in self.parent if has_own_work_items(one, work)))
-        self.progress = {one: compute_progress(one, work) for one in wholes}
-        self.parts = {one: self._parts(one, found) for one, found in self.progress.items()}
-        self._words: dict[Task, str] = {}
-        ended = (one for one in self.parent if not work.is_open(one))
-        self.listed: list[Part] = [
+        self.passes_filters = cache(filters.build_predicate(plan.audience))
+        self.parent = plan.contained_items
+        """The parent of each contained item. If several items contain it, the parent is the one nearest to the plan."""
+        self.outside_items = plan.list_items_with_status(INDIRECT_LIST)
+        """The open items that the plan does not contain, but only waits for."""
+        self._open_items = {*plan.rollup.open}
+        wholes = (plan.master, *(item for item in self.parent if has_own_work_items(item, work)))
+        self.progress = {whole: compute_progress(whole, work) for whole in wholes}
+        self.parts = {
+            whole: self._list_direct_parts(whole, whole_progress)
+            for whole, whole_progress in self.progress.items()
+        }
+        """The parts of the plan and of each item that has work, in the order of its text. Parents come first."""
+        self._task_texts: dict[PlanTask, str] = {}
+        ended = (item for item in self.parent if not work.is_open(item))
+        self.listed_parts: list[PlanPart] = [
             *plan.rollup.open,
-            *sorted(ended, key=lambda one: (-plan.audience.get_state_change_time(one), one)),
-            *(one for one in self.parts[plan.master] if isinstance(one, Task)),
+            *sorted(ended, key=lambda item: (-plan.audience.get_state_change_time(item), item)),
+            *(part for part in self.parts[plan.master] if isinstance(part, PlanTask)),
         ]
+        """All contained and outside items, the open ones first, followed by the plan's own tasks."""
 
-    def _parts(self, whole: IssueId, found: PlanProgress) -> list[Part]:
-        """A pull request that solves another part has a line of its own only if something waits for it."""
-        parts = list[Part]()
-        for piece in found.pieces:
-            parts += [Task(whole, piece.entry)] if piece.entry and not piece.items else piece.items
-        parts += (one for one in self.work.find_work_items(whole) if one in self._open)
-        return [one for one in dict.fromkeys(parts) if one not in (whole, self.plan.master)]
+    def _list_direct_parts(self, whole: IssueId, whole_progress: PlanProgress) -> list[PlanPart]:
+        """List the items and tasks directly under ``whole``.
 
-    def status(self, part: Part) -> Status | None:
-        """An open task has none: nobody can work on it before it has an issue."""
-        if isinstance(part, Task):
+        A pull request that solves another part has a line of its own only if something waits for it.
+        """
+        parts = list[PlanPart]()
+        for piece in whole_progress.pieces:
+            parts += (
+                [PlanTask(whole, piece.entry)] if piece.entry and not piece.items else piece.items
+            )
+        parts += (item for item in self.work.find_work_items(whole) if item in self._open_items)
+        return [part for part in dict.fromkeys(parts) if part not in (whole, self.plan.master)]
+
+    def get_status(self, part: PlanPart) -> Status | None:
+        """Return the status of ``part``. An open task has none, since nobody can work on it before it has an issue."""
+        if isinstance(part, PlanTask):
             return Status.DONE if part.entry.ticked else None
         return self.work.get_status(part)
 
-    def matches(self, part: Part) -> bool:
-        if not isinstance(part, Task):
-            return self.passes(part)
+    def matches_filters(self, part: PlanPart) -> bool:
+        if not isinstance(part, PlanTask):
+            return self.passes_filters(part)
         filters = self.filters
-        if replace(filters, q="", status="") or filters.status not in ("", self.status(part)):
+        if replace(filters, q="", status="") or filters.status not in ("", self.get_status(part)):
             return False
-        return all(one in searchable(self.words(part)) for one in filters.words)
+        return all(word in normalize_for_search(self.get_task_text(part)) for word in filters.words)
 
-    def words(self, task: Task) -> str:
-        """Addresses of items are shortened, as GitHub shows them."""
-        if self._texts and task not in self._words:
+    def get_task_text(self, task: PlanTask) -> str:
+        """Return the text of ``task``, with the URLs of items shortened as GitHub shows them."""
+        if self._with_texts and task not in self._task_texts:
             entries = self.progress[task.of].tasks
-            tasks = (Task(task.of, one) for one in entries)
-            self._words.update(
+            tasks = (PlanTask(task.of, entry) for entry in entries)
+            self._task_texts.update(
                 zip(tasks, self.plan.audience.get_entry_texts(task.of, entries), strict=True)
             )
-        return _ADDRESS.sub(r"\1#\2", self._words.get(task, ""))
+        return _ITEM_URL_PATTERN.sub(r"\1#\2", self._task_texts.get(task, ""))
 
-    def line(self, part: Part) -> Data:
-        """For the macros of ``plan/lines.html``."""
+    def describe_part(self, part: PlanPart) -> PageData:
+        """Describe an item or a task as one line, for the macros of ``plan/lines.html``."""
         viewer = self.plan.viewer
-        status = self.status(part)
-        if isinstance(part, Task):
-            return {"item": None, "task": self.words(part), "status": status and status.value}
+        status = self.get_status(part)
+        if isinstance(part, PlanTask):
+            return {
+                "item": None,
+                "task": self.get_task_text(part),
+                "status": status and status.value,
+            }
         state = self.work.state
-        found = self.progress.get(part)
-        held = find_taken_reason(part, state) if self.work.is_open(part) else None
-        pull = held.pull if held else None
-        blockers = (one.item for one in self.work.find_blockers(part))
-        author = self.work.is_open(part) and is_pull_request(part, self.work)
+        part_progress = self.progress.get(part)
+        taken_by = find_taken_reason(part, state) if self.work.is_open(part) else None
+        pull = taken_by.pull if taken_by else None
+        blockers = (blocker.item for blocker in self.work.find_blockers(part))
+        is_open_pull = self.work.is_open(part) and is_pull_request(part, self.work)
         return {
-            "item": viewer.item(part),
+            "item": viewer.describe_item(part),
             "status": self.work.get_status(part).value,
-            "by": f"@{state.items[part].author.login}" if author else held.by if held else "",
-            "pull": viewer.item(pull) if pull else None,
+            "by": f"@{state.items[part].author.login}"
+            if is_open_pull
+            else taken_by.by
+            if taken_by
+            else "",
+            "pull": viewer.describe_item(pull) if pull else None,
             "failing": self.work.is_open(part)
             and bool(list_latest_failed_runs(state, pull or part)),
-            "waits_for": some(
-                [one for one in blockers if not is_dropped(one, state)], viewer, most=2
+            "waits_for": describe_first_items(
+                [item for item in blockers if not is_dropped(item, state)], viewer, limit=2
             ),
             "blocks": self.plan.rollup.awaited[part] if status is Status.READY else 0,
-            "note": self._note(part),
-            "progress": {"done": found.done, "total": found.total} if found else None,
+            "note": self._explain_status(part),
+            "progress": {"done": part_progress.done, "total": part_progress.total}
+            if part_progress
+            else None,
         }
 
-    def _note(self, item: IssueId) -> str:
-        """The reason for a status, where the rest of the line does not show it."""
+    def _explain_status(self, item: IssueId) -> str:
+        """Return the reason for the status of ``item`` if the rest of its line does not show it, and else an
+        empty text.
+        """
         for reason in self.work.explain_status(item).reasons:
             if (
                 STATUS_BY_REASON[reason.why] in (Status.ON_HOLD, Status.DROPPED)

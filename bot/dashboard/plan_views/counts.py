@@ -1,37 +1,52 @@
-"""How much a plan contains at any depth, and how that follows from its progress, which counts only the first level."""
+"""Counts a plan's work at any depth, and explains how that follows from its progress, which counts only the
+first level.
+"""
 
 from collections import Counter
 
-from bot.dashboard.page import Data
-from bot.dashboard.plan_views.contents import Contents
+from bot.dashboard.page import PageData
+from bot.dashboard.plan_views.contents import PlanContents
 from bot.work.reasons import Status
 
-OPEN = (Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW, Status.BLOCKED, Status.ON_HOLD)
+OPEN_STATUSES = (Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW, Status.BLOCKED, Status.ON_HOLD)
 
 
-def counts(contents: Contents) -> Data:
-    """Filters do not change them. ``open`` includes the tasks that have no issue."""
-    found = Counter(map(contents.status, contents.listed))
-    first = Counter(map(contents.status, contents.parts[contents.plan.master]))
-    left, first_left = (sum(level[one] for one in (None, *OPEN)) for level in (found, first))
+def count_plan_contents(contents: PlanContents) -> PageData:
+    """Count the plan's open and done work, regardless of the filters. The key ``open`` includes the tasks
+    that have no issue.
+    """
+    all_levels = Counter(map(contents.get_status, contents.listed_parts))
+    first_level = Counter(map(contents.get_status, contents.parts[contents.plan.master]))
+    open_count, first_level_open_count = (
+        sum(level[status] for status in (None, *OPEN_STATUSES))
+        for level in (all_levels, first_level)
+    )
     progress = contents.plan.rollup.progress
     return {
-        "statuses": {one.value: found[one] for one in OPEN},
-        "open": _sum(left, first_left, progress.total - progress.done, len(contents.outside)),
-        "done": _sum(found[Status.DONE], first[Status.DONE], progress.done),
+        "statuses": {status.value: all_levels[status] for status in OPEN_STATUSES},
+        "open": _break_down_count(
+            open_count,
+            first_level_open_count,
+            progress.total - progress.done,
+            len(contents.outside_items),
+        ),
+        "done": _break_down_count(all_levels[Status.DONE], first_level[Status.DONE], progress.done),
     }
 
 
-def _sum(count: int, first: int, own: int, outside: int = 0) -> Data:
-    """``count`` is ``own`` + ``shared`` - ``repeated`` + ``below`` + ``outside``.
+def _break_down_count(
+    count: int, first_level_count: int, progress_count: int, outside: int = 0
+) -> PageData:
+    """Break ``count`` down into the keys of the sum ``own`` + ``shared`` - ``repeated`` + ``below`` + ``outside``.
 
-    The ``first`` level differs from the progress if an entry names several items, or several name one pull request.
+    ``first_level_count`` differs from ``progress_count`` if an entry names several items, or several entries
+    name one pull request.
     """
     return {
         "count": count,
-        "own": own,
-        "shared": max(first - own, 0),
-        "repeated": max(own - first, 0),
-        "below": count - first - outside,
+        "own": progress_count,
+        "shared": max(first_level_count - progress_count, 0),
+        "repeated": max(progress_count - first_level_count, 0),
+        "below": count - first_level_count - outside,
         "outside": outside,
     }

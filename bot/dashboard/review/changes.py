@@ -1,4 +1,4 @@
-"""Fetches the commits and diffs of pull requests from GitHub, and keeps them by commit. It checks no rights."""
+"""Fetches the commits and diffs of pull requests from GitHub, and caches them by commit. It checks no rights."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Hashable
@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeVar, cast
 
-from bot.dashboard.page import Data, Parts
-from bot.dashboard.review.diffs import describe_files, reveal_hidden
-from bot.dashboard.threads import Jobs, in_thread
+from bot.dashboard.page import BotParts, PageData
+from bot.dashboard.review.diffs import describe_files, reveal_hidden_characters
+from bot.dashboard.threads import SharedJobs, run_in_thread
 from bot.errors import Outage
 from bot.github.files.comparison import (
     MAX_COMPARISON_FILES,
@@ -22,76 +22,85 @@ from bot.github.files.comparison import (
 )
 from bot.vocabulary import InstallationId, IssueId, RepoId, RepoName
 
-KEPT = 300
-"""Diffs and pull requests. Those that were not used for the longest time go first."""
-FRESH = 60_000
-"""Milliseconds for which GitHub is not asked again for a pull request's head, unless ecos hears of a push."""
+MAX_CACHED_RESULTS = 300
+"""The most diffs and pull requests in the cache. The least recently used are evicted first."""
+HEAD_CACHE_MS = 60_000
+"""For this long GitHub is not asked again for a pull request's head, unless ecos hears of a push."""
 Result = TypeVar("Result")
 
 
 @dataclass(frozen=True, slots=True)
-class Branch:
-    """What a pull request brings. ``more_commits``: how many GitHub left out. ``diff``: the whole one."""
+class BranchChanges:
+    """The commits and the diff that merging a pull request would bring."""
 
     head: str
     commits: tuple[Commit, ...]
     more_commits: int
-    diff: Data
+    """The number of commits that GitHub left out."""
+    diff: PageData
+    """The diff of the whole pull request."""
 
 
-class Changes:
-    """Its methods raise Outage. Do not change what they return."""
+class DiffFetcher:
+    """Fetches and caches the commits and diffs of pull requests.
 
-    def __init__(self, parts: Parts) -> None:
+    Its methods raise Outage. Callers must not change what they return.
+    """
+
+    def __init__(self, parts: BotParts) -> None:
         self._parts = parts
-        self._kept: dict[Hashable, Any] = {}
-        self._jobs = Jobs[Any](at_once=4)
+        self._cache: dict[Hashable, Any] = {}
+        self._jobs = SharedJobs[Any](max_concurrent=4)
 
-    async def fetch_branch(self, pull: IssueId) -> Branch:
+    async def fetch_branch(self, pull: IssueId) -> BranchChanges:
         """Fetch what a merge of ``pull`` would bring now."""
         parts = self._parts
-        version = pull, parts.state.heads.get(pull), parts.now() // FRESH
-        ends = await self._keep(version, partial(self._fetch_ends, pull))
+        version = pull, parts.state.heads.get(pull), parts.now() // HEAD_CACHE_MS
+        ends = await self._get_or_fetch(version, partial(self._fetch_base_and_head, pull))
         key = pull, ends.base.sha, ends.head.sha
-        return await self._keep(key, partial(self._compare_ends, pull, ends))
+        return await self._get_or_fetch(key, partial(self._compare_base_and_head, pull, ends))
 
-    async def fetch_diff(self, repo: RepoId, commit: Commit) -> Data:
+    async def fetch_diff(self, repo: RepoId, commit: Commit) -> PageData:
         """Fetch what ``commit`` itself changes."""
-        return await self._keep((repo, commit.sha), partial(self._compare_parents, repo, commit))
+        return await self._get_or_fetch(
+            (repo, commit.sha), partial(self._compare_parents, repo, commit)
+        )
 
-    async def _keep(self, key: Hashable, fetch: Callable[[], Awaitable[Result]]) -> Result:
-        """Return the kept result for ``key``, or fetch it. A fetch goes on when its visitor has left."""
+    async def _get_or_fetch(self, key: Hashable, fetch: Callable[[], Awaitable[Result]]) -> Result:
+        """Return the cached result for ``key``, or fetch it. A fetch goes on when its visitor has left."""
 
-        async def fetch_and_keep() -> Result:
-            self._kept[key] = result = await fetch()
-            if len(self._kept) > KEPT:
-                del self._kept[next(iter(self._kept))]
+        async def fetch_and_cache() -> Result:
+            self._cache[key] = result = await fetch()
+            if len(self._cache) > MAX_CACHED_RESULTS:
+                del self._cache[next(iter(self._cache))]
             return result
 
-        if key not in self._kept:
-            return cast("Result", await self._jobs.run(key, fetch_and_keep))
-        self._kept[key] = self._kept.pop(key)
-        return cast("Result", self._kept[key])
+        if key not in self._cache:
+            return cast("Result", await self._jobs.run(key, fetch_and_cache))
+        self._cache[key] = self._cache.pop(key)
+        return cast("Result", self._cache[key])
 
-    async def _fetch_ends(self, pull: IssueId) -> PullCommitRange:
-        call = build_pull_commit_range_call(*self._locate(pull.repo), pull.number)
+    async def _fetch_base_and_head(self, pull: IssueId) -> PullCommitRange:
+        call = build_pull_commit_range_call(*self._locate_repository(pull.repo), pull.number)
         return read_pull_commit_range(await self._parts.calls.ports.github.send(call))
 
-    async def _compare_ends(self, pull: IssueId, ends: PullCommitRange) -> Branch:
-        comparison = await self._compare(pull.repo, ends.base.sha, ends.head.sha)
+    async def _compare_base_and_head(self, pull: IssueId, ends: PullCommitRange) -> BranchChanges:
+        comparison = await self._fetch_comparison(pull.repo, ends.base.sha, ends.head.sha)
         diff = {
-            "files": await in_thread(describe_files, comparison.files),
+            "files": await run_in_thread(describe_files, comparison.files),
             "more_files": len(comparison.files) >= MAX_COMPARISON_FILES,
         }
         more_commits = comparison.total_commits - len(comparison.commits)
-        return Branch(ends.head.sha, comparison.commits, more_commits, diff)
+        return BranchChanges(ends.head.sha, comparison.commits, more_commits, diff)
 
-    async def _compare_parents(self, repo: RepoId, commit: Commit) -> Data:
-        """Compare with the first parent. Leave out the files that a merge took unchanged from another parent."""
+    async def _compare_parents(self, repo: RepoId, commit: Commit) -> PageData:
+        """Return the diff of ``commit`` against its first parent, without the files that a merge took
+        unchanged from another parent.
+        """
         if not commit.parents:
             raise Outage("GitHub compares no commit that has no parent")
         first, *others = await asyncio.gather(
-            *(self._compare(repo, parent.sha, commit.sha) for parent in commit.parents[:2])
+            *(self._fetch_comparison(repo, parent.sha, commit.sha) for parent in commit.parents[:2])
         )
         files = first.files
         for other in others:
@@ -99,27 +108,28 @@ class Changes:
                 differing = {file.filename for file in other.files}
                 files = tuple(file for file in files if file.filename in differing)
         return {
-            "files": await in_thread(describe_files, files),
+            "files": await run_in_thread(describe_files, files),
             "more_files": len(first.files) >= MAX_COMPARISON_FILES,
         }
 
-    async def _compare(self, repo: RepoId, base: str, head: str) -> Comparison:
-        call = build_comparison_call(*self._locate(repo), base, head)
+    async def _fetch_comparison(self, repo: RepoId, base: str, head: str) -> Comparison:
+        call = build_comparison_call(*self._locate_repository(repo), base, head)
         return read_comparison(await self._parts.calls.ports.github.send(call))
 
-    def _locate(self, repo: RepoId) -> tuple[InstallationId, RepoName]:
-        home = self._parts.state.repositories.get(repo)
-        if home is None or home.installation is None:
+    def _locate_repository(self, repo: RepoId) -> tuple[InstallationId, RepoName]:
+        """Return the installation and the name of ``repo``. Raises Outage if ecos is not installed there."""
+        repository = self._parts.state.repositories.get(repo)
+        if repository is None or repository.installation is None:
             raise Outage("ecos is not installed in the repository of a pull request")
-        return home.installation, home.snapshot.name
+        return repository.installation, repository.snapshot.name
 
 
-def describe_commit(commit: Commit) -> Data:
+def describe_commit(commit: Commit) -> PageData:
     """Describe ``commit`` without its diff. ``author`` is the name in git, which anybody can choose."""
     author = commit.commit.author
     return {
         "commit": commit.sha,
-        "subject": reveal_hidden(commit.commit.message.partition("\n")[0][:200]),
-        "author": reveal_hidden(author.name[:100]) if author else "",
+        "subject": reveal_hidden_characters(commit.commit.message.partition("\n")[0][:200]),
+        "author": reveal_hidden_characters(author.name[:100]) if author else "",
         "merges": len(commit.parents) > 1,
     }

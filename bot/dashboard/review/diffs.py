@@ -10,22 +10,22 @@ from itertools import islice
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
-from bot.dashboard.page import Data
+from bot.dashboard.page import PageData
 from bot.github.files.comparison import ChangedFile
 from bot.text.address import is_hidden_character
 
 if TYPE_CHECKING:
     from pygments.lexer import Lexer
 
-LINES_A_FILE = 1_000
-LINES_A_DIFF = 3_000
-LONGEST_LINE = 1_000
-LONGEST_HIGHLIGHTED = 200
+MAX_LINES_PER_FILE = 1_000
+MAX_LINES_PER_DIFF = 3_000
+MAX_LINE_LENGTH = 1_000
+MAX_HIGHLIGHTED_LINE_LENGTH = 200
 """Each line is highlighted alone, and only if it is short: a lexer can take very long for a crafted text."""
 
-_UNUSUAL = re.compile(r"([^\t\n -~])")
-_KINDS = {"+": "added", "-": "removed", " ": "context"}
-_STYLES = (
+_UNUSUAL_CHARACTER = re.compile(r"([^\t\n -~])")
+_LINE_KINDS = {"+": "added", "-": "removed", " ": "context"}
+_TOKEN_STYLES = (
     ("Token.Comment", "comment"),
     ("Token.Keyword", "keyword"),
     ("Token.Operator.Word", "keyword"),
@@ -37,17 +37,17 @@ _STYLES = (
 )
 
 
-def describe_files(files: Iterable[ChangedFile]) -> list[Data]:
+def describe_files(files: Iterable[ChangedFile]) -> list[PageData]:
     """Describe each file with its first lines. This is slow: call it off the event loop."""
     described = []
-    room = LINES_A_DIFF
+    lines_left = MAX_LINES_PER_DIFF
     for file in files:
-        lines, omitted = _read_patch(file, min(room, LINES_A_FILE))
-        room -= len(lines)
+        lines, omitted = _read_patch(file, min(lines_left, MAX_LINES_PER_FILE))
+        lines_left -= len(lines)
         described.append(
             {
-                "path": reveal_hidden(file.filename),
-                "previous_path": reveal_hidden(file.previous_filename or "") or None,
+                "path": reveal_hidden_characters(file.filename),
+                "previous_path": reveal_hidden_characters(file.previous_filename or "") or None,
                 "status": file.status,
                 "additions": file.additions,
                 "deletions": file.deletions,
@@ -58,12 +58,12 @@ def describe_files(files: Iterable[ChangedFile]) -> list[Data]:
     return described
 
 
-def reveal_hidden(text: str) -> str:
+def reveal_hidden_characters(text: str) -> str:
     """Replace each character that is invisible or changes the direction of text by its code, such as ``<U+202E>``."""
-    return "".join(part for _, part in _mark_hidden("", text.replace("\r\n", "\n")))
+    return "".join(part for _, part in _mark_hidden_characters("", text.replace("\r\n", "\n")))
 
 
-def _read_patch(file: ChangedFile, most_lines: int) -> tuple[list[Data], str | None]:
+def _read_patch(file: ChangedFile, max_lines: int) -> tuple[list[PageData], str | None]:
     """Return the lines to show, and why others are left out: ``binary``, ``by-github`` or ``cut``."""
     from unidiff.errors import UnidiffParseError  # noqa: PLC0415
 
@@ -72,15 +72,15 @@ def _read_patch(file: ChangedFile, most_lines: int) -> tuple[list[Data], str | N
             return [], "by-github"
         return [], "binary"
     try:
-        lines = list(islice(_list_lines(file.filename, file.patch), most_lines + 1))
+        lines = list(islice(_parse_patch_lines(file.filename, file.patch), max_lines + 1))
     except UnidiffParseError:
         return [], "by-github"
-    shown = lines[:most_lines]
-    is_cut = len(lines) > most_lines or any(line["cut"] for line in shown)
+    shown = lines[:max_lines]
+    is_cut = len(lines) > max_lines or any(line["cut"] for line in shown)
     return shown, "cut" if is_cut else None
 
 
-def _list_lines(path: str, patch: str) -> Iterator[Data]:
+def _parse_patch_lines(path: str, patch: str) -> Iterator[PageData]:
     from unidiff.patch import PatchSet  # noqa: PLC0415
 
     name = PurePosixPath(path)
@@ -92,22 +92,31 @@ def _list_lines(path: str, patch: str) -> Iterator[Data]:
             yield _describe_line("note", f"@@ -{old} +{new} @@ {hunk.section_header}".strip(), None)
             for line in hunk:
                 text = line.value.removesuffix("\n").removesuffix("\r")
-                if line.line_type in _KINDS:
+                if line.line_type in _LINE_KINDS:
                     numbers = {"old": line.source_line_no, "new": line.target_line_no}
-                    yield _describe_line(_KINDS[line.line_type], text, lexer) | numbers
+                    yield _describe_line(_LINE_KINDS[line.line_type], text, lexer) | numbers
                 elif text:
                     yield _describe_line("note", text.strip(), None)
 
 
-def _describe_line(kind: str, text: str, lexer: "Lexer | None") -> Data:
-    """``parts``: the text in pieces, each after the name of its style."""
-    styled = _highlight(text[:LONGEST_LINE], lexer)
-    parts = [part for style, piece in styled for part in _mark_hidden(style, piece)]
-    return {"kind": kind, "old": None, "new": None, "parts": parts, "cut": len(text) > LONGEST_LINE}
+def _describe_line(kind: str, text: str, lexer: "Lexer | None") -> PageData:
+    """Describe one line of a diff. The key ``parts`` has its text as pairs of a style's name and a piece of text."""
+    styled = _highlight_line(text[:MAX_LINE_LENGTH], lexer)
+    parts = [part for style, piece in styled for part in _mark_hidden_characters(style, piece)]
+    return {
+        "kind": kind,
+        "old": None,
+        "new": None,
+        "parts": parts,
+        "cut": len(text) > MAX_LINE_LENGTH,
+    }
 
 
-def _highlight(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:
-    if lexer is None or len(text) > LONGEST_HIGHLIGHTED:
+def _highlight_line(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:
+    """Split ``text`` into pairs of a style and a piece. It stays one plain piece if it is long or the lexer
+    alters it.
+    """
+    if lexer is None or len(text) > MAX_HIGHLIGHTED_LINE_LENGTH:
         return [("", text)]
     pieces: list[tuple[str, str]] = []
     for _, token, value in lexer.get_tokens_unprocessed(f"{text}\n"):
@@ -122,13 +131,13 @@ def _highlight(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:
 
 @cache
 def _choose_style(token: str) -> str:
-    return next((style for prefix, style in _STYLES if token.startswith(prefix)), "")
+    return next((style for prefix, style in _TOKEN_STYLES if token.startswith(prefix)), "")
 
 
-def _mark_hidden(style: str, text: str) -> Iterator[tuple[str, str]]:
+def _mark_hidden_characters(style: str, text: str) -> Iterator[tuple[str, str]]:
     """Split ``text`` at its hidden characters, which get the style ``hidden``."""
     start = 0
-    for match in _UNUSUAL.finditer(text):
+    for match in _UNUSUAL_CHARACTER.finditer(text):
         if is_hidden_character(match[0]) or match[0] == "\r":  # Some languages end a line there.
             yield style, text[start : match.start()]
             yield "hidden", f"<U+{ord(match[0]):04X}>"

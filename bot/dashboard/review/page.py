@@ -4,11 +4,11 @@ import asyncio
 from contextlib import suppress
 from copy import deepcopy
 
-from bot.dashboard.actions import LONGEST_ANSWER
-from bot.dashboard.cache import Cache
-from bot.dashboard.page import Data, Page, Request, Viewer
-from bot.dashboard.review.changes import Branch, Changes, describe_commit
-from bot.dashboard.review.diffs import reveal_hidden
+from bot.dashboard.actions import MAX_ANSWER_LENGTH
+from bot.dashboard.cache import PageCache
+from bot.dashboard.page import Page, PageData, Request, Viewer
+from bot.dashboard.review.changes import BranchChanges, DiffFetcher, describe_commit
+from bot.dashboard.review.diffs import reveal_hidden_characters
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.review import describe_review
@@ -17,81 +17,91 @@ from bot.state.feature_tables.merges import MergeStage
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, RepoId, Visibility
 
-TIMEOUT = 15.0
-"""Seconds after which the page shows the diffs that it has."""
-LINES_A_PAGE = 20_000
-DIFFS_A_PULL = 50
-"""Commits of one pull request that get a diff of their own. Its whole diff has the others too."""
+DIFF_TIMEOUT_SECONDS = 15.0
+"""After this time the page shows the diffs that it has, without waiting for the others."""
+MAX_LINES_PER_PAGE = 20_000
+MAX_COMMIT_DIFFS_PER_PULL = 50
+"""The most commits of one pull request that get a diff of their own. Its whole diff covers the others too."""
 
 
-async def _show_review(viewer: Viewer, request: Request) -> Data:
-    plan = viewer.find(**request.path)
+async def _show_review(viewer: Viewer, request: Request) -> PageData:
+    plan = viewer.find_item(**request.path)
     parts = request.parts
 
-    def compute(reader: Viewer) -> Data:
+    def compute(reader: Viewer) -> PageData:
         return describe_review(plan, reader.audience, reader.audience.state.policy.language)
 
-    review = deepcopy(await parts.kept(Cache).get(plan, viewer, compute, "review"))
+    review = deepcopy(
+        await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "review")
+    )
     fetches = []
     for row in review["pull_requests"]:
         owner, name = row["item"]["repository"].split("/")
-        pull = viewer.find(owner, name, row["item"]["number"])
+        pull = viewer.find_item(owner, name, row["item"]["number"])
         await _prepare_row(row, pull, viewer)
         if row["may_read_code"]:
             fetches.append((row, pull))
-    changes = parts.kept(Changes)
+    changes = parts.get_shared(DiffFetcher)
 
     async def add_all_changes() -> None:
         await asyncio.gather(*(_add_changes(row, pull, changes) for row, pull in fetches))
 
     with suppress(TimeoutError):
-        await wait_for(add_all_changes(), TIMEOUT)
+        await wait_for(add_all_changes(), DIFF_TIMEOUT_SECONDS)
     _limit_lines(review["pull_requests"])
-    return review | {"is_plan": plan in viewer.audience.work.masters, "longest": LONGEST_ANSWER}
+    return review | {"is_plan": plan in viewer.audience.work.masters, "longest": MAX_ANSWER_LENGTH}
 
 
-async def _prepare_row(row: Data, pull: IssueId, viewer: Viewer) -> None:
+async def _prepare_row(row: PageData, pull: IssueId, viewer: Viewer) -> None:
     """Add what the viewer may do, and the fields that stay empty if GitHub does not answer."""
     state = viewer.audience.state
-    home = state.repositories[pull.repo]
+    repository = state.repositories[pull.repo]
     is_scan = state.app is not None and state.app.is_scanning  # Its pages ask GitHub nothing.
-    is_served = home.installation is not None and not is_scan
+    is_served = repository.installation is not None and not is_scan
     # A dashboard that shows every repository to everybody still shows no private code.
-    is_public = home.snapshot.visibility is Visibility.PUBLIC
-    row["may_read_code"] = is_served and (is_public or await viewer.may(Permission.READ, pull.repo))
-    row["may_ask"] = row["repairable"] and await viewer.may(Permission.TRIAGE, pull.repo)
-    row["may_merge"] = is_served and await viewer.may(Permission.WRITE, pull.repo)
+    is_public = repository.snapshot.visibility is Visibility.PUBLIC
+    row["may_read_code"] = is_served and (
+        is_public or await viewer.has_permission(Permission.READ, pull.repo)
+    )
+    row["may_ask"] = row["repairable"] and await viewer.has_permission(Permission.TRIAGE, pull.repo)
+    row["may_merge"] = is_served and await viewer.has_permission(Permission.WRITE, pull.repo)
     stage = row["merge"] and row["merge"]["stage"]
     row["is_being_merged"] = stage in (MergeStage.WAITING, MergeStage.MERGED)
     row.update(diff=None, other_commits=[], more_commits=0)
     for delivery in _list_deliveries(row):
         delivery.update(diff=None, merges=False, replaced=False)
-        delivery["agent_summary"] = reveal_hidden(delivery["agent_summary"])
+        delivery["agent_summary"] = reveal_hidden_characters(delivery["agent_summary"])
 
 
-async def _add_changes(row: Data, pull: IssueId, changes: Changes) -> None:
-    """Add the whole diff, and give each commit its place: at its delivery, or among the other commits."""
+async def _add_changes(row: PageData, pull: IssueId, changes: DiffFetcher) -> None:
+    """Add the whole diff of ``pull`` to its row, and attach each commit to an agent's delivery or list it
+    among the others.
+    """
     try:
         branch = await changes.fetch_branch(pull)
     except Outage:
         return
     _add_branch(row, branch)
     deliveries = {delivery["commit"]: delivery for delivery in _list_deliveries(row)}
-    places = []
+    commit_rows = []
     for commit in branch.commits:
-        place = deliveries.get(commit.sha)
-        if place is None:
-            place = {"diff": None}
-            row["other_commits"].append(place)
-        place.update(describe_commit(commit))
-        places.append((place, commit))
+        commit_row = deliveries.get(commit.sha)
+        if commit_row is None:
+            commit_row = {"diff": None}
+            row["other_commits"].append(commit_row)
+        commit_row.update(describe_commit(commit))
+        commit_rows.append((commit_row, commit))
     if any(commit.sha in deliveries for commit in branch.commits):
-        first = places[:DIFFS_A_PULL]
-        await asyncio.gather(*(_add_diff(*pair, pull.repo, changes) for pair in first))
+        first_commits = commit_rows[:MAX_COMMIT_DIFFS_PER_PULL]
+        await asyncio.gather(
+            *(_add_commit_diff(*pair, pull.repo, changes) for pair in first_commits)
+        )
 
 
-def _add_branch(row: Data, branch: Branch) -> None:
-    """Add what GitHub says now. The results of checks on an earlier head do not count."""
+def _add_branch(row: PageData, branch: BranchChanges) -> None:
+    """Update ``row`` with the current head and diff from GitHub. The results of checks on an earlier head do
+    not count.
+    """
     if row["head"] != branch.head:
         row["checks"] = {"passed": 0, "failed": []}
     row.update(head=branch.head, diff=branch.diff, more_commits=branch.more_commits)
@@ -103,17 +113,22 @@ def _add_branch(row: Data, branch: Branch) -> None:
         delivery["replaced"] = delivery["commit"] not in listed and not branch.more_commits
 
 
-async def _add_diff(place: Data, commit: Commit, repo: RepoId, changes: Changes) -> None:
+async def _add_commit_diff(
+    commit_row: PageData, commit: Commit, repo: RepoId, changes: DiffFetcher
+) -> None:
     with suppress(Outage):
-        place["diff"] = await changes.fetch_diff(repo, commit)
+        commit_row["diff"] = await changes.fetch_diff(repo, commit)
 
 
-def _list_deliveries(row: Data) -> list[Data]:
+def _list_deliveries(row: PageData) -> list[PageData]:
     return [delivery for issue in row["issues"] for delivery in issue["deliveries"]]
 
 
-def _is_shown_by_commit(row: Data, commits: list[Data]) -> bool:
-    """Tell whether each commit has a diff, and these have every file. A merge that undoes the base's work has not."""
+def _is_shown_by_commit(row: PageData, commits: list[PageData]) -> bool:
+    """Tell whether each commit has a diff, and these diffs cover every file of the pull request.
+
+    That is not so after a merge that undoes the work of the base branch.
+    """
     diffs = [commit["diff"] for commit in commits]
     if row["more_commits"] or not all((row["diff"], *diffs)):
         return False
@@ -121,28 +136,28 @@ def _is_shown_by_commit(row: Data, commits: list[Data]) -> bool:
     return all(file["path"] in paths for file in row["diff"]["files"])
 
 
-def _limit_lines(rows: list[Data]) -> None:
+def _limit_lines(rows: list[PageData]) -> None:
     """Cut the files for which the page has no room. Whole diffs that only repeat their commits come last."""
-    places = []
+    diff_holders = []
     repeating = []
     for row in rows:
         commits = [*_list_deliveries(row), *row["other_commits"]]
-        places += commits
+        diff_holders += commits
         row["shown_by_commit"] = _is_shown_by_commit(row, commits)
         if row["shown_by_commit"]:
             repeating.append(row)
         else:
-            places.append(row)
-    room = LINES_A_PAGE
-    for place in (*places, *repeating):
-        if place["diff"] is None:
+            diff_holders.append(row)
+    lines_left = MAX_LINES_PER_PAGE
+    for diff_holder in (*diff_holders, *repeating):
+        if diff_holder["diff"] is None:
             continue
         files = []
-        for file in place["diff"]["files"]:
-            fits = len(file["lines"]) <= room
+        for file in diff_holder["diff"]["files"]:
+            fits = len(file["lines"]) <= lines_left
             files.append(file if fits else file | {"lines": [], "omitted": "cut"})
-            room -= len(files[-1]["lines"])
-        place["diff"] = place["diff"] | {"files": files}
+            lines_left -= len(files[-1]["lines"])
+        diff_holder["diff"] = diff_holder["diff"] | {"files": files}
 
 
 PAGES = (

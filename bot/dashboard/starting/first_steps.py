@@ -1,9 +1,9 @@
-"""What the first page offers to start: checklists, plan files, and the next step of a new installation."""
+"""Finds what the home page offers to start: checklists, plan files, and the next step of a new installation."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 
-from bot.dashboard.page import Data, Parts, Viewer
+from bot.dashboard.page import BotParts, PageData, Viewer
 from bot.dashboard.starting.offers import offer_buttons
 from bot.dashboard.starting.plan_files import build_file_rows, list_visible_files
 from bot.features.plan_finder.report import list_incomplete_repositories
@@ -15,20 +15,24 @@ from bot.work.plan import compute_progress
 from bot.work.reasons import Status
 from bot.work.status import Work, is_workable
 
-OFFERED = 5
-FEWEST_OPEN_ENTRIES = 2
+MAX_OFFERS_PER_LIST = 5
+MIN_OPEN_ENTRIES = 2
 
 
-def find_first_steps(viewer: Viewer) -> Data:
-    """An installation is new until an agent has worked, or a plan has issues. It depends on no rights."""
+def find_first_steps(viewer: Viewer) -> PageData:
+    """Find the checklists to offer, and in a new installation also the plans to split and the issues that are ready.
+
+    An installation is new until an agent has worked, or a plan has issues. The result does not depend on the
+    viewer's rights.
+    """
     work = viewer.audience.work
     state = work.state
     plans = _sort_newest_first(work.masters, work)
     has_begun = (
         AGENT_RUNS.of(state) or CLAIMS.of(state) or any(map(work.find_work_items, work.masters))
     )
-    checklists = [*islice(_find_checklists(work), OFFERED)]
-    steps: Data = {"is_new": not has_begun, "checklists": checklists, "plans": [], "issues": []}
+    checklists = [*islice(_find_checklists(work), MAX_OFFERS_PER_LIST)]
+    steps: PageData = {"is_new": not has_begun, "checklists": checklists, "plans": [], "issues": []}
     if has_begun:
         return steps
     unsplit = (plan for plan in plans if compute_progress(plan, work).list_pieces_with_status(None))
@@ -36,10 +40,13 @@ def find_first_steps(viewer: Viewer) -> Data:
     ready = (
         item for item in _sort_newest_first(others, work) if work.get_status(item) is Status.READY
     )
-    return steps | {"plans": [*islice(unsplit, OFFERED)], "issues": [*islice(ready, OFFERED)]}
+    return steps | {
+        "plans": [*islice(unsplit, MAX_OFFERS_PER_LIST)],
+        "issues": [*islice(ready, MAX_OFFERS_PER_LIST)],
+    }
 
 
-async def add_buttons(steps: Data, viewer: Viewer) -> Data:
+async def add_buttons(steps: PageData, viewer: Viewer) -> PageData:
     """Turn the items of :func:`find_first_steps` into rows, with the buttons that the viewer may press."""
     rows = {
         name: await _build_rows(steps[name], viewer) for name in ("checklists", "plans", "issues")
@@ -47,21 +54,21 @@ async def add_buttons(steps: Data, viewer: Viewer) -> Data:
     return steps | rows | {"importing": bool(viewer.audience.state.imports)}
 
 
-async def offer_files(viewer: Viewer, parts: Parts) -> Data:
+async def offer_plan_files(viewer: Viewer, parts: BotParts) -> PageData:
     """Return the first few plan files as ``rows``, and the ``total`` of all."""
     files = list_visible_files(viewer)
     return {
-        "rows": await build_file_rows(viewer, parts, files[:OFFERED]),
+        "rows": await build_file_rows(viewer, parts, files[:MAX_OFFERS_PER_LIST]),
         "total": len(files),
         "gaps": list_incomplete_repositories(viewer.audience.state, viewer.sees),
     }
 
 
-async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[Data]:
+async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[PageData]:
     work = viewer.audience.work
     return [
         {
-            "item": viewer.item(item),
+            "item": viewer.describe_item(item),
             "open_entries": len(compute_progress(item, work).list_pieces_with_status(None)),
             "buttons": await offer_buttons(viewer, item, has_work_to_run=False),
         }
@@ -77,13 +84,12 @@ def _find_checklists(work: Work) -> Iterator[IssueId]:
         is_apart = item not in work.masters and not work.find_containing_items(item)
         if (
             is_apart
-            and len(compute_progress(item, work).list_pieces_with_status(None))
-            >= FEWEST_OPEN_ENTRIES
+            and len(compute_progress(item, work).list_pieces_with_status(None)) >= MIN_OPEN_ENTRIES
         ):
             yield item
 
 
 def _sort_newest_first(items: Iterable[IssueId], work: Work) -> list[IssueId]:
-    """Leave out all but open issues."""
+    """Return the open issues among ``items``, the newest first."""
     issues = [item for item in items if is_workable(item, work.state)]
     return sorted(issues, key=lambda item: (-work.state.items[item].created_at, item))

@@ -1,10 +1,10 @@
-"""The plan files that a viewer may see, as rows for ``plan_files/rows.html``."""
+"""Describes the plan files that a viewer may see, as rows for ``plan_files/rows.html``."""
 
 from collections.abc import Mapping, Sequence
 from urllib.parse import urlencode
 
-from bot.dashboard.cache import Cache
-from bot.dashboard.page import Data, NotFound, Parts, Viewer
+from bot.dashboard.cache import PageCache
+from bot.dashboard.page import BotParts, NotFound, PageData, Viewer
 from bot.dashboard.translation import message
 from bot.features.drafts.plan_files.master_issue import list_master_issues, make_file_key
 from bot.features.drafts.plan_files.refusal import FileRefusalReason
@@ -12,8 +12,8 @@ from bot.features.drafts.plan_files.service.writing import REQUIRED_PERMISSION
 from bot.features.plan_finder.report import describe_plan_file, list_plan_files
 from bot.vocabulary import IssueId, RepoId
 
-PAGE = "/plan-files"
-REFUSALS = {
+PLAN_FILES_ROUTE = "/plan-files"
+SPLIT_REFUSAL_TEXTS = {
     FileRefusalReason.NO_RIGHT: message(
         "To split a file, you need write rights in its repository."
     ),
@@ -56,52 +56,57 @@ def list_visible_files(viewer: Viewer) -> list[tuple[RepoId, str]]:
 def find_file(viewer: Viewer, fields: Mapping[str, str]) -> tuple[RepoId, str]:
     """Return the listed file that the ``fields`` of an address or a form name. Raises NotFound."""
     repositories = viewer.audience.state.repositories
-    wanted = fields.get("repository", "").casefold(), fields.get("path")
+    wanted_file = fields.get("repository", "").casefold(), fields.get("path")
     for repo, path in list_visible_files(viewer):
-        if (str(repositories[repo].snapshot.name).casefold(), path) == wanted:
+        if (str(repositories[repo].snapshot.name).casefold(), path) == wanted_file:
             return repo, path
     raise NotFound
 
 
 async def build_file_rows(
-    viewer: Viewer, parts: Parts, files: Sequence[tuple[RepoId, str]]
-) -> list[Data]:
+    viewer: Viewer, parts: BotParts, files: Sequence[tuple[RepoId, str]]
+) -> list[PageData]:
     """Describe each file, with its master issue and the button that the viewer may press."""
     if not files:
         return []
-    issues = await parts.kept(Cache).get("issues of files", viewer, _index_master_issues)
+    issues = await parts.get_shared(PageCache).get_or_compute(
+        "issues of files", viewer, _index_master_issues
+    )
     return [
         await _build_row(viewer, repo, path, _find_master(repo, path, issues))
         for repo, path in files
     ]
 
 
-def _index_master_issues(viewer: Viewer) -> Data:
+def _index_master_issues(viewer: Viewer) -> PageData:
     """Return the master issues of files by their keys. If two have one key, the first counts."""
-    issues: Data = {}
+    issues: PageData = {}
     for issue in list_master_issues(viewer.audience.state, viewer.audience.words):
         issues.setdefault(issue.mark.key, issue.item)
     return issues
 
 
 def _find_master(repo: RepoId, path: str, issues: Mapping[str, IssueId]) -> IssueId | None:
-    """Look in the file's repository first. `ecos split --repository` may have chosen another."""
+    """Return the master issue of the file ``path`` in ``repo``, or None if it has none.
+
+    The file's own repository is tried first. ``ecos split --repository`` may have chosen another.
+    """
     others = sorted({issue.repo for issue in issues.values()})
     keys = (make_file_key(target, repo, path) for target in (repo, *others))
     return next((issues[key] for key in keys if key in issues), None)
 
 
-async def _build_row(viewer: Viewer, repo: RepoId, path: str, master: IssueId | None) -> Data:
-    """``split``: the page that asks for a confirmation, if the viewer may split the file.
+async def _build_row(viewer: Viewer, repo: RepoId, path: str, master: IssueId | None) -> PageData:
+    """Describe one plan file. The key ``split`` is the URL of the confirmation page, if the viewer may split the file.
 
     The button writes only in the file's repository, so there is none if the master issue is elsewhere.
     """
     audience = viewer.audience
     name = audience.state.repositories[repo].snapshot.name
     is_here = master is None or master.repo == repo
-    may_split = is_here and await viewer.may(REQUIRED_PERMISSION, repo)
-    confirmation = f"{PAGE}?{urlencode({'repository': str(name), 'path': path})}"
+    may_split = is_here and await viewer.has_permission(REQUIRED_PERMISSION, repo)
+    confirmation = f"{PLAN_FILES_ROUTE}?{urlencode({'repository': str(name), 'path': path})}"
     return describe_plan_file(name, path, audience.pages) | {
-        "master": viewer.item(master) if master else None,
+        "master": viewer.describe_item(master) if master else None,
         "split": confirmation if may_split else None,
     }

@@ -40,7 +40,7 @@ def crawl(start: str) -> dict[str, httpx.Response]:
 
 @pytest.mark.parametrize(
     ("target", "short"),
-    [("octo", past.SHORT), pytest.param("octo/api#1", 0, marks=pytest.mark.long)],
+    [("octo", past.MAX_ENTRIES_IN_THREAD), pytest.param("octo/api#1", 0, marks=pytest.mark.long)],
 )
 def test_every_link_works_and_titles_stay_text(
     run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch, target: str, short: int
@@ -55,7 +55,7 @@ def test_every_link_works_and_titles_stay_text(
             signal.pthread_kill(threading.main_thread().ident or 0, signal.SIGINT)
 
     monkeypatch.setattr(webbrowser, "open", browse)
-    monkeypatch.setattr(past, "SHORT", short)
+    monkeypatch.setattr(past, "MAX_ENTRIES_IN_THREAD", short)
     for number in (1, 3):
         hub.act(acts.EditIssue("anna", API, number, HOSTILE))
     for number in range(10, 35):

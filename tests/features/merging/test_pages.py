@@ -32,7 +32,7 @@ def test_a_commit_that_arrives_during_the_review_leads_back_to_it():
 
 
 def test_only_the_operator_turns_merging_on(tmp_path, monkeypatch):
-    monkeypatch.setattr(merging, "POLICY_LOOKS", 0)
+    monkeypatch.setattr(merging, "POLICY_POLL_ATTEMPTS", 0)
     desk, file = Desk(polls=True, policy=replace(MERGING, merge=False)), tmp_path / "ecosystem.yml"
     file.write_text("owners: [gerivdb]\n")
     page, parts = locate("merge", desk), replace(parts_of(desk), policy_file=file)

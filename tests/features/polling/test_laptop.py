@@ -17,7 +17,7 @@ from bot.app import Adapters
 from bot.cli.output.redaction import Redaction, list_secret_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
-from bot.dashboard.service import cookie_key
+from bot.dashboard.service import derive_cookie_key
 from bot.github.app_auth import TOKEN_REREAD_INTERVAL
 from bot.github.client import HttpGitHub
 from bot.github.port import Call, GitHubAnswer, NoAnswer
@@ -151,7 +151,7 @@ def test_without_an_app_nobody_can_compute_the_key_of_cookies() -> None:
     given = {"ECOS_POLL": "yes", "ECOS_DASHBOARD_PORT": "0", "ECOS_DASHBOARD_OPEN": "public"}
     settings = read_settings(given)
 
-    assert cookie_key(settings) != cookie_key(settings)
+    assert derive_cookie_key(settings) != derive_cookie_key(settings)
 
 
 @pytest.mark.long

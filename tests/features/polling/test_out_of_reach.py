@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.cli.checkup.reach import check_reach
-from bot.dashboard.view import seen_by
+from bot.dashboard.view import filter_visible_state
 from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
 from bot.features.awareness.needs import Wait, describe_entry, list_needs
@@ -289,7 +289,7 @@ def test_only_what_waited_before_waits_and_only_for_those_who_saw_that(monkeypat
     assert (laptop.status("Site#1"), laptop.labels("Site#1")) == (Status.READY, [])
 
     vault = laptop.id(KEYS).repo
-    on_dashboard = seen_by(state, set(state.repositories) - {vault}, None, [vault])
+    on_dashboard = filter_visible_state(state, set(state.repositories) - {vault}, None, [vault])
     for view in (state, on_dashboard):
         work = Audience(view, lambda _: None, "").work
         statuses = [work.get_status(laptop.id(where)) for where in (CHORE, OTHER, "Site#1")]

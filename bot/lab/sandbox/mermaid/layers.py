@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
-from bot.dashboard.graphs.layout import parts
+from bot.dashboard.graphs.layout import lay_out_components
 
 Pair = tuple[int, int]
 Layer = list[int]
@@ -37,7 +37,7 @@ class TooBig(Exception):
 def layered(nodes: int, edges: Sequence[Pair]) -> Layers:
     """Raises TooBig."""
     rows, chains, count = defaultdict[int, Layer](list), dict[Pair, list[int]](), nodes
-    for part in parts({*edges}):
+    for part in lay_out_components({*edges}):
         places = {point: node for node, point in part.nodes.items()}
         joints = sorted({point for route in part.routes.values() for point in route[1:-1]})
         places |= {point: count + nth for nth, point in enumerate(joints)}
