@@ -12,9 +12,9 @@ from benchmarks.inputs import sandbox
 from benchmarks.reply import beside
 from benchmarks.servers.fanout import TIMEOUT, WARM_UP, idle
 from bot.api.arguments import TokenRow
-from bot.api.event_stream import MOST_BY_TOKEN
-from bot.api.rpc.caller import Address
-from bot.api.rpc.client import Client
+from bot.api.event_stream import MAX_READERS_PER_TOKEN
+from bot.api.rpc.caller import BotAddress
+from bot.api.rpc.client import HttpxRpcClient
 from bot.config.folder import get_operator_token_path
 from bot.features.claims.tools.arguments import Ready
 from bot.lab.sandbox import acts, shell
@@ -36,7 +36,8 @@ async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], 
             issued = await _tokens(data, port, readers)
             with ExitStack() as stack:
                 streams = [
-                    await _open(stack, port, issued[n // MOST_BY_TOKEN]) for n in range(readers)
+                    await _open(stack, port, issued[n // MAX_READERS_PER_TOKEN])
+                    for n in range(readers)
                 ]
                 for number in range(1, sandbox.ISSUES, 2)[: WARM_UP + messages]:
                     arrivals = asyncio.gather(*map(_arrival, streams))
@@ -57,11 +58,12 @@ async def delays(data: Path, readers: int, messages: int) -> tuple[list[float], 
 
 
 async def _tokens(data: Path, port: int, readers: int) -> list[str]:
-    address = Address(f"http://127.0.0.1:{port}", get_operator_token_path(data).read_text())
+    address = BotAddress(f"http://127.0.0.1:{port}", get_operator_token_path(data).read_text())
     rows = (
-        TokenRow(str(n), repository=str(sandbox.REPO)) for n in range(0, readers, MOST_BY_TOKEN)
+        TokenRow(str(n), repository=str(sandbox.REPO))
+        for n in range(0, readers, MAX_READERS_PER_TOKEN)
     )
-    async with aclosing(Client(address, LONGEST)) as client:
+    async with aclosing(HttpxRpcClient(address, LONGEST)) as client:
         async with asyncio.timeout(TIMEOUT):
             while not (await client.call(TOOLS["ready"], Ready()))["ready"]:  # noqa: ASYNC110 until it knows the repository
                 await asyncio.sleep(0.05)

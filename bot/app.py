@@ -19,12 +19,12 @@ from starlette.routing import Route, WebSocketRoute
 
 from bot.api.calls import Calls, OperationRunner
 from bot.api.freshness_relay import FreshnessRelay
-from bot.api.handlers import MessagingHandlers, OperatorActs
-from bot.api.health import Check, Health
+from bot.api.handlers import MessagingHandlers, OperatorHandlers
+from bot.api.health import Check, HealthEndpoints
 from bot.api.mcp_route import McpEndpoint
-from bot.api.operation import Parts
-from bot.api.operator import Operator, carry_out
-from bot.api.routes import Router, messaging_routes, routes
+from bot.api.operation import HandlerParts
+from bot.api.operator import OperatorEndpoint, dispatch_operator_request
+from bot.api.routes import WebhookRouter, build_messaging_routes, build_operator_routes
 from bot.cluster.group.ownership import refuse_alone
 from bot.config.folder import get_own_writes_path, get_sessions_path, load_or_create_replica_id
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
@@ -334,7 +334,7 @@ class Bot:
             Roster(calls, access, self.claims.list_released_issues), self.planner
         )
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
-        parts = Parts(
+        parts = HandlerParts(
             calls,
             self.claims,
             self.runs,
@@ -342,7 +342,7 @@ class Bot:
             AgentRegistry(calls, access, messaging.tokens),
             SessionTools(calls, self.sessions, messaging.group),
             MessagingHandlers(messaging),
-            OperatorActs(
+            OperatorHandlers(
                 self.replica,
                 self._ports,
                 self.settings.item_link_base_url,
@@ -443,7 +443,7 @@ class Bot:
         )
         return None if is_ahead_of_group else build_snapshot(state)
 
-    def build_router(self, token: str) -> tuple[Router, Callable[[], None]]:
+    def build_router(self, token: str) -> tuple[WebhookRouter, Callable[[], None]]:
         """Return the router with all HTTP routes, and a callback that ends the open long-polling requests."""
         secrets = tuple(secret.encode() for secret in self.settings.webhook_secrets)
         webhook_settings = self._build_webhook_settings(self.settings.app_id, secrets)
@@ -459,14 +459,16 @@ class Bot:
             "leader": leader_check,
             "tasks": self._check_task_health,
         }
-        health = Health(checks, self.registry)
-        run_operator_act = partial(carry_out, OPERATOR_OPERATIONS, self.operations.run)
-        operator = Operator(
+        health = HealthEndpoints(checks, self.registry)
+        run_operator_act = partial(
+            dispatch_operator_request, OPERATOR_OPERATIONS, self.operations.run
+        )
+        operator = OperatorEndpoint(
             token, group.speaking(self.replica, run_operator_act) if group else run_operator_act
         )
         is_executor = self.duty is not LeaderDuty.DECIDE  # agents and sessions are the executor's
         operations = OPERATIONS.values() if is_executor else MESSAGING_OPERATIONS
-        extra_routes, close_messaging = messaging_routes(
+        extra_routes, close_messaging = build_messaging_routes(
             self.messaging, operator, operations, self.operations.run
         )
         if is_executor:
@@ -482,8 +484,8 @@ class Bot:
             close_messaging()
             self.claims.stop_waiting()
 
-        return Router(
-            endpoint, Starlette(routes=routes(health, operator) + extra_routes)
+        return WebhookRouter(
+            endpoint, Starlette(routes=build_operator_routes(health, operator) + extra_routes)
         ), end_requests
 
     def build_polling_report(self) -> Mapping[str, Any]:

@@ -7,31 +7,31 @@ from typing import TYPE_CHECKING, Any
 
 from bot.api import arguments as types
 from bot.api.arguments import ActResult, JobId, JsonObject, Named, TokenRow
-from bot.api.operation import Effect, Handler, Operation, Parts, Right, Tool
+from bot.api.operation import Effect, Handler, HandlerParts, Operation, Right, Tool
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jobs.worker import GO_ON, Claimed, Reported
 from bot.messaging.jsonrpc import Nothing
 
 if TYPE_CHECKING:
-    from bot.api.handlers import MessagingHandlers, OperatorActs
+    from bot.api.handlers import MessagingHandlers, OperatorHandlers
 
 
-def _get_messaging_handlers(parts: Parts) -> "MessagingHandlers":
+def _get_messaging_handlers(parts: HandlerParts) -> "MessagingHandlers":
     from bot.api.handlers import MessagingHandlers
 
     return parts[MessagingHandlers]
 
 
-def _get_operator_acts(parts: Parts) -> "OperatorActs":
-    from bot.api.handlers import OperatorActs
+def _get_operator_acts(parts: HandlerParts) -> "OperatorHandlers":
+    from bot.api.handlers import OperatorHandlers
 
-    return parts[OperatorActs]
+    return parts[OperatorHandlers]
 
 
-def _get_status_handler(_: Parts) -> Handler[types.Status, types.StatusReport]:
-    from bot.api.handlers import status
+def _get_status_handler(_: HandlerParts) -> Handler[types.Status, types.StatusReport]:
+    from bot.api.handlers import report_item_status
 
-    return status
+    return report_item_status
 
 
 READS = Effect.READS
@@ -46,22 +46,28 @@ ADD_TOKEN = Operation(
     "tokens.add", TokenRow, str, lambda bot: _get_messaging_handlers(bot).add_token
 )
 LIST_TOKENS = Operation(
-    "tokens.list", Nothing, list[TokenRow], lambda bot: _get_messaging_handlers(bot).tokens, READS
+    "tokens.list",
+    Nothing,
+    list[TokenRow],
+    lambda bot: _get_messaging_handlers(bot).list_tokens,
+    READS,
 )
 REVOKE_TOKEN = Operation(
-    "tokens.revoke", Named, Nothing, lambda bot: _get_messaging_handlers(bot).revoke
+    "tokens.revoke", Named, Nothing, lambda bot: _get_messaging_handlers(bot).revoke_token
 )
 LIST_JOBS = Operation(
-    "jobs.list", Nothing, list[JobRow], lambda bot: _get_messaging_handlers(bot).jobs, READS
+    "jobs.list", Nothing, list[JobRow], lambda bot: _get_messaging_handlers(bot).list_jobs, READS
 )
-RETRY_JOB = Operation("jobs.retry", JobId, Nothing, lambda bot: _get_messaging_handlers(bot).retry)
-DROP_JOB = Operation("jobs.drop", JobId, Nothing, lambda bot: _get_messaging_handlers(bot).drop)
+RETRY_JOB = Operation(
+    "jobs.retry", JobId, Nothing, lambda bot: _get_messaging_handlers(bot).retry_job
+)
+DROP_JOB = Operation("jobs.drop", JobId, Nothing, lambda bot: _get_messaging_handlers(bot).drop_job)
 
 LIST_QUEUES = Operation(
     name="worker.queues",
     params=Nothing,
     result=list[str],
-    handler=lambda bot: _get_messaging_handlers(bot).queues,
+    handler=lambda bot: _get_messaging_handlers(bot).list_worker_queues,
     effect=READS,
     right=Right.WORKER,
 )
@@ -69,7 +75,7 @@ TAKE_JOB = Operation(
     name="worker.claim",
     params=types.TakeJob,
     result=Claimed,
-    handler=lambda bot: _get_messaging_handlers(bot).take,
+    handler=lambda bot: _get_messaging_handlers(bot).take_job,
     effect=CHANGES,
     right=Right.WORKER,
 )
@@ -77,29 +83,38 @@ REPORT_JOB = Operation(
     name="worker.report",
     params=Reported,
     result=GO_ON,
-    handler=lambda bot: _get_messaging_handlers(bot).report,
+    handler=lambda bot: _get_messaging_handlers(bot).report_on_job,
     effect=IDEMPOTENT,
     right=Right.WORKER,
 )
 
 OPERATOR_OPERATIONS: dict[str, Operation[Any, Any]] = {
     "words": Operation(
-        "operator.command", types.CommandLine, ActResult, lambda bot: _get_operator_acts(bot).run
+        "operator.command",
+        types.CommandLine,
+        ActResult,
+        lambda bot: _get_operator_acts(bot).run_command,
     ),
     "ask": Operation(
-        "operator.ask", types.AskGitHub, JsonObject, lambda bot: _get_operator_acts(bot).ask
+        "operator.ask", types.AskGitHub, JsonObject, lambda bot: _get_operator_acts(bot).ask_github
     ),
     "report": Operation(
-        "operator.report", Nothing, JsonObject, lambda bot: _get_operator_acts(bot).report
+        "operator.report", Nothing, JsonObject, lambda bot: _get_operator_acts(bot).report_figures
     ),
     "unpark": Operation(
         "operator.unpark", types.Unpark, ActResult, lambda bot: _get_operator_acts(bot).unpark
     ),
     "erase": Operation(
-        "operator.erase", types.EraseTexts, ActResult, lambda bot: _get_operator_acts(bot).erase
+        "operator.erase",
+        types.EraseTexts,
+        ActResult,
+        lambda bot: _get_operator_acts(bot).erase_texts,
     ),
     "leave": Operation(
-        "operator.leave", types.LeaveThread, ActResult, lambda bot: _get_operator_acts(bot).leave
+        "operator.leave",
+        types.LeaveThread,
+        ActResult,
+        lambda bot: _get_operator_acts(bot).leave_thread,
     ),
 }
 """The operations of the ``/operator`` endpoint, by the key that selects them in a request."""

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
-from bot.api.server import Server, listen, url_of
+from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.api.shared_socket import Shared
 from bot.app import Adapters, Bot, OpenedResources, Timeouts
 from bot.config.dashboard import derive_dashboard_key
@@ -72,7 +72,7 @@ async def run_replica(
     async with AsyncExitStack() as stack:
         ledger = adapters.ledger(settings.ledger_path)
         stack.callback(ledger.close)
-        listening_socket = stack.enter_context(listen(settings.host, settings.port))
+        listening_socket = stack.enter_context(open_listening_socket(settings.host, settings.port))
         clock = adapters.build_checked_clock(ledger)
         bus = await open_bus(settings.redis_url, settings.data_dir, clock or wall_clock)
         stack.push_async_callback(bus.close)
@@ -105,18 +105,18 @@ async def run_replica(
             _start_task(stack, bot, name, coroutine)
             for name, coroutine in _list_essential_tasks(bot)
         )
-        server = Server(router, bot.meters.count_refused_connection)
+        server = HttpServer(router, bot.meters.count_refused_connection)
         server_task = supervisor.start_essential("server", server.serve(sockets=[listening_socket]))
         stack.push_async_callback(_stop_server, server, server_task)
         if shared is not None and group is not None:
-            shared_server = Server(router, bot.meters.count_refused_connection)
+            shared_server = HttpServer(router, bot.meters.count_refused_connection)
             shared_server_task = supervisor.start_essential(
                 "shared server", shared.serve(shared_server, bot.pbft or bot.member)
             )
             stack.push_async_callback(_stop_server, shared_server, shared_server_task)
         stack.callback(end_requests)
         dashboard, key = await _start_dashboard(stack, bot, adapters, token)
-        url = url_of(listening_socket)
+        url = get_socket_url(listening_socket)
         _publish_address(stack, settings.data_dir, url)
         yield Running(bot, url, partial(_kill_replica, bot, server, killed, *tasks), dashboard, key)
 
@@ -227,7 +227,7 @@ def _start_task(
     return task
 
 
-def _kill_replica(bot: Bot, server: Server, killed: asyncio.Event, *tasks: Task) -> None:
+def _kill_replica(bot: Bot, server: HttpServer, killed: asyncio.Event, *tasks: Task) -> None:
     bot.shell.halt()
     server.force_exit = True
     killed.set()
@@ -235,6 +235,6 @@ def _kill_replica(bot: Bot, server: Server, killed: asyncio.Event, *tasks: Task)
         task.cancel()
 
 
-async def _stop_server(server: Server, server_task: Task) -> None:
+async def _stop_server(server: HttpServer, server_task: Task) -> None:
     server.should_exit = True
     await asyncio.wait({server_task})

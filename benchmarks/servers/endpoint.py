@@ -12,7 +12,7 @@ from starlette.applications import Starlette
 from starlette.types import ASGIApp
 
 from benchmarks.servers.run import serve
-from bot.api.routes import Router
+from bot.api.routes import WebhookRouter
 from bot.feature_list import register_features
 from bot.log.ledger import Ledger
 from bot.log.salts import salt
@@ -33,7 +33,7 @@ async def endpoint() -> AsyncIterator[ASGIApp]:
         int(os.environ["ECOS_APP_ID"]), (os.environ["ECOS_WEBHOOK_SECRET"].encode(),)
     )
     meters = RequestMetrics(CollectorRegistry())
-    yield Router(
+    yield WebhookRouter(
         WebhookEndpoint(
             hook,
             lambda proposal: solo.append([proposal]),

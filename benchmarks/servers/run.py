@@ -8,7 +8,7 @@ from contextlib import AbstractAsyncContextManager, asynccontextmanager
 import uvloop
 from starlette.types import ASGIApp
 
-from bot.api.server import Server, listen
+from bot.api.server import HttpServer, open_listening_socket
 from bot.system.garbage_collector import freeze_and_tune_collector
 
 
@@ -36,9 +36,9 @@ async def until_told() -> None:
 
 
 async def _serve(making: Callable[[], AbstractAsyncContextManager[ASGIApp]], port: int) -> None:
-    with listen("127.0.0.1", port) as listening:
+    with open_listening_socket("127.0.0.1", port) as listening:
         async with making() as app:
-            server = Server(app)
+            server = HttpServer(app)
             serving = asyncio.create_task(server.serve(sockets=[listening]))
             await until_told()
             server.should_exit = True

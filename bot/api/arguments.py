@@ -1,4 +1,4 @@
-"""The arguments and results that all operations share, and those of the core's operations."""
+"""Defines the types of arguments and results that all operations share, and those of the core's operations."""
 
 from typing import Annotated, Any, Literal, NamedTuple, TypedDict, cast
 
@@ -9,37 +9,39 @@ from bot.errors import UserMistake
 
 JsonObject = dict[str, Any]
 Item = Annotated[str, Meta(max_length=300, description="REPO#12, owner/repo#12 or its URL")]
-SIZES = {"note": 4_000, "question": 4_000, "title": 256, "body": 20_000}
-"""Characters, at most."""
-LONGEST_WAIT = 600
-"""Seconds."""
+MAX_TEXT_LENGTHS = {"note": 4_000, "question": 4_000, "title": 256, "body": 20_000}
+"""The most characters of each kind of text."""
+MAX_WAIT_SECONDS = 600
+"""The longest time for which a call may ask to wait for news."""
 
 
 class Option(NamedTuple):
-    """Annotates a field for the terminal. There a required field is an argument, and an annotated one an option.
+    """An annotation that says how a field appears on the command line.
 
-    ``flag``: if it is not the field's name. ``stdin``: the value ``-`` reads standard input.
+    There a required field is an argument, and an annotated one is an option.
     """
 
     help: str = ""
     metavar: str | None = None
     flag: str | None = None
+    """The name of the option, if it is not the field's name."""
     choices: tuple[str, ...] = ()
     positional: bool = False
     stdin: bool = False
+    """Whether the value ``-`` reads standard input."""
 
 
 class Arguments(Struct, frozen=True, forbid_unknown_fields=True):
-    """Those of a tool."""
+    """The base class for the arguments of a tool."""
 
 
-def wait_of(params: object) -> int:
-    """The seconds for which a call of a tool may wait for news. They do not count against its deadline."""
+def get_wait_seconds(params: object) -> int:
+    """Return the seconds for which a call of a tool may wait for news. They do not count against its deadline."""
     return getattr(params, "wait", 0) if isinstance(params, Arguments) else 0
 
 
 class Overlap(TypedDict):
-    """The ``holder`` of ``item`` changes these ``paths`` of the caller, too."""
+    """Says that the ``holder`` of another ``item`` changes some of the same ``paths`` as the caller."""
 
     item: str
     holder: str
@@ -47,7 +49,7 @@ class Overlap(TypedDict):
 
 
 class ItemRow(TypedDict, total=False):
-    """``status``: the stage of the item's claim. ``work_status``: that of the item, with ``reasons``."""
+    """The description of an issue or a pull request in the result of a tool."""
 
     item: str | None
     title: str | None
@@ -57,6 +59,7 @@ class ItemRow(TypedDict, total=False):
     url: str
     why: str
     status: str | None
+    """The stage of the item's claim."""
     holder: str | None
     instance: str
     token: int
@@ -65,6 +68,7 @@ class ItemRow(TypedDict, total=False):
     pull_request: str
     needs_repair: list[str]
     work_status: str
+    """The status of the item itself, which ``reasons`` explains."""
     reasons: list[str]
     offered_to: str
     offered_until: str
@@ -72,31 +76,36 @@ class ItemRow(TypedDict, total=False):
 
 
 class Outcome(ItemRow, total=False):
-    """``reason``: why it is not ``ok``. ``next``: the best item to try instead."""
+    """The result of a tool that acts on an item: whether it succeeded, and the item's description."""
 
     ok: bool
     reason: str
+    """Why the outcome is not ``ok``."""
     message: str
     next: ItemRow | None
+    """The best item to try instead."""
 
 
-def success(message: str, row: ItemRow) -> Outcome:
+def build_success(message: str, row: ItemRow) -> Outcome:
     return cast("Outcome", {"ok": True, "message": message, **row})
 
 
-def failure(error: Exception) -> Outcome:
-    """An error in the form of a refusal."""
+def build_failure(error: Exception) -> Outcome:
+    """Convert ``error`` into a result that has the form of a refusal."""
     reason = "wrong-input" if isinstance(error, UserMistake) else "unavailable"
     return {"ok": False, "reason": reason, "message": str(error)}
 
 
-def checked(what: str, words: str) -> str:
-    """``what``: a key of ``SIZES``. Raises UserMistake."""
-    if not words.strip() or len(words) > SIZES[what]:
+def validate_text(kind: str, text: str) -> str:
+    """Return ``text`` with unencodable characters replaced. Raises UserMistake if it is blank or too long.
+
+    ``kind`` is a key of ``MAX_TEXT_LENGTHS``.
+    """
+    if not text.strip() or len(text) > MAX_TEXT_LENGTHS[kind]:
         raise UserMistake(
-            f"nothing was done: a {what} has 1 to {SIZES[what]:,} characters, and this one has {len(words.strip()):,}"
+            f"nothing was done: a {kind} has 1 to {MAX_TEXT_LENGTHS[kind]:,} characters, and this one has {len(text.strip()):,}"
         )
-    return words.encode(errors="replace").decode()
+    return text.encode(errors="replace").decode()
 
 
 class Status(Arguments, frozen=True):
@@ -106,12 +115,15 @@ class Status(Arguments, frozen=True):
 
 
 class StatusReport(ItemRow):
-    """``progress``: done, total and dropped. ``links``: source, relation and target; ``left_out`` counts the rest."""
+    """The result of the status tool: an item's description with its progress and links."""
 
     ok: bool
     progress: dict[str, int]
+    """The counts ``done``, ``total`` and ``dropped``."""
     links: list[dict[str, str]]
+    """The item's links, each with ``source``, ``relation`` and ``target``."""
     left_out: int
+    """The number of further links that ``links`` does not list."""
 
 
 class Named(Struct, frozen=True):
@@ -123,7 +135,7 @@ class JobId(Struct, frozen=True):
 
 
 class TokenRow(Struct, frozen=True):
-    """A ``Grant`` with names as people write them."""
+    """The ``Grant`` of a token, with its user and repository named as people write them."""
 
     name: str
     everything: Annotated[bool, Option("Reads all events.")] = False
@@ -144,13 +156,14 @@ class TakeJob(Struct, frozen=True):
 
 
 class Signed(Struct, frozen=True, kw_only=True):
-    """``operator``: the login on the bot's machine, for the log."""
+    """The base class for arguments that say which operator sent them."""
 
     operator: str = ""
+    """The operator's login on the bot's machine, for the log."""
 
 
 class CommandLine(Signed, frozen=True):
-    """A command of comments, without ``/ecos``."""
+    """A command as it could be written in a comment, without the leading ``/ecos``."""
 
     words: tuple[str, ...]
 
@@ -171,15 +184,19 @@ class EraseTexts(Signed, frozen=True):
 
 
 class LeaveThread(Struct, frozen=True):
-    """``leave``: a ``ThreadLeft`` as the log spells it."""
+    """The arguments of the operation by which the operator makes ecos leave an item's thread."""
 
     leave: str
+    """A ``ThreadLeft``, encoded as in the log."""
 
 
 class ActResult(TypedDict, total=False):
-    """``text``: Markdown. ``reason``: the kind of mistake in a command. ``cause``: its key in the log."""
+    """The result of a request from the operator's terminal."""
 
     text: str
+    """The answer, in Markdown."""
     done: bool
     reason: str
+    """The kind of mistake in a command."""
     cause: str
+    """The request's key in the log."""

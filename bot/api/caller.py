@@ -1,11 +1,11 @@
-"""Who calls an operation, and the state as far as this caller may see it."""
+"""Identifies who calls an operation, and limits the state to what this caller may see."""
 
 from dataclasses import dataclass, replace
 
 from immutables import Map
 
 from bot.api.arguments import ItemRow
-from bot.api.passage import Passage, Passages
+from bot.api.passage import AttributedText, TextTrustChecker
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.messaging.access import Access
@@ -33,34 +33,40 @@ from bot.work.reasons import StatusReason
 from bot.work.status import Work
 from bot.work.texts import render_reason
 
-NO_USER = UserId(-1)
-"""The id of an agent without a user. 0 would be the operator."""
+NO_USER_ID = UserId(-1)
+"""The user id of an agent that has no user. The id 0 would be the operator."""
 
-ITEM_FORMS = "write REPO#12, owner/repo#12 or its URL"
+ITEM_REFERENCE_ADVICE = "write REPO#12, owner/repo#12 or its URL"
 
 
 @dataclass(frozen=True, slots=True)
-class Caller(Passages):
-    """``sees``: the repositories that exist for it. ``works``: those in which it may claim."""
+class Caller(TextTrustChecker):
+    """Whoever calls an operation, such as an agent, a worker or the terminal, with the repositories that it may use."""
 
     grant: Grant
     holder: Holder
     sees: frozenset[RepoId]
+    """The repositories that the caller may see. Others do not exist for it."""
     works: frozenset[RepoId]
+    """The repositories in which the caller may claim issues."""
     access: Access
     ports: Ports
     for_terminal: bool = False
-    """The operator's own runner acts as this agent."""
+    """Whether the operator's own runner acts as this agent."""
 
     @property
     def state(self) -> State:
         return self.access.state()
 
-    def work(self) -> Work:
+    def build_work_model(self) -> Work:
+        """Return the model of work, limited to the repositories that the caller may see."""
         return Work(self.state, self.sees.__contains__, self.ports.now())
 
-    def item(self, words: str) -> IssueId:
-        """Raises UserMistake, the same for a hidden item as for one that does not exist."""
+    def resolve_item(self, reference: str) -> IssueId:
+        """Return the item that a reference such as ``REPO#12`` names.
+
+        Raises UserMistake, the same for a hidden item as for one that does not exist.
+        """
         state = self.state.create_branch()
         state.names, state.former = (
             Map({name: repo for name, repo in table.items() if repo in self.sees})
@@ -69,70 +75,83 @@ class Caller(Passages):
             for table in (state.names, state.former)
         )
         grammar = name_lookup.get_thread_grammar(state, state.app, None) if state.app else None
-        mention = parse_reference(words.strip(), 0, grammar) if grammar else None
-        found = (
+        mention = parse_reference(reference.strip(), 0, grammar) if grammar else None
+        resolved = (
             name_lookup.look_up_mention(mention, None, state) if mention and mention.repo else None
         )
-        if found is None or found[1].repo not in self.sees or found[1] not in state.items:
+        if resolved is None or resolved[1].repo not in self.sees or resolved[1] not in state.items:
             advice = (
-                "check the repository and the number" if mention and mention.repo else ITEM_FORMS
+                "check the repository and the number"
+                if mention and mention.repo
+                else ITEM_REFERENCE_ADVICE
             )
-            raise UserMistake(f"{quote_for_error(words)} is no issue that you can see: {advice}")
-        return found[1]
+            raise UserMistake(
+                f"{quote_for_error(reference)} is no issue that you can see: {advice}"
+            )
+        return resolved[1]
 
-    def workable(self, words: str) -> IssueId:
-        """Raises UserMistake."""
-        return self.may_work_on(self.item(words))
+    def resolve_workable_item(self, reference: str) -> IssueId:
+        """Return the item that ``reference`` names. Raises UserMistake if there is none, or the caller may
+        not work on it.
+        """
+        return self.require_workable(self.resolve_item(reference))
 
-    def may_work_on(self, item: IssueId) -> IssueId:
-        """Returns ``item``. Raises UserMistake."""
+    def require_workable(self, item: IssueId) -> IssueId:
+        """Return ``item`` if the caller may work on it, and raise UserMistake otherwise."""
         if self.grant.only not in (None, item):
-            raise UserMistake(f"this token is for one issue, and {self.name(item)} is another")
+            raise UserMistake(
+                f"this token is for one issue, and {self.format_item_name(item)} is another"
+            )
         if item.repo not in self.works:
             raise UserMistake(
-                f"{self.holder} may not work on {self.name(item)}: "
+                f"{self.holder} may not work on {self.format_item_name(item)}: "
                 "that needs the repository among its own, and triage rights of its user"
             )
         return item
 
-    def name(self, item: IssueId) -> Markdown:
+    def format_item_name(self, item: IssueId) -> Markdown:
         return Markdown(get_issue_ref(self.state, item))
 
-    def words(self, text: TextId | None) -> str | None:
+    def get_stored_text(self, text: TextId | None) -> str | None:
         return self.ports.history.text(text) if text else None
 
-    def claims(self) -> dict[IssueId, Claim]:
-        """Those of this instance. Limits count those of the agent: see :func:`claims_of`."""
-        own = claims_of(self.holder.agent, self.state, self.holder.instance).items()
-        return {item: claim for item, claim in own if item.repo in self.works}
+    def list_own_claims(self) -> dict[IssueId, Claim]:
+        """Return the claims of this instance of the agent.
 
-    async def role(self, user: Actor, repo: RepoId) -> Permission:
+        Limits count the claims of all its instances: see :func:`list_agent_claims`.
+        """
+        own_claims = list_agent_claims(self.holder.agent, self.state, self.holder.instance).items()
+        return {item: claim for item, claim in own_claims if item.repo in self.works}
+
+    async def fetch_role(self, user: Actor, repo: RepoId) -> Permission:
         return await self.access.role(user, repo)
 
-    async def titled(self, item: IssueId, title: Passage | None = None) -> ItemRow:
-        """With its address and an issue's labels. The title is null if the agent may not read it."""
-        row: ItemRow = {"item": str(self.name(item)), "title": None}
+    async def describe_item(self, item: IssueId, title: AttributedText | None = None) -> ItemRow:
+        """Describe ``item`` with its name, title, URL and, for an issue, labels. The title is null if the
+        agent may not read it.
+        """
+        row: ItemRow = {"item": str(self.format_item_name(item)), "title": None}
         if (snapshot := self.state.items.get(item)) is None:
             return row
-        title = title or (await self.passages(item))[0]
+        title = title or (await self.attribute_title_and_body(item))[0]
         is_issue = snapshot.kind is ItemKind.ISSUE
-        row |= {"title": title.text(), "origin": title.origin}
+        row |= {"title": title.get_readable_text(), "origin": title.origin}
         if title.approved_by:
             row["approved_by"] = title.approved_by
         if is_issue and (labels := await self.access.labels.of(item)) is not None:
             row["labels"] = labels
-        path = str(self.name(item)).replace("#", "/issues/" if is_issue else "/pull/")
+        path = str(self.format_item_name(item)).replace("#", "/issues/" if is_issue else "/pull/")
         row["url"] = f"{self.ports.pages}/{path}"
         return row
 
-    def status(self, item: IssueId, work: Work | None = None) -> ItemRow:
-        """Who has ``item``, without the token."""
-        held = find_taken_reason(item, self.state)
+    def describe_status(self, item: IssueId, work: Work | None = None) -> ItemRow:
+        """Describe the status of ``item`` and who has taken it, without the token of the claim."""
+        taken_by = find_taken_reason(item, self.state)
         claim = CLAIMS.of(self.state).get(item)
         row: ItemRow = {
-            "item": str(self.name(item)),
-            "status": held.stage.value if held else None,
-            "holder": held.by or None if held else None,
+            "item": str(self.format_item_name(item)),
+            "status": taken_by.stage.value if taken_by else None,
+            "holder": taken_by.by or None if taken_by else None,
         }
         if claim:
             row["last_seen"] = timestamp(claim.seen)
@@ -140,16 +159,22 @@ class Caller(Passages):
             row["instance"] = claim.holder.instance
         if claim and claim.expires_at:
             row["until"] = timestamp(claim.expires_at)
-        if held and held.pull and held.pull.repo in self.sees:
-            row["pull_request"] = str(self.name(held.pull))
-        standing = (work or self.work()).explain_status(item)
+        if taken_by and taken_by.pull and taken_by.pull.repo in self.sees:
+            row["pull_request"] = str(self.format_item_name(taken_by.pull))
+        standing = (work or self.build_work_model()).explain_status(item)
         reasons = [
-            str(render_reason(self._screen_quotes(item, reason), self.name, words=self.words))
+            str(
+                render_reason(
+                    self._remove_untrusted_quotes(item, reason),
+                    self.format_item_name,
+                    words=self.get_stored_text,
+                )
+            )
             for reason in standing.reasons
         ]
         return {**row, "work_status": standing.status.value, "reasons": reasons}
 
-    def _screen_quotes(self, item: IssueId, reason: StatusReason) -> StatusReason:
+    def _remove_untrusted_quotes(self, item: IssueId, reason: StatusReason) -> StatusReason:
         """Return ``reason`` without its quotes, unless the issue that has them is known to be a maintainer's text.
 
         A maintainer who ticks a box in an outsider's plan makes its order count, but has not approved its words.
@@ -168,25 +193,37 @@ class Caller(Passages):
         )
         return reason if is_by_maintainer else replace(reason, quotes=())
 
-    async def provenance(self, repo: RepoId) -> Provenance:
-        """Who acts, in one of ``works``. An agent has its user's id and right, and a name that no person can have."""
+    async def fetch_provenance(self, repo: RepoId) -> Provenance:
+        """Return who acts, and with which right, in ``repo``, which is one of ``works``.
+
+        An agent has its user's id and right, and a name that no person can have.
+        """
         if self.grant == OPERATOR:
             return Provenance(command_answer.OPERATOR, "operator", Permission.ADMIN)
         agent, user = self.access.agent(self.grant)
         owner = user.login if user else agent.bot
         name = f"agent {agent.name}" + (f" for {owner}" if owner else "")
         roles = await self.access.roles(self.grant, [repo])
-        return Provenance(user.id if user else NO_USER, name, roles.get(repo, Permission.NONE))
+        return Provenance(user.id if user else NO_USER_ID, name, roles.get(repo, Permission.NONE))
 
 
-def claims_of(agent: str, state: State, instance: str | None = None) -> dict[IssueId, Claim]:
-    """Without ``instance``, those of all its instances."""
-    own = sorted(pair for pair in CLAIMS.of(state).items() if pair[1].holder.agent == agent)
-    return {item: claim for item, claim in own if instance in (None, claim.holder.instance)}
+def list_agent_claims(
+    agent: str, state: State, instance: str | None = None
+) -> dict[IssueId, Claim]:
+    """Return the claims of one ``instance`` of ``agent``, or of all its instances if ``instance`` is None."""
+    agent_claims = sorted(
+        pair for pair in CLAIMS.of(state).items() if pair[1].holder.agent == agent
+    )
+    return {
+        item: claim for item, claim in agent_claims if instance in (None, claim.holder.instance)
+    }
 
 
-async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
-    """Raises UserMistake for an agent that is unknown or not confirmed, and Outage."""
+async def build_caller(grant: Grant, access: Access, ports: Ports) -> Caller:
+    """Build the caller for ``grant``, with the repositories that it may see and work in.
+
+    Raises UserMistake for an agent that is unknown or not confirmed, and Outage.
+    """
     if grant.queues:  # a worker
         return Caller(
             grant=grant,
@@ -197,7 +234,11 @@ async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
             ports=ports,
         )
     state = access.state()
-    repos = [repo for repo, one in state.repositories.items() if not state.is_inaccessible(one)]
+    repos = [
+        repo
+        for repo, repository in state.repositories.items()
+        if not state.is_inaccessible(repository)
+    ]
     if grant == OPERATOR:
         return Caller(
             grant=grant,

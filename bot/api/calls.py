@@ -4,9 +4,9 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 
-from bot.api.caller import caller_of, claims_of
+from bot.api.caller import build_caller, list_agent_claims
 from bot.api.masking import mask_incoming
-from bot.api.operation import Operation, Params, Parts, Result, Right
+from bot.api.operation import HandlerParts, Operation, Params, Result, Right
 from bot.errors import Outage, UserMistake
 from bot.frozen import dataclass
 from bot.messaging.access import Access
@@ -24,79 +24,89 @@ from bot.system.tasks import wait_for
 from bot.text.fingerprints import Fingerprint
 from bot.vocabulary import IssueId
 
-CLAIM_OVER = "the claim of your issue has ended, and with it this token: stop working"
+CLAIM_ENDED_TEXT = "the claim of your issue has ended, and with it this token: stop working"
 
 
 @dataclass(frozen=True, slots=True)
 class OperationRunner:
-    """``renew`` gets the claims of whoever calls a tool: each call is a sign of life.
+    """Runs an operation for the holder of a token, and renews an agent's claims on the way."""
 
-    ``fingerprints`` returns those of the secrets of the runner that works on an issue.
-    """
-
-    parts: Parts
+    parts: HandlerParts
     access: Access
     ports: Ports
     renew: Callable[[Mapping[IssueId, Claim]], Awaitable[None]]
+    """Is called with the claims of whoever calls a tool, since each call is a sign of life."""
     fingerprints: Callable[[IssueId], Sequence[Fingerprint]]
+    """Returns the fingerprints of the secrets of the runner that works on an issue."""
 
     async def run(
         self, operation: Operation[Params, Result], grant: Grant, params: Params
     ) -> Result:
-        """``grant`` has the operation's right. Raises UserMistake or Outage."""
+        """Run ``operation`` for ``grant``, which must already be known to have the operation's right. Raises
+        UserMistake or Outage.
+        """
         if grant.only is not None:
-            return await self._for_run(operation, grant, params)
+            return await self._run_with_issue_token(operation, grant, params)
         try:
-            caller = await caller_of(grant, self.access, self.ports)
+            caller = await build_caller(grant, self.access, self.ports)
         except Outage:  # the rights of the agent are not known, but it is alive
-            await self.renew(claims_of(grant.name, self.access.state(), grant.instance))
+            await self.renew(list_agent_claims(grant.name, self.access.state(), grant.instance))
             raise
         if operation.right is Right.AGENT and operation.local:
             with suppress(Outage, TimeoutError):  # it works without the log
-                await wait_for(self.renew(caller.claims()), BRIEFLY)
+                await wait_for(self.renew(caller.list_own_claims()), BRIEFLY)
         elif operation.right is Right.AGENT:
-            await self.renew(caller.claims())
+            await self.renew(caller.list_own_claims())
         return await operation.handler(self.parts)(caller, params)
 
-    async def _for_run(
+    async def _run_with_issue_token(
         self, operation: Operation[Params, Result], grant: Grant, params: Params
     ) -> Result:
-        """It renews nothing: the runner holds the claim."""
+        """Run ``operation`` for a token that is limited to one issue, with the secrets in its texts masked.
+
+        This renews no claim, because the runner holds the claim.
+        """
         if not operation.for_runs:
             raise UserMistake(
                 "this token is for one issue, and allows only context, note, ask, block, discovered and claim. "
                 "To finish, leave your changes in the workspace and exit"
             )
-        caller = await caller_of(grant, self.access, self.ports)
-        if grant.only not in caller.claims():
-            raise UserMistake(CLAIM_OVER)
+        caller = await build_caller(grant, self.access, self.ports)
+        if grant.only not in caller.list_own_claims():
+            raise UserMistake(CLAIM_ENDED_TEXT)
         masked = mask_incoming(params, self.fingerprints(grant.only))
         return await operation.handler(self.parts)(caller, masked)
 
 
 @dataclass(frozen=True, slots=True)
 class Calls:
-    """Its coroutines raise Outage."""
+    """Writes calls into the log, and reads the decisions about them and their outcomes. Its coroutines raise Outage."""
 
     replica: Replica
     ports: Ports
     salt: Callable[[], bytes]
 
-    def text(self, words: str, item: IssueId) -> Text:
-        """It is erased with ``item``."""
+    def build_text(self, words: str, item: IssueId) -> Text:
+        """Wrap ``words`` as a salted text for the side table, which is erased together with ``item``."""
         return make_salted_text(words, self.salt(), Place(item.repo, item.number))
 
-    async def decide(self, inbound: FeatureInbound, *texts: Text) -> tuple[str, Sequence[Message]]:
-        """Returns its cause, and the messages of the ``OperatorAnswered`` that a rule must give it."""
+    async def submit_and_await_decision(
+        self, inbound: FeatureInbound, *texts: Text
+    ) -> tuple[str, Sequence[Message]]:
+        """Write ``inbound`` into the log, and wait for the decision about it.
+
+        Return the call's cause, and the messages of the ``OperatorAnswered`` that a rule must give it.
+        """
         cause = f"call:{self.salt().hex()}"
         answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
         try:
-            await self.send(cause, inbound, texts)
+            await self.submit(cause, inbound, texts)
             return cause, await answer
         finally:
             answer.cancel()
 
-    async def send(self, cause: str, inbound: FeatureInbound, texts: tuple[Text, ...]) -> None:
+    async def submit(self, cause: str, inbound: FeatureInbound, texts: tuple[Text, ...]) -> None:
+        """Write ``inbound`` into the log under ``cause``, without waiting for the decision."""
         await commit(self.ports.log, codec.encode(Received(inbound), cause, texts))
 
     def list_outcomes(self, cause: str) -> Iterator[Done | str]:

@@ -1,9 +1,9 @@
-"""Lists the comments of an item that say something to an agent or a model."""
+"""Fetches the comments of an item that are worth reading for an agent or a model."""
 
 import re
 from collections.abc import Awaitable, Callable
 
-from bot.api.passage import Passage, Passages
+from bot.api.passage import AttributedText, TextTrustChecker
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import changes, reader
@@ -17,63 +17,74 @@ from bot.vocabulary import InstallationId, Instant, IssueId
 
 Send = Callable[[Call], Awaitable[Outcome]]
 
-PAGES = 5
-"""Of 100 comments each."""
-_REPAIR_WITH_WORDS = re.compile(
+MAX_COMMENT_PAGES = 5
+"""The most pages, of 100 comments each, that are fetched for one item."""
+_REPAIR_WITH_INSTRUCTIONS = re.compile(
     r"/ecos\s+repair[:,.!]*\s+(?!\S*(?:#|/pull/|/issues/)\d+$)\S", re.IGNORECASE
 )
-"""More follows the command than the name of an item."""
+"""Matches a repair command that is followed by more than the name of an item."""
 
 
 @dataclass(frozen=True, slots=True)
 class ListedComment:
-    """``editors``: the bot that edited it last. The log lacks edits before the import, and the newest."""
+    """One comment as GitHub lists it."""
 
     item: IssueId
     body: str
     author: Actor
     at: Instant
     editors: tuple[Actor, ...]
+    """The bot that edited the comment last, if any. The log lacks the edits before the import, and the newest ones."""
 
-    async def read(self, passages: Passages) -> Passage:
-        return await passages.comment(self.item, self.body, self.author, self.at, *self.editors)
+    async def read_passage(self, passages: TextTrustChecker) -> AttributedText:
+        return await passages.attribute_comment(
+            self.item, self.body, self.author, self.at, *self.editors
+        )
 
-    async def read_decision(self, passages: Passages) -> str | None:
-        """Return its text if only people with rights wrote it. Another installation of ecos may use their account."""
+    async def read_maintainer_text(self, passages: TextTrustChecker) -> str | None:
+        """Return the comment's text if only people with rights wrote it, and else None.
+
+        A comment with a marker of ecos does not count, since another installation of ecos may use such a
+        person's account.
+        """
         if find_marker(self.body) is not None:
             return None
-        passage = await self.read(passages)
-        text = passage.text() if passage.origin == "maintainer" else None
+        passage = await self.read_passage(passages)
+        text = passage.get_readable_text() if passage.origin == "maintainer" else None
         return (text or "").strip() or None
 
 
 @dataclass(frozen=True, slots=True)
-class Thread:
-    """``comments``: the newest first. ``missing``: which ones it lacks, or why."""
+class CommentThread:
+    """The fetched comments of one item."""
 
     comments: tuple[ListedComment, ...]
+    """The comments, the newest first."""
     missing: str | None = None
+    """Which comments are missing, or why. It is None if the thread is complete."""
 
 
-def says_something(state: State, author: Account | None, body: str | None) -> bool:
+def is_worth_reading(state: State, author: Account | None, body: str | None) -> bool:
     """Tell whether an agent should read a text: not what ecos wrote, nor a mere command."""
     words = (body or "").strip()
     if state.app and to_actor(author).id == state.app.user:
         return False
     if words.startswith("/ecos ") and "\n" not in words:
-        return _REPAIR_WITH_WORDS.match(words) is not None
+        return _REPAIR_WITH_INSTRUCTIONS.match(words) is not None
     return bool(words)
 
 
-async def fetch_thread(item: IssueId, state: State, send: Send) -> Thread:
+async def fetch_thread(item: IssueId, state: State, send: Send) -> CommentThread:
     """Fetch the comments of ``item``, without those of ecos and mere commands."""
     home = state.repositories.get(item.repo)
     if home is None or home.installation is None:
-        return Thread(())
+        return CommentThread(())
     path = f"{reader.build_repository_path(home.snapshot.name)}/issues/{item.number}/comments"
     first = Call(home.installation, "GET", path, (("per_page", "100"),))
     fetched, missing = await _fetch_pages(first, send)
-    comments = [comment for comment in fetched if says_something(state, comment.user, comment.body)]
+    comments = [
+        comment for comment in fetched if is_worth_reading(state, comment.user, comment.body)
+    ]
     editors = await _fetch_editors(home.installation, comments, send)
     listed = (
         ListedComment(
@@ -85,21 +96,24 @@ async def fetch_thread(item: IssueId, state: State, send: Send) -> Thread:
         )
         for comment in reversed(comments)
     )
-    return Thread(tuple(listed), missing)
+    return CommentThread(tuple(listed), missing)
 
 
 async def _fetch_pages(call: Call, send: Send) -> tuple[list[ChangedComment], str | None]:
-    found: list[ChangedComment] = []
+    """Fetch up to ``MAX_COMMENT_PAGES`` pages of comments. Return them with a note about what is missing, if
+    anything is.
+    """
+    comments: list[ChangedComment] = []
     try:
-        for _ in range(PAGES):
+        for _ in range(MAX_COMMENT_PAGES):
             outcome = await send(call)
-            found += reader.parse_if_present(outcome, list[ChangedComment], "comments") or ()
-            if (onward := reader.build_next_page_call(call, outcome)) is None:
-                return found, None
-            call = onward
+            comments += reader.parse_if_present(outcome, list[ChangedComment], "comments") or ()
+            if (next_call := reader.build_next_page_call(call, outcome)) is None:
+                return comments, None
+            call = next_call
     except Outage:
-        return found, "GitHub does not list them at present"
-    return found, f"all after the first {len(found)}"
+        return comments, "GitHub does not list them at present"
+    return comments, f"all after the first {len(comments)}"
 
 
 async def _fetch_editors(

@@ -6,67 +6,79 @@ from dataclasses import dataclass, field
 
 import httpx
 
-from bot.api.rpc.caller import Address, refusal
-from bot.api.rpc.client import answer_in, http_client, report_unreachable
+from bot.api.rpc.caller import BotAddress, build_response_error
+from bot.api.rpc.client import build_unreachable_error, convert_httpx_response, create_http_client
 from bot.config.messaging import EVENTS_TOPIC
 from bot.errors import Outage, UserMistake
 from bot.messaging.bus.port import Bus
 from bot.messaging.events.event import Event
 from bot.messaging.events.formats import CLOUD_EVENTS
 
-SILENCE = 60.0
-"""Seconds without an event or a heartbeat after which a connection counts as dead."""
-PAUSE = 1.0
+READ_TIMEOUT_SECONDS = 60.0
+"""A connection counts as dead after this time without an event or a heartbeat."""
+RETRY_DELAY_SECONDS = 1.0
 
 
 @dataclass(slots=True)
-class Follower:
-    """Passes each event to ``handle``. With ``follow`` it never ends, and goes on after outages, of which it warns."""
+class EventFollower:
+    """Reads events from the bot or the bus, and passes each to ``handle``."""
 
     handle: Callable[[Event], None]
     warn: Callable[[str], None]
     follow: bool
+    """Whether to keep waiting for new events. The follower then reports an outage to ``warn``, and tries again."""
     _cursor: str = field(default="", init=False)
-    _failing: bool = field(default=False, init=False)
+    _is_failing: bool = field(default=False, init=False)
 
-    async def stream(self, find: Callable[[], Address], query: Sequence[tuple[str, str]]) -> None:
-        """``find`` is called for each connection, since a bot that starts again may have another address."""
-        await self._persist(lambda: self._connection(find(), query))
+    async def read_from_server(
+        self, find_address: Callable[[], BotAddress], query: Sequence[tuple[str, str]]
+    ) -> None:
+        """Read the events from the bot's ``/events``.
 
-    async def group(self, bus: Bus, name: str) -> None:
-        await self._persist(lambda: self._receive(bus, name))
+        ``find_address`` is called for each connection, since a bot that starts again may have another
+        address.
+        """
+        await self._retry_after_outages(lambda: self._connect_and_read(find_address(), query))
 
-    async def _persist(self, read: Callable[[], Awaitable[None]]) -> None:
+    async def read_from_bus(self, bus: Bus, name: str) -> None:
+        """Read the events from ``bus`` as the consumer group ``name``."""
+        await self._retry_after_outages(lambda: self._consume_deliveries(bus, name))
+
+    async def _retry_after_outages(self, read: Callable[[], Awaitable[None]]) -> None:
         while True:
             try:
                 return await read()
             except Outage as outage:
                 if not self.follow:
                     raise
-                if not self._failing:
+                if not self._is_failing:
                     self.warn(f"{outage} (trying again until it works)")
-                self._failing = True
-            await asyncio.sleep(PAUSE)
+                self._is_failing = True
+            await asyncio.sleep(RETRY_DELAY_SECONDS)
 
-    async def _connection(self, address: Address, query: Sequence[tuple[str, str]]) -> None:
+    async def _connect_and_read(
+        self, address: BotAddress, query: Sequence[tuple[str, str]]
+    ) -> None:
         params = (*query, ("follow", str(self.follow).lower()))
-        resume = {"last-event-id": self._cursor}
+        resume_headers = {"last-event-id": self._cursor}
         try:
             async with (
-                http_client(address, SILENCE) as client,
-                client.stream("GET", "events", params=params, headers=resume) as answer,
+                create_http_client(address, READ_TIMEOUT_SECONDS) as client,
+                client.stream("GET", "events", params=params, headers=resume_headers) as response,
             ):
-                if not answer.headers.get("content-type", "").startswith("text/event-stream"):
-                    await answer.aread()
-                    raise refusal(answer_in(answer))
-                await self._read(answer)
+                if not response.headers.get("content-type", "").startswith("text/event-stream"):
+                    await response.aread()
+                    raise build_response_error(convert_httpx_response(response))
+                await self._parse_event_stream(response)
         except httpx.RequestError as error:
-            raise report_unreachable(address, error) from None
+            raise build_unreachable_error(address, error) from None
 
-    async def _read(self, answer: httpx.Response) -> None:
-        """Reads the format as ecos writes it: each field on one line."""
+    async def _parse_event_stream(self, response: httpx.Response) -> None:
+        """Parse server-sent events and handle each. This expects the format that ecos writes, with each field
+        on one line.
+        """
         fields: dict[str, str] = {}
-        async for line in answer.aiter_lines():
+        async for line in response.aiter_lines():
             if line:
                 name, _, fields[name] = line.partition(": ")
                 continue
@@ -76,22 +88,24 @@ class Follower:
                 raise Outage(fields.get("data", ""))
             if "data" in fields and "event" not in fields:
                 self.handle(CLOUD_EVENTS.read(fields["data"]))
-            self._failing = self._failing and "retry" in fields
+            self._is_failing = self._is_failing and "retry" in fields
             self._cursor = fields.get("id", self._cursor)
             fields = {}
         raise Outage("the connection to ecos ended")
 
-    async def _receive(self, bus: Bus, group: str) -> None:
+    async def _consume_deliveries(self, bus: Bus, group: str) -> None:
         while True:
-            deliveries = await bus.receive(EVENTS_TOPIC, group, PAUSE if self.follow else 0)
-            self._failing = False
+            deliveries = await bus.receive(
+                EVENTS_TOPIC, group, RETRY_DELAY_SECONDS if self.follow else 0
+            )
+            self._is_failing = False
             if not deliveries and not self.follow:
                 return
-            for one in deliveries:
+            for delivery in deliveries:
                 try:
-                    if one.fault is not None:
-                        raise UserMistake(one.fault)
-                    self.handle(CLOUD_EVENTS.read(one.body))
-                except UserMistake as foreign:
-                    self.warn(f"skipped entry {one.position} of {EVENTS_TOPIC}: {foreign}")
+                    if delivery.fault is not None:
+                        raise UserMistake(delivery.fault)
+                    self.handle(CLOUD_EVENTS.read(delivery.body))
+                except UserMistake as error:
+                    self.warn(f"skipped entry {delivery.position} of {EVENTS_TOPIC}: {error}")
             await bus.confirm(EVENTS_TOPIC, group, deliveries)

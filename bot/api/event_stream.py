@@ -1,4 +1,7 @@
-"""``GET /events``: server-sent events. https://html.spec.whatwg.org/multipage/server-sent-events.html."""
+"""Serves ``GET /events`` as server-sent events.
+
+https://html.spec.whatwg.org/multipage/server-sent-events.html
+"""
 
 import asyncio
 from collections import Counter
@@ -10,8 +13,8 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.types import Receive, Scope, Send
 
-from bot.api.connection import STREAMS
-from bot.api.http import ADVICE, catch_up, while_connected
+from bot.api.connection import STREAMING_SCOPE_KEY
+from bot.api.http import HEADERS_BY_STATUS, catch_up_with_group, run_while_connected
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.frozen import dataclass
@@ -27,11 +30,11 @@ from bot.record.clients import Grant
 from bot.system.files import get_open_file_limit
 from bot.webhooks.request_body import BodyRefused, Disconnected
 
-HEARTBEAT = 15.0
-"""Seconds of silence after which a comment is sent, so that both ends notice a dead connection."""
-MOST_READERS = 2_000
-MOST_BY_TOKEN = 100
-_PARAMETERS = ("after", "type", "repository", "format", "follow", "inbox")
+HEARTBEAT_SECONDS = 15.0
+"""After this much silence a comment is sent, so that both ends notice a dead connection."""
+MAX_READERS = 2_000
+MAX_READERS_PER_TOKEN = 100
+_QUERY_PARAMETERS = ("after", "type", "repository", "format", "follow", "inbox")
 _HEADERS = (
     (b"content-type", b"text/event-stream"),
     (b"cache-control", b"no-store"),
@@ -40,7 +43,9 @@ _HEADERS = (
 
 
 @dataclass(frozen=True, slots=True)
-class _Asked:
+class _Subscription:
+    """One client's parsed request for events."""
+
     request: Request
     reader: Reader
     cursor: str
@@ -48,20 +53,22 @@ class _Asked:
     follow: bool
 
 
-class Stream:
-    """An ASGI application. ``caller`` raises Refused. ``readers``: how many are connected, by token."""
+class EventStreamEndpoint:
+    """The ASGI application that serves ``/events``."""
 
     def __init__(
-        self, feed: Feed, access: Access, caller: Callable[[Request], Grant], group: Group
+        self, feed: Feed, access: Access, authenticate: Callable[[Request], Grant], group: Group
     ) -> None:
+        """Create the endpoint. ``authenticate`` returns the grant of a request, or raises Refused."""
         self._group = group
         self._feed = feed
         self._access = access
-        self._caller = caller
-        self._most = min(MOST_READERS, get_open_file_limit() // 4)
+        self._authenticate = authenticate
+        self._max_readers = min(MAX_READERS, get_open_file_limit() // 4)
         self._closed = False
-        self._blocks: dict[str, tuple[Event, Format, bytes]] = {}
+        self._encoded_events: dict[str, tuple[Event, Format, bytes]] = {}
         self.readers = Counter[str]()
+        """The number of connected readers, by the name of their token."""
 
     def close(self) -> None:
         """End all streams."""
@@ -71,41 +78,44 @@ class Stream:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         request = Request(scope)
         try:
-            await catch_up(self._group, request)
-            grant = self._admitted(request)
-            scope[STREAMS] = True
+            await catch_up_with_group(self._group, request)
+            grant = self._admit_reader(request)
+            scope[STREAMING_SCOPE_KEY] = True
             self.readers[grant.name] += 1
             try:
                 with suppress(Disconnected):
-                    await while_connected(receive, self._serve(request, grant, send))
+                    await run_while_connected(receive, self._send_stream(request, grant, send))
             finally:
                 self.readers[grant.name] -= 1
-                del scope[STREAMS]
+                del scope[STREAMING_SCOPE_KEY]
         except (BodyRefused, UserMistake, Outage) as error:
-            status = _status(error)
-            answer = JSONResponse({"error": str(error)}, status, ADVICE.get(status))
+            status = _choose_http_status(error)
+            answer = JSONResponse({"error": str(error)}, status, HEADERS_BY_STATUS.get(status))
             await answer(scope, receive, send)
 
-    def _admitted(self, request: Request) -> Grant:
-        grant = self._caller(request)
+    def _admit_reader(self, request: Request) -> Grant:
+        """Return the grant of ``request``. Raises Refused if its token may not read events, or there are too
+        many readers.
+        """
+        grant = self._authenticate(request)
         if grant.agent:
             self._access.agent(grant)
         if grant.only:
             raise BodyRefused(403, "the token of one issue reads no events")
         if grant.queues:
             raise BodyRefused(403, "a worker's token reads no events: see `ecos token add --help`")
-        if self.readers[grant.name] >= MOST_BY_TOKEN:
-            raise BodyRefused(429, f"{MOST_BY_TOKEN} readers use this token already")
-        if self.readers.total() >= self._most:
-            raise BodyRefused(429, f"{self._most} readers are connected already")
+        if self.readers[grant.name] >= MAX_READERS_PER_TOKEN:
+            raise BodyRefused(429, f"{MAX_READERS_PER_TOKEN} readers use this token already")
+        if self.readers.total() >= self._max_readers:
+            raise BodyRefused(429, f"{self._max_readers} readers are connected already")
         return grant
 
-    async def _asked(self, request: Request, grant: Grant) -> _Asked:
+    async def _parse_subscription(self, request: Request, grant: Grant) -> _Subscription:
         query = request.query_params
-        if unknown := {*query}.difference(_PARAMETERS):
-            known = ", ".join(_PARAMETERS)
+        if unknown := {*query}.difference(_QUERY_PARAMETERS):
+            parameter_names = ", ".join(_QUERY_PARAMETERS)
             raise UserMistake(
-                f"{quote_for_error(min(unknown))} is no parameter: choose from {known}"
+                f"{quote_for_error(min(unknown))} is no parameter: choose from {parameter_names}"
             )
         follow = query.get("follow", "true")
         inbox = query.get("inbox", "false")
@@ -113,11 +123,11 @@ class Stream:
             raise UserMistake("follow and inbox are true or false")
         holder = holder_of(grant) if inbox == "true" else None
         types, names = (
-            sorted({one.strip() for listed in query.getlist(name) for one in listed.split(",")})
+            sorted({entry.strip() for value in query.getlist(name) for entry in value.split(",")})
             for name in ("type", "repository")
         )
         format_ = format_named(query.get("format", "cloudevents"))
-        repositories = frozenset([await self._access.repository(grant, one) for one in names])
+        repositories = frozenset([await self._access.repository(grant, name) for name in names])
         reader = Reader(
             feed=self._feed,
             access=self._access,
@@ -128,53 +138,59 @@ class Stream:
         )
         cursor = request.headers.get("last-event-id") or query.get("after") or BEGINNING
         follows = follow == "true" and request.method != "HEAD"
-        return _Asked(request, reader, await reader.seek(cursor), format_, follows)
+        return _Subscription(request, reader, await reader.seek(cursor), format_, follows)
 
-    async def _serve(self, request: Request, grant: Grant, send: Send) -> None:
-        asked = await self._asked(request, grant)
+    async def _send_stream(self, request: Request, grant: Grant, send: Send) -> None:
+        subscription = await self._parse_subscription(request, grant)
         await send({"type": "http.response.start", "status": 200, "headers": _HEADERS})
         end = b"event: end\ndata: no more events at present\n\n"
         try:
-            async for chunk in self._chunks(asked):
+            async for chunk in self._generate_chunks(subscription):
                 await send({"type": "http.response.body", "body": chunk, "more_body": True})
         except (Outage, BodyRefused, UserMistake) as error:
             end = f"event: interrupted\ndata: {error}\n\n".encode()
         await send({"type": "http.response.body", "body": end})
 
-    async def _chunks(self, asked: _Asked) -> AsyncIterator[bytes]:
-        """Hidden events wake it too; they change neither what is sent nor the time of a heartbeat."""
-        yield f"retry: 1000\nevent: start\nid: {asked.cursor}\ndata: connected\n\n".encode()
+    async def _generate_chunks(self, subscription: _Subscription) -> AsyncIterator[bytes]:
+        """Yield the chunks of the response: a greeting, then the events and heartbeats.
+
+        Hidden events wake this generator too, but they change neither what is sent nor the time of a
+        heartbeat.
+        """
+        yield f"retry: 1000\nevent: start\nid: {subscription.cursor}\ndata: connected\n\n".encode()
         news = self._feed.news
-        beat = monotonic() + HEARTBEAT
+        next_heartbeat = monotonic() + HEARTBEAT_SECONDS
         while not self._closed:
             seen = news.notification_count
-            events = await asked.reader.read()
-            self._caller(asked.request)  # the token may have been revoked
+            events = await subscription.reader.read()
+            self._authenticate(subscription.request)  # the token may have been revoked
             if self._group.fault is not None:
                 raise Outage(self._group.fault)
-            if events or monotonic() >= beat:
-                lines = (self._block(one, asked.format) for one in events)
+            if events or monotonic() >= next_heartbeat:
+                lines = (self._encode_event(event, subscription.format) for event in events)
                 yield b"".join(lines) or b":\n\n"
-                beat = monotonic() + HEARTBEAT
+                next_heartbeat = monotonic() + HEARTBEAT_SECONDS
                 await asyncio.sleep(0)
-            elif asked.follow:
-                await news.wait(seen, beat - monotonic())
+            elif subscription.follow:
+                await news.wait(seen, next_heartbeat - monotonic())
             else:
                 return
         raise Outage("ecos stops")
 
-    def _block(self, event: Event, format_: Format) -> bytes:
-        """Most readers get the same newest events, which are encoded once."""
-        known = self._blocks.get(event.id)
-        if known is None or known[:2] != (event, format_):
-            if len(self._blocks) >= BATCH:
-                self._blocks.clear()
+    def _encode_event(self, event: Event, format_: Format) -> bytes:
+        """Encode ``event`` as a server-sent event. The result is cached, since most readers get the same
+        newest events.
+        """
+        cached = self._encoded_events.get(event.id)
+        if cached is None or cached[:2] != (event, format_):
+            if len(self._encoded_events) >= BATCH:
+                self._encoded_events.clear()
             block = b"id: %s\ndata: %s\n\n" % (event.id.encode(), format_.write(event))
-            known = self._blocks[event.id] = event, format_, block
-        return known[2]
+            cached = self._encoded_events[event.id] = event, format_, block
+        return cached[2]
 
 
-def _status(error: Exception) -> int:
+def _choose_http_status(error: Exception) -> int:
     if isinstance(error, BodyRefused):
         return error.status
     if isinstance(error, Outage):

@@ -1,4 +1,6 @@
-"""Tells a member of a group which repositories are stale. Only the leader reads, but any member gives out work."""
+"""Tells a member of a group which repositories are stale. Only the leader reads GitHub, but any member gives
+out work.
+"""
 
 import asyncio
 from collections.abc import Callable
@@ -9,17 +11,22 @@ from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.runtime.freshness import LeaderReport
 from bot.replica import Replica
 
-PAUSE = 1.0
-"""Seconds between two questions to the same leader, while nothing is stale."""
+POLL_INTERVAL_SECONDS = 1.0
+"""The time between two questions to the same leader, while nothing is stale."""
 
 
 class FreshnessRelay:
-    """Make it before the group is joined."""
+    """Keeps asking the group's leader which repositories are stale, and answers that question while this member leads.
+
+    Create it before the group is joined.
+    """
 
     def __init__(self, replica: Callable[[], Replica], group: Group) -> None:
         self._replica = replica
         self._group = group
-        self._ask = group.at_leader("freshness", Nothing, LeaderReport, self._report)
+        self._ask_leader = group.at_leader(
+            "freshness", Nothing, LeaderReport, self._answer_as_leader
+        )
 
     async def run(self) -> None:
         clock = asyncio.get_running_loop().time
@@ -27,22 +34,28 @@ class FreshnessRelay:
         asked_at = clock()
         while True:
             is_settled = report.term == self._replica().state.term and not report.reasons
-            if self._group.follows and not (is_settled and clock() < asked_at + PAUSE):
+            if self._group.follows and not (
+                is_settled and clock() < asked_at + POLL_INTERVAL_SECONDS
+            ):
                 report = await self._fetch_report()
                 asked_at = clock()
                 self._replica().freshness.receive_leader_report(report)
             await asyncio.sleep(LOOK)
 
     async def _fetch_report(self) -> LeaderReport:
-        """An older leader knows no such question, and holds no work back. Without a leader, no claim is made anyway."""
+        """Ask the leader for its report, and return an empty report after a timeout or an outage.
+
+        A leader of an older release does not know this question, and holds no work back. Without a leader, no
+        claim is made anyway.
+        """
         term = self._replica().state.term
         try:
             async with asyncio.timeout(CHECK):
-                return await self._ask(Nothing())
+                return await self._ask_leader(Nothing())
         except TimeoutError:
             return LeaderReport()
         except Outage:
             return LeaderReport(term)
 
-    async def _report(self, _: Nothing) -> LeaderReport:
+    async def _answer_as_leader(self, _: Nothing) -> LeaderReport:
         return self._replica().freshness.build_leader_report()

@@ -8,7 +8,7 @@ from typing import Any
 from bot.api import arguments as types
 from bot.api.arguments import ActResult, JobId, JsonObject, Named, TokenRow
 from bot.api.caller import Caller
-from bot.api.operator import NO_ACT
+from bot.api.operator import INVALID_REQUEST_TEXT
 from bot.errors import BrokenInvariant, Outage, UserMistake
 from bot.frozen import dataclass
 from bot.github.registration import fetch_raw_answer, is_allowed_path
@@ -36,16 +36,16 @@ from bot.system.tasks import wait_for
 from bot.vocabulary import InstallationId, TextId
 from bot.work.plan import compute_progress
 
-ANSWER_TIMEOUT = 30.0
-"""Seconds that the terminal waits for its answer."""
-MOST_LINKS = 100
+ANSWER_TIMEOUT_SECONDS = 30.0
+"""How long the terminal waits for its answer."""
+MAX_LISTED_LINKS = 100
 
 
-async def status(caller: Caller, asked: types.Status) -> types.StatusReport:
-    item = caller.item(asked.item)
-    titled = await caller.titled(item)
+async def report_item_status(caller: Caller, params: types.Status) -> types.StatusReport:
+    item = caller.resolve_item(params.item)
+    description = await caller.describe_item(item)
     state = caller.state
-    work = caller.work()
+    work = caller.build_work_model()
     counts = compute_progress(item, work)
     links = sorted(
         link
@@ -54,23 +54,25 @@ async def status(caller: Caller, asked: types.Status) -> types.StatusReport:
     )
     return {
         "ok": True,
-        **titled,
-        **caller.status(item, work),
+        **description,
+        **caller.describe_status(item, work),
         "progress": {"done": counts.done, "total": counts.total, "dropped": counts.dropped},
         "links": [
             {
-                "source": str(caller.name(link.source)),
+                "source": str(caller.format_item_name(link.source)),
                 "relation": link.relation.value,
-                "target": str(caller.name(link.target)),
+                "target": str(caller.format_item_name(link.target)),
             }
-            for link in links[:MOST_LINKS]
+            for link in links[:MAX_LISTED_LINKS]
         ],
-        "left_out": len(links[MOST_LINKS:]),
+        "left_out": len(links[MAX_LISTED_LINKS:]),
     }
 
 
 @dataclass(frozen=True, slots=True)
 class MessagingHandlers:
+    """Handles the operations on tokens, and those on the jobs of workers."""
+
     messaging: Messaging
 
     async def add_token(self, _: Caller, row: TokenRow) -> str:
@@ -93,15 +95,15 @@ class MessagingHandlers:
             await messaging.unpublish(grant.name)  # an earlier token may have seen more
         return await messaging.tokens.add(grant)
 
-    async def tokens(self, _: Caller, __: Nothing) -> list[TokenRow]:
-        return [self._row(grant) for grant in self.messaging.tokens.grants()]
+    async def list_tokens(self, _: Caller, __: Nothing) -> list[TokenRow]:
+        return [self._describe_token(grant) for grant in self.messaging.tokens.grants()]
 
-    def _row(self, grant: Grant) -> TokenRow:
+    def _describe_token(self, grant: Grant) -> TokenRow:
         user = grant.user.login if grant.user else None
         repository = None
         if grant.repository is not None:
-            home = self.messaging.feed.state().repositories.get(grant.repository)
-            repository = str(home.snapshot.name) if home else "(removed)"
+            known_repository = self.messaging.feed.state().repositories.get(grant.repository)
+            repository = str(known_repository.snapshot.name) if known_repository else "(removed)"
         return TokenRow(
             name=grant.name,
             everything=grant.everything,
@@ -112,61 +114,63 @@ class MessagingHandlers:
             agent=grant.agent,
         )
 
-    async def revoke(self, _: Caller, named: Named) -> Nothing:
+    async def revoke_token(self, _: Caller, named: Named) -> Nothing:
         grant = await self.messaging.tokens.revoke(named.name)
         try:
             if grant.stream:
                 await self.messaging.unpublish(grant.name)
         except Outage as outage:
-            left = f"the token is revoked, but delete {topic_of(grant)} in Redis yourself"
-            raise Outage(f"{left}: {outage}") from outage
+            advice = f"the token is revoked, but delete {topic_of(grant)} in Redis yourself"
+            raise Outage(f"{advice}: {outage}") from outage
         return Nothing()
 
-    async def jobs(self, _: Caller, nothing: Nothing) -> list[JobRow]:
+    async def list_jobs(self, _: Caller, nothing: Nothing) -> list[JobRow]:
         return await self.messaging.board.jobs(nothing)
 
-    async def retry(self, _: Caller, job: JobId) -> Nothing:
+    async def retry_job(self, _: Caller, job: JobId) -> Nothing:
         return await self.messaging.board.retry(job.name)
 
-    async def drop(self, _: Caller, job: JobId) -> Nothing:
+    async def drop_job(self, _: Caller, job: JobId) -> Nothing:
         return await self.messaging.board.drop(job.name)
 
-    async def queues(self, worker: Caller, _: Nothing) -> list[str]:
+    async def list_worker_queues(self, worker: Caller, _: Nothing) -> list[str]:
         return [*worker.grant.queues]
 
-    async def take(self, worker: Caller, asked: types.TakeJob) -> Claimed:
-        _check_queue(worker.grant, asked.queue)
-        check_name(asked.host)
-        taker = Taker(f"{worker.grant.name}@{asked.host}")
-        wait = min(WAIT, asked.wait)
-        return await self.messaging.board.pass_on(Take(asked.queue, taker, wait, asked.version))
+    async def take_job(self, worker: Caller, params: types.TakeJob) -> Claimed:
+        _check_queue_access(worker.grant, params.queue)
+        check_name(params.host)
+        taker = Taker(f"{worker.grant.name}@{params.host}")
+        wait = min(WAIT, params.wait)
+        return await self.messaging.board.pass_on(Take(params.queue, taker, wait, params.version))
 
-    async def report(self, worker: Caller, sent: Reported) -> GoOn:
-        _check_queue(worker.grant, sent.queue)
-        return await self.messaging.board.report(sent)
+    async def report_on_job(self, worker: Caller, job_report: Reported) -> GoOn:
+        _check_queue_access(worker.grant, job_report.queue)
+        return await self.messaging.board.report(job_report)
 
 
-def _check_queue(grant: Grant, queue: str) -> None:
+def _check_queue_access(grant: Grant, queue: str) -> None:
     if queue not in grant.queues:
         raise UserMistake(f"this token is for {' and '.join(grant.queues)} only")
 
 
 @dataclass(frozen=True, slots=True)
-class OperatorActs:
-    """``figures``: what only the running process knows."""
+class OperatorHandlers:
+    """Handles the requests that the operator's terminal sends to ``/operator``."""
 
     replica: Replica
     ports: Ports
     pages: str
     figures: Callable[[], Mapping[str, Any]]
+    """Returns the figures that only the running process knows."""
 
-    async def run(self, _: Caller, line: types.CommandLine) -> ActResult:
+    async def run_command(self, _: Caller, line: types.CommandLine) -> ActResult:
+        """Write a command from the terminal into the log, wait for the decision, and return the reply."""
         cause = f"terminal:{uuid.uuid4()}"
         answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
         proposal = codec.encode(Received(OperatorSpoke(line.operator, line.words)), cause)
         try:
             await self.ports.log.append([proposal])
-            messages = await wait_for(answer, ANSWER_TIMEOUT)
+            messages = await wait_for(answer, ANSWER_TIMEOUT_SECONDS)
         except TimeoutError:
             raise Outage(f"not decided yet; later, `ecos why {cause}` tells more") from None
         finally:
@@ -180,35 +184,41 @@ class OperatorActs:
                 result["reason"] = message.kind.value
         return result
 
-    async def ask(self, _: Caller, asked: types.AskGitHub) -> JsonObject:
-        if not is_allowed_path(asked.ask):
-            raise UserMistake(NO_ACT)
-        at = (self.ports.machine or self.ports.now)()
-        installation = None if asked.installation is None else InstallationId(asked.installation)
-        return {"at": at, **await fetch_raw_answer(self.ports.github, asked.ask, installation)}
+    async def ask_github(self, _: Caller, params: types.AskGitHub) -> JsonObject:
+        if not is_allowed_path(params.ask):
+            raise UserMistake(INVALID_REQUEST_TEXT)
+        asked_at = (self.ports.machine or self.ports.now)()
+        installation = None if params.installation is None else InstallationId(params.installation)
+        return {
+            "at": asked_at,
+            **await fetch_raw_answer(self.ports.github, params.ask, installation),
+        }
 
-    async def report(self, _: Caller, __: Nothing) -> JsonObject:
+    async def report_figures(self, _: Caller, __: Nothing) -> JsonObject:
         return {**self.figures()}
 
-    async def unpark(self, _: Caller, asked: types.Unpark) -> ActResult:
-        cause = asked.unpark
-        waiting = self.replica.state.waiting.get(asked.unpark)
+    async def unpark(self, _: Caller, params: types.Unpark) -> ActResult:
+        """Record the operator's choice to retry or drop a parked cause. Raises UserMistake if it is not parked."""
+        cause = params.unpark
+        waiting = self.replica.state.waiting.get(params.unpark)
         if waiting is None or waiting.parked is None:
             raise UserMistake(f"{cause} is not parked; `ecos parked` lists those that are")
-        unparked = Unparked(cause, ParkedChoice(asked.verdict), asked.operator)
+        unparked = Unparked(cause, ParkedChoice(params.verdict), params.operator)
         await self.ports.log.append([codec.encode(unparked, cause)])
-        return {"text": f"{cause}: {asked.verdict}", "done": True}
+        return {"text": f"{cause}: {params.verdict}", "done": True}
 
-    async def erase(self, _: Caller, asked: types.EraseTexts) -> ActResult:
-        erased = Erased(tuple(map(TextId, asked.erase)), f"{asked.operator}: {asked.why}")
+    async def erase_texts(self, _: Caller, params: types.EraseTexts) -> ActResult:
+        erased = Erased(tuple(map(TextId, params.erase)), f"{params.operator}: {params.why}")
         await self.ports.log.append([codec.encode(erased, f"terminal:{uuid.uuid4()}")])
         return {"done": True}
 
-    async def leave(self, _: Caller, asked: types.LeaveThread) -> ActResult:
+    async def leave_thread(self, _: Caller, params: types.LeaveThread) -> ActResult:
         try:
-            left = codec.load(ThreadLeft, asked.leave.encode())
+            thread_left = codec.load(ThreadLeft, params.leave.encode())
         except BrokenInvariant as error:
-            needs = "leave needs an item, its replies and its reactions"
-            raise UserMistake(f"{needs}: {error}") from None
-        await self.ports.log.append([codec.encode(Received(left), f"terminal:{uuid.uuid4()}")])
+            advice = "leave needs an item, its replies and its reactions"
+            raise UserMistake(f"{advice}: {error}") from None
+        await self.ports.log.append(
+            [codec.encode(Received(thread_left), f"terminal:{uuid.uuid4()}")]
+        )
         return {"done": True}

@@ -1,6 +1,6 @@
-"""``/livez``, ``/readyz`` and ``/metrics``: for monitoring.
+"""Serves ``/livez``, ``/readyz`` and ``/metrics`` for monitoring.
 
-They never change anything, and never name an issue.
+These routes never change anything, and never name an issue.
 """
 
 from collections.abc import Callable, Mapping
@@ -13,32 +13,36 @@ from starlette.responses import JSONResponse, PlainTextResponse, Response
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """The state of one part; ``detail`` is a sentence without secrets."""
+    """Whether one part of the bot is healthy."""
 
     ok: bool
     detail: str
+    """A sentence about the part's state, without secrets."""
 
 
 @dataclass(frozen=True, slots=True)
-class Health:
-    """``checks`` run at each ``/readyz``, so they must be quick."""
+class HealthEndpoints:
+    """Answers the requests for liveness, readiness and metrics."""
 
     checks: Mapping[str, Callable[[], Check]]
+    """The checks by name. They run at each ``/readyz``, so they must be quick."""
     registry: CollectorRegistry
 
-    async def live(self, request: Request) -> Response:
-        """200 as long as the process answers at all."""
+    async def serve_liveness(self, request: Request) -> Response:
+        """Answer with 200, as long as the process answers at all."""
         return PlainTextResponse("alive\n")
 
-    async def ready(self, request: Request) -> Response:
-        """200 if every check succeeds, else 503; both with all checks as JSON."""
-        found = {name: check() for name, check in self.checks.items()}
-        ready = all(check.ok for check in found.values())
+    async def serve_readiness(self, request: Request) -> Response:
+        """Answer with 200 if every check succeeds, and else with 503. The body has the results of all checks
+        as JSON.
+        """
+        results = {name: check() for name, check in self.checks.items()}
+        is_ready = all(check.ok for check in results.values())
         return JSONResponse(
-            {"ready": ready, "checks": {name: asdict(check) for name, check in found.items()}},
-            200 if ready else 503,
+            {"ready": is_ready, "checks": {name: asdict(check) for name, check in results.items()}},
+            200 if is_ready else 503,
         )
 
-    async def metrics(self, request: Request) -> Response:
-        """The registry in the Prometheus text format."""
+    async def serve_metrics(self, request: Request) -> Response:
+        """Answer with the registry's metrics in the Prometheus text format."""
         return Response(generate_latest(self.registry), media_type=CONTENT_TYPE_LATEST)

@@ -1,4 +1,4 @@
-"""What the endpoints for other programs share."""
+"""HTTP helpers that the endpoints for other programs share."""
 
 import asyncio
 from collections.abc import Callable, Coroutine, Iterator
@@ -9,8 +9,8 @@ from typing import Any, TypeVar
 from starlette.requests import Request
 from starlette.types import Message, Receive, Scope
 
-from bot.api.arguments import wait_of
-from bot.api.connection import STREAMS
+from bot.api.arguments import get_wait_seconds
+from bot.api.connection import STREAMING_SCOPE_KEY
 from bot.errors import Outage
 from bot.messaging.group import Group
 from bot.record.clients import Grant
@@ -18,9 +18,9 @@ from bot.webhooks.request_body import BodyRefused, Disconnected
 
 Result = TypeVar("Result")
 
-DISCARDED = 32_000_000
-"""Bytes of a refused body that are read, at most."""
-ADVICE = {
+MAX_DISCARDED_BYTES = 32_000_000
+"""The most bytes of a refused body that are read and thrown away."""
+HEADERS_BY_STATUS = {
     401: {"www-authenticate": "Bearer"},
     429: {"retry-after": "10"},
     503: {"retry-after": "1"},
@@ -29,8 +29,8 @@ ADVICE = {
 
 
 @dataclass(slots=True)
-class Upload:
-    """A request's body, and whether more of it is to come."""
+class RequestBody:
+    """Wraps ASGI's ``receive``, and remembers whether more of the request's body is to come."""
 
     receive: Receive
     more: bool = True
@@ -41,14 +41,21 @@ class Upload:
         return message
 
     async def discard(self) -> None:
-        """A client that still sends would get a reset instead of the refusal. The server limits the time."""
-        left = DISCARDED
-        while self.more and left > 0:
-            left -= len((await self()).get("body", b""))
+        """Read the rest of the body and throw it away, so that the client can receive a refusal.
+
+        A client that still sends would otherwise get a connection reset instead. The server limits the time
+        that this takes.
+        """
+        bytes_left = MAX_DISCARDED_BYTES
+        while self.more and bytes_left > 0:
+            bytes_left -= len((await self()).get("body", b""))
 
 
-async def catch_up(group: Group, request: Request, seconds: float | None = None) -> None:
-    """Call it before the token is checked, which another member may have added or revoked. Raises Refused."""
+async def catch_up_with_group(group: Group, request: Request, seconds: float | None = None) -> None:
+    """Wait until this member has caught up with its group, if the request carries a token. Raises Refused.
+
+    Call it before the token is checked, since another member may have added or revoked the token.
+    """
     try:
         if "authorization" in request.headers:
             await group.catch_up(seconds)
@@ -56,43 +63,52 @@ async def catch_up(group: Group, request: Request, seconds: float | None = None)
         raise BodyRefused(503, f"nothing was done, since {outage}") from None
 
 
-async def sender(
-    group: Group, request: Request, caller: Callable[[Request], Grant], seconds: float
+async def authenticate_sender(
+    group: Group, request: Request, authenticate: Callable[[Request], Grant], seconds: float
 ) -> Grant:
-    """Whose body is to be read. Check again after :func:`catch_up`, once the method is known. Raises Refused."""
+    """Return the grant of ``request`` before its body is read. If it is refused, catch up with the group and
+    try once more.
+
+    Check the token again after :func:`catch_up_with_group`, once the method is known. Raises Refused.
+    """
     try:
-        return caller(request)
+        return authenticate(request)
     except BodyRefused:
-        await catch_up(group, request, seconds)
-        return caller(request)
+        await catch_up_with_group(group, request, seconds)
+        return authenticate(request)
 
 
 @contextmanager
-def may_wait(params: object, scope: Scope, deadline: asyncio.Timeout) -> Iterator[None]:
-    """A call that waits for news gets that much more time, and takes no connection from webhooks."""
-    if (seconds := wait_of(params)) and (when := deadline.when()) is not None:
+def extend_deadline_for_wait(
+    params: object, scope: Scope, deadline: asyncio.Timeout
+) -> Iterator[None]:
+    """Extend ``deadline`` by the time for which the call may wait for news.
+
+    Within the context, such a call does not use up a connection that webhooks need.
+    """
+    if (seconds := get_wait_seconds(params)) and (when := deadline.when()) is not None:
         deadline.reschedule(when + seconds)
-        scope[STREAMS] = True
+        scope[STREAMING_SCOPE_KEY] = True
     try:
         yield
     finally:
-        scope.pop(STREAMS, None)
+        scope.pop(STREAMING_SCOPE_KEY, None)
 
 
-async def while_connected(receive: Receive, work: Coroutine[Any, Any, Result]) -> Result:
-    """The result of ``work``. If the client disconnects first, it is cancelled and Hung is raised."""
+async def run_while_connected(receive: Receive, work: Coroutine[Any, Any, Result]) -> Result:
+    """Return the result of ``work``. If the client disconnects first, cancel the work and raise Disconnected."""
 
-    async def disconnected() -> None:
+    async def wait_for_disconnect() -> None:
         while (await receive())["type"] != "http.disconnect":
             pass
 
-    working = asyncio.create_task(work)
-    watching = asyncio.create_task(disconnected())
+    work_task = asyncio.create_task(work)
+    disconnect_task = asyncio.create_task(wait_for_disconnect())
     try:
-        await asyncio.wait({working, watching}, return_when=asyncio.FIRST_COMPLETED)
-        if not working.done():
+        await asyncio.wait({work_task, disconnect_task}, return_when=asyncio.FIRST_COMPLETED)
+        if not work_task.done():
             raise Disconnected
-        return working.result()
+        return work_task.result()
     finally:
-        working.cancel()
-        watching.cancel()
+        work_task.cancel()
+        disconnect_task.cancel()

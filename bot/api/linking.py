@@ -1,24 +1,31 @@
-"""The limits on the links that an agent states, with whichever tool."""
+"""Limits the links that an agent may state, with whichever tool."""
 
 from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.record.link import Link, Provenance
 from bot.vocabulary import DAY
 
-BUDGET = 50
-"""Links that one agent may make within a day."""
+MAX_AGENT_LINKS_PER_DAY = 50
+"""The most links that one agent may make within 24 hours."""
 
 
-def check_statement(caller: Caller, link: Link, by: Provenance) -> None:
-    """Raises UserMistake if a person overruled ``link``, or the agent has made too many."""
+def check_agent_may_link(caller: Caller, link: Link, by: Provenance) -> None:
+    """Raise UserMistake if the caller is an agent, and a person has removed ``link`` or the agent has made
+    too many links.
+    """
     if not caller.grant.agent:
         return
     state = caller.state
     now = caller.ports.now()
     if (stated := state.links.get(link)) and (stated.was_undone_on_github or stated.declined):
-        words = f"{caller.name(link.source)} {link.relation} {caller.name(link.target)}"
-        raise UserMistake(f"a person removed the link {words}: ask them to link it again")
+        description = f"{caller.format_item_name(link.source)} {link.relation} {caller.format_item_name(link.target)}"
+        raise UserMistake(f"a person removed the link {description}: ask them to link it again")
     declarations = filter(None, (record.declaration for record in state.links.values()))
-    today = (made for made in declarations if now - made.at < DAY)
-    if sum(made.provenance.login == by.login for made in today) >= BUDGET:
-        raise UserMistake(f"an agent may make {BUDGET} links a day: ask a person, or wait")
+    recent = (declaration for declaration in declarations if now - declaration.at < DAY)
+    if (
+        sum(declaration.provenance.login == by.login for declaration in recent)
+        >= MAX_AGENT_LINKS_PER_DAY
+    ):
+        raise UserMistake(
+            f"an agent may make {MAX_AGENT_LINKS_PER_DAY} links a day: ask a person, or wait"
+        )

@@ -10,16 +10,17 @@ from bot.config.values import quote_for_error
 from bot.frozen import dataclass
 from bot.messaging.jsonrpc import INVALID, NOT_JSON, WRONG_PARAMS
 
-WITH_HANDSHAKE = ("2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05")
-REVISIONS = ("2026-07-28", *WITH_HANDSHAKE)
-REVISION = "io.modelcontextprotocol/protocolVersion"
-CAPABILITIES = "io.modelcontextprotocol/clientCapabilities"
-HEADER_MISMATCH = -32020
-UNSUPPORTED_REVISION = -32022
+HANDSHAKE_REVISIONS = ("2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05")
+"""The older revisions of MCP, in which a client begins with ``initialize``."""
+SUPPORTED_REVISIONS = ("2026-07-28", *HANDSHAKE_REVISIONS)
+REVISION_META_KEY = "io.modelcontextprotocol/protocolVersion"
+CAPABILITIES_META_KEY = "io.modelcontextprotocol/clientCapabilities"
+HEADER_MISMATCH_CODE = -32020
+UNSUPPORTED_REVISION_CODE = -32022
 
 
 class ProtocolError(Exception):
-    """``status``: of HTTP."""
+    """An error of MCP, with its JSON-RPC error object and the HTTP ``status`` of the response."""
 
     def __init__(self, code: int, message: str, status: int = 400, **data: object) -> None:
         super().__init__(message)
@@ -29,17 +30,18 @@ class ProtocolError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class McpRequest:
-    """``id``: None in a notification."""
+    """One parsed request or notification of MCP."""
 
     id: str | int | None
+    """The request's id. It is None in a notification."""
     method: str
     params: JsonObject
 
 
-def read_request(body: bytes) -> McpRequest:
-    """Raises ProtocolError."""
+def parse_mcp_request(body: bytes) -> McpRequest:
+    """Parse ``body`` as one JSON-RPC message. Raises ProtocolError if it is none."""
     try:
-        message = json.loads(compact(json.loads(body.decode("utf-8-sig", "replace"))))
+        message = json.loads(dump_compact_json(json.loads(body.decode("utf-8-sig", "replace"))))
     except (ValueError, RecursionError):
         raise ProtocolError(NOT_JSON, "the message is not JSON") from None
     match message:
@@ -52,31 +54,40 @@ def read_request(body: bytes) -> McpRequest:
     )
 
 
-def compact(value: Any) -> str:
-    """JSON with ``?`` for each lone surrogate, such as half an emoji, which many programs cannot read."""
+def dump_compact_json(value: Any) -> str:
+    """Return ``value`` as JSON without spaces.
+
+    Each lone surrogate, such as half an emoji, becomes ``?``, since many programs cannot read it.
+    """
     text = json.dumps(value, ensure_ascii=False, separators=(",", ":"))
     return text.encode(errors="replace").decode()
 
 
-def is_modern(request: McpRequest, headers: Mapping[str, str] | None) -> bool:
-    """Whether it is of 2026-07-28 or later, where each request names its revision. Raises ProtocolError.
+def is_modern_revision(request: McpRequest, headers: Mapping[str, str] | None) -> bool:
+    """Tell whether ``request`` uses MCP 2026-07-28 or later, where each request names its revision.
 
-    ``headers``: None over stdio.
+    ``headers`` is None over stdio. Raises ProtocolError if the revision, the metadata or the headers are
+    wrong.
     """
     meta = request.params.get("_meta")
     meta = meta if isinstance(meta, dict) else {}
     announced = (headers or {}).get("mcp-protocol-version")
-    if REVISION not in meta:
+    if REVISION_META_KEY not in meta:
         if request.method == "initialize":
             return False
-        if announced in (None, *WITH_HANDSHAKE) and request.method != "server/discover":
+        if announced in (None, *HANDSHAKE_REVISIONS) and request.method != "server/discover":
             return False
-        _check_revision(announced or REVISIONS[0])
-    if not (isinstance(meta.get(REVISION), str) and isinstance(meta.get(CAPABILITIES), dict)):
-        raise ProtocolError(WRONG_PARAMS, f"params._meta needs {REVISION} and {CAPABILITIES}")
+        _check_revision(announced or SUPPORTED_REVISIONS[0])
+    if not (
+        isinstance(meta.get(REVISION_META_KEY), str)
+        and isinstance(meta.get(CAPABILITIES_META_KEY), dict)
+    ):
+        raise ProtocolError(
+            WRONG_PARAMS, f"params._meta needs {REVISION_META_KEY} and {CAPABILITIES_META_KEY}"
+        )
     if headers is not None:
-        _check_header(headers, "MCP-Protocol-Version", meta[REVISION])
-    _check_revision(meta[REVISION])
+        _check_header(headers, "MCP-Protocol-Version", meta[REVISION_META_KEY])
+    _check_revision(meta[REVISION_META_KEY])
     if headers is not None:
         _check_header(headers, "Mcp-Method", request.method)
         if request.method == "tools/call" and "name" in request.params:
@@ -85,9 +96,11 @@ def is_modern(request: McpRequest, headers: Mapping[str, str] | None) -> bool:
 
 
 def _check_revision(revision: str) -> None:
-    if revision not in REVISIONS:
-        message = f"ecos does not know the revision {quote_for_error(revision)}: use {', '.join(REVISIONS)}"
-        raise ProtocolError(UNSUPPORTED_REVISION, message, supported=REVISIONS, requested=revision)
+    if revision not in SUPPORTED_REVISIONS:
+        message = f"ecos does not know the revision {quote_for_error(revision)}: use {', '.join(SUPPORTED_REVISIONS)}"
+        raise ProtocolError(
+            UNSUPPORTED_REVISION_CODE, message, supported=SUPPORTED_REVISIONS, requested=revision
+        )
 
 
 def _check_header(headers: Mapping[str, str], name: str, expected: object) -> None:
@@ -96,7 +109,7 @@ def _check_header(headers: Mapping[str, str], name: str, expected: object) -> No
         try:
             value = b64decode(value[9:-2], validate=True).decode()
         except ValueError:
-            raise ProtocolError(HEADER_MISMATCH, f"the header {name} is not Base64") from None
+            raise ProtocolError(HEADER_MISMATCH_CODE, f"the header {name} is not Base64") from None
     if value != expected:
         message = f"the header {name} must be {quote_for_error(str(expected))}, as in the body"
-        raise ProtocolError(HEADER_MISMATCH, message)
+        raise ProtocolError(HEADER_MISMATCH_CODE, message)

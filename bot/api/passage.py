@@ -1,4 +1,7 @@
-"""A text on its way to an agent, with who wrote it. :class:`Passages` makes them."""
+"""Labels each text that goes to an agent with its author, and decides whether the agent may read it.
+
+:class:`TextTrustChecker` creates these labelled texts.
+"""
 
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, replace
@@ -19,40 +22,47 @@ from bot.text.hidden import mark_block_quotes, strip_hidden_text, strip_invisibl
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
 TextOrigin = Literal["maintainer", "agent", "outsider"]
-"""A person with triage rights, an agent, or anybody else."""
+"""The kind of author that a text has: a person with triage rights, an agent, or anybody else."""
 
 
 _LEAST_TRUSTED_FIRST: tuple[TextOrigin, ...] = ("outsider", "agent", "maintainer")
 
 
-def least_trusted(*origins: TextOrigin) -> TextOrigin:
+def pick_least_trusted(*origins: TextOrigin) -> TextOrigin:
+    """Return the origin that is trusted least among ``origins``."""
     return min(origins, key=_LEAST_TRUSTED_FIRST.index)
 
 
-class PassageRow(TypedDict):
-    """``text`` is null if the agent may not read it."""
+class AttributedTextRow(TypedDict):
+    """The JSON form of a text with its author, as an agent receives it."""
 
     by: str
     origin: TextOrigin
     text: str | None
+    """The text, or null if the agent may not read it."""
 
 
 @dataclass(frozen=True, slots=True)
-class Passage:
-    """``source``: as it was written; ``None`` if it was erased. ``markdown``: it is no title, name or path.
-
-    ``approved_by``: the person who vouched for it as it is now.
-    """
+class AttributedText:
+    """A text for an agent, together with who wrote it and whether the agent may read it."""
 
     source: str | None
+    """The text as it was written, or ``None`` if it was erased."""
     by: str
+    """The name of the author, or an empty string if anybody can influence the text."""
     origin: TextOrigin
     readable: bool
+    """Whether an agent may read the text."""
     markdown: bool = True
+    """Whether the text is Markdown. A title, a name or a path is not."""
     approved_by: str | None = None
+    """The login of the person who vouched for the text in its current form."""
 
-    def cleaned(self) -> str | None:
-        """Without what people do not see, even if it is not ``readable``. Give it only together with ``origin``."""
+    def strip_hidden_content(self) -> str | None:
+        """Return the text without the parts that people do not see on GitHub, or None if it was erased.
+
+        The text is returned even if it is not ``readable``, so pass it on only together with ``origin``.
+        """
         if self.source is None:
             return None
         if not self.markdown:  # GitHub prints all of it, as it does code
@@ -60,17 +70,21 @@ class Passage:
         visible = strip_hidden_text(self.source)
         return mark_block_quotes(visible) if self.readable else visible
 
-    def text(self) -> str | None:
-        return self.cleaned() if self.readable else None
+    def get_readable_text(self) -> str | None:
+        """Return the text without its hidden parts, or None if the agent may not read it or it was erased."""
+        return self.strip_hidden_content() if self.readable else None
 
-    def row(self, *, untrusted: bool = False) -> PassageRow:
-        """``untrusted``: with its text, whoever wrote it."""
-        text = self.cleaned() if untrusted else self.text()
+    def to_row(self, *, untrusted: bool = False) -> AttributedTextRow:
+        """Return the JSON form of the text and its author.
+
+        With ``untrusted``, the row includes the text whoever wrote it.
+        """
+        text = self.strip_hidden_content() if untrusted else self.get_readable_text()
         return {"by": self.by, "origin": self.origin, "text": text}
 
 
-class Passages(ABC):
-    """Decides what agents may read, for those that call ecos and for its own crews."""
+class TextTrustChecker(ABC):
+    """Decides which texts agents may read, both for the agents that call ecos and for its own crews."""
 
     __slots__ = ()
 
@@ -79,58 +93,79 @@ class Passages(ABC):
     def state(self) -> State: ...
 
     @abstractmethod
-    def words(self, text: TextId | None) -> str | None: ...
+    def get_stored_text(self, text: TextId | None) -> str | None:
+        """Return the content of the stored text with this id, or None if there is none."""
 
     @abstractmethod
-    async def role(self, user: Actor, repo: RepoId) -> Permission:
-        """Raises Outage."""
+    async def fetch_role(self, user: Actor, repo: RepoId) -> Permission:
+        """Return the permission that ``user`` has in ``repo``. Raises Outage."""
 
-    async def passage(
-        self, words: str | None, writer: Actor | Holder | None, repo: RepoId
-    ) -> Passage:
-        """The way of every text into an answer. ``writer``: an account on GitHub, whoever called a tool, or ``None``
-        for a text that anybody can influence, such as the summary of a check.
+    async def attribute_text(
+        self, content: str | None, writer: Actor | Holder | None, repo: RepoId
+    ) -> AttributedText:
+        """Label ``content`` with its author, and decide whether agents may read it.
+
+        Every text goes through this method on its way into an answer. ``writer`` is an account on GitHub,
+        whoever called a tool, or ``None`` for a text that anybody can influence, such as the summary of a
+        check.
         """
         if writer is None:
-            return Passage(words, "", "outsider", readable=False)
+            return AttributedText(content, "", "outsider", readable=False)
         if isinstance(writer, Holder):
-            return Passage(words, str(writer), "agent" if writer.agent else "maintainer", True)
-        origin = await self._origin(writer, repo)
-        return Passage(words, writer.login, origin, readable=origin != "outsider")
+            return AttributedText(
+                content, str(writer), "agent" if writer.agent else "maintainer", True
+            )
+        origin = await self._classify_author(writer, repo)
+        return AttributedText(content, writer.login, origin, readable=origin != "outsider")
 
-    async def comment(
-        self, item: IssueId, words: str | None, author: Actor, at: Instant, *editors: Actor
-    ) -> Passage:
-        """A comment or review at ``item`` that was created ``at`` this time, with ``editors`` that the log may lack.
+    async def attribute_comment(
+        self,
+        item: IssueId,
+        content: str | None,
+        author: Actor,
+        created_at: Instant,
+        *editors: Actor,
+    ) -> AttributedText:
+        """Label a comment or review on ``item`` with its author, taking its editors into account.
 
-        It has the origin of its least trusted writer. An editor makes it unreadable only with ``skip_unreadable``.
+        ``editors`` are further editors, which the log may lack. The result has the origin of its least
+        trusted writer. An editor makes the text unreadable only if the policy sets ``skip_unreadable``.
         """
-        passage = await self.passage(words, author, item.repo)
-        others = (*list_bot_editors(item, at, self.state), *editors)
-        origins = [await self._origin(editor, item.repo) for editor in others]
-        if has_agent_mark(words or ""):
+        attributed = await self.attribute_text(content, author, item.repo)
+        all_editors = (*list_bot_editors(item, created_at, self.state), *editors)
+        origins = [await self._classify_author(editor, item.repo) for editor in all_editors]
+        if has_agent_mark(content or ""):
             origins.append("agent")
-        origin = least_trusted(passage.origin, *origins)
-        withheld = origin == "outsider" and self.state.policy.agent_rules.skip_unreadable
-        return replace(passage, origin=origin, readable=passage.readable and not withheld)
+        origin = pick_least_trusted(attributed.origin, *origins)
+        is_withheld = origin == "outsider" and self.state.policy.agent_rules.skip_unreadable
+        return replace(attributed, origin=origin, readable=attributed.readable and not is_withheld)
 
-    async def passages(self, item: IssueId) -> tuple[Passage, Passage]:
-        """The title and the body of a known item."""
+    async def attribute_title_and_body(
+        self, item: IssueId
+    ) -> tuple[AttributedText, AttributedText]:
+        """Return the title and the body of an item that ecos knows, each labelled with its author."""
         # Both are from one state, so that an edit during the wait for GitHub is not taken for approved.
         snapshot = self.state.items[item]
         approval = find_current_approval(item, self.state)
-        body = await self.comment(
-            item, self.words(snapshot.body) or "", snapshot.author, DESCRIPTION_PLACEHOLDER_TIME
+        body = await self.attribute_comment(
+            item,
+            self.get_stored_text(snapshot.body) or "",
+            snapshot.author,
+            DESCRIPTION_PLACEHOLDER_TIME,
         )
         if approval is not None and body.origin != "maintainer":
             body = replace(body, readable=True, approved_by=approval.by.login)
-        return replace(body, source=self.words(snapshot.title), markdown=False), body
+        return replace(body, source=self.get_stored_text(snapshot.title), markdown=False), body
 
-    async def _origin(self, author: Actor, repo: RepoId) -> TextOrigin:
+    async def _classify_author(self, author: Actor, repo: RepoId) -> TextOrigin:
+        """Return whether ``author`` is a maintainer, an agent or an outsider in ``repo``.
+
+        A person whose role cannot be fetched during an outage counts as an outsider.
+        """
         if author.bot or not author.login:
             return "agent" if is_agent_account(author, repo, self.state) else "outsider"
         try:
-            role = await self.role(author, repo)
+            role = await self.fetch_role(author, repo)
         except Outage:
             return "outsider"
         return "maintainer" if role.is_at_least(Permission.TRIAGE) else "outsider"

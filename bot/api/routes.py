@@ -1,4 +1,4 @@
-"""Which path leads to which handler. Contains no other logic."""
+"""Maps the paths of the HTTP server to their handlers. It contains no other logic."""
 
 from collections.abc import Callable, Iterable
 from functools import partial
@@ -7,56 +7,67 @@ from typing import Any
 from starlette.routing import BaseRoute, Route
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from bot.api.event_stream import Stream
-from bot.api.health import Health
+from bot.api.event_stream import EventStreamEndpoint
+from bot.api.health import HealthEndpoints
 from bot.api.operation import Operation
-from bot.api.operator import Operator
-from bot.api.rpc.server import Endpoint, Run
+from bot.api.operator import OperatorEndpoint
+from bot.api.rpc.server import OperationRunner, RpcEndpoint
 from bot.frozen import dataclass
 from bot.messaging.service import Messaging
 from bot.webhooks.endpoint import WebhookEndpoint
 
-WEBHOOKS = "/webhooks"
+WEBHOOKS_PATH = "/webhooks"
 
 
-def routes(health: Health, operator: Operator) -> list[BaseRoute]:
-    """Those for the operator. For webhooks, see ``Router``."""
+def build_operator_routes(health: HealthEndpoints, operator: OperatorEndpoint) -> list[BaseRoute]:
+    """Return the routes for the operator: health checks, metrics and ``/operator``.
+
+    Webhooks are routed by ``WebhookRouter`` instead.
+    """
     return [
-        Route("/livez", health.live),
-        Route("/readyz", health.ready),
-        Route("/metrics", health.metrics),
-        Route("/operator", operator.answer, methods=["POST"]),
+        Route("/livez", health.serve_liveness),
+        Route("/readyz", health.serve_readiness),
+        Route("/metrics", health.serve_metrics),
+        Route("/operator", operator.handle_request, methods=["POST"]),
     ]
 
 
-def messaging_routes(
-    messaging: Messaging, operator: Operator, operations: Iterable[Operation[Any, Any]], run: Run
+def build_messaging_routes(
+    messaging: Messaging,
+    operator: OperatorEndpoint,
+    operations: Iterable[Operation[Any, Any]],
+    run_operation: OperationRunner,
 ) -> tuple[list[BaseRoute], Callable[[], None]]:
-    """Those for other programs, and a function that ends their waiting requests, so that the server can stop."""
-    caller = partial(messaging.tokens.caller, from_terminal=operator.sent)
-    stream = Stream(messaging.feed, messaging.access, caller, messaging.group)
-    endpoint = Endpoint(operations, run, caller, messaging.group)
+    """Return the routes for API clients, and a callback that ends their waiting requests so that the server
+    can stop.
+    """
+    authenticate = partial(messaging.tokens.caller, from_terminal=operator.is_from_terminal)
+    stream = EventStreamEndpoint(messaging.feed, messaging.access, authenticate, messaging.group)
+    endpoint = RpcEndpoint(operations, run_operation, authenticate, messaging.group)
 
-    def close() -> None:
+    def end_waiting_requests() -> None:
         stream.close()
         for dispatcher in messaging.dispatchers.values():
             dispatcher.close()
 
     return [
         Route("/events", stream, methods=["GET"]),
-        Route("/rpc", endpoint.answer, methods=["POST"]),
-    ], close
+        Route("/rpc", endpoint.handle_request, methods=["POST"]),
+    ], end_waiting_requests
 
 
 @dataclass(frozen=True, slots=True)
-class Router:
-    """``/webhooks`` directly to ``endpoint``, all else to ``rest``: a router in between costs a third of the speed."""
+class WebhookRouter:
+    """An ASGI app that sends ``/webhooks`` directly to ``endpoint``, and all other requests to ``rest``.
+
+    A general router in front of the webhooks would cost a third of the speed.
+    """
 
     endpoint: WebhookEndpoint
     rest: ASGIApp
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        is_webhook = scope["type"] == "http" and scope["path"] == WEBHOOKS
+        is_webhook = scope["type"] == "http" and scope["path"] == WEBHOOKS_PATH
         if is_webhook:
             await self.endpoint(scope, receive, send)
         else:

@@ -1,4 +1,4 @@
-"""The listening socket, and an HTTP server that leaves signals to the code that runs the replica."""
+"""Opens the listening socket, and runs an HTTP server that leaves signals to the code that runs the replica."""
 
 import errno
 import socket
@@ -8,51 +8,65 @@ from contextlib import contextmanager
 import uvicorn
 from starlette.types import ASGIApp
 
-from bot.api.connection import Connection, Connections, Limits, WebSocketConnection, usual_limits
+from bot.api.connection import (
+    ConnectionLimits,
+    ConnectionTracker,
+    LimitedConnection,
+    WebSocketConnection,
+    build_default_limits,
+)
 from bot.errors import Misconfigured
 
-BACKLOG = 2_048
-"""Connections that wait while the bot starts."""
-MESSAGE_SIZE = 16_000_000
-"""Bytes of a WebSocket message."""
-LAST_WORDS = 1
-"""Seconds that running requests get at the end; GitHub marks those that are cut off as failed."""
+LISTEN_BACKLOG = 2_048
+"""The number of connections that may wait while the bot starts."""
+MAX_WEBSOCKET_MESSAGE_BYTES = 16_000_000
+"""The largest WebSocket message that the server accepts."""
+SHUTDOWN_GRACE_SECONDS = 1
+"""How long running requests may continue at shutdown. GitHub marks deliveries that are cut off as failed."""
 
 
-def listen(host: str, port: int, names: str = "ECOS_HOST, ECOS_PORT") -> socket.socket:
-    """A socket that accepts connections from now on. Raises Misconfigured if the machine refuses it."""
+def open_listening_socket(
+    host: str, port: int, setting_names: str = "ECOS_HOST, ECOS_PORT"
+) -> socket.socket:
+    """Open a socket that accepts connections from now on.
+
+    Raises Misconfigured, which names ``setting_names``, if the machine refuses the address.
+    """
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     try:
-        return socket.create_server((host, port), family=family, backlog=BACKLOG)
+        return socket.create_server((host, port), family=family, backlog=LISTEN_BACKLOG)
     except OSError as error:
         reason = error.strerror or str(error)
         if error.errno == errno.EADDRINUSE:
-            reason = f"Address already in use: set {names.rsplit(maxsplit=1)[-1]} to another port, or to 0 for any"
-        raise Misconfigured(f"{names}: cannot listen on {host} port {port}: {reason}") from None
+            reason = f"Address already in use: set {setting_names.rsplit(maxsplit=1)[-1]} to another port, or to 0 for any"
+        raise Misconfigured(
+            f"{setting_names}: cannot listen on {host} port {port}: {reason}"
+        ) from None
 
 
-def url_of(listening: socket.socket) -> str:
-    host, port = listening.getsockname()[:2]
+def get_socket_url(listening_socket: socket.socket) -> str:
+    """Return the ``http://`` URL at which a listening socket can be reached."""
+    host, port = listening_socket.getsockname()[:2]
     return f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
 
 
-class Server(uvicorn.Server):
-    """uvicorn with limits, and without its own signal handlers and log files.
+class HttpServer(uvicorn.Server):
+    """A uvicorn server with connection limits, and without uvicorn's own signal handlers and log files.
 
-    ``count`` is called with the reason of each connection that a limit refuses.
+    ``count_refusal`` is called with the reason of each connection that a limit refuses.
     """
 
     def __init__(
         self,
         app: ASGIApp,
-        count: Callable[[str], None] = lambda reason: None,
-        limits: Limits | None = None,
+        count_refusal: Callable[[str], None] = lambda reason: None,
+        limits: ConnectionLimits | None = None,
     ) -> None:
-        quiet = uvicorn.Config(
+        config = uvicorn.Config(
             app,
-            http=Connection,
+            http=LimitedConnection,
             ws=WebSocketConnection,
-            ws_max_size=MESSAGE_SIZE,
+            ws_max_size=MAX_WEBSOCKET_MESSAGE_BYTES,
             ws_per_message_deflate=False,
             log_config=None,
             lifespan="off",
@@ -60,16 +74,19 @@ class Server(uvicorn.Server):
             access_log=False,
             proxy_headers=False,  # the client is who is connected, whatever a header claims
             server_header=False,
-            timeout_graceful_shutdown=LAST_WORDS,
+            timeout_graceful_shutdown=SHUTDOWN_GRACE_SECONDS,
         )
-        super().__init__(quiet)
-        self.server_state: Connections = Connections(limits or usual_limits(), count)
+        super().__init__(config)
+        self.server_state: ConnectionTracker = ConnectionTracker(
+            limits or build_default_limits(), count_refusal
+        )
 
     async def on_tick(self, counter: int) -> bool:
-        """Called by uvicorn ten times a second."""
-        self.server_state.close_slow()
+        """Close connections that are too slow. uvicorn calls this ten times a second."""
+        self.server_state.close_slow_connections()
         return await super().on_tick(counter)
 
     @contextmanager
     def capture_signals(self) -> Iterator[None]:
+        """Install no signal handlers, unlike uvicorn's own method."""
         yield

@@ -4,7 +4,7 @@ import asyncio
 import socket
 from dataclasses import dataclass, field
 
-from bot.api.server import Server
+from bot.api.server import HttpServer
 from bot.webhooks.endpoint import LaggingMember
 
 _LOOK = 0.02
@@ -20,7 +20,7 @@ class Shared:
     token: str = field(repr=False)
     dashboard: socket.socket | None = None
 
-    async def serve(self, server: Server, member: LaggingMember | None) -> None:
+    async def serve(self, server: HttpServer, member: LaggingMember | None) -> None:
         """Until ``server`` is told to exit. A member that still copies the log leaves the requests to the others."""
         # A connection that stays open would bring its next request to a member that has frozen since.
         server.config.headers.append(("connection", "close"))

@@ -1,4 +1,4 @@
-"""Keeps work back while ecos has not caught up with the repositories that decide about it."""
+"""Withholds work while ecos has not caught up with the repositories that decide whether it is ready."""
 
 import asyncio
 from collections.abc import Callable, Iterable
@@ -11,18 +11,23 @@ from bot.work import plan as plans
 from bot.work.changes import list_source_repositories
 from bot.work.status import Work
 
-STALE = "stale"
-"""The reason of a refusal."""
-SHORT_WAIT = 3.0
-"""Seconds for which a call waits unasked, which is enough for a few repositories."""
-LONG_WAIT = 45.0
-"""The same for a slow operation."""
-LOOK = 1.0
-"""Seconds between two looks: the end of an import or of a failure is not announced."""
+STALE_REASON = "stale"
+"""The reason that a refusal gives when ecos has not caught up."""
+DEFAULT_WAIT_SECONDS = 3.0
+"""How long a call that did not ask to wait waits for ecos to catch up. It is enough for a few repositories."""
+SLOW_OPERATION_WAIT_SECONDS = 45.0
+"""How long a slow operation that did not ask to wait waits for ecos to catch up."""
+POLL_INTERVAL_SECONDS = 1.0
+"""The time between two checks for staleness. Polling is needed since nothing announces the end of an import
+or a failure.
+"""
 
 
-class StaleWork:
-    """Without ``freshness``, as for the folder of a scan, nothing is stale."""
+class StalenessChecker:
+    """Checks whether ecos's data about an issue, a plan or a repository is out of date.
+
+    Without ``freshness``, as for the folder of a scan, nothing is stale.
+    """
 
     def __init__(self, freshness: Freshness | None) -> None:
         self._freshness = freshness
@@ -31,7 +36,11 @@ class StaleWork:
             freshness.listeners.append(self._changed.notify_all)
 
     def is_stale(self, item: IssueId, work: Work) -> bool:
-        """As :meth:`check_item`, but quick enough for each ready issue."""
+        """Return whether a repository that decides about ``item`` is out of date.
+
+        It answers the same question as :meth:`check_item`, but is quick enough to be called for each ready
+        issue.
+        """
         if self._freshness is None:
             return False
         why_stale = self._freshness.explain_staleness
@@ -40,39 +49,50 @@ class StaleWork:
         )
 
     def check_item(self, caller: Caller, item: IssueId) -> Staleness | None:
-        return self.check_repositories(caller, list_source_repositories(item, caller.work()))
+        """Return why the repositories that decide about ``item`` are out of date, or None if they are current."""
+        return self.check_repositories(
+            caller, list_source_repositories(item, caller.build_work_model())
+        )
 
     def check_plan(
         self, caller: Caller, plan: IssueId | None, repos: Iterable[RepoId] | None = None
     ) -> Staleness | None:
-        """Check all that may make work of ``plan`` in ``repos`` ready. ``None`` stands for all work, or everywhere."""
+        """Return why a repository that may make work of ``plan`` in ``repos`` ready is out of date, or None if none is.
+
+        A ``plan`` of None stands for all work, and ``repos`` of None for all repositories that the caller
+        sees.
+        """
         staleness = self.check_repositories(caller, caller.sees)
         if staleness is None or (plan is None and repos is None):
             return staleness
-        work = caller.work()
-        wanted = set(caller.sees if repos is None else repos)
+        work = caller.build_work_model()
+        target_repos = set(caller.sees if repos is None else repos)
         if plan is None:
-            sources = set(wanted)
+            sources = set(target_repos)
             items = [snapshot.id for snapshot in work.all_open_items]
         else:
             sources = {plan.repo}
             items = [plan, *plans.find_remaining_items(plan, work)]
         for item in items:
-            if item.repo in wanted:
+            if item.repo in target_repos:
                 sources.update(list_source_repositories(item, work))
         return self.check_repositories(caller, sources)
 
     def check_repositories(self, caller: Caller, repos: Iterable[RepoId]) -> Staleness | None:
+        """Return why any of ``repos`` is out of date, or None if all are current."""
         if self._freshness is None:
             return None
         return self._freshness.find_staleness(repos, caller.sees)
 
-    async def wait(
-        self, check: Callable[[], Staleness | None], seconds: float = SHORT_WAIT
+    async def wait_until_fresh(
+        self, check: Callable[[], Staleness | None], seconds: float = DEFAULT_WAIT_SECONDS
     ) -> Staleness | None:
-        """Wait until ``check`` finds nothing, at most for ``seconds``. Returns what it found last."""
+        """Wait until ``check`` finds no staleness, for at most ``seconds``, and return its last result.
+
+        A staleness that is lasting ends the wait at once.
+        """
         clock = asyncio.get_running_loop().time
-        end = clock() + seconds
-        while (staleness := check()) and not staleness.is_lasting and clock() < end:
-            await self._changed.wait(self._changed.notification_count, LOOK)
+        deadline = clock() + seconds
+        while (staleness := check()) and not staleness.is_lasting and clock() < deadline:
+            await self._changed.wait(self._changed.notification_count, POLL_INTERVAL_SECONDS)
         return staleness

@@ -12,7 +12,7 @@ from typing import Annotated, Any, TypeVar, Union, get_args, get_origin, get_typ
 
 import click
 
-from bot.api.arguments import Option, failure
+from bot.api.arguments import Option, build_failure
 from bot.api.operation import Operation, Params, Result
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import show_json, wants_json
@@ -114,7 +114,7 @@ def call_tool_and_show_result(
     except (UserMistake, Outage) as error:
         if not wants_json():
             raise
-        show_json(failure(error))
+        show_json(build_failure(error))
         return 1
     return show_and_get_exit_code(result, show_text)
 

@@ -133,7 +133,9 @@ async def submit_for_decision(
 ) -> Sequence[Message]:
     """Submit ``inbound`` to the bot, and return the messages of its decision. Raises Outage if it takes too long."""
     try:
-        _, messages = await wait_for(parts.calls.decide(inbound, *texts), DECISION_TIMEOUT_SECONDS)
+        _, messages = await wait_for(
+            parts.calls.submit_and_await_decision(inbound, *texts), DECISION_TIMEOUT_SECONDS
+        )
     except TimeoutError:
         raise Outage("a form is not decided yet") from None
     return messages
@@ -206,7 +208,7 @@ async def _handle_answer(viewer: Viewer, request: Request) -> None:
     pending = find_open_question(item, request.parts.state)
     if pending is None or pending.text != version:
         raise UserMistake(_PAGE_OUTDATED_MESSAGE)
-    text = request.parts.calls.text(words, item)
+    text = request.parts.calls.build_text(words, item)
     await _submit_or_raise(
         viewer, request, AnswerSubmitted(item, viewer.user, pending.text, text.id), text
     )
@@ -268,7 +270,7 @@ async def _handle_change_request(viewer: Viewer, request: Request) -> None:
     words = request.form.get("text", "").replace("\r\n", "\n").strip()
     if not 0 < len(words) <= MAX_ANSWER_LENGTH:
         raise UserMistake(message("A request needs 1 to 4,000 characters. Go back and change it."))
-    text = request.parts.calls.text(words, item)
+    text = request.parts.calls.build_text(words, item)
     remark = Span(text.id, 0, len(text.content))
     command = CommandSubmitted(item, viewer.user, ("repair",), remark=remark)
     await _submit_or_raise(viewer, request, command, text)

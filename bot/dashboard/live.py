@@ -12,7 +12,7 @@ import structlog
 from starlette.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
-from bot.api.connection import STREAMS
+from bot.api.connection import STREAMING_SCOPE_KEY
 from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts
 from bot.errors import Outage, UserMistake
@@ -116,7 +116,7 @@ class LiveUpdateResponse(StreamingResponse):
         )
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        scope[STREAMS] = True
+        scope[STREAMING_SCOPE_KEY] = True
         self._open_streams.add(self._use)
         try:
             await super().__call__(scope, receive, send)

@@ -9,8 +9,8 @@ from contextlib import asynccontextmanager
 from dataclasses import replace
 from socket import socket
 
-from bot.api.connection import Limits, usual_limits
-from bot.api.server import Server, listen, url_of
+from bot.api.connection import ConnectionLimits, build_default_limits
+from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.api.shared_socket import Shared
 from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE
 from bot.config.settings import Settings
@@ -45,16 +45,16 @@ async def serve_dashboard(
     dashboard = Dashboard(
         dashboard_settings, replace(parts, pages=pages), key, OAuthProvider(pages, api)
     )
-    connection_quota = usual_limits().connections  # webhooks must still find files to open
-    server = Server(
+    connection_quota = build_default_limits().connections  # webhooks must still find files to open
+    server = HttpServer(
         dashboard,
         count_refusal,
-        Limits(replace(connection_quota, in_all=connection_quota.in_all // 4)),
+        ConnectionLimits(replace(connection_quota, in_all=connection_quota.in_all // 4)),
     )
     with (
         shared_socket.dup()
         if shared_socket
-        else listen(
+        else open_listening_socket(
             dashboard_settings.host, dashboard_settings.port, f"{HOST_VARIABLE}, {PORT_VARIABLE}"
         ) as listening
     ):
@@ -67,7 +67,9 @@ async def serve_dashboard(
         sys.setswitchinterval(GIL_SWITCH_INTERVAL_SECONDS)
         supervisor.keep_running(WARMING_TASK_NAME, CacheWarmer(dashboard_settings, dashboard.parts))
         try:
-            yield dashboard_settings.url or url_of(listening).replace("//0.0.0.0", "//127.0.0.1")
+            yield dashboard_settings.url or get_socket_url(listening).replace(
+                "//0.0.0.0", "//127.0.0.1"
+            )
         finally:
             dashboard.live.closed.set()
             server.should_exit = True

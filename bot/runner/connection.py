@@ -4,9 +4,9 @@ import asyncio
 from collections.abc import Callable
 from contextlib import aclosing
 
-from bot.api.operation import SLOW_SECONDS, Operation, Params, Result
-from bot.api.rpc.caller import Address
-from bot.api.rpc.client import Client
+from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params, Result
+from bot.api.rpc.caller import BotAddress
+from bot.api.rpc.client import HttpxRpcClient
 from bot.errors import Outage
 from bot.vocabulary import Duration
 
@@ -21,13 +21,13 @@ class BotConnection:
     ``find_address`` returns the bot's current address, and raises Outage if no bot is running.
     """
 
-    def __init__(self, find_address: Callable[[], Address], deadline: Duration) -> None:
+    def __init__(self, find_address: Callable[[], BotAddress], deadline: Duration) -> None:
         self._find_address = find_address
         self._deadline = deadline
         self.url = find_address().url
         self.on_outage_change: Callable[[Outage | None], None] = lambda _: None
         """A callback that gets the first error of an outage, and None when the outage ends."""
-        self._clients: dict[Address, Client] = {}
+        self._clients: dict[BotAddress, HttpxRpcClient] = {}
         self._is_down = False
 
     async def aclose(self) -> None:
@@ -63,15 +63,15 @@ class BotConnection:
     ) -> Result:
         bot_address = self._find_address()
         self.url = bot_address.url
-        address = Address(bot_address.url, token or bot_address.token)
+        address = BotAddress(bot_address.url, token or bot_address.token)
         if token or operation.slow:
             deadline = self._deadline
             if operation.slow:
-                deadline = max(deadline, Duration(1000 * SLOW_SECONDS))
-            async with aclosing(Client(address, deadline)) as client:
+                deadline = max(deadline, Duration(1000 * SLOW_OPERATION_TIMEOUT_SECONDS))
+            async with aclosing(HttpxRpcClient(address, deadline)) as client:
                 return await client.call(operation, params)
         if address not in self._clients:
-            self._clients[address] = Client(address, self._deadline)
+            self._clients[address] = HttpxRpcClient(address, self._deadline)
         return await self._clients[address].call(operation, params)
 
     def _track_outage(self, outage: Outage | None) -> None:

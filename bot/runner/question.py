@@ -2,7 +2,7 @@
 
 import re
 
-from bot.api.arguments import SIZES
+from bot.api.arguments import MAX_TEXT_LENGTHS
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.operations import ASK
 from bot.features.claims.runs.arguments import Job
@@ -21,7 +21,7 @@ async def post_question(parts: RunnerParts, job: Job, workspace: Workspace) -> b
     match = _QUESTION_PATTERN.match(parts.get_agent_summary(job).read_text(job.turn))
     if match is None:
         return False
-    question = sanitize_text(parts, job, workspace, match[1])[: SIZES["question"]]
+    question = sanitize_text(parts, job, workspace, match[1])[: MAX_TEXT_LENGTHS["question"]]
     try:
         outcome = await parts.bot.call_with_retry(ASK, Ask(job.item, question), job.issue_token)
     except (Misconfigured, UserMistake) as refusal:

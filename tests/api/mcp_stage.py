@@ -13,11 +13,11 @@ from starlette.applications import Starlette
 from starlette.routing import Route
 
 from bot.api.mcp_route import McpEndpoint
-from bot.api.mcp_tools import output_schema
+from bot.api.mcp_tools import build_output_schema
 from bot.api.operation import Tool
-from bot.api.operator import Operator
-from bot.api.rpc.server import Endpoint, Run
-from bot.api.server import Server, listen, url_of
+from bot.api.operator import OperatorEndpoint
+from bot.api.rpc.server import OperationRunner, RpcEndpoint
+from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.config.messaging import McpSettings
 from bot.log.memory import Memory
 from bot.log.solo import Solo
@@ -32,7 +32,7 @@ from bot.vocabulary import DAY, ReplicaId
 @cache
 def validator(tool: Tool[Any, Any]) -> Any:
     """Clients throw away a result that does not fit the tool's output schema."""
-    return jsonschema_rs.validator_for(output_schema(tool))
+    return jsonschema_rs.validator_for(build_output_schema(tool))
 
 
 def installed(*parts: str) -> Path:
@@ -44,7 +44,7 @@ def installed(*parts: str) -> Path:
 
 
 @asynccontextmanager
-async def serving(run: Run) -> AsyncIterator[tuple[str, str]]:
+async def serving(run: OperationRunner) -> AsyncIterator[tuple[str, str]]:
     """The address of ``/mcp`` and ``/rpc``, and an agent's token."""
     history = Memory(frozenset())
     log = Solo(history, ReplicaId("replica-1"), wall_clock)
@@ -54,13 +54,13 @@ async def serving(run: Run) -> AsyncIterator[tuple[str, str]]:
         TOOLS,
         run,
         tokens,
-        Operator("t", lambda _: pytest.fail("no operator")),
+        OperatorEndpoint("t", lambda _: pytest.fail("no operator")),
         McpSettings(deadline=DAY),
     )
-    rpc = Endpoint(TOOLS.values(), run, lambda _: Grant("a", agent=True), tokens.group)
-    routes = [Route("/mcp", mcp), Route("/rpc", rpc.answer, methods=["POST"])]
-    with listen("127.0.0.1", 0) as listening:
-        url, server = url_of(listening), Server(Starlette(routes=routes))
+    rpc = RpcEndpoint(TOOLS.values(), run, lambda _: Grant("a", agent=True), tokens.group)
+    routes = [Route("/mcp", mcp), Route("/rpc", rpc.handle_request, methods=["POST"])]
+    with open_listening_socket("127.0.0.1", 0) as listening:
+        url, server = get_socket_url(listening), HttpServer(Starlette(routes=routes))
         work = asyncio.create_task(server.serve(sockets=[listening]))
         try:
             yield url, await tokens.add(Grant("a", agent=True))

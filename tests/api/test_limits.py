@@ -12,7 +12,7 @@ import uvicorn
 from prometheus_client import CollectorRegistry
 from structlog.testing import capture_logs
 
-from bot.api.connection import Limits, usual_limits
+from bot.api.connection import ConnectionLimits, build_default_limits
 from bot.vocabulary import DAY
 from bot.webhooks.client_limits import Quota, get_client_address
 from bot.webhooks.endpoint import MAX_BODY_BYTES
@@ -90,7 +90,9 @@ def test_a_body_in_many_pieces_is_put_together() -> None:
 )
 def test_a_header_that_grows_too_large_is_cut_off(sent: bytes) -> None:
     refused: list[str] = []
-    with serving(EndpointHarness().front(), refused.append, Limits(MANY, header=1_000)) as url:
+    with serving(
+        EndpointHarness().front(), refused.append, ConnectionLimits(MANY, header=1_000)
+    ) as url:
         connection = connect(url, sent[:500])
         assert b" 431 " in answer(connection, sent[500:])
 
@@ -100,7 +102,9 @@ def test_a_header_that_grows_too_large_is_cut_off(sent: bytes) -> None:
 @pytest.mark.parametrize("begun", [UNFINISHED + b"x-long: ", CHUNKED + b"0\r\nx-trailer: "])
 def test_a_header_without_end_is_cut_off(begun: bytes) -> None:
     refused: list[str] = []
-    with serving(EndpointHarness().front(), refused.append, Limits(MANY, header=1_000)) as url:
+    with serving(
+        EndpointHarness().front(), refused.append, ConnectionLimits(MANY, header=1_000)
+    ) as url:
         send_without_end(connect(url, begun))
 
     assert refused == ["header-too-large"]
@@ -108,7 +112,7 @@ def test_a_header_without_end_is_cut_off(begun: bytes) -> None:
 
 def test_the_connection_that_waited_longest_makes_room_for_a_webhook() -> None:
     refused: list[str] = []
-    limits = Limits(Quota(in_all=3, by_address=100))
+    limits = ConnectionLimits(Quota(in_all=3, by_address=100))
     with serving(EndpointHarness().front(), refused.append, limits) as url:
         held = [connect(url, UNFINISHED) for _ in range(3)]
         head, body = delivery(2_000)
@@ -122,7 +126,9 @@ def test_the_connection_that_waited_longest_makes_room_for_a_webhook() -> None:
 
 
 def test_one_address_has_its_own_bound_and_the_proxy_has_none() -> None:
-    with serving(EndpointHarness().front(), limits=Limits(Quota(in_all=100, by_address=2))) as url:
+    with serving(
+        EndpointHarness().front(), limits=ConnectionLimits(Quota(in_all=100, by_address=2))
+    ) as url:
         others = [connect(url, UNFINISHED, one) for one in (OTHER_STRANGER, *[PROXY] * 5)]
         held = [connect(url, UNFINISHED) for _ in range(3)]
 
@@ -134,7 +140,7 @@ def test_half_of_the_files_that_may_be_open_are_left_for_other_things() -> None:
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (256, hard))
     try:
-        assert usual_limits().connections.in_all == 128
+        assert build_default_limits().connections.in_all == 128
     finally:
         resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
 

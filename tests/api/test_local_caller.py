@@ -6,8 +6,8 @@ from contextlib import closing
 import pytest
 
 from bot.api.operation import Effect, Operation
-from bot.api.rpc.caller import Address
-from bot.api.rpc.local import LocalCaller
+from bot.api.rpc.caller import BotAddress
+from bot.api.rpc.local import LocalRpcClient
 from bot.errors import Misconfigured, Outage
 from bot.messaging.jsonrpc import Nothing
 
@@ -26,12 +26,12 @@ async def call(answers: list[bytes], *, repeatable: bool) -> int:
             writer.write(answers.pop(0))
 
     async with await asyncio.start_server(attend, "127.0.0.1", 0) as server:
-        address = Address(f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", "token")
+        address = BotAddress(f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", "token")
         effect = Effect.READS if repeatable else Effect.CHANGES
         seven = Operation(
             "seven", Nothing, int, lambda _: pytest.fail("a client runs no handler"), effect
         )
-        return await LocalCaller(address).call(seven, Nothing())
+        return await LocalRpcClient(address).call(seven, Nothing())
 
 
 @pytest.mark.parametrize("broken", [b"", CUT, b"SSH-2.0\r\n\r\n"])

@@ -9,8 +9,13 @@ from typing import Any
 import httpx
 import pytest
 
-from bot.api.mcp_request import CAPABILITIES, REVISION, ProtocolError, read_request
-from bot.api.mcp_server import McpServer, Peer, Reply
+from bot.api.mcp_request import (
+    CAPABILITIES_META_KEY,
+    REVISION_META_KEY,
+    ProtocolError,
+    parse_mcp_request,
+)
+from bot.api.mcp_server import McpPeer, McpReply, McpServer
 from bot.features.claims.operations import NEXT
 from bot.operations import TOOLS
 from tests.api.mcp_stage import serving
@@ -18,7 +23,7 @@ from tests.end_to_end.process import Served, begin
 
 pytestmark = pytest.mark.anyio
 NEW = "2026-07-28"
-META = {REVISION: NEW, CAPABILITIES: {}}
+META = {REVISION_META_KEY: NEW, CAPABILITIES_META_KEY: {}}
 HEADERS = {"mcp-protocol-version": NEW, "mcp-method": "tools/call", "mcp-name": "ready"}
 
 
@@ -53,8 +58,8 @@ class Waiting:
 
 
 async def answer(sent: object, headers: dict[str, str] | None) -> tuple[int, Any]:
-    request = read_request(json.dumps(sent).encode())
-    reply = await McpServer(TOOLS).answer(request, Peer(Waiting().run, None, headers))
+    request = parse_mcp_request(json.dumps(sent).encode())
+    reply = await McpServer(TOOLS).answer(request, McpPeer(Waiting().run, None, headers))
     return reply.status, json.loads(reply.body)
 
 
@@ -69,8 +74,8 @@ async def answer(sent: object, headers: dict[str, str] | None) -> tuple[int, Any
         (call(), {"mcp-protocol-version": "2030-01-01"}, 400, -32022),
         (call(), HEADERS, 400, -32602),
         (message("server/discover"), None, 400, -32602),
-        (call(_meta={REVISION: NEW}), HEADERS, 400, -32602),
-        (call(_meta=META | {REVISION: "2030-01-01"}), None, 400, -32022),
+        (call(_meta={REVISION_META_KEY: NEW}), HEADERS, 400, -32602),
+        (call(_meta=META | {REVISION_META_KEY: "2030-01-01"}), None, 400, -32022),
         (call(_meta=META), {}, 400, -32020),
         (call(_meta=META), HEADERS | {"mcp-method": "tools/list"}, 400, -32020),
         (call(_meta=META), HEADERS | {"mcp-name": "next"}, 400, -32020),
@@ -99,7 +104,7 @@ async def test_an_error_has_the_specified_code(
 )
 def test_what_is_no_request_is_refused(body: bytes, code: int) -> None:
     with pytest.raises(ProtocolError) as refused:
-        read_request(body)
+        parse_mcp_request(body)
     assert refused.value.error["code"] == code
 
 
@@ -144,17 +149,17 @@ async def test_a_client_that_calls_again_has_given_up_the_call_that_waits(
 ) -> None:
     bot, server = Waiting(), McpServer(TOOLS)
 
-    async def begun(session: str) -> asyncio.Task[Reply]:
-        request = read_request(json.dumps(call("next", arguments={"wait": 300})).encode())
+    async def begun(session: str) -> asyncio.Task[McpReply]:
+        request = parse_mcp_request(json.dumps(call("next", arguments={"wait": 300})).encode())
         headers = {"mcp-session-id": session} if session else {}
-        task = asyncio.create_task(server.answer(request, Peer(bot.run, session, headers)))
+        task = asyncio.create_task(server.answer(request, McpPeer(bot.run, session, headers)))
         while await bot.events.get() != "begun":
             pass
         return task
 
     side_by_side = [await begun("a"), await begun("a")]
     first = await begun("b")
-    monkeypatch.setattr("bot.api.mcp_server.SHORTEST_TIMEOUT", 0)
+    monkeypatch.setattr("bot.api.mcp_server.MIN_CLIENT_TIMEOUT_SECONDS", 0)
     others = [*side_by_side, await begun(""), await begun(""), await begun("b")]
 
     result = json.loads((await first).body)["result"]["structuredContent"]

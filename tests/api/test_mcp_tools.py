@@ -4,14 +4,14 @@ import subprocess
 
 import pytest
 
-from bot.api.arguments import failure
-from bot.api.mcp_request import compact
-from bot.api.mcp_tools import described
+from bot.api.arguments import build_failure
+from bot.api.mcp_request import dump_compact_json
+from bot.api.mcp_tools import describe_tool
 from bot.errors import UserMistake
 from bot.operations import TOOLS
 from tests.api.mcp_stage import installed, validator
 
-LISTED = [*map(described, TOOLS.values())]
+LISTED = [*map(describe_tool, TOOLS.values())]
 COUNT = """
 const encoding = require("js-tiktoken").getEncoding("o200k_base");
 console.log(encoding.encode(require("fs").readFileSync(0, "utf8")).length);
@@ -21,12 +21,12 @@ console.log(encoding.encode(require("fs").readFileSync(0, "utf8")).length);
 def test_each_tool_has_a_title_and_a_typed_result() -> None:
     assert [name for name, tool in TOOLS.items() if not tool.title] == []
     assert [tool["name"] for tool in LISTED if len(tool["outputSchema"]["properties"]) < 4] == []
-    assert "$ref" not in compact(LISTED)
+    assert "$ref" not in dump_compact_json(LISTED)
 
 
 def test_an_output_schema_allows_a_refusal_and_more_fields_but_no_wrong_type() -> None:
     for tool in TOOLS.values():
-        validator(tool).validate({**failure(UserMistake("no")), "newer": 1})
+        validator(tool).validate({**build_failure(UserMistake("no")), "newer": 1})
     assert not validator(TOOLS["ready"]).is_valid({"ok": True, "ready": [{"title": 1}]})
 
 
@@ -48,6 +48,8 @@ def test_the_list_takes_fewer_than_2500_tokens() -> None:
         for tool in LISTED
     ]
     command = ["node", "--eval", COUNT]
-    tokens = int(subprocess.check_output(command, input=compact(read).encode(), cwd=installed()))
+    tokens = int(
+        subprocess.check_output(command, input=dump_compact_json(read).encode(), cwd=installed())
+    )
     print(f"{len(read)} tools take {tokens} tokens")
     assert tokens < 2_500

@@ -7,7 +7,7 @@ import pytest
 from starlette.requests import Request
 from structlog.testing import capture_logs
 
-from bot.api.operator import ACT_LIMIT, Operator
+from bot.api.operator import MAX_OPERATOR_REQUEST_BYTES, OperatorEndpoint
 from bot.errors import Misconfigured, Outage, UserMistake
 from tests.webhooks.endpoints import TOKEN, EndpointHarness
 from tests.webhooks.serving import serving
@@ -123,7 +123,7 @@ def test_only_this_machine_is_heard(house: EndpointHarness, peer: str, status: i
         (b'"line"', 400),
         (b"\xff", 400),
         (b"[" * 50_000, 400),
-        (b"x" * (ACT_LIMIT + 1), 413),
+        (b"x" * (MAX_OPERATOR_REQUEST_BYTES + 1), 413),
     ],
 )
 def test_what_is_no_act_is_refused(
@@ -143,12 +143,12 @@ def test_the_token_is_nowhere_to_be_seen(client: httpx.Client, house: EndpointHa
         ]
     shown = [*(a.text + repr(a.headers) for a in answers), repr(lines)]
 
-    assert TOKEN not in "".join(shown) + repr(Operator(TOKEN, house.speak))
+    assert TOKEN not in "".join(shown) + repr(OperatorEndpoint(TOKEN, house.speak))
 
 
 def test_an_empty_token_opens_nothing(house: EndpointHarness) -> None:
     with pytest.raises(Misconfigured):
-        Operator("", house.speak)
+        OperatorEndpoint("", house.speak)
 
 
 def test_a_terminal_that_hangs_up_is_no_error(house: EndpointHarness) -> None:
@@ -157,6 +157,8 @@ def test_a_terminal_that_hangs_up_is_no_error(house: EndpointHarness) -> None:
 
     headers = [(b"host", b"localhost"), (b"authorization", BEARER["authorization"].encode())]
     scope = {"type": "http", "method": "POST", "headers": headers, "client": ("127.0.0.1", 5)}
-    answer = asyncio.run(Operator(TOKEN, house.speak).answer(Request(scope, receive)))
+    answer = asyncio.run(
+        OperatorEndpoint(TOKEN, house.speak).handle_request(Request(scope, receive))
+    )
 
     assert (answer.status_code, house.spoken) == (400, [])

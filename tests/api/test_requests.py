@@ -16,10 +16,10 @@ from starlette.requests import Request
 from starlette.routing import Route
 
 from bot.api.operation import Effect, Operation
-from bot.api.rpc.caller import Address
-from bot.api.rpc.client import Client
-from bot.api.rpc.server import SMALL, Endpoint
-from bot.api.server import listen, url_of
+from bot.api.rpc.caller import BotAddress
+from bot.api.rpc.client import HttpxRpcClient
+from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, RpcEndpoint
+from bot.api.server import get_socket_url, open_listening_socket
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.frozen import replace
 from bot.messaging.group import Group
@@ -58,8 +58,10 @@ class Echo:
 @pytest.fixture(scope="module")
 def served() -> Iterator[Echo]:
     echo = Echo()
-    endpoint = Endpoint([ECHO], echo.run, echo.caller, Group())
-    with serving(Starlette(routes=[Route("/rpc", endpoint.answer, methods=["POST"])])) as echo.url:
+    endpoint = RpcEndpoint([ECHO], echo.run, echo.caller, Group())
+    with serving(
+        Starlette(routes=[Route("/rpc", endpoint.handle_request, methods=["POST"])])
+    ) as echo.url:
         yield echo
 
 
@@ -71,7 +73,7 @@ def echo(served: Echo) -> Echo:
 
 def call(url: str, *words: str, repeatable: bool = True, deadline: Duration = LONGEST) -> str:
     async def once() -> str:
-        async with aclosing(Client(Address(url, "token"), deadline)) as client:
+        async with aclosing(HttpxRpcClient(BotAddress(url, "token"), deadline)) as client:
             effect = Effect.READS if repeatable else Effect.CHANGES
             return await client.call(replace(ECHO, effect=effect), [*words])
 
@@ -110,8 +112,11 @@ def test_both_ends_stop_at_the_deadline(echo: Echo) -> None:
     assert (
         "the deadline passed" in httpx.post(f"{echo.url}/rpc", content=hanging, headers=soon).text
     )
-    with listen("127.0.0.1", 0) as silent, pytest.raises(Outage, match=r"within 0\.05 s"):
-        call(url_of(silent), "a", deadline=Duration(50))
+    with (
+        open_listening_socket("127.0.0.1", 0) as silent,
+        pytest.raises(Outage, match=r"within 0\.05 s"),
+    ):
+        call(get_socket_url(silent), "a", deadline=Duration(50))
 
 
 @pytest.mark.parametrize(("size", "encoding"), [(900, None), (1_100, "gzip")])
@@ -138,7 +143,12 @@ WRONG = {
     "a batch": (b"[]", {}, 200, -32600),
     "no method": (request(method="x"), {}, 200, -32601),
     "wrong params": (request(params=[1]), {}, 200, -32602),
-    "too large when unpacked": (gzip.compress(bytes(100 * SMALL)), ZIPPED, 413, -32600),
+    "too large when unpacked": (
+        gzip.compress(bytes(100 * MAX_NON_WORKER_BODY_BYTES)),
+        ZIPPED,
+        413,
+        -32600,
+    ),
     "10 MB": (request(params=["a" * 10_000_000]), {}, 413, -32600),
     "another encoding": (request(), {"content-encoding": "br"}, 415, -32600),
     "no deadline": (request(), {"ecos-deadline": "soon"}, 400, -32600),

@@ -8,7 +8,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.routing import Route
 
-from bot.api.server import Server, listen, url_of
+from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 
 
 async def seen(request: Request) -> JSONResponse:
@@ -18,13 +18,13 @@ async def seen(request: Request) -> JSONResponse:
 
 def test_a_forwarded_header_changes_neither_peer_nor_scheme() -> None:
     async def ask() -> dict[str, str]:
-        with listen("127.0.0.1", 0) as listening:
-            server = Server(Starlette(routes=[Route("/", seen)]))
+        with open_listening_socket("127.0.0.1", 0) as listening:
+            server = HttpServer(Starlette(routes=[Route("/", seen)]))
             serving = asyncio.create_task(server.serve(sockets=[listening]))
             try:
                 async with httpx.AsyncClient(trust_env=False) as client:
                     claimed = {"x-forwarded-for": "203.0.113.9", "x-forwarded-proto": "https"}
-                    answer = await client.get(url_of(listening), headers=claimed)
+                    answer = await client.get(get_socket_url(listening), headers=claimed)
             finally:
                 server.should_exit = True
                 await serving

@@ -8,13 +8,13 @@ from typing import Any
 
 import pytest
 
-from bot.api.connection import Limits
+from bot.api.connection import ConnectionLimits
 from bot.webhooks.client_limits import Quota
 from tests.api.test_limits import CHUNKED, MANY, THE_REST, UNFINISHED, WEBHOOK, answer, connect
 from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serving
 
-SHORT_TIMEOUTS = Limits(MANY, timeout=0.05)
+SHORT_TIMEOUTS = ConnectionLimits(MANY, timeout=0.05)
 
 
 @dataclass(slots=True)
@@ -86,7 +86,7 @@ def test_a_request_that_is_being_answered_is_not_cut_off(clock: Clock) -> None:
             await send({"type": "http.response.start", "status": 200})
             await send({"type": "http.response.body"})
 
-    limits = Limits(Quota(in_all=2, by_address=2), timeout=0.05)
+    limits = ConnectionLimits(Quota(in_all=2, by_address=2), timeout=0.05)
     refused: list[str] = []
     with serving(slow, refused.append, limits) as url, ExitStack() as afterwards:
         afterwards.callback(go.set)  # else the server could not end after a failed assertion

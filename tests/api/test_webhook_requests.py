@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from bot.api.routes import Router
+from bot.api.routes import WebhookRouter
 from bot.record.entry import Proposal
 from tests.api.test_limits import THE_REST, UNFINISHED, answer, connect, delivery
 from tests.webhooks.endpoints import EndpointHarness
@@ -74,7 +74,7 @@ def test_a_webhook_that_waits_for_the_disk_when_the_server_ends_is_not_answered_
         waiting.set()
         await asyncio.Event().wait()
 
-    with serving(Router(house.endpoint(propose), EndpointHarness().front())) as url:
+    with serving(WebhookRouter(house.endpoint(propose), EndpointHarness().front())) as url:
         connection = connect(url, KEPT_OPEN + BODY)
         waiting.wait()
 

@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from pathlib import Path
 
-from bot.api.server import listen
+from bot.api.server import open_listening_socket
 from bot.cluster.mesh.certificates import Authority, Credentials
 from bot.cluster.mesh.mesh import Mesh
 from bot.vocabulary import ReplicaId
@@ -34,7 +34,7 @@ class Meshes:
         replica = ReplicaId(f"replica-{len(self.tasks) + 1}")
         mesh = Mesh(group, replica, self.credentials(name, authority))
         mesh.expect(dict(self.addresses), ())
-        listening = listen("127.0.0.1", 0)
+        listening = open_listening_socket("127.0.0.1", 0)
         self.addresses[name] = f"127.0.0.1:{listening.getsockname()[1]}"
         self.tasks[mesh] = asyncio.create_task(mesh.run(listening))
         return mesh

@@ -51,7 +51,7 @@ def test_a_split_is_filed_only_as_it_was_shown(by_key: bool) -> None:
     overtaken = CommandSubmitted(
         site.id(HERE), user, ("approve", old["draft"]), TextId(old["version"])
     )
-    assert site.run(site.log_calls.decide(overtaken))[1][0].failed
+    assert site.run(site.log_calls.submit_and_await_decision(overtaken))[1][0].failed
     assert site.filed() == []
     page = anna.html(site.page())
     assert "<bdi>Page on slow agents</bdi>" in page

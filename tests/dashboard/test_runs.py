@@ -98,7 +98,7 @@ def test_the_decision_asks_github_for_the_role_again() -> None:
         AnswerSubmitted(item, anna.user, TextId("another"), asked.text),
         CommandSubmitted(item, tom.user, ("release",)),
     ):
-        assert harness.run(harness.log_calls.decide(late))[1][0].failed
+        assert harness.run(harness.log_calls.submit_and_await_decision(late))[1][0].failed
     assert find_open_question(item, harness.state)
 
 
@@ -203,7 +203,7 @@ def test_a_release_ends_only_the_wait_that_the_page_showed() -> None:
     overtaken = CommandSubmitted(item, anna.user, ("release",), TextId(""))
 
     def refused() -> bool:
-        answers = harness.run(harness.log_calls.decide(overtaken))[1]
+        answers = harness.run(harness.log_calls.submit_and_await_decision(overtaken))[1]
         return anna.post("/actions/release", **old).status_code == 400 and answers[0].failed
 
     assert not harness.call("ada", tools.Claim(harness.issue))["ok"], "it is on hold"

@@ -19,7 +19,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
-from bot.api.server import Server, listen, url_of
+from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.log.reader import LedgerReader
 from bot.state.fold import evolve
 from bot.state.model import State
@@ -191,9 +191,11 @@ async def gate(target: str) -> AsyncIterator[Gate]:
     """A gate before the GitHub at ``target``, which is an address without a path."""
     before = Gate(target)
     methods = ["GET", "POST", "PATCH", "PUT", "DELETE"]
-    with listen("127.0.0.1", 0) as listening:
-        before.url = url_of(listening)
-        server = Server(Starlette(routes=[Route("/{path:path}", before.__call__, methods=methods)]))
+    with open_listening_socket("127.0.0.1", 0) as listening:
+        before.url = get_socket_url(listening)
+        server = HttpServer(
+            Starlette(routes=[Route("/{path:path}", before.__call__, methods=methods)])
+        )
         work = asyncio.create_task(server.serve(sockets=[listening]))
         try:
             yield before

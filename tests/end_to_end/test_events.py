@@ -7,7 +7,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.api.connection import Limits
+from bot.api.connection import ConnectionLimits
 from bot.config.messaging import EVENTS_TOPIC
 from bot.record.clients import Grant
 from bot.running import Running
@@ -75,8 +75,10 @@ async def test_each_token_does_only_what_it_is_for(tmp_path: Path) -> None:
 async def test_readers_take_no_room_from_webhooks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.api.server.usual_limits", lambda: Limits(Quota(3, 3), 3_600))
-    monkeypatch.setattr("bot.api.event_stream.MOST_BY_TOKEN", 5)
+    monkeypatch.setattr(
+        "bot.api.server.build_default_limits", lambda: ConnectionLimits(Quota(3, 3), 3_600)
+    )
+    monkeypatch.setattr("bot.api.event_stream.MAX_READERS_PER_TOKEN", 5)
     async with sandbox(tmp_path) as life, lived_in(life) as replica, AsyncExitStack() as stack:
         token = await replica.bot.messaging.tokens.add(Grant("r", True))
         client = await stack.enter_async_context(httpx.AsyncClient(base_url=replica.url))

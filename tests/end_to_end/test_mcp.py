@@ -16,7 +16,7 @@ from mcp.client.streamable_http import streamable_http_client
 from mcp.types import CallToolResult, ErrorData, ListToolsResult, TextContent
 
 from bot.api.mcp_route import McpEndpoint
-from bot.api.operator import Operator
+from bot.api.operator import OperatorEndpoint
 from bot.config.messaging import McpSettings, read_mcp_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
@@ -251,7 +251,9 @@ async def test_a_call_is_answered_whatever_its_tool_does(tokens: Tokens, said: s
         return {"title": "half \ud83d"}
 
     settings = McpSettings(deadline=Duration(1) if late else DAY)
-    wire = httpx.ASGITransport(McpEndpoint(TOOLS, tool, tokens, Operator("t", tool), settings))
+    wire = httpx.ASGITransport(
+        McpEndpoint(TOOLS, tool, tokens, OperatorEndpoint("t", tool), settings)
+    )
     async with http(await tokens.add(Grant("a", agent=True)), transport=wire) as web:
         assert said in (await web.post("http://localhost/mcp", json=request("ready"))).text
 
@@ -278,7 +280,9 @@ async def test_a_refusal_waits_until_the_client_has_sent_its_body(tokens: Tokens
     async def tool(*_: Any) -> dict[str, Any]:
         return {}
 
-    endpoint = McpEndpoint(TOOLS, tool, tokens, Operator("t", tool), McpSettings(deadline=DAY))
+    endpoint = McpEndpoint(
+        TOOLS, tool, tokens, OperatorEndpoint("t", tool), McpSettings(deadline=DAY)
+    )
     wire = httpx.ASGITransport(endpoint)
     async with http(await tokens.add(Grant("a", agent=True)), transport=wire) as web:
         answer = await web.post("http://localhost/mcp", content=body())

@@ -3,7 +3,7 @@
 from typing import TYPE_CHECKING
 
 from bot.api.arguments import Arguments, Item, Outcome
-from bot.api.operation import Handler, Parts, Tool
+from bot.api.operation import Handler, HandlerParts, Tool
 
 if TYPE_CHECKING:
     from bot.api.caller import Caller
@@ -19,16 +19,22 @@ class Waves(Outcome):
     waves: int
 
 
-def _handler(parts: Parts) -> Handler[Wave, Waves]:
+def _handler(parts: HandlerParts) -> Handler[Wave, Waves]:
     from bot.api.calls import Calls
 
     from .feature import WAVES, WaveCalled
 
     async def wave(caller: "Caller", asked: Wave) -> Waves:
-        item = caller.workable(asked.item)
-        await parts[Calls].decide(WaveCalled(item, await caller.provenance(item.repo)))
+        item = caller.resolve_workable_item(asked.item)
+        await parts[Calls].submit_and_await_decision(
+            WaveCalled(item, await caller.fetch_provenance(item.repo))
+        )
         waves = WAVES.of(caller.state)[item]
-        return {"ok": True, "message": f"Waves to {caller.name(item)}: {waves}.", "waves": waves}
+        return {
+            "ok": True,
+            "message": f"Waves to {caller.format_item_name(item)}: {waves}.",
+            "waves": waves,
+        }
 
     return wave
 

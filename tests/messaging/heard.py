@@ -6,7 +6,7 @@ from pathlib import Path
 
 import httpx
 
-from bot.api.event_stream import Stream
+from bot.api.event_stream import EventStreamEndpoint
 from bot.cli.admin.events import format_event
 from bot.github.port import Call, Outcome
 from bot.messaging.access import Access
@@ -41,7 +41,7 @@ def sent(
     async def ask() -> httpx.Response:
         access = Access(lambda: harness.state, GitHubOf(harness), lambda: harness.now)
         feed = Feed(harness.history, Store(store, harness.history), access.state)
-        transport = httpx.ASGITransport(Stream(feed, access, lambda _: grant, Group()))
+        transport = httpx.ASGITransport(EventStreamEndpoint(feed, access, lambda _: grant, Group()))
         async with asyncio.TaskGroup() as tasks, httpx.AsyncClient(transport=transport) as client:
             running = tasks.create_task(feed.run())
             answer = await client.get(f"http://localhost/events?follow=false&{query}")

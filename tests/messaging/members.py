@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from bot.api.operation import Operation, Params, Result
-from bot.api.rpc.caller import Address
-from bot.api.rpc.client import Client, http_client
+from bot.api.rpc.caller import BotAddress
+from bot.api.rpc.client import HttpxRpcClient, create_http_client
 from bot.config.folder import get_operator_token_path
 from bot.errors import Outage
 from bot.messaging.group import CUT_OFF, NEW_LEADER
@@ -38,15 +38,15 @@ def held(monkeypatch: pytest.MonkeyPatch) -> set[object]:
     return ledgers
 
 
-def address(group: Bots, name: str, token: str = "") -> Address:
-    return Address(
+def address(group: Bots, name: str, token: str = "") -> BotAddress:
+    return BotAddress(
         group.up[name].url, token or get_operator_token_path(group.folder / name).read_text()
     )
 
 
-async def call(to: Address, method: Operation[Params, Result], params: Params) -> Result:
+async def call(to: BotAddress, method: Operation[Params, Result], params: Params) -> Result:
     """Again if an election came between."""
-    async with aclosing(Client(to, LONGEST)) as client:
+    async with aclosing(HttpxRpcClient(to, LONGEST)) as client:
         while True:
             try:
                 return await client.call(method, params)
@@ -55,8 +55,8 @@ async def call(to: Address, method: Operation[Params, Result], params: Params) -
                     raise
 
 
-async def events(to: Address, after: str = "0") -> list[str]:
-    async with http_client(to) as web:
+async def events(to: BotAddress, after: str = "0") -> list[str]:
+    async with create_http_client(to) as web:
         while CUT_OFF in (answer := await web.get(f"events?follow=false&after={after}")).text:
             pass
     assert answer.status_code == 200, answer.text

@@ -12,8 +12,8 @@ from typing import Any
 import pytest
 
 from bot.api.arguments import Arguments, Named, TokenRow
-from bot.api.rpc.caller import Address
-from bot.api.rpc.client import http_client
+from bot.api.rpc.caller import BotAddress
+from bot.api.rpc.client import create_http_client
 from bot.config.messaging import EVENTS_TOPIC
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.operations import ADD_AGENT, LIST_AGENTS
@@ -38,7 +38,7 @@ def old_file(folder: Path) -> None:
     (folder / "tokens.json").write_text(json.dumps(grants))
 
 
-def work(to: Address, asked: Arguments) -> Awaitable[dict[str, Any]]:
+def work(to: BotAddress, asked: Arguments) -> Awaitable[dict[str, Any]]:
     return call(to, TOOLS[type(asked).__name__.lower()], asked)
 
 
@@ -46,7 +46,7 @@ async def test_a_file_of_tokens_is_imported_once(tmp_path: Path) -> None:
     old_file(tmp_path / "data")
     async with sandbox(tmp_path) as life:
         async with lived_in(life) as run:
-            assert await events(Address(run.url, "ecos_old")) == []
+            assert await events(BotAddress(run.url, "ecos_old")) == []
             await run.bot.messaging.tokens.revoke("old")
             await run.bot.messaging.tokens.add(Grant("new"))
         async with lived_in(life) as run:
@@ -71,20 +71,20 @@ async def test_a_token_counts_at_all_members_that_reach_a_majority(
         assert await call(a, LIST_AGENTS, Nothing()) == [won.agent]
 
         agent = address(group, "c", won.token)
-        async with http_client(agent) as web, web.stream("GET", "events") as stream:
+        async with create_http_client(agent) as web, web.stream("GET", "events") as stream:
             await call(a, REVOKE_TOKEN, Named("x"))
             with pytest.raises(Misconfigured, match="revoked"):
                 await work(agent, tools.Ready())
             assert b"event: interrupted" in await stream.aread() or stream.status_code == 503
 
         reader = address(group, "c", "ecos_old")
-        async with http_client(reader) as web, web.stream("GET", "events") as stream:
+        async with create_http_client(reader) as web, web.stream("GET", "events") as stream:
             monkeypatch.setattr("bot.cluster.group.member.TIMEOUT", 0.1)
             await asyncio.sleep(0.05)  # a check with the old timeout ends meanwhile
             await asyncio.gather(group.stop("a", kill=True), group.stop("b", kill=True))
             assert CUT_OFF.encode() in await stream.aread()
         ready = {"jsonrpc": "2.0", "id": 1, "method": "work.ready"}
-        async with http_client(address(group, "c")) as web:
+        async with create_http_client(address(group, "c")) as web:
             for answer in (
                 await web.get("events"),
                 await web.post("mcp", json=ready | {"method": "tools/list"}),
@@ -183,7 +183,7 @@ async def test_agents_race_at_all_members_while_the_leader_changes(
         shutil.rmtree(tmp_path / "c")
         held.add((await group.start("c")).bot.ledger)
         monkeypatch.setattr("bot.cluster.group.member.TIMEOUT", 0.5)
-        async with http_client(address(group, "c")) as web:
+        async with create_http_client(address(group, "c")) as web:
             assert (await web.get("events?follow=false")).status_code == 503
         held.clear()
         assert await events(address(group, "c"), json.loads(heard[9])["id"]) == heard[10:]

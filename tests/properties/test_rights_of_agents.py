@@ -427,7 +427,7 @@ BUGS: dict[str, tuple[object, str, object]] = {
     "hidden blockers count in a thread": (Audience, "work", property(with_all)),
     "hidden blockers are listed": (Caller, "work", with_all),
     "hidden pull requests count": (claims, "may_know", lambda *_: True),
-    "who reads may act": (Caller, "workable", Caller.item),
+    "who reads may act": (Caller, "workable", Caller.resolve_item),
     "who reads may write in a session": (
         service,
         "_call",

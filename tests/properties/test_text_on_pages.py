@@ -91,9 +91,9 @@ def written(text: str) -> tuple[Visitor, list[Values]]:
     for where in (PLAN, CHORE):
         harness.does(acts.EditIssue, "anna", where, f"{text}.")
     repository = IssueId(harness.id(CHORE).repo, 0)
-    paths = harness.log_calls.text(json.dumps([f"PRD/{text}.md"]), repository)
+    paths = harness.log_calls.build_text(json.dumps([f"PRD/{text}.md"]), repository)
     listed = PlanFilesListed(repository, FileList(harness.now, paths.id))
-    harness.run(harness.log_calls.send("plan-files", listed, (paths,)))
+    harness.run(harness.log_calls.submit("plan-files", listed, (paths,)))
     harness.flow()
     # GitHub allows no such login, but no page may rely on that.
     item = harness.id(CHORE)

@@ -320,7 +320,7 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
         (
             passage,
             "Passage",
-            lambda words, by, origin, readable, real=passage.Passage: real(
+            lambda words, by, origin, readable, real=passage.AttributedText: real(
                 words, by, origin if by else "maintainer", readable
             ),
         ),

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.api.rpc.caller import Address
+from bot.api.rpc.caller import BotAddress
 from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
 from bot.errors import Outage
@@ -78,7 +78,7 @@ async def open_machine(tmp_path: Path, story) -> AsyncIterator[Machine]:
         environment = lab.environment()
         offline = asyncio.Event()
 
-        def find_bot() -> Address:
+        def find_bot() -> BotAddress:
             if offline.is_set():
                 raise Outage("no bot runs")
             return remote.resolve_address(environment)

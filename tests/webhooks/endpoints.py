@@ -8,9 +8,9 @@ from typing import Any
 from prometheus_client import CollectorRegistry
 from starlette.applications import Starlette
 
-from bot.api.health import Check, Health
-from bot.api.operator import Operator
-from bot.api.routes import Router, routes
+from bot.api.health import Check, HealthEndpoints
+from bot.api.operator import OperatorEndpoint
+from bot.api.routes import WebhookRouter, build_operator_routes
 from bot.record.entry import Proposal
 from bot.vocabulary import DAY, Duration
 from bot.webhooks.client_limits import Quota
@@ -82,9 +82,14 @@ class EndpointHarness:
     def admits(self, webhook: Translated) -> bool:
         return self.listed
 
-    def front(self) -> Router:
-        health, operator = Health(self.checks, self.registry), Operator(TOKEN, self.speak)
-        return Router(self.endpoint(), Starlette(routes=routes(health, operator)))
+    def front(self) -> WebhookRouter:
+        health, operator = (
+            HealthEndpoints(self.checks, self.registry),
+            OperatorEndpoint(TOKEN, self.speak),
+        )
+        return WebhookRouter(
+            self.endpoint(), Starlette(routes=build_operator_routes(health, operator))
+        )
 
     def counted(self, event: str, outcome: str) -> float | None:
         labels = {"event": event, "outcome": outcome}

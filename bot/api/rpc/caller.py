@@ -1,4 +1,4 @@
-"""Sends a request: up to three tries within one deadline, and again only where that does no harm."""
+"""Sends a request to the bot, with up to three tries within one deadline. It retries only where that does no harm."""
 
 import asyncio
 import json
@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from time import monotonic
 from typing import Any, NamedTuple, is_typeddict
 
-from bot.api.arguments import wait_of
+from bot.api.arguments import get_wait_seconds
 from bot.api.operation import Operation, Params, Result
 from bot.config.messaging import INSTANCE_HEADER
 from bot.errors import EcosError, Misconfigured, Outage, UserMistake
@@ -16,94 +16,116 @@ from bot.messaging import jsonrpc
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
 
-TRIES = 3
-PAUSE = 0.2
-"""Seconds before the second try, at most; twice as many before the third."""
+MAX_TRIES = 3
+RETRY_DELAY_SECONDS = 0.2
+"""The longest delay before the second try. The delay before the third may be twice as long."""
 
 
 @dataclass(frozen=True, slots=True)
-class Address:
+class BotAddress:
+    """The URL of a running bot, with the token and the instance name that a client presents to it."""
+
     url: str
     token: str = field(repr=False)
     instance: str = ""
 
     @property
-    def headers(self) -> dict[str, str]:
-        """Who calls."""
+    def auth_headers(self) -> dict[str, str]:
+        """The HTTP headers that identify the caller: its token and, if it has one, its instance name."""
         instance = {INSTANCE_HEADER: self.instance} if self.instance else {}
         return {"authorization": f"Bearer {self.token}", **instance}
 
 
-class Answer(NamedTuple):
+class HttpResponse(NamedTuple):
+    """The bot's raw HTTP response to one try of a request."""
+
     url: str
     status: int
     body: bytes
 
 
 class Unreachable(Outage):
-    """No answer came. ``sent``: the request may have arrived."""
+    """Raised when no response came from the bot."""
 
     def __init__(
-        self, address: Address, error: Exception, *, sent: bool = True, advice: str = ""
+        self, address: BotAddress, error: Exception, *, sent: bool = True, advice: str = ""
     ) -> None:
         reason = str(error) or type(error).__name__
         ending = f": {advice}" if advice else f" ({reason}): does `ecos serve` run?"
         super().__init__(f"ecos does not answer at {address.url}{ending}")
-        self.sent = sent
+        self.may_have_arrived = sent
+        """Whether the request may have reached the bot."""
 
 
-class Caller(ABC):
-    def __init__(self, address: Address, deadline: Duration = jsonrpc.DEADLINE) -> None:
+class RpcCaller(ABC):
+    """The base class of JSON-RPC clients. It handles the deadline and the retries, and subclasses supply the
+    transport.
+    """
+
+    def __init__(self, address: BotAddress, deadline: Duration = jsonrpc.DEADLINE) -> None:
         self.address = address
-        self.seconds = deadline / 1000
+        self.timeout_seconds = deadline / 1000
 
     @abstractmethod
-    async def post(self, body: bytes, headers: dict[str, str]) -> Answer:
-        """One try. Raises Unreachable."""
+    async def post(self, body: bytes, headers: dict[str, str]) -> HttpResponse:
+        """Send the request to ``/rpc`` once, and return the response. Raises Unreachable."""
 
     async def call(self, operation: Operation[Params, Result], params: Params) -> Result:
-        """Raises UserMistake, Misconfigured (address or token), or Outage: then it may have been done all the same."""
+        """Run ``operation`` on the bot, and return its result.
+
+        Raises UserMistake, Misconfigured (for a wrong address or token) or Outage. After an Outage, the
+        operation may have been carried out all the same.
+        """
         request = jsonrpc.packed(
             {"jsonrpc": "2.0", "id": 1, "method": operation.name, "params": params}
         )
-        seconds = self.seconds + wait_of(params)
+        seconds = self.timeout_seconds + get_wait_seconds(params)
         try:
             async with asyncio.timeout(seconds):
-                return await self._tries(operation, *request)
+                return await self._post_with_retries(operation, *request)
         except TimeoutError:
-            late = f"ecos at {self.address.url} did not answer within {seconds:g} s"
-            raise Outage(late) from None
+            message = f"ecos at {self.address.url} did not answer within {seconds:g} s"
+            raise Outage(message) from None
 
-    async def _tries(
+    async def _post_with_retries(
         self, operation: Operation[Any, Result], body: bytes, headers: dict[str, str]
     ) -> Result:
-        end = monotonic() + self.seconds
-        for nth in range(TRIES):
-            await asyncio.sleep(random.uniform(0, PAUSE * nth))  # noqa: S311 jitter
-            headers[jsonrpc.DEADLINE_HEADER] = str(max(1, int((end - monotonic()) * 1000)))
+        """Send the request until it gives a result or the tries are used up.
+
+        A request that may have arrived is sent again only if its operation is repeatable.
+        """
+        deadline = monotonic() + self.timeout_seconds
+        for attempt in range(MAX_TRIES):
+            await asyncio.sleep(random.uniform(0, RETRY_DELAY_SECONDS * attempt))  # noqa: S311 jitter
+            headers[jsonrpc.DEADLINE_HEADER] = str(max(1, int((deadline - monotonic()) * 1000)))
             try:
-                return _result(operation, await self.post(body, headers))
+                return _parse_result(operation, await self.post(body, headers))
             except Outage as outage:
                 failure = outage
-            sent = failure.sent if isinstance(failure, Unreachable) else True
-            if sent and not operation.repeatable:
+            may_have_arrived = (
+                failure.may_have_arrived if isinstance(failure, Unreachable) else True
+            )
+            if may_have_arrived and not operation.is_repeatable:
                 break
         raise failure
 
 
-def _result(operation: Operation[Any, Result], answer: Answer) -> Result:
-    """A TypedDict is passed on as it came: a bot of another version may have other keys."""
-    shape: Any = dict if is_typeddict(operation.result) else operation.result
+def _parse_result(operation: Operation[Any, Result], response: HttpResponse) -> Result:
+    """Decode the result of ``operation`` from ``response``, or raise the error that the response stands for.
+
+    A TypedDict is passed on as it came, since a bot of another version may send other keys.
+    """
+    result_type: Any = dict if is_typeddict(operation.result) else operation.result
     try:
-        result: Result = from_plain(shape, json.loads(answer.body)["result"])
+        result: Result = from_plain(result_type, json.loads(response.body)["result"])
     except (ValueError, LookupError, TypeError):
-        raise refusal(answer) from None
+        raise build_response_error(response) from None
     return result
 
 
-def refusal(answer: Answer) -> EcosError:
-    """The error for an answer without a result: from ecos, from a proxy, or from another server."""
-    url, status, body = answer
+def build_response_error(response: HttpResponse) -> EcosError:
+    """Return the error for a response without a result, whether it came from ecos, a proxy or another server."""
+    url, status, body = response
     try:
         error = json.loads(body)["error"]
         code, text = (None, error) if isinstance(error, str) else (error["code"], error["message"])

@@ -1,4 +1,4 @@
-"""Calls the bot of this machine with h11 alone: importing httpx takes longer than all else in ``ecos ready``."""
+"""Calls the bot on this machine with h11 alone, since importing httpx takes longer than all else in ``ecos ready``."""
 
 import asyncio
 from contextlib import closing
@@ -6,34 +6,40 @@ from urllib.parse import urlsplit
 
 import h11
 
-from bot.api.rpc.caller import Answer, Caller, Unreachable
+from bot.api.rpc.caller import HttpResponse, RpcCaller, Unreachable
 
 
-class LocalCaller(Caller):
-    """For an address that the bot wrote itself: HTTP, a host and a port. Each try has a connection of its own."""
+class LocalRpcClient(RpcCaller):
+    """A JSON-RPC client for an address that the bot wrote itself: plain HTTP, a host and a port.
 
-    async def post(self, body: bytes, headers: dict[str, str]) -> Answer:
-        parts = urlsplit(self.address.url)
+    Each try opens a connection of its own.
+    """
+
+    async def post(self, body: bytes, headers: dict[str, str]) -> HttpResponse:
+        url_parts = urlsplit(self.address.url)
         try:
-            reader, writer = await asyncio.open_connection(parts.hostname, parts.port)
+            reader, writer = await asyncio.open_connection(url_parts.hostname, url_parts.port)
         except (OSError, ValueError) as error:
             raise Unreachable(self.address, error, sent=False) from None
-        fields = headers | {
-            "host": parts.netloc,
-            **self.address.headers,
+        request_headers = headers | {
+            "host": url_parts.netloc,
+            **self.address.auth_headers,
             "content-length": str(len(body)),
         }
         http = h11.Connection(h11.CLIENT)
         try:
             with closing(writer):
-                head = h11.Request(method="POST", target="/rpc", headers=[*fields.items()])
-                writer.write(http.send(head) + http.send(h11.Data(body)))
-                return Answer(f"{self.address.url}/rpc", *await _read(http, reader))
+                request_head = h11.Request(
+                    method="POST", target="/rpc", headers=[*request_headers.items()]
+                )
+                writer.write(http.send(request_head) + http.send(h11.Data(body)))
+                return HttpResponse(f"{self.address.url}/rpc", *await _read_response(http, reader))
         except (OSError, h11.ProtocolError) as error:
             raise Unreachable(self.address, error) from None
 
 
-async def _read(http: h11.Connection, reader: asyncio.StreamReader) -> tuple[int, bytes]:
+async def _read_response(http: h11.Connection, reader: asyncio.StreamReader) -> tuple[int, bytes]:
+    """Read one HTTP response from ``reader``, and return its status and body."""
     status = 0
     body = bytearray()
     while not isinstance(event := http.next_event(), h11.EndOfMessage):

@@ -1,4 +1,4 @@
-"""``POST /rpc``: checks a request, and runs its operation until the caller's deadline passes or the caller is gone."""
+"""Handles ``POST /rpc``: validates a request and runs its operation until the deadline passes or the caller is gone."""
 
 import asyncio
 import json
@@ -10,7 +10,14 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Scope
 
-from bot.api.http import ADVICE, Upload, catch_up, may_wait, sender, while_connected
+from bot.api.http import (
+    HEADERS_BY_STATUS,
+    RequestBody,
+    authenticate_sender,
+    catch_up_with_group,
+    extend_deadline_for_wait,
+    run_while_connected,
+)
 from bot.api.operation import Operation, Right
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
@@ -22,117 +29,142 @@ from bot.record.plain import from_plain
 from bot.vocabulary import Duration
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
-SMALL = 256_000
-"""Bytes of a request by others than workers."""
-LATE = "the deadline passed before ecos had an answer; it may still do what was asked"
+MAX_NON_WORKER_BODY_BYTES = 256_000
+"""The largest request body that callers other than workers may send."""
+DEADLINE_PASSED_MESSAGE = (
+    "the deadline passed before ecos had an answer; it may still do what was asked"
+)
 
-Run = Callable[[Operation[Any, Any], Grant, Any], Coroutine[Any, Any, Any]]
-"""Runs an operation with its arguments. May raise UserMistake or Outage."""
+OperationRunner = Callable[[Operation[Any, Any], Grant, Any], Coroutine[Any, Any, Any]]
+"""A function that runs an operation with its arguments. It may raise UserMistake or Outage."""
 
 
 def has_right(grant: Grant, right: Right) -> bool:
+    """Return whether a token with ``grant`` may call operations that require ``right``."""
     if right is Right.WORKER:
         return bool(grant.queues)
     return grant == OPERATOR or (right in (Right.AGENT, Right.RUNNER) and grant.agent)
 
 
-class Endpoint:
-    """``caller`` raises Refused."""
+class RpcEndpoint:
+    """The HTTP handler of ``POST /rpc``.
+
+    ``authenticate`` returns the grant of a request's sender, or raises Refused.
+    """
 
     def __init__(
         self,
         operations: Iterable[Operation[Any, Any]],
-        run: Run,
-        caller: Callable[[Request], Grant],
+        run_operation: OperationRunner,
+        authenticate: Callable[[Request], Grant],
         group: Group,
     ) -> None:
         self._group = group
         self._operations = {operation.name: operation for operation in operations}
-        self._run = run
-        self._caller = caller
+        self._run_operation = run_operation
+        self._authenticate = authenticate
 
-    async def answer(self, request: Request) -> Response:
+    async def handle_request(self, request: Request) -> Response:
+        """Authenticate and parse a JSON-RPC request, run its operation, and return the HTTP response."""
         status = 200
-        sent = None
-        upload = Upload(request.receive)
+        document = None
+        upload = RequestBody(request.receive)
         try:
-            seconds = _deadline(request) / 1000
+            seconds = _parse_deadline_header(request) / 1000
             async with asyncio.timeout(seconds) as deadline:
                 timeout = seconds / 2  # Fail before the deadline, so that the caller learns why.
-                grant = await sender(self._group, request, self._caller, timeout)
-                sent = await _document(
-                    request, upload, jsonrpc.BODY_LIMIT if grant.queues else SMALL
+                grant = await authenticate_sender(self._group, request, self._authenticate, timeout)
+                document = await _read_json_body(
+                    request,
+                    upload,
+                    jsonrpc.BODY_LIMIT if grant.queues else MAX_NON_WORKER_BODY_BYTES,
                 )
-                operation = self._operations.get(sent["method"]) if _is_request(sent) else None
+                operation = (
+                    self._operations.get(document["method"])
+                    if _is_jsonrpc_request(document)
+                    else None
+                )
                 if operation and operation.local:
                     await self._group.try_catch_up()
                 else:
-                    await catch_up(self._group, request, timeout)
-                self._caller(request)
-                work = self._outcome(grant, sent, request.scope, deadline)
-                outcome = await while_connected(request.receive, work)
-            self._caller(request)  # the token may have been revoked meanwhile
+                    await catch_up_with_group(self._group, request, timeout)
+                self._authenticate(request)
+                work = self._validate_and_run(grant, document, request.scope, deadline)
+                outcome = await run_while_connected(request.receive, work)
+            self._authenticate(request)  # the token may have been revoked meanwhile
         except _NotJson:
-            outcome = _error(jsonrpc.NOT_JSON, "the body is not JSON")
+            outcome = _build_error_member(jsonrpc.NOT_JSON, "the body is not JSON")
         except BodyRefused as refused:
             await upload.discard()
             status = refused.status
-            outcome = _error(jsonrpc.code_of(refused.status), str(refused))
+            outcome = _build_error_member(jsonrpc.code_of(refused.status), str(refused))
         except TimeoutError:
-            outcome = _error(jsonrpc.UNAVAILABLE, LATE)
+            outcome = _build_error_member(jsonrpc.UNAVAILABLE, DEADLINE_PASSED_MESSAGE)
         except Disconnected:
             return Response(status_code=400)
-        if status == 200 and _is_request(sent) and "id" not in (sent or ()):
+        if status == 200 and _is_jsonrpc_request(document) and "id" not in (document or ()):
             return Response(status_code=204)
-        number = sent.get("id") if isinstance(sent, dict) and _is_request(sent) else None
-        zipped = "gzip" in request.headers.get("accept-encoding", "")
-        body, headers = jsonrpc.packed({"jsonrpc": "2.0", "id": number, **outcome}, zipped=zipped)
-        return Response(body, status, headers | ADVICE.get(status, {}))
+        request_id = (
+            document.get("id")
+            if isinstance(document, dict) and _is_jsonrpc_request(document)
+            else None
+        )
+        accepts_gzip = "gzip" in request.headers.get("accept-encoding", "")
+        body, headers = jsonrpc.packed(
+            {"jsonrpc": "2.0", "id": request_id, **outcome}, zipped=accepts_gzip
+        )
+        return Response(body, status, headers | HEADERS_BY_STATUS.get(status, {}))
 
-    async def _outcome(
-        self, grant: Grant, sent: Any, scope: Scope, deadline: asyncio.Timeout
+    async def _validate_and_run(
+        self, grant: Grant, document: Any, scope: Scope, deadline: asyncio.Timeout
     ) -> dict[str, Any]:
-        if not _is_request(sent):
-            return _error(
+        """Check the method, the right and the parameters of a request, and run its operation.
+
+        Returns the ``result`` or ``error`` member of the JSON-RPC response.
+        """
+        if not _is_jsonrpc_request(document):
+            return _build_error_member(
                 jsonrpc.INVALID, 'send one object with "jsonrpc": "2.0", "id" and "method"'
             )
-        operation = self._operations.get(sent["method"])
+        operation = self._operations.get(document["method"])
         if operation is None:
-            return _error(
-                jsonrpc.NO_METHOD, f"this ecos has no method {quote_for_error(sent['method'])}"
+            return _build_error_member(
+                jsonrpc.NO_METHOD, f"this ecos has no method {quote_for_error(document['method'])}"
             )
         if not has_right(grant, operation.right):
-            return _error(jsonrpc.FORBIDDEN, f"this needs {operation.right.value}")
+            return _build_error_member(jsonrpc.FORBIDDEN, f"this needs {operation.right.value}")
         try:
-            params = from_plain(operation.params, sent.get("params", {}))
+            params = from_plain(operation.params, document.get("params", {}))
         except ValueError as error:
-            return _error(jsonrpc.WRONG_PARAMS, f"wrong params: {str(error)[:200]}")
+            return _build_error_member(jsonrpc.WRONG_PARAMS, f"wrong params: {str(error)[:200]}")
         try:
-            with may_wait(params, scope, deadline):
-                return {"result": await self._run(operation, grant, params)}
+            with extend_deadline_for_wait(params, scope, deadline):
+                return {"result": await self._run_operation(operation, grant, params)}
         except UserMistake as mistake:
-            return _error(jsonrpc.MISTAKE, str(mistake))
+            return _build_error_member(jsonrpc.MISTAKE, str(mistake))
         except Outage as outage:
-            return _error(jsonrpc.UNAVAILABLE, str(outage))
+            return _build_error_member(jsonrpc.UNAVAILABLE, str(outage))
 
 
 class _NotJson(Exception):
-    pass
+    """Raised when the body of a request cannot be decompressed or parsed as JSON."""
 
 
-def _is_request(sent: Any) -> bool:
-    match sent:
+def _is_jsonrpc_request(document: Any) -> bool:
+    match document:
         case {"jsonrpc": "2.0", "method": str()}:
-            return isinstance(sent.get("id"), str | int | None)
+            return isinstance(document.get("id"), str | int | None)
         case _:
             return False
 
 
-def _error(code: int, message: str) -> dict[str, Any]:
+def _build_error_member(code: int, message: str) -> dict[str, Any]:
+    """Return the ``error`` member of a JSON-RPC response."""
     return {"error": {"code": code, "message": message}}
 
 
-def _deadline(request: Request) -> Duration:
+def _parse_deadline_header(request: Request) -> Duration:
+    """Return how many milliseconds the caller allows for ``request``. Raises Refused if the header is invalid."""
     text = request.headers.get(jsonrpc.DEADLINE_HEADER, str(jsonrpc.DEADLINE))
     if not (
         text.isascii() and text.isdigit() and len(text) < 9 and 0 < int(text) <= jsonrpc.LONGEST
@@ -143,20 +175,25 @@ def _deadline(request: Request) -> Duration:
     return Duration(int(text))
 
 
-async def _document(request: Request, upload: Upload, limit: int) -> Any:
+async def _read_json_body(request: Request, upload: RequestBody, max_bytes: int) -> Any:
+    """Read, decompress and parse the body of ``request``.
+
+    Raises Refused if the body is too large or has an unknown encoding, and ``_NotJson`` if it cannot be
+    parsed.
+    """
     encoding = request.headers.get("content-encoding", "identity").lower()
     if encoding not in ("gzip", "identity"):
         raise BodyRefused(415, "send the body as it is, or with gzip")
     try:
-        body = await read_body(request.scope, upload, limit, jsonrpc.LONGEST)
+        body = await read_body(request.scope, upload, max_bytes, jsonrpc.LONGEST)
         if encoding == "gzip":
-            body = zlib.decompressobj(wbits=31).decompress(body, limit + 1)
-        if len(body) > limit:
+            body = zlib.decompressobj(wbits=31).decompress(body, max_bytes + 1)
+        if len(body) > max_bytes:
             raise BodyRefused(413, "the body is too large")
         return json.loads(body)
     except BodyRefused as refused:
         raise BodyRefused(
-            refused.status, f"{refused}, so nothing was done: send at most {limit:,} bytes"
+            refused.status, f"{refused}, so nothing was done: send at most {max_bytes:,} bytes"
         ) from None
     except (zlib.error, ValueError, RecursionError):
         raise _NotJson from None

@@ -7,7 +7,7 @@ from typing import Any
 
 import click
 
-from bot.api.event_client import Follower
+from bot.api.event_client import EventFollower
 from bot.cli.client import remote
 from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import replace_hidden_characters, wants_json
@@ -53,20 +53,22 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
                 )
             )
 
-    follower = Follower(print_event, partial(click.echo, err=True), options["follow"])
+    follower = EventFollower(print_event, partial(click.echo, err=True), options["follow"])
     if group is None:
         query = [("after", options["after"] or "")]
         query += [("type", type_name) for type_name in types] + [
             ("repository", repository) for repository in repositories
         ]
-        asyncio.run(follower.stream(partial(remote.resolve_address, environment), query))
+        asyncio.run(follower.read_from_server(partial(remote.resolve_address, environment), query))
     elif options["after"] or repositories:
         raise click.UsageError("--group goes with neither --after nor --repository.")
     else:
         asyncio.run(_consume_as_group(environment, follower, group))
 
 
-async def _consume_as_group(environment: Mapping[str, str], follower: Follower, group: str) -> None:
+async def _consume_as_group(
+    environment: Mapping[str, str], follower: EventFollower, group: str
+) -> None:
     """Read events directly from the bus, continuing where the consumer group ``group`` stopped.
 
     Raises Misconfigured if ``ECOS_TOKEN`` is set, or if the settings do not lead to the bus that the bot
@@ -90,7 +92,7 @@ async def _consume_as_group(environment: Mapping[str, str], follower: Follower, 
         raise Misconfigured("the bot publishes in Redis: set ECOS_REDIS_URL here, too")
     bus = await open_bus(url, folder)
     try:
-        await follower.group(bus, group)
+        await follower.read_from_bus(bus, group)
     finally:
         await bus.close()
 

@@ -12,7 +12,7 @@ import click
 
 from bot import __version__
 from bot.api.arguments import TakeJob
-from bot.api.rpc.client import Client
+from bot.api.rpc.client import HttpxRpcClient
 from bot.cli.client import remote
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import pass_settings
@@ -85,18 +85,20 @@ async def _run_workers(environment: Mapping[str, str], slots: int) -> None:
 class RemoteJobSource:
     """Takes the jobs of one queue from a bot over its API, and reports on them to that bot."""
 
-    client: Client
+    client: HttpxRpcClient
     queue: str
 
     async def claim(self, worker: str, wait: float) -> Assignment | None:
-        request = TakeJob(self.queue, worker, min(wait, self.client.seconds / 2), __version__)
+        request = TakeJob(
+            self.queue, worker, min(wait, self.client.timeout_seconds / 2), __version__
+        )
         return (await self.client.call(TAKE_JOB, request)).assignment
 
     async def report(self, report: Report) -> GoOn:
         return await self.client.call(REPORT_JOB, Reported(self.queue, report))
 
 
-async def _fetch_queue_names(client: Client, report: Callable[[str], None]) -> list[str]:
+async def _fetch_queue_names(client: HttpxRpcClient, report: Callable[[str], None]) -> list[str]:
     """Ask the bot which queues this worker may take jobs from. During an outage, retry until the bot answers."""
     while True:
         try:

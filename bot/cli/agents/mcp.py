@@ -10,11 +10,11 @@ from functools import partial
 import click
 import structlog
 
-from bot.api.mcp_request import McpRequest, ProtocolError, read_request
-from bot.api.mcp_route import TOO_LARGE
-from bot.api.mcp_server import McpServer, Peer, Reply, error_reply
-from bot.api.operation import Params, Result, Tool, select_for_runs
-from bot.api.rpc.server import SMALL
+from bot.api.mcp_request import McpRequest, ProtocolError, parse_mcp_request
+from bot.api.mcp_route import REQUEST_TOO_LARGE_TEXT
+from bot.api.mcp_server import McpPeer, McpReply, McpServer, build_error_reply
+from bot.api.operation import Params, Result, Tool, select_issue_token_tools
+from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES
 from bot.cli.client import remote
 from bot.cli.terminal import pass_environment
 from bot.config.messaging import MIN_TOOL_DEADLINE, read_remote_settings
@@ -39,11 +39,11 @@ def mcp_command(environment: Mapping[str, str]) -> None:
         )
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
-    tools = select_for_runs(TOOLS) if remote.is_started_by_runner(environment) else TOOLS
-    asyncio.run(_serve_stdio(McpServer(tools), Peer(partial(_forward_tool_call, environment))))
+    tools = select_issue_token_tools(TOOLS) if remote.is_started_by_runner(environment) else TOOLS
+    asyncio.run(_serve_stdio(McpServer(tools), McpPeer(partial(_forward_tool_call, environment))))
 
 
-async def _serve_stdio(server: McpServer, peer: Peer) -> None:
+async def _serve_stdio(server: McpServer, peer: McpPeer) -> None:
     """Read MCP requests from standard input, and answer them concurrently.
 
     The end of standard input cancels the calls that are still running.
@@ -57,13 +57,13 @@ async def _serve_stdio(server: McpServer, peer: Peer) -> None:
     while line := await asyncio.to_thread(sys.stdin.buffer.readline):
         try:
             if line.strip():
-                tasks.add(task := asyncio.create_task(answer_request(read_request(line))))
+                tasks.add(task := asyncio.create_task(answer_request(parse_mcp_request(line))))
                 task.add_done_callback(tasks.discard)
         except ProtocolError as error:
-            _write_reply(error_reply(error))
+            _write_reply(build_error_reply(error))
 
 
-def _write_reply(reply: Reply) -> None:
+def _write_reply(reply: McpReply) -> None:
     if reply.body:
         with suppress(OSError):  # the client is gone, so standard input ends too
             sys.stdout.buffer.write(reply.body + b"\n")
@@ -77,8 +77,8 @@ async def _forward_tool_call(
 
     The bot's address is looked up again for each call, since the bot may have another port after a restart.
     """
-    if len(jsonrpc.packed(arguments, zipped=False)[0]) > SMALL:
-        raise UserMistake(TOO_LARGE)
+    if len(jsonrpc.packed(arguments, zipped=False)[0]) > MAX_NON_WORKER_BODY_BYTES:
+        raise UserMistake(REQUEST_TOO_LARGE_TEXT)
     async with aclosing(remote.create_rpc_client(environment)) as bot:
-        bot.seconds = max(bot.seconds, MIN_TOOL_DEADLINE / 1000)
+        bot.timeout_seconds = max(bot.timeout_seconds, MIN_TOOL_DEADLINE / 1000)
         return await bot.call(tool, remote.mask_secrets_in_agent_run(arguments, environment))

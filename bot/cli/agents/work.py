@@ -145,7 +145,7 @@ def _fill_withheld_titles(environment: Mapping[str, str], rows: list[dict[str, A
 
 def _follow_inbox(environment: Mapping[str, str], after: str | None) -> None:
     """Print the events of the caller's inbox as they arrive, beginning after the cursor ``after``, or now."""
-    from bot.api.event_client import Follower  # noqa: PLC0415
+    from bot.api.event_client import EventFollower  # noqa: PLC0415
     from bot.messaging.events.event import Event  # noqa: PLC0415
     from bot.messaging.events.inbox import brief  # noqa: PLC0415
 
@@ -155,9 +155,9 @@ def _follow_inbox(environment: Mapping[str, str], after: str | None) -> None:
         else:
             print_safe_text(_format_event(brief(event)))
 
-    follower = Follower(print_event, partial(click.echo, err=True), follow=True)
+    follower = EventFollower(print_event, partial(click.echo, err=True), follow=True)
     query = (("inbox", "true"), ("after", after or "now"))
-    asyncio.run(follower.stream(partial(remote.resolve_address, environment), query))
+    asyncio.run(follower.read_from_server(partial(remote.resolve_address, environment), query))
 
 
 def _render_message_result(result: ToolResult) -> Iterator[str]:

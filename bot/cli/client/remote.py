@@ -9,9 +9,9 @@ from collections.abc import Mapping
 from contextlib import aclosing
 from typing import TYPE_CHECKING
 
-from bot.api.operation import SLOW_SECONDS, Operation, Params, Result
-from bot.api.rpc.caller import Address
-from bot.api.rpc.local import LocalCaller
+from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params, Result
+from bot.api.rpc.caller import BotAddress
+from bot.api.rpc.local import LocalRpcClient
 from bot.cli.client import local_bot
 from bot.cli.client.worktree import derive_worktree_name
 from bot.config.installation import add_installation_to_environment
@@ -20,10 +20,10 @@ from bot.config.variables import read_variables_with_defaults
 from bot.errors import EcosError, Misconfigured, UserMistake
 
 if TYPE_CHECKING:
-    from bot.api.rpc.client import Client
+    from bot.api.rpc.client import HttpxRpcClient
 
 
-def resolve_address(environment: Mapping[str, str]) -> Address:
+def resolve_address(environment: Mapping[str, str]) -> BotAddress:
     """Return the bot's URL and the token for it, from ``ECOS_URL`` and ``ECOS_TOKEN``.
 
     Without them, the result is the bot of the data folder with the terminal's own token.
@@ -34,23 +34,23 @@ def resolve_address(environment: Mapping[str, str]) -> Address:
             "ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one"
         )
     if not remote_settings.token:
-        return Address(
+        return BotAddress(
             local_bot.read_bot_address(environment), local_bot.read_terminal_token(environment)
         )
     # With a token, the user's installation gives its address and nothing else.
     url = remote_settings.url or local_bot.read_bot_address(
         add_installation_to_environment({**environment, "ECOS_TOKEN": ""})
     )
-    return Address(url, remote_settings.token, derive_worktree_name())
+    return BotAddress(url, remote_settings.token, derive_worktree_name())
 
 
-def create_rpc_client(environment: Mapping[str, str]) -> "Client":
-    from bot.api.rpc.client import Client  # noqa: PLC0415
+def create_rpc_client(environment: Mapping[str, str]) -> "HttpxRpcClient":
+    from bot.api.rpc.client import HttpxRpcClient  # noqa: PLC0415
 
     remote_settings = read_remote_settings(read_variables_with_defaults(environment))
     if not remote_settings.url:
         _refuse_pbft_replica(environment)
-    return Client(resolve_address(environment), remote_settings.deadline)
+    return HttpxRpcClient(resolve_address(environment), remote_settings.deadline)
 
 
 def _refuse_pbft_replica(environment: Mapping[str, str]) -> None:
@@ -64,7 +64,7 @@ def _refuse_pbft_replica(environment: Mapping[str, str]) -> None:
 
 def with_long_deadline(environment: Mapping[str, str]) -> Mapping[str, str]:
     """Return ``environment`` with a deadline for requests that may take a minute, unless it sets a deadline itself."""
-    return {"ECOS_REQUEST_DEADLINE": str(SLOW_SECONDS), **environment}
+    return {"ECOS_REQUEST_DEADLINE": str(SLOW_OPERATION_TIMEOUT_SECONDS), **environment}
 
 
 def is_started_by_runner(environment: Mapping[str, str]) -> bool:
@@ -97,7 +97,7 @@ def call_operation(
         return asyncio.run(call_remote_bot())
     try:
         return asyncio.run(
-            LocalCaller(resolve_address(environment), remote_settings.deadline).call(
+            LocalRpcClient(resolve_address(environment), remote_settings.deadline).call(
                 operation, params
             )
         )

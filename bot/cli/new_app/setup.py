@@ -18,7 +18,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import click
 
-from bot.api.server import Server, url_of
+from bot.api.server import HttpServer, get_socket_url
 from bot.cli.new_app import files
 from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
@@ -192,9 +192,13 @@ async def _register_app(
     store_app = partial(_store_app, settings.data_dir, extra_settings, replace=options.replace)
     with _listen_on_loopback(options.port) as listener:
         site = SetupSite(
-            planned, url_of(listener), settings.data_dir.absolute(), store_app, print_safe_text
+            planned,
+            get_socket_url(listener),
+            settings.data_dir.absolute(),
+            store_app,
+            print_safe_text,
         )
-        server = Server(site.build_asgi_app())
+        server = HttpServer(site.build_asgi_app())
         server_task = asyncio.create_task(server.serve(sockets=[listener]))
         _open_setup_page(site, environment)
         loop = asyncio.get_running_loop()

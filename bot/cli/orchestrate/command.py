@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from bot.api.server import listen, url_of
+from bot.api.server import get_socket_url, open_listening_socket
 from bot.api.shared_socket import Shared
 from bot.cli.admin import group
 from bot.cli.admin.group_init import (
@@ -163,11 +163,11 @@ def _run_group(
     with ExitStack() as stack:
         if existed := data.is_dir():
             stack.enter_context(folder.lock_data_folder(data))
-        listening = stack.enter_context(listen(settings.host, settings.port))
+        listening = stack.enter_context(open_listening_socket(settings.host, settings.port))
         dashboard_settings = settings.dashboard
         dashboard_socket = (
             stack.enter_context(
-                listen(
+                open_listening_socket(
                     dashboard_settings.host,
                     dashboard_settings.port,
                     f"{HOST_VARIABLE}, {PORT_VARIABLE}",
@@ -192,11 +192,11 @@ def _run_group(
             entries = folder.create_group(data, options.names, options.etcd, pbft=options.is_pbft)
             origin = f"new, with the {entries} entries of the ledger" if entries else "new"
         _show_group(local, options, origin)
-        print_safe_text(f"Webhooks  {url_of(listening)}/webhooks")
+        print_safe_text(f"Webhooks  {get_socket_url(listening)}/webhooks")
         shared = Shared(listening, renew_operator_token(data), dashboard_socket)
         if dashboard_settings and dashboard_socket:
             print_safe_text(
-                f"Dashboard {format_dashboard_addresses(dashboard_settings, dashboard_settings.url or url_of(dashboard_socket), derive_dashboard_key(dashboard_settings, shared.token))}"
+                f"Dashboard {format_dashboard_addresses(dashboard_settings, dashboard_settings.url or get_socket_url(dashboard_socket), derive_dashboard_key(dashboard_settings, shared.token))}"
             )
         print_safe_text(f"Logs      {get_logs_dir(data)}/NAME.log")
         if runner_names := [name for name in options.names or local.names() if name in profiles]:
@@ -204,7 +204,7 @@ def _run_group(
                 f"Runners   {', '.join(runner_names)}: see {get_logs_dir(data)}/runners/NAME.log"
             )
         if github:
-            github.box.webhook_url = f"{url_of(listening)}/webhooks"
+            github.box.webhook_url = f"{get_socket_url(listening)}/webhooks"
             print_safe_text(github.render_instructions())
         print_safe_text("Ctrl-C stops all members.\n")
         stack.callback(get_bot_address_path(data).unlink, missing_ok=True)

@@ -8,7 +8,7 @@ from contextlib import suppress
 
 import httpx
 
-from bot.api.server import url_of
+from bot.api.server import get_socket_url
 from bot.api.shared_socket import Shared
 from bot.cli.admin import group
 from bot.cli.client import local_bot
@@ -252,7 +252,7 @@ class GroupSupervisor:
 
     def _publish_address(self) -> None:
         """Write the address at which terminal commands reach the group into the data folder, if it has changed."""
-        address = url_of(self._shared.listening)
+        address = get_socket_url(self._shared.listening)
         if child := self._find_fallback_member():
             with suppress(Outage):  # it has just stopped
                 address = local_bot.read_bot_address(child.environment)

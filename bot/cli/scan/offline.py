@@ -2,7 +2,7 @@
 
 import asyncio
 
-from bot.api.caller import caller_of
+from bot.api.caller import build_caller
 from bot.cli.client.ledger import LedgerView
 from bot.cli.scan.report import is_trusted_author
 from bot.features.claims.tools import arguments as tools
@@ -43,6 +43,8 @@ def list_ready_offline(ledger: LedgerView, request: tools.Ready) -> tools.ReadyL
             wall_clock, ledger.history, unused_log, _OfflineGitHub(), pages=ledger.pages_base_url
         )
         access = _RecordedAccess(lambda: ledger.state, ports.github, wall_clock)
-        return await list_ready_issues(Backlog(), await caller_of(OPERATOR, access, ports), request)
+        return await list_ready_issues(
+            Backlog(), await build_caller(OPERATOR, access, ports), request
+        )
 
     return asyncio.run(list_ready())

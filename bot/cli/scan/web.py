@@ -10,7 +10,7 @@ import webbrowser
 from dataclasses import dataclass, replace
 from typing import Any, cast
 
-from bot.api.server import Server, listen, url_of
+from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import print_safe_text
 from bot.config.dashboard import PORT_VARIABLE, AnonymousAccess, DashboardSettings
@@ -78,10 +78,10 @@ async def serve_scan_dashboard(ledger: LedgerView, port: int, path: str) -> None
         # These get no menu entry, and are served only because other pages link to them.
         *(replace(page, menu=None) for page in (agents.PAGES[0], *runs.PAGES)),
     )
-    server = Server(dashboard)
-    with listen(LOOPBACK, port, PORT_VARIABLE) as listener:
+    server = HttpServer(dashboard)
+    with open_listening_socket(LOOPBACK, port, PORT_VARIABLE) as listener:
         server_task = asyncio.create_task(server.serve(sockets=[listener]))
-        address = url_of(listener) + path
+        address = get_socket_url(listener) + path
         print_safe_text(f"\nDashboard: {address} (Ctrl-C ends it)", err=True)
         threading.Thread(target=webbrowser.open, args=(address,), daemon=True).start()
         try:

@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 
 from bot.api.health import Check
-from bot.api.operator import Act
+from bot.api.operator import OperatorPayload
 from bot.cluster.etcd.engine import Etcd
 from bot.cluster.group.changes import Changes
 from bot.cluster.group.member import TIMEOUT, Member, refuse_older
@@ -32,7 +32,7 @@ from bot.record.plain import from_plain, to_plain
 from bot.replica import Replica
 from bot.vocabulary import Instant
 
-Speak = Callable[[Act], Awaitable[Act]]
+Speak = Callable[[OperatorPayload], Awaitable[OperatorPayload]]
 _WORK = "work"
 
 
@@ -83,7 +83,7 @@ class GroupService:
         async def work(_: Identity, __: bytes) -> bytes:
             return json.dumps(replica.build_status_report()).encode()
 
-        async def speak(act: Act) -> Act:
+        async def speak(act: OperatorPayload) -> OperatorPayload:
             if "group" in act:
                 await self._change(act)
                 return dict(to_plain(self.status()))
@@ -96,7 +96,7 @@ class GroupService:
         self.mesh.serve(_WORK, work)
         return speak
 
-    async def _change(self, act: Act) -> None:
+    async def _change(self, act: OperatorPayload) -> None:
         match act:
             case {"group": "status"}:
                 pass
@@ -111,7 +111,7 @@ class GroupService:
             case _:
                 raise UserMistake("a group has status, add, remove and transfer")
 
-    async def work(self) -> Act:
+    async def work(self) -> OperatorPayload:
         """What waits and why, which only the leader knows. Empty if that is this member, or does not answer."""
         if (leader := self.member.leader) is not None:
             with suppress(Outage, TimeoutError):

@@ -8,7 +8,7 @@ import structlog
 
 from bot import __version__
 from bot.api.health import Check
-from bot.api.operator import Act
+from bot.api.operator import OperatorPayload
 from bot.cluster.group.checkpoints import Checkpoints, in_thread
 from bot.cluster.group.member import ROUND
 from bot.cluster.group.reports import Report, Reports, Setup
@@ -155,7 +155,7 @@ class PbftService:
     def speaking(self, _: Replica, alone: Speak) -> Speak:
         """Adds the acts of ``ecos group`` to those of a single replica."""
 
-        async def speak(act: Act) -> Act:
+        async def speak(act: OperatorPayload) -> OperatorPayload:
             if act.get("group") == "current":
                 await self.catch_up()
             elif act.get("group", "status") != "status":
@@ -176,7 +176,7 @@ class PbftService:
 
         return speak
 
-    async def work(self) -> Act:
+    async def work(self) -> OperatorPayload:
         """Empty: the primary may lie, so it is not asked what it works on."""
         return {}
 

@@ -2,7 +2,7 @@
 
 from dataclasses import asdict
 
-from bot.api.caller import Caller, caller_of
+from bot.api.caller import Caller, build_caller
 from bot.dashboard.page import BotParts, PageData, Viewer
 from bot.dashboard.signals import build_draft_rows
 from bot.features.claims.runs.service.requesting import is_plan, list_issues_to_run
@@ -50,7 +50,7 @@ async def act_as_operator(parts: BotParts) -> Caller:
     """Return a caller with the rights of the operator's terminal. It sees everything, so check the viewer's
     rights first.
     """
-    return await caller_of(OPERATOR, parts.get_shared(_build_access), parts.calls.ports)
+    return await build_caller(OPERATOR, parts.get_shared(_build_access), parts.calls.ports)
 
 
 def _build_access(parts: BotParts) -> Access:

@@ -3,7 +3,7 @@
 from typing import TYPE_CHECKING
 
 from bot.api.arguments import Named, Outcome
-from bot.api.operation import Effect, Operation, Parts, Tool
+from bot.api.operation import Effect, HandlerParts, Operation, Tool
 from bot.features.claims.tools import arguments as types
 from bot.features.claims.tools.arguments import Added, AgentRow
 from bot.messaging.jsonrpc import Nothing
@@ -13,13 +13,13 @@ if TYPE_CHECKING:
     from bot.features.claims.tools.service import ClaimTools
 
 
-def _get_claim_tools(parts: Parts) -> "ClaimTools":
+def _get_claim_tools(parts: HandlerParts) -> "ClaimTools":
     from bot.features.claims.tools.service import ClaimTools
 
     return parts[ClaimTools]
 
 
-def _get_agent_registry(parts: Parts) -> "AgentRegistry":
+def _get_agent_registry(parts: HandlerParts) -> "AgentRegistry":
     from bot.features.claims.tools.registry import AgentRegistry
 
     return parts[AgentRegistry]

@@ -2,8 +2,8 @@
 
 from typing import TYPE_CHECKING
 
-from bot.api.arguments import Arguments, Item, Outcome, success
-from bot.api.operation import Effect, Handler, Parts, Tool
+from bot.api.arguments import Arguments, Item, Outcome, build_success
+from bot.api.operation import Effect, Handler, HandlerParts, Tool
 from bot.errors import UserMistake
 from bot.vocabulary import Relation
 
@@ -19,21 +19,23 @@ class Link(Arguments, frozen=True):
     target: Item
 
 
-def _make_link_handler(parts: Parts) -> Handler[Link, Outcome]:
+def _make_link_handler(parts: HandlerParts) -> Handler[Link, Outcome]:
     from bot.api.calls import Calls
-    from bot.api.linking import check_statement
+    from bot.api.linking import check_agent_may_link
     from bot.features.links.handlers import LinkCalled, find_thread_for_link
     from bot.features.links.texts import render_cycle_notice
     from bot.record import link as record
     from bot.work.pulls import has_pull_as_parent
 
     async def link(caller: "Caller", asked: Link) -> Outcome:
-        source = caller.item(asked.source)
-        target = caller.item(asked.target)
+        source = caller.resolve_item(asked.source)
+        target = caller.resolve_item(asked.target)
         if source == target:
-            raise UserMistake(f"{caller.name(source)} cannot be linked to itself")
+            raise UserMistake(f"{caller.format_item_name(source)} cannot be linked to itself")
         new_link = record.Link(source, asked.relation, target)
-        words = f"{caller.name(source)} {asked.relation} {caller.name(target)}"
+        words = (
+            f"{caller.format_item_name(source)} {asked.relation} {caller.format_item_name(target)}"
+        )
         if has_pull_as_parent(new_link, caller.state):
             raise UserMistake(
                 f"{words} is not possible: a pull request cannot be the parent of an issue"
@@ -44,17 +46,19 @@ def _make_link_handler(parts: Parts) -> Handler[Link, Outcome]:
         )
         if (thread := find_thread_for_link(new_link, caller.works, caller.state)) is None:
             raise refusal
-        call = LinkCalled(thread, new_link, await caller.provenance(thread.repo))
+        call = LinkCalled(thread, new_link, await caller.fetch_provenance(thread.repo))
         existing = caller.state.links.get(new_link)
         if existing and existing.declaration and not existing.was_undone_on_github:
-            return success(f"Nothing to do: {words} already.", caller.status(source))
-        check_statement(caller, new_link, call.provenance)
-        if any(message.failed for message in (await parts[Calls].decide(call))[1]):
+            return build_success(f"Nothing to do: {words} already.", caller.describe_status(source))
+        check_agent_may_link(caller, new_link, call.provenance)
+        if any(
+            message.failed for message in (await parts[Calls].submit_and_await_decision(call))[1]
+        ):
             raise refusal
         cycle = render_cycle_notice(
-            new_link, caller.state, lambda item: item.repo in caller.sees, caller.name
+            new_link, caller.state, lambda item: item.repo in caller.sees, caller.format_item_name
         )
-        return success(f"Linked: {words}.{cycle}", caller.status(source))
+        return build_success(f"Linked: {words}.{cycle}", caller.describe_status(source))
 
     return link
 

@@ -2,17 +2,17 @@
 
 from functools import partial
 
-from bot.api.operation import Effect, Handler, Operation, Parts
+from bot.api.operation import Effect, Handler, HandlerParts, Operation
 from bot.features.merging.arguments import ListMerge, MergeList, RequestMerge
 
 
-def _make_list_handler(parts: Parts) -> Handler[ListMerge, MergeList]:
+def _make_list_handler(parts: HandlerParts) -> Handler[ListMerge, MergeList]:
     from bot.features.merging.tools.service import list_merge_for_terminal
 
     return list_merge_for_terminal
 
 
-def _make_request_handler(parts: Parts) -> Handler[RequestMerge, bool]:
+def _make_request_handler(parts: HandlerParts) -> Handler[RequestMerge, bool]:
     from bot.api.calls import Calls
     from bot.features.merging.tools.service import request_merge_for_terminal
 

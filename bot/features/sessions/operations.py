@@ -2,14 +2,14 @@
 
 from typing import TYPE_CHECKING
 
-from bot.api.operation import Effect, Parts, Tool
+from bot.api.operation import Effect, HandlerParts, Tool
 from bot.features.sessions.tools import arguments as types
 
 if TYPE_CHECKING:
     from bot.features.sessions.tools.service import SessionTools
 
 
-def _get_session_tools(parts: Parts) -> "SessionTools":
+def _get_session_tools(parts: HandlerParts) -> "SessionTools":
     from bot.features.sessions.tools.service import SessionTools
 
     return parts[SessionTools]

@@ -10,9 +10,9 @@ from functools import partial
 from starlette.responses import PlainTextResponse
 from starlette.websockets import WebSocket, WebSocketDisconnect, WebSocketDisconnected
 
-from bot.api.caller import caller_of
+from bot.api.caller import build_caller
 from bot.api.calls import Calls
-from bot.api.http import ADVICE
+from bot.api.http import HEADERS_BY_STATUS
 from bot.errors import Outage, UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.tools.service import commit_session_call
@@ -69,7 +69,9 @@ class SessionEndpoint:
             is_caught_up = not token or await self.tokens.group.try_catch_up()
             grant = self._admit_client(token)
         except BodyRefused as refused:
-            denial = PlainTextResponse(f"{refused}\n", refused.status, ADVICE[refused.status])
+            denial = PlainTextResponse(
+                f"{refused}\n", refused.status, HEADERS_BY_STATUS[refused.status]
+            )
             await socket.send_denial_response(denial)
             return
         rights = _ConnectionRights(
@@ -143,7 +145,7 @@ class _ConnectionRights:
         exist.
         """
         endpoint = self.endpoint
-        caller = await caller_of(self.grant, endpoint.access, endpoint.calls.ports)
+        caller = await build_caller(self.grant, endpoint.access, endpoint.calls.ports)
         if endpoint.tokens.holder(self.token) != self.grant:
             raise UserMistake(BAD_TOKEN_MESSAGE)
         session = SESSIONS.of(caller.state).get(self.session)
@@ -164,7 +166,7 @@ class _ConnectionRights:
         endpoint = self.endpoint
         if fault := endpoint.tokens.group.fault:
             raise Outage(fault)
-        holder = (await caller_of(self.grant, endpoint.access, endpoint.calls.ports)).holder
+        holder = (await build_caller(self.grant, endpoint.access, endpoint.calls.ports)).holder
         try:
             async with asyncio.timeout(TIMEOUT_SECONDS):
                 await endpoint.tokens.group.catch_up()

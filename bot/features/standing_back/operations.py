@@ -2,11 +2,11 @@
 
 from functools import partial
 
-from bot.api.operation import Effect, Handler, Operation, Parts
+from bot.api.operation import Effect, Handler, HandlerParts, Operation
 from bot.messaging.jsonrpc import Nothing
 
 
-def _make_take_over_handler(parts: Parts) -> Handler[Nothing, bool]:
+def _make_take_over_handler(parts: HandlerParts) -> Handler[Nothing, bool]:
     from bot.api.calls import Calls
     from bot.features.standing_back.tools.service import ask_to_take_over
 

@@ -8,7 +8,7 @@ from functools import partial
 
 import click
 
-from bot.api.server import listen, url_of
+from bot.api.server import get_socket_url, open_listening_socket
 from bot.api.shared_socket import Shared
 from bot.app import Adapters, Timeouts, open_ledger
 from bot.cluster.group.founding import opening
@@ -82,8 +82,11 @@ class CrashableGroup:
         """Returns when all vote. Call :meth:`end` even if it fails."""
         local, data = self._local, self.settings.data_dir
         self._found(self._names[0])
-        shared = Shared(self._stack.enter_context(listen(LOOPBACK, 0)), renew_operator_token(data))
-        write_private_file(get_bot_address_path(data), f"{url_of(shared.listening)}\n")
+        shared = Shared(
+            self._stack.enter_context(open_listening_socket(LOOPBACK, 0)),
+            renew_operator_token(data),
+        )
+        write_private_file(get_bot_address_path(data), f"{get_socket_url(shared.listening)}\n")
         self._stack.callback(get_bot_address_path(data).unlink)
         for name in self._names:
             file = read_group_file(local.files.file(name))

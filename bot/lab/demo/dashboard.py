@@ -3,7 +3,7 @@
 from contextlib import AsyncExitStack
 from dataclasses import replace
 
-from bot.api.server import listen
+from bot.api.server import open_listening_socket
 from bot.app import Adapters
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.settings import Settings
@@ -21,9 +21,9 @@ def with_dashboard(
     stack: AsyncExitStack, settings: Settings, adapters: Adapters, store: Store, sandbox: int
 ) -> tuple[Settings, Adapters]:
     try:
-        listening = listen(settings.host, port_beside(sandbox))
+        listening = open_listening_socket(settings.host, port_beside(sandbox))
     except Misconfigured:
-        listening = listen(settings.host, 0)
+        listening = open_listening_socket(settings.host, 0)
     app = store.app
     own = DashboardSettings(
         0,

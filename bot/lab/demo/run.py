@@ -17,8 +17,8 @@ from pathlib import Path
 import click
 
 from bot import app
-from bot.api.rpc.caller import Address
-from bot.api.rpc.client import Client
+from bot.api.rpc.caller import BotAddress
+from bot.api.rpc.client import HttpxRpcClient
 from bot.config.crews import find_crew_python
 from bot.config.folder import find_ledger_to_read
 from bot.config.policy import parse_policy
@@ -81,7 +81,7 @@ class DemoRun:
     chaos: Chaos | None = None
     polled: Polled | None = None
     names: Names = field(default_factory=dict)
-    _clients: dict[Address, Client] = field(default_factory=dict)
+    _clients: dict[BotAddress, HttpxRpcClient] = field(default_factory=dict)
 
     @property
     def run(self) -> Running:
@@ -92,11 +92,11 @@ class DemoRun:
     def group(self) -> CrashableGroup | PbftGroup | None:
         return None if isinstance(self.bot, CrashableBot) else self.bot
 
-    def client(self, token: str) -> Client:
+    def client(self, token: str) -> HttpxRpcClient:
         """For requests to the bot, which has another port after each start."""
-        address = Address(self.bot.url, token)
+        address = BotAddress(self.bot.url, token)
         if address not in self._clients:
-            self._clients[address] = Client(address, LONGEST)
+            self._clients[address] = HttpxRpcClient(address, LONGEST)
         return self._clients[address]
 
     async def close_clients(self) -> None:

@@ -9,8 +9,8 @@ from typing import Any
 
 from bot.api.arguments import Arguments, JsonObject, Named
 from bot.api.calls import Calls, OperationRunner
-from bot.api.mcp_request import compact
-from bot.api.operation import Operation, Parts, Tool
+from bot.api.mcp_request import dump_compact_json
+from bot.api.operation import HandlerParts, Operation, Tool
 from bot.features.claims.runs.service.handlers import RunService
 from bot.features.claims.teams.operations import RESET
 from bot.features.claims.teams.planner import TeamPlanner
@@ -76,7 +76,7 @@ class Services:
             Roster(calls, access, self.claims.list_released_issues), TeamPlanner()
         )
         sessions = SessionTools(calls, self.sessions, Group())
-        parts = Parts(calls, self.claims, self.runs, self.staffing, sessions)
+        parts = HandlerParts(calls, self.claims, self.runs, self.staffing, sessions)
         self.runner = OperationRunner(
             parts, access, ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
         )
@@ -95,7 +95,7 @@ class Services:
             self.feed._advance()
         result = await self.runner.run(operation := operation or operation_of(asked), grant, asked)
         if isinstance(operation, Tool):
-            validator(operation).validate(json.loads(compact(to_plain(result))))
+            validator(operation).validate(json.loads(dump_compact_json(to_plain(result))))
         return result
 
     def start(self, work: Awaitable[Any]) -> "asyncio.Task[Any]":
@@ -169,7 +169,7 @@ class AgentHarness(ReplicaHarness):
     def type(self, *words: str) -> None:
         """Give a command of comments on the terminal."""
         cause = f"terminal:{self.log_calls.salt().hex()}"
-        self.run(self.log_calls.send(cause, OperatorSpoke("root", words), ()))
+        self.run(self.log_calls.submit(cause, OperatorSpoke("root", words), ()))
         self.settle()
 
     def status(self, where: str) -> str:

@@ -71,7 +71,7 @@ def test_an_agent_does_not_restore_what_a_person_overruled(harness: AgentHarness
 def test_each_agent_has_a_daily_budget(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(linking, "BUDGET", 1)
+    monkeypatch.setattr(linking, "MAX_AGENT_LINKS_PER_DAY", 1)
     harness.call("ada", Link(CHORE, Relation.USES, OTHER))
 
     with pytest.raises(UserMistake, match="1 links a day"):

@@ -195,7 +195,7 @@ def test_an_answered_question_holds_nothing(answer, way, loss, language):
         text = find_open_question(item, laptop.state).text
         anna = next(user for user in laptop.world.store.users.values() if user.login == "anna")
         form = AnswerSubmitted(item, Actor(anna.id, "anna"), text, text)
-        laptop.run(laptop.log_calls.decide(form))
+        laptop.run(laptop.log_calls.submit_and_await_decision(form))
     else:
         laptop.tell(answer, CHORE)
     said = laptop.catch_up().said(CHORE)

@@ -9,7 +9,7 @@ import pytest
 from pycrdt import create_update_message
 from websockets.exceptions import InvalidStatus
 
-from bot.api.server import MESSAGE_SIZE
+from bot.api.server import MAX_WEBSOCKET_MESSAGE_BYTES
 from bot.features.sessions import route
 from bot.features.sessions.yjs import service
 from bot.features.sessions.yjs.binary import pack_values
@@ -225,7 +225,7 @@ async def test_a_malformed_message_ends_only_its_connection(ecos: Served) -> Non
     for message in messages:
         (ada := await ecos.editor("ada")).send(message)
         assert "no message of y-websocket" in await ada.refusal()
-    (ada := await ecos.editor("ada")).send(bytes(MESSAGE_SIZE + 1))
+    (ada := await ecos.editor("ada")).send(bytes(MAX_WEBSOCKET_MESSAGE_BYTES + 1))
     await ada.until(lambda: ada.closes)
     ada.note("still there")
     await bob.until(lambda: bob.texts)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import structlog
 
-from bot.api.server import listen, url_of
+from bot.api.server import get_socket_url, open_listening_socket
 from bot.api.shared_socket import Shared
 from bot.cluster.group.local import LOOPBACK, LocalGroup
 from bot.config.folder import get_bot_address_path, get_local_group_path, renew_operator_token
@@ -80,10 +80,10 @@ async def in_processes(lab: Lab) -> AsyncIterator[Processes]:
     bot = lab.stage.bot
     members = bot.members if isinstance(bot, CrashableGroup) else {"only": bot}
     await bot.end()
-    with listen(LOOPBACK, 0) as listening:
+    with open_listening_socket(LOOPBACK, 0) as listening:
         if len(members) > 1:
-            write_private_file(get_bot_address_path(lab.folder), f"{url_of(listening)}\n")
-            lab.stage.box.webhook_url = f"{url_of(listening)}/webhooks"
+            write_private_file(get_bot_address_path(lab.folder), f"{get_socket_url(listening)}\n")
+            lab.stage.box.webhook_url = f"{get_socket_url(listening)}/webhooks"
         processes = Processes(lab, listening, renew_operator_token(lab.folder))
         tasks = [asyncio.create_task(processes.keep(n, one.settings)) for n, one in members.items()]
         try:

@@ -10,8 +10,8 @@ import httpx
 import pytest
 import truststore
 
-from bot.api.rpc.caller import Address, Unreachable
-from bot.api.rpc.client import Client
+from bot.api.rpc.caller import BotAddress, Unreachable
+from bot.api.rpc.client import HttpxRpcClient
 from bot.cli.main import main
 from bot.cli.up.model import find_model_fault
 from bot.config.research import ResearchSettings
@@ -207,7 +207,7 @@ def test_a_file_without_certificates_is_refused(environment, certificate, tmp_pa
 async def test_logs_the_model_and_events_name_the_proxy():
     assert "(407)" in (await download_log("/log", httpx.URL(API))).reason
     assert "(407)" in await find_model_fault(ModelSettings("openai/small", base_url=API), {})
-    client = Client(Address(API, "token"))
+    client = HttpxRpcClient(BotAddress(API, "token"))
     with pytest.raises(Unreachable, match=r"\(407\)"):
         await client.post(b"{}", {})
     await client.aclose()

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from bot.api.fitting import SHORTEST
+from bot.api.fitting import MIN_CUT_TEXT_LENGTH
 from bot.features.claims.repairs.rows import FailedCheck, ReviewRow
 from bot.github.evidence.failures import Annotation, CiFailure
 from bot.github.evidence.job_log import GAP_MARKER, clean_output, shorten_log
@@ -25,13 +25,13 @@ def describe_failed_checks(
     The long ones share half of ``size``, the number of characters in the whole answer.
     """
     long_count = sum(_is_long_failure(failure) for _, failure in failures)
-    size_per_failure = max(SHORTEST, size // max(5, 2 * long_count))
+    size_per_failure = max(MIN_CUT_TEXT_LENGTH, size // max(5, 2 * long_count))
     return [_describe_failed_check(failure, pull, size_per_failure) for pull, failure in failures]
 
 
 def _is_long_failure(failure: CiFailure) -> bool:
     length = len(failure.summary) + len(_format_annotations(failure.annotations))
-    return bool(failure.log) or length > SHORTEST
+    return bool(failure.log) or length > MIN_CUT_TEXT_LENGTH
 
 
 def _describe_failed_check(failure: CiFailure, pull: str, size: int) -> FailedCheck:

@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 
 from msgspec import Meta, Struct
 
-from bot.api.arguments import LONGEST_WAIT, Arguments, Item, JsonObject
+from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, Item, JsonObject
 from bot.record.clients import AttemptEnding
 from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
@@ -150,7 +150,7 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     skills: Annotated[tuple[Annotated[str, Meta(max_length=100)], ...], Meta(max_length=50)] = ()
     limits: Limits = Limits()
     lasting: Annotated[int, Meta(ge=1, le=86_400)] = 300
-    wait: Annotated[int, Meta(ge=0, le=LONGEST_WAIT)] = 0
+    wait: Annotated[int, Meta(ge=0, le=MAX_WAIT_SECONDS)] = 0
     issue: Item | None = None
     """The single issue that a person has named, in place of ``plan``."""
     can_join: bool = False

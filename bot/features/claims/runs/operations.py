@@ -2,14 +2,14 @@
 
 from typing import TYPE_CHECKING
 
-from bot.api.operation import Effect, Operation, Parts, Right
+from bot.api.operation import Effect, HandlerParts, Operation, Right
 from bot.features.claims.runs import arguments as types
 
 if TYPE_CHECKING:
     from bot.features.claims.runs.service.handlers import RunService
 
 
-def _get_run_service(parts: Parts) -> "RunService":
+def _get_run_service(parts: HandlerParts) -> "RunService":
     from bot.features.claims.runs.service.handlers import RunService
 
     return parts[RunService]

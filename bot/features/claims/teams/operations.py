@@ -3,7 +3,7 @@
 from typing import TYPE_CHECKING
 
 from bot.api.arguments import JsonObject, Named
-from bot.api.operation import Effect, Operation, Parts
+from bot.api.operation import Effect, HandlerParts, Operation
 from bot.features.claims.teams.model import AssignTasks, FormTeam, ProfileChange, RosterRow
 from bot.messaging.jsonrpc import Nothing
 from bot.record.policy import Profile
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from bot.features.claims.teams.staffing import Staffing
 
 
-def _get_staffing(parts: Parts) -> "Staffing":
+def _get_staffing(parts: HandlerParts) -> "Staffing":
     from bot.features.claims.teams.staffing import Staffing
 
     return parts[Staffing]

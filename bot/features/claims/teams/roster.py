@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
 from bot.api.arguments import Named
-from bot.api.caller import Caller, caller_of
+from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.config.profiles import parse_capacity, parse_skills, split_skill_and_level
 from bot.config.values import quote_for_error
@@ -47,7 +47,7 @@ class Roster:
         state = self.access.state()
         try:
             if not name.startswith("@"):
-                agent = await caller_of(Grant(name, agent=True), self.access, self.calls.ports)
+                agent = await build_caller(Grant(name, agent=True), self.access, self.calls.ports)
                 return RosterCandidate(profile, agent.sees, agent.works, {*self.released(name)})
             user = await self._fetch_person(name[1:])
         except UserMistake as mistake:
@@ -101,7 +101,9 @@ class Roster:
         if change.capacity is not None:
             profile = replace(profile, capacity=parse_capacity(change.capacity))
         if profile != old_profile:
-            await self.calls.decide(StaffingChanged(profiles=(ProfileSet(name, profile),)))
+            await self.calls.submit_and_await_decision(
+                StaffingChanged(profiles=(ProfileSet(name, profile),))
+            )
         return profile
 
     async def reset_profile(self, _: Caller, named: Named) -> str:
@@ -111,7 +113,9 @@ class Roster:
             raise UserMistake(
                 f"nothing was set on the terminal for {quote_for_error(self._parse_worker_name(name))}: see `ecos team list`"
             )
-        await self.calls.decide(StaffingChanged(profiles=(ProfileSet(name, None),)))
+        await self.calls.submit_and_await_decision(
+            StaffingChanged(profiles=(ProfileSet(name, None),))
+        )
         stays_on_roster = name in build_roster(self.access.state())
         return f"{name} is reset." if stays_on_roster else f"{name} is removed. Their claims stay."
 

@@ -9,7 +9,7 @@ from hashlib import sha256
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
-from bot.api.staleness import StaleWork
+from bot.api.staleness import StalenessChecker
 from bot.errors import Outage, UserMistake
 from bot.features.claims.teams.fit import MAX_SKILLS
 from bot.features.claims.teams.model import Assignment, AssignTasks, FormTeam
@@ -59,7 +59,7 @@ class Staffing:
         self._ports = roster.calls.ports
         self._offers_lock = asyncio.Lock()
         self._freshness = roster.calls.replica.freshness
-        self._stale_work = StaleWork(self._freshness)
+        self._stale_work = StalenessChecker(self._freshness)
 
     async def run(self, is_leader: Callable[[], bool]) -> None:
         """Keep the offers up to date while this replica leads, until the task is cancelled.
@@ -132,11 +132,11 @@ class Staffing:
         The rounds come last, so that after a crash they still show that the offers must be updated.
         """
         for start in range(0, len(offers), OFFERS_PER_LOG_ENTRY):
-            await self.roster.calls.decide(
+            await self.roster.calls.submit_and_await_decision(
                 StaffingChanged(tuple(offers[start : start + OFFERS_PER_LOG_ENTRY]))
             )
         if rounds:
-            await self.roster.calls.decide(StaffingChanged(rounds=rounds))
+            await self.roster.calls.submit_and_await_decision(StaffingChanged(rounds=rounds))
 
     async def _build_team_input(self, *plans: IssueId) -> TeamInput:
         candidates = await self.roster.list_candidates()
@@ -149,8 +149,10 @@ class Staffing:
 
         Raises Outage if ecos is still catching up with that work.
         """
-        plan = None if reference is None else caller.item(reference)
-        staleness = await self._stale_work.wait(partial(self._stale_work.check_plan, caller, plan))
+        plan = None if reference is None else caller.resolve_item(reference)
+        staleness = await self._stale_work.wait_until_fresh(
+            partial(self._stale_work.check_plan, caller, plan)
+        )
         if staleness and not staleness.is_lasting:
             raise Outage(f"{staleness.message} Try again in a minute")
         return plan or ALL_WORK
@@ -217,7 +219,7 @@ class Staffing:
             offer = OFFERS.of(caller.state).get(item)
             return {
                 "item": task,
-                "title": caller.words(snapshot.title if snapshot else None),
+                "title": caller.get_stored_text(snapshot.title if snapshot else None),
                 "skills": sorted(skill_names[skill] for skill in tasks[task].skills),
                 "offered_to": offer and offer.worker,
                 "offered_until": offer and timestamp(offer.until),
@@ -269,7 +271,7 @@ class Staffing:
 def _summarise_input(caller: Caller, plan: IssueId, team_input: TeamInput) -> JsonObject:
     """Return the fields that the answers of ``team.form`` and ``team.assign`` share: counts of issues and workers."""
     return {
-        "issue": None if plan == ALL_WORK else str(caller.name(plan)),
+        "issue": None if plan == ALL_WORK else str(caller.format_item_name(plan)),
         "ready": len(team_input.tasks),
         "left_out": team_input.left_out_count,
         "roster": len(team_input.workers),

@@ -4,7 +4,15 @@ from typing import Annotated, Literal, NotRequired, TypedDict
 
 from msgspec import Meta, Struct
 
-from bot.api.arguments import LONGEST_WAIT, Arguments, Item, ItemRow, JsonObject, Option, Outcome
+from bot.api.arguments import (
+    MAX_WAIT_SECONDS,
+    Arguments,
+    Item,
+    ItemRow,
+    JsonObject,
+    Option,
+    Outcome,
+)
 from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 
 Plan = Annotated[
@@ -70,7 +78,7 @@ class Next(Arguments, frozen=True):
         int,
         Meta(
             ge=0,
-            le=LONGEST_WAIT,
+            le=MAX_WAIT_SECONDS,
             description="seconds to wait for one; below your client's timeout",
         ),
         Option("Wait so long for one.", "SECONDS"),

@@ -13,7 +13,7 @@ from operator import itemgetter
 
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
-from bot.api.staleness import StaleWork
+from bot.api.staleness import StalenessChecker
 from bot.features.claims.barriers import Barrier, BarrierChecker
 from bot.features.claims.facts import ClaimEnded, ItemClaimed, LapsesCleared
 from bot.features.claims.repairs.facts import RepairNoted
@@ -63,7 +63,7 @@ class Backlog:
     def __init__(self, freshness: Freshness | None = None) -> None:
         self._boards: dict[frozenset[RepoId], StatusBoard] = {}
         self.waiting_calls = WaitingCalls()
-        self.stale_work = StaleWork(freshness)
+        self.stale_work = StalenessChecker(freshness)
         if freshness is not None:
             freshness.listeners.append(self.waiting_calls.note_change)
         self.screening = IssueScreener()
@@ -149,7 +149,7 @@ class Backlog:
         for rank in chain(map(ranker.rank_item, repairs), resumed, ready):
             # Others who ask for the caller's own repair are refused, so it does not wait for them.
             is_being_claimed = rank.item in self._pending_claims and not (
-                rank.item in repairs and rank.item in caller.claims()
+                rank.item in repairs and rank.item in caller.list_own_claims()
             )
             if (
                 is_being_claimed
@@ -274,7 +274,7 @@ async def list_ready_issues(
     )
     result: tools.ReadyList = {
         "ok": True,
-        "taken": [caller.status(item, work) for item in taken_items],
+        "taken": [caller.describe_status(item, work) for item in taken_items],
         "counts": counts,
         "ready": await asyncio.gather(
             *(describe_ranked_issue(caller, rank) for rank in ready_items[: params.limit])
@@ -300,17 +300,20 @@ async def resolve_scope(
         tuple(map(hash_label, label_names)) for label_names in (params.label, params.without_label)
     )
     selection = ItemFilter(None if repos == caller.sees else repos, labels, excluded_labels)
-    return caller.item(params.plan) if params.plan else None, selection
+    return caller.resolve_item(params.plan) if params.plan else None, selection
 
 
 async def describe_ranked_issue(caller: Caller, rank: RankedItem) -> ItemRow:
     """Return the row for a ready issue or a repair, with its title, its status and why it is next."""
     if pull := find_repairable_pull(caller, rank.item):
-        repair: ItemRow = {"why": explain_repair_need(caller, pull), **caller.status(rank.item)}
-        return {**await caller.titled(rank.item), **repair}
+        repair: ItemRow = {
+            "why": explain_repair_need(caller, pull),
+            **caller.describe_status(rank.item),
+        }
+        return {**await caller.describe_item(rank.item), **repair}
     return {
         **await describe_item_with_offer(caller, rank.item),
-        "why": str(render_rank_reasons(rank, caller.name)),
+        "why": str(render_rank_reasons(rank, caller.format_item_name)),
         "status": Status.READY.value,
         "reasons": [],
     }
@@ -318,7 +321,7 @@ async def describe_ranked_issue(caller: Caller, rank: RankedItem) -> ItemRow:
 
 async def describe_item_with_offer(caller: Caller, item: IssueId) -> ItemRow:
     """Return the row for ``item`` with its title, and with its offer if it has one."""
-    row = await caller.titled(item)
+    row = await caller.describe_item(item)
     if offer := OFFERS.of(caller.state).get(item):
         row |= {"offered_to": offer.worker, "offered_until": timestamp(offer.until)}
     return row
@@ -327,7 +330,7 @@ async def describe_item_with_offer(caller: Caller, item: IssueId) -> ItemRow:
 def list_open_offers(caller: Caller) -> list[IssueId]:
     """Return the issues that are offered to the caller and that it can take now."""
     state = caller.state
-    work = caller.work()
+    work = caller.build_work_model()
     barriers = BarrierChecker(caller.holder, state)
     return sorted(
         item

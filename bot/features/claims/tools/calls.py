@@ -5,7 +5,7 @@ from contextlib import suppress
 from hashlib import sha256
 
 from bot.api.caller import Caller
-from bot.api.calls import CLAIM_OVER, Calls
+from bot.api.calls import CLAIM_ENDED_TEXT, Calls
 from bot.errors import Outage, UserMistake
 from bot.features.claims.discoveries.filing import DISCOVERED_ISSUES, PENDING_LINKS
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
@@ -32,7 +32,7 @@ class ClaimCalls:
     def __init__(self, calls: Calls) -> None:
         self.replica = calls.replica
         self.ports = calls.ports
-        self.build_text = calls.text
+        self.build_text = calls.build_text
         self._calls = calls
         self._refusals_being_logged = set[str]()
 
@@ -42,7 +42,7 @@ class ClaimCalls:
         Returns the call's cause, which is its key in the log, if it was carried out, or else the refusal.
         Raises Outage.
         """
-        cause, messages = await self._calls.decide(call, *texts)
+        cause, messages = await self._calls.submit_and_await_decision(call, *texts)
         return next((message for message in messages if isinstance(message, WorkRefused)), cause)
 
     async def record_refusal(self, message: WorkRefused, by: Holder) -> None:
@@ -60,7 +60,9 @@ class ClaimCalls:
         self._refusals_being_logged.add(cause)
         try:
             with suppress(Outage, TimeoutError):
-                await wait_for(self._calls.send(cause, ClaimRefused(message.item, by), ()), BRIEFLY)
+                await wait_for(
+                    self._calls.submit(cause, ClaimRefused(message.item, by), ()), BRIEFLY
+                )
         finally:
             self._refusals_being_logged.discard(cause)
 
@@ -101,7 +103,7 @@ class ClaimCalls:
                     continue
                 if refused:
                     return refused
-                await self._calls.send(cause, call, texts)
+                await self._calls.submit(cause, call, texts)
             first_call = load_inbound(history, cause)
             assert isinstance(first_call, WorkCalled)
             stored_texts = [
@@ -164,7 +166,7 @@ def resolve_claim_token(caller: Caller, item: IssueId, token: int | None) -> Ind
     The person at the terminal need not give the token, and neither does an agent that a runner started.
     """
     is_implied = caller.grant.only or (token is None and caller.holder == TERMINAL_HOLDER)
-    own_claim = caller.claims().get(item) if is_implied else None
+    own_claim = caller.list_own_claims().get(item) if is_implied else None
     if caller.grant.only and own_claim is None:
-        raise UserMistake(CLAIM_OVER)
+        raise UserMistake(CLAIM_ENDED_TEXT)
     return own_claim.token if own_claim else Index(token) if token else None

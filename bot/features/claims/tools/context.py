@@ -9,7 +9,7 @@ from typing import cast
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.comments import ListedComment, fetch_thread
-from bot.api.fitting import fitted
+from bot.api.fitting import truncate_result
 from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.finished import describe_finished_item
@@ -67,18 +67,20 @@ class _ContextCollector:
         caller = self.caller
         snapshot = self.caller.state.items.get(item)
         if snapshot is None:
-            return {"item": str(caller.name(item))}
-        title, body = await caller.passages(item)
-        entry: JsonObject = {**await caller.titled(item, title), "by": snapshot.author.login}
+            return {"item": str(caller.format_item_name(item))}
+        title, body = await caller.attribute_title_and_body(item)
+        entry: JsonObject = {**await caller.describe_item(item, title), "by": snapshot.author.login}
         if not title.readable:
-            untrusted_texts = {"title": title.cleaned()} | (
-                {"text": body.cleaned()} if with_text else {}
+            untrusted_texts = {"title": title.strip_hidden_content()} | (
+                {"text": body.strip_hidden_content()} if with_text else {}
             )
             self.untrusted.append(
                 {key: entry[key] for key in ("item", "by", "origin")} | untrusted_texts
             )
         return (
-            entry | {"state": snapshot.state.value} | ({"text": body.text()} if with_text else {})
+            entry
+            | {"state": snapshot.state.value}
+            | ({"text": body.get_readable_text()} if with_text else {})
         )
 
     async def describe_items(self, list_name: str, items: Iterable[IssueId]) -> list[JsonObject]:
@@ -101,9 +103,11 @@ class _ContextCollector:
         """
         readable = list[JsonObject]()
         comments = await self._fetch_comments(item, "comments")
-        passages = await asyncio.gather(*(comment.read(self.caller) for comment in comments))
+        passages = await asyncio.gather(
+            *(comment.read_passage(self.caller) for comment in comments)
+        )
         for comment, passage in zip(comments, passages, strict=True):
-            row = passage.row(untrusted=self.with_untrusted)
+            row = passage.to_row(untrusted=self.with_untrusted)
             entry = {**row, "at": timestamp(comment.at)}
             if row["text"] is None or row["text"].strip():
                 destination = readable if passage.readable else self.untrusted
@@ -115,10 +119,12 @@ class _ContextCollector:
         comments: list[ListedComment] = []
         for plan in plans:
             comments += await self._fetch_comments(plan, "plan_comments")
-        texts = await asyncio.gather(*(comment.read_decision(self.caller) for comment in comments))
+        texts = await asyncio.gather(
+            *(comment.read_maintainer_text(self.caller) for comment in comments)
+        )
         return [
             {
-                "on": str(self.caller.name(comment.item)),
+                "on": str(self.caller.format_item_name(comment.item)),
                 "by": comment.author.login,
                 "origin": "maintainer",
                 "text": text,
@@ -132,9 +138,9 @@ class _ContextCollector:
         caller = self.caller
         entries = list[JsonObject]()
         for note in reversed(NOTES.of(caller.state).get(item, ())):
-            if (note_text := caller.words(note.text)) is not None:
-                passage = await caller.passage(note_text, note.by, item.repo)
-                entries.append({**passage.row(), "at": timestamp(note.at)})
+            if (note_text := caller.get_stored_text(note.text)) is not None:
+                passage = await caller.attribute_text(note_text, note.by, item.repo)
+                entries.append({**passage.to_row(), "at": timestamp(note.at)})
         return entries
 
     async def _fetch_comments(self, item: IssueId, list_name: str) -> tuple[ListedComment, ...]:
@@ -148,7 +154,7 @@ async def build_context_report(
     read_sessions: SessionContextReader, caller: Caller, params: tools.Context
 ) -> tools.ContextReport:
     """Return the issue with its plans, blockers, comments, notes and pull requests, shortened to the requested size."""
-    item = caller.item(params.item)
+    item = caller.resolve_item(params.item)
     state = caller.state
     with_untrusted = (
         params.untrusted and caller.grant.only is None
@@ -164,7 +170,7 @@ async def build_context_report(
         for link, end in confirmed_links
         if end.repo in caller.sees and end in state.items
     ]
-    work = caller.work()
+    work = caller.build_work_model()
     dependencies = (
         dependency.item
         for dependency in (*work.find_blockers(item), *work.find_direct_dependencies(item))
@@ -188,7 +194,7 @@ async def build_context_report(
     result: JsonObject = {
         "ok": True,
         **await collector.describe_item(item, with_text=True),
-        **caller.status(item),
+        **caller.describe_status(item),
     }
     if joined_pull := find_joined_pull(item, state):
         other_issues = [issue for issue in list_pull_members(joined_pull, state) if issue != item]
@@ -218,7 +224,7 @@ async def build_context_report(
     result["left_out"] = {name: count for name, count in collector.left_out.items() if count}
     result["comments"] = result["decisions"]  # one list, so it is shortened under both names
     lists = tuple(name for name in SHORTENABLE_LISTS if name in result)
-    result = fitted(result, params.size - COMMENT_COUNT_CHARS, lists, ("text", "title"))
+    result = truncate_result(result, params.size - COMMENT_COUNT_CHARS, lists, ("text", "title"))
     if count := result["left_out"].get("decisions"):
         result["left_out"].setdefault("comments", count)
     return cast("tools.ContextReport", result)

@@ -1,6 +1,6 @@
 """Decides in which repository the tool ``discovered`` files its new issue, and how that issue is linked."""
 
-from bot.api.caller import Caller, claims_of
+from bot.api.caller import Caller, list_agent_claims
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import Kinship, Placement
 from bot.features.claims.tools import arguments as tools
@@ -17,10 +17,10 @@ def find_origin_item(caller: Caller, params: tools.Discovered) -> IssueId:
     instance without claims, the claim of its agent is used, as after a claim in the main checkout.
     """
     if params.item is not None:
-        return caller.workable(params.item)
+        return caller.resolve_workable_item(params.item)
     if caller.grant.only:
         return caller.grant.only
-    claims = claims_of(caller.holder.agent, caller.state).items()
+    claims = list_agent_claims(caller.holder.agent, caller.state).items()
     active_claims = {
         item: claim for item, claim in claims if claim.expires_at and item.repo in caller.works
     }
@@ -53,12 +53,12 @@ async def build_placement(
     plan = (
         None if kinship is Kinship.PART else _find_plan_for_new_issue(caller, item, repo, kinship)
     )
-    return Placement(repo, kinship, plan, await caller.provenance(repo))
+    return Placement(repo, kinship, plan, await caller.fetch_provenance(repo))
 
 
 def _check_relation(caller: Caller, item: IssueId, kinship: Kinship) -> None:
     """Raise UserMistake if ``item`` cannot get a new issue with this relation."""
-    name = caller.name(item)
+    name = caller.format_item_name(item)
     if kinship is not Kinship.RELATED and get_end_reason(item, caller.state) is not None:
         raise UserMistake(f"{name} is closed, so it gets no {kinship}: file it as related")
     if kinship is Kinship.PART and caller.state.items[item].kind is not ItemKind.ISSUE:
@@ -68,7 +68,7 @@ def _check_relation(caller: Caller, item: IssueId, kinship: Kinship) -> None:
 def _check_repository(caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship) -> None:
     """Raise UserMistake if an issue that was discovered at ``item`` cannot be filed in ``repo``."""
     state = caller.state
-    name = caller.name(item)
+    name = caller.format_item_name(item)
     repository = state.repositories[repo]
     repo_name = repository.snapshot.name
     if repo not in caller.works:
@@ -96,7 +96,7 @@ def _find_plan_for_new_issue(
 
     Only plans that the readers of ``repo`` may know of are considered.
     """
-    work = caller.work()
+    work = caller.build_work_model()
     if item in work.masters and kinship is Kinship.RELATED:
         return item
     plans = (
@@ -114,10 +114,12 @@ def describe_new_issue_effect(caller: Caller, item: IssueId, placement: Placemen
     """
     if placement is None:
         return ""
-    name = caller.name(item)
-    plan_sentence = f" It is a part of {caller.name(placement.plan)}." if placement.plan else ""
+    name = caller.format_item_name(item)
+    plan_sentence = (
+        f" It is a part of {caller.format_item_name(placement.plan)}." if placement.plan else ""
+    )
     if placement.kinship is Kinship.RELATED:
         return plan_sentence
     effect = "is done only after this part" if placement.kinship is Kinship.PART else "waits for it"
-    advice = "; `release` it if you cannot go on" if item in caller.claims() else ""
+    advice = "; `release` it if you cannot go on" if item in caller.list_own_claims() else ""
     return f"{plan_sentence} {name} {effect}{advice}."

@@ -23,11 +23,11 @@ async def describe_finished_item(caller: Caller, item: IssueId) -> JsonObject:
         return fields
     pull = find_closing_pull(item, state)
     if pull is not None and not pull.is_open_pull and pull.id.repo in caller.sees:
-        fields["pull_request"] = str(caller.name(pull.id))
+        fields["pull_request"] = str(caller.format_item_name(pull.id))
     for note in reversed(NOTES.of(state).get(item, ())):
-        if (note_text := caller.words(note.text)) is not None:
-            passage = await caller.passage(note_text, note.by, item.repo)
-            row: JsonObject = {**passage.row(), "at": timestamp(note.at)}
+        if (note_text := caller.get_stored_text(note.text)) is not None:
+            passage = await caller.attribute_text(note_text, note.by, item.repo)
+            row: JsonObject = {**passage.to_row(), "at": timestamp(note.at)}
             if len(row["text"] or "") > MAX_NOTE_CHARS:
                 row |= {"text": row["text"][:MAX_NOTE_CHARS], "cut": True}
             return fields | {"last_note": row}

@@ -4,10 +4,10 @@ import re
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 
-from bot.api.arguments import JsonObject, Outcome, checked, success
+from bot.api.arguments import JsonObject, Outcome, build_success, validate_text
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.api.linking import check_statement
+from bot.api.linking import check_agent_may_link
 from bot.errors import UserMistake
 from bot.features.claims.hold_facts import AskCalled, BlockCalled, CycleRefused
 from bot.features.claims.holds.calls import build_release_call, evaluate_release, would_create_cycle
@@ -49,12 +49,16 @@ class HoldTools:
 
     async def block_issue(self, caller: Caller, params: tools.Block) -> Outcome:
         """Handle the tool ``block``: record that the issue waits for a blocker, and end the caller's claim."""
-        item = caller.workable(params.item)
-        blocker = caller.item(params.blocker)
-        provenance = await caller.provenance(item.repo)
+        item = caller.resolve_workable_item(params.item)
+        blocker = caller.resolve_item(params.blocker)
+        provenance = await caller.fetch_provenance(item.repo)
         _check_blocker(caller, item, blocker)
-        check_statement(caller, Link(item, Relation.DEPENDS_ON, blocker), provenance)
-        note = self._calls.text(checked("note", params.note), item) if params.note else None
+        check_agent_may_link(caller, Link(item, Relation.DEPENDS_ON, blocker), provenance)
+        note = (
+            self._calls.build_text(validate_text("note", params.note), item)
+            if params.note
+            else None
+        )
         token = resolve_claim_token(caller, item, params.token)
         sees = tuple(sorted(caller.sees))
         call = BlockCalled(
@@ -68,13 +72,13 @@ class HoldTools:
         )
         if refusal := await self._submit_call(caller, call, note):
             return refusal
-        message = f"{caller.name(item)} waits for {caller.name(blocker)}, and your claim has ended."
-        return success(message, caller.status(item))
+        message = f"{caller.format_item_name(item)} waits for {caller.format_item_name(blocker)}, and your claim has ended."
+        return build_success(message, caller.describe_status(item))
 
     async def ask_question(self, caller: Caller, params: tools.Ask) -> Outcome:
         """Handle the tool ``ask``: post a question on the issue, and end the caller's claim."""
-        item = caller.workable(params.item)
-        question = checked("question", params.question)
+        item = caller.resolve_workable_item(params.item)
+        question = validate_text("question", params.question)
         return await self.post_question(caller, item, params.token, question, not_planned=False)
 
     async def post_question(
@@ -89,7 +93,7 @@ class HoldTools:
         notified = await _filter_people_with_triage_rights(
             caller, [*mentioned_logins.values()][:MAX_NOTIFIED_PEOPLE], item
         )
-        text = self._calls.text(question, item)
+        text = self._calls.build_text(question, item)
         claim_token = resolve_claim_token(caller, item, token)
         call = AskCalled(
             item=item,
@@ -104,9 +108,7 @@ class HoldTools:
         condition = (
             "confirms that it is not planned" if not_planned else "answers; `inbox` tells you"
         )
-        message = (
-            f"Your claim has ended. {caller.name(item)} is on hold until a person {condition}."
-        )
+        message = f"Your claim has ended. {caller.format_item_name(item)} is on hold until a person {condition}."
         if not_notified := sorted(
             mentioned_logins.keys() - {login.casefold() for login in notified}
         ):
@@ -114,7 +116,7 @@ class HoldTools:
                 f" Not notified: {', '.join(not_notified)}."
                 f" ecos notifies up to {MAX_NOTIFIED_PEOPLE} people, who need triage rights there."
             )
-        return success(message, caller.status(item))
+        return build_success(message, caller.describe_status(item))
 
     async def _submit_call(
         self, caller: Caller, call: BlockCalled | AskCalled, text: Text | None
@@ -125,7 +127,7 @@ class HoldTools:
         """
         refusal = _predict_refusal(caller, call)
         if refusal is None:
-            _, messages = await self._calls.decide(call, *filter(None, (text,)))
+            _, messages = await self._calls.submit_and_await_decision(call, *filter(None, (text,)))
             refusal = next(iter(messages), None)
         match refusal:
             case None:
@@ -137,9 +139,12 @@ class HoldTools:
                 )
             case CycleRefused(item, blocker):
                 message = TEXTS[Language.ENGLISH].cycle(
-                    item=caller.name(item), blocker=caller.name(blocker)
+                    item=caller.format_item_name(item), blocker=caller.format_item_name(blocker)
                 )
-                return success(str(message), caller.status(item)) | {"ok": False, "reason": "cycle"}
+                return build_success(str(message), caller.describe_status(item)) | {
+                    "ok": False,
+                    "reason": "cycle",
+                }
             case _:
                 raise UserMistake("nothing was done: the blocker was just deleted or hidden")
 
@@ -149,16 +154,18 @@ def _predict_refusal(caller: Caller, call: BlockCalled | AskCalled) -> Message |
     released = evaluate_release(call, caller.state, caller.ports.now())
     if isinstance(released, WorkRefused):
         return released
-    if isinstance(call, BlockCalled) and would_create_cycle(call.item, call.blocker, caller.work()):
+    if isinstance(call, BlockCalled) and would_create_cycle(
+        call.item, call.blocker, caller.build_work_model()
+    ):
         return CycleRefused(call.item, call.blocker)
     return None
 
 
 def _check_blocker(caller: Caller, item: IssueId, blocker: IssueId) -> None:
     """Raise UserMistake if a link to ``blocker`` would not block ``item`` for all of the item's readers."""
-    work = caller.work()
-    name = caller.name(item)
-    blocker_name = caller.name(blocker)
+    work = caller.build_work_model()
+    name = caller.format_item_name(item)
+    blocker_name = caller.format_item_name(blocker)
     if blocker == item:
         raise UserMistake(f"{name} cannot wait for itself: name the issue that must come first")
     if not may_readers_know(caller.state, blocker.repo, item.repo):
@@ -187,7 +194,7 @@ def _check_question(caller: Caller, item: IssueId, text: str) -> None:
     reject_hidden_repository_names(caller, text, item.repo)
     if get_silence_end(item, state) > caller.ports.now():
         raise UserMistake(
-            f"a person muted ecos in {caller.name(item)}, so it posts nothing there: `release` it with a note"
+            f"a person muted ecos in {caller.format_item_name(item)}, so it posts nothing there: `release` it with a note"
         )
     open_questions = (
         find_open_question(issue, state)
@@ -228,17 +235,21 @@ async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[Json
     """
     rows: list[JsonObject] = []
     for question in reversed(QUESTIONS.of(caller.state).get(item, ())):
-        question_passage = await caller.passage(caller.words(question.text), question.by, item.repo)
+        question_passage = await caller.attribute_text(
+            caller.get_stored_text(question.text), question.by, item.repo
+        )
         kind = "not-planned" if question.not_planned else "question"
-        rows.append({"kind": kind, **question_passage.row(), "at": timestamp(question.at)})
+        rows.append({"kind": kind, **question_passage.to_row(), "at": timestamp(question.at)})
         if answer := question.answer:
             person = Holder(login=answer.login)
-            answer_passage = await caller.passage(caller.words(answer.text), person, item.repo)
+            answer_passage = await caller.attribute_text(
+                caller.get_stored_text(answer.text), person, item.repo
+            )
             kind = "answer" if answer.text else "released"
             rows.append(
                 {
                     "kind": kind,
-                    **answer_passage.row(),
+                    **answer_passage.to_row(),
                     "by": answer.login,
                     "at": timestamp(answer.at),
                 }

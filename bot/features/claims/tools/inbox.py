@@ -22,14 +22,16 @@ async def read_inbox(
         caller, feedback_cache
     )  # first, so that a timeout loses no event
     events, more = await unread(feed, caller.access, caller.ports.log, caller.grant, params.after)
-    claims = [_build_claim_row(caller, item, claim) for item, claim in caller.claims().items()]
+    claims = [
+        _build_claim_row(caller, item, claim) for item, claim in caller.list_own_claims().items()
+    ]
     offers = [await describe_item_with_offer(caller, item) for item in list_open_offers(caller)]
     contents = {"ok": True, "claims": claims, "offers": offers, "events": events, "more": more}
     return cast("tools.InboxContents", contents | pull_fields)
 
 
 def _build_claim_row(caller: Caller, item: IssueId, claim: Claim) -> ItemRow:
-    row: ItemRow = {**caller.status(item), "token": claim.token}
+    row: ItemRow = {**caller.describe_status(item), "token": claim.token}
     if path_overlaps := list_overlaps(caller, item):
         row["overlaps"] = path_overlaps
     return row

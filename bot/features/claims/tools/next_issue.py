@@ -5,8 +5,8 @@ from collections.abc import Awaitable, Callable, Mapping
 from typing import cast
 
 from bot.api.arguments import Outcome
-from bot.api.caller import Caller, caller_of
-from bot.api.staleness import SHORT_WAIT, STALE
+from bot.api.caller import Caller, build_caller
+from bot.api.staleness import DEFAULT_WAIT_SECONDS, STALE_REASON
 from bot.errors import Outage, UserMistake
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
@@ -63,7 +63,7 @@ class NextIssueTool:
         """
         waiting_calls = self._backlog.waiting_calls
         clock = asyncio.get_running_loop().time
-        deadline = clock() + (params.wait or SHORT_WAIT)
+        deadline = clock() + (params.wait or DEFAULT_WAIT_SECONDS)
         next_recheck = clock() + RECHECK_INTERVAL_SECONDS
         search_scope = await resolve_scope(caller, params)
         lasting = parse_claim_duration(params.lasting)
@@ -73,7 +73,7 @@ class NextIssueTool:
             while not waiting_calls.closed:
                 ring_count = notifier.notification_count
                 previous_rights = (caller.sees, caller.works)
-                caller = await caller_of(caller.grant, caller.access, caller.ports)
+                caller = await build_caller(caller.grant, caller.access, caller.ports)
                 if (caller.sees, caller.works) != previous_rights:
                     search_scope = await resolve_scope(caller, params)
                 if self._tokens.named(caller.grant.name) is not token:
@@ -92,7 +92,7 @@ class NextIssueTool:
                         return outcome
                 if clock() >= next_recheck:
                     next_recheck = clock() + RECHECK_INTERVAL_SECONDS
-                    await self._renew_claims(caller.claims())
+                    await self._renew_claims(caller.list_own_claims())
                 await notifier.wait(
                     ring_count,
                     max(MIN_WAKE_INTERVAL_SECONDS, min(deadline, next_recheck) - clock()),
@@ -153,6 +153,6 @@ class NextIssueTool:
             )
             outcome["message"] += f" {advice}"
         if staleness := self._backlog.stale_work.check_plan(caller, plan, selection.repos):
-            outcome["reason"], outcome["stale"] = STALE, staleness.message
+            outcome["reason"], outcome["stale"] = STALE_REASON, staleness.message
             outcome["message"] = f"{staleness.message} Work there waits: call again, with `wait`."
         return outcome

@@ -44,7 +44,7 @@ async def claim_with_paths(
         raise UserMistake(
             f"nothing was done: give at most {MAX_PATHS_PER_CLAIM} paths, or their folders"
         )
-    item = caller.workable(params.item)
+    item = caller.resolve_workable_item(params.item)
     outcome = await claim_issue(caller, params)
     if not outcome["ok"]:
         return outcome
@@ -52,8 +52,10 @@ async def claim_with_paths(
     digests = tuple(map(digest_path, paths))
     previous_paths = CLAIMED_PATHS.of(caller.state).get(item)
     if paths and (previous_paths is None or previous_paths.digests != digests):
-        text = calls.text("\n".join("/".join(parts) or "." for parts in paths), item)
-        await calls.decide(PathsReported(item, Paths(token, text.id, digests)), text)
+        text = calls.build_text("\n".join("/".join(parts) or "." for parts in paths), item)
+        await calls.submit_and_await_decision(
+            PathsReported(item, Paths(token, text.id, digests)), text
+        )
     if path_overlaps := list_overlaps(caller, item):
         outcome["overlaps"] = path_overlaps
         outcome["message"] += " Others change some of your paths: see `overlaps`."
@@ -73,9 +75,9 @@ def _iterate_overlaps(caller: Caller, item: IssueId) -> Iterator[Overlap]:
         return
     for other_item, other_paths in list_paths_of_other_holders(item, state):
         if positions := find_overlapping_positions(own_paths, other_paths):
-            lines = (caller.words(own_paths.text) or "").splitlines()
+            lines = (caller.get_stored_text(own_paths.text) or "").splitlines()
             yield {
-                "item": str(caller.name(other_item)),
+                "item": str(caller.format_item_name(other_item)),
                 "holder": claims[other_item].holder.inbox,
                 "paths": [
                     lines[position]

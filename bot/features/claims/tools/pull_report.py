@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
-from bot.api.comments import says_something
-from bot.api.fitting import fitted
+from bot.api.comments import is_worth_reading
+from bot.api.fitting import truncate_result
 from bot.features.claims.repairs.evidence import (
     add_comment_location,
     describe_failed_checks,
@@ -171,7 +171,7 @@ async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
     # The log has the names of the failed checks that GitHub does not list for ecos.
     listed_kinds = {RunKind.GATE, *(failure.kind for failure in failures)}
     failures += (
-        CiFailure(run.kind, caller.words(run.name))
+        CiFailure(run.kind, caller.get_stored_text(run.name))
         for run in logged_failures
         if run.kind not in listed_kinds
     )
@@ -182,7 +182,7 @@ async def _add_pull_to_report(
     result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback
 ) -> None:
     head = feedback.pull.head if feedback.pull else None
-    name = str(caller.name(pull))
+    name = str(caller.format_item_name(pull))
     branch = _find_branch_unless_fork(pull, feedback)
     commit = head.sha if head else caller.state.heads.get(pull)
     mergeable = feedback.pull.mergeable if feedback.pull else None
@@ -216,7 +216,7 @@ def _find_branch_unless_fork(pull: IssueId, feedback: _PullFeedback) -> str | No
 async def _find_author_origin(caller: Caller, pull: IssueId) -> str:
     """Return the ``origin`` of the pull request's author, such as ``maintainer``, which says how far to trust them."""
     author = caller.state.items[pull].author if pull in caller.state.items else None
-    return (await caller.passage(None, author, pull.repo)).origin
+    return (await caller.attribute_text(None, author, pull.repo)).origin
 
 
 async def _list_reviews(
@@ -275,7 +275,7 @@ def _get_submission_time(text: Review | Comment) -> Instant:
 
 def _is_feedback(caller: Caller, text: Review | Comment) -> bool:
     has_verdict = isinstance(text, Review) and text.verdict is not None
-    return has_verdict or says_something(caller.state, text.user, text.body)
+    return has_verdict or is_worth_reading(caller.state, text.user, text.body)
 
 
 async def _build_review_row(
@@ -284,16 +284,18 @@ async def _build_review_row(
     """Return the row for one review or comment, or None if the caller may not read it."""
     author = to_actor(text.user, GHOST)
     verdict = text.verdict if isinstance(text, Review) else None
-    passage = await caller.comment(pull, text.body or "", author, _get_submission_time(text))
+    passage = await caller.attribute_comment(
+        pull, text.body or "", author, _get_submission_time(text)
+    )
     if not passage.readable:
         return None
     written_at = timestamp(_get_submission_time(text))
     row = ReviewRow(
-        pull_request=str(caller.name(pull)),
+        pull_request=str(caller.format_item_name(pull)),
         by=passage.by,
         origin=passage.origin,
         at=written_at,
-        text=passage.text(),
+        text=passage.get_readable_text(),
     )
     if verdict:
         row["verdict"] = verdict.value
@@ -304,7 +306,7 @@ async def _build_review_row(
 
 async def build_inbox_pull_fields(caller: Caller, feedback_cache: FeedbackCache) -> JsonObject:
     """Return the fields of ``inbox`` about the pull requests of the caller's claims, or no fields if there are none."""
-    pulls = [claim.pull for claim in caller.claims().values() if claim.pull]
+    pulls = [claim.pull for claim in caller.list_own_claims().values() if claim.pull]
     pull_report = await build_pull_report(caller, pulls, feedback_cache)
     if not pull_report.pulls:
         return {}
@@ -313,7 +315,7 @@ async def build_inbox_pull_fields(caller: Caller, feedback_cache: FeedbackCache)
         **pull_report.build_lists(MAX_INBOX_REPORT_CHARS),
         "left_out": pull_report.left_out,
     }
-    return fitted(fields, MAX_INBOX_REPORT_CHARS, SHORTENABLE_LISTS, ("text",))
+    return truncate_result(fields, MAX_INBOX_REPORT_CHARS, SHORTENABLE_LISTS, ("text",))
 
 
 async def add_pull_report_to_context(

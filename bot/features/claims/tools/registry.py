@@ -45,7 +45,7 @@ class AgentRegistry:
         # The token comes first: of two who add this name at once, only the one who gets it sets the rights.
         token = await self.tokens.add(Grant(name, agent=True))
         if agent is None:
-            await self.calls.decide(AgentChanged(name, new_agent))
+            await self.calls.submit_and_await_decision(AgentChanged(name, new_agent))
         return Added(token, self._build_agent_row(new_agent, {name}))
 
     async def _build_agent(self, row: AgentRow) -> Agent:
@@ -89,7 +89,7 @@ class AgentRegistry:
             raise UserMistake(
                 f"there is no agent {quote_for_error(name)}; `ecos agent list` shows them"
             )
-        await self.calls.decide(AgentChanged(name, None))
+        await self.calls.submit_and_await_decision(AgentChanged(name, None))
         if find_agent_by_name(name, self.access.state()) is not None:
             return f"The token of {name} is revoked. Remove the agent from ecosystem.yml, too."
         return f"{name} is revoked, and its claims end."

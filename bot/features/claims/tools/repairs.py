@@ -1,7 +1,7 @@
 """Finds the repairs of pull requests that a caller can take, and decides which pull requests count as its work."""
 
 from bot.api.arguments import Outcome
-from bot.api.caller import Caller, claims_of
+from bot.api.caller import Caller, list_agent_claims
 from bot.features.claims.facts import EXPIRED_CLAIMS
 from bot.features.claims.repairs.rules import has_repair_priority, may_take_repair
 from bot.state.feature_tables.claims import (
@@ -82,14 +82,14 @@ def list_issues_to_repair(caller: Caller, work: Work) -> list[IssueId]:
 def explain_repair_need(caller: Caller, pull: IssueId) -> str:
     """Return a sentence that names ``pull`` and says why it needs repair."""
     reasons = ", ".join(FLAW_DESCRIPTIONS[flaw] for flaw in list_flaw_names(pull, caller.state))
-    return f"{caller.name(pull)} needs repair: {reasons}"
+    return f"{caller.format_item_name(pull)} needs repair: {reasons}"
 
 
 def add_repair_instructions(
     caller: Caller, claim_outcome: Outcome, pull: IssueId, reasons: list[str]
 ) -> Outcome:
     """Return the answer to a successful claim, extended by the pull request to repair and how to do that."""
-    name = str(caller.name(pull))
+    name = str(caller.format_item_name(pull))
     message = (
         f"{claim_outcome['message']} Repair {name}: `context` has its branch, failed checks and reviews. "
         "Push to that branch, then call `done`."
@@ -105,14 +105,12 @@ def explain_why_no_repairs_follow(caller: Caller, pull: IssueId, *, was_named: b
     if pull.repo not in caller.works:
         return ""
     if is_repair_given_up(pull, caller.state):
-        return (
-            f" {caller.name(pull)} still needs work. Unless you push to it, it waits for a person."
-        )
+        return f" {caller.format_item_name(pull)} still needs work. Unless you push to it, it waits for a person."
     if is_agent_pull(pull, caller.state):
         return ""
     if was_named or not is_open_same_repo_pull(pull, caller.state):
-        return f" You get no repairs of {caller.name(pull)}: it is from a fork, or not known to be yours."
-    return f" If {caller.name(pull)} is yours, call `done` with it as `pull_request` to get its repairs."
+        return f" You get no repairs of {caller.format_item_name(pull)}: it is from a fork, or not known to be yours."
+    return f" If {caller.format_item_name(pull)} is yours, call `done` with it as `pull_request` to get its repairs."
 
 
 async def may_be_callers_pull(caller: Caller, item: IssueId, pull: IssueId) -> bool:
@@ -131,7 +129,7 @@ async def may_be_callers_pull(caller: Caller, item: IssueId, pull: IssueId) -> b
         or _is_pull_for_other_work(caller, item, pull)
     ):
         return False
-    return (await caller.passage(None, snapshot.author, pull.repo)).origin == "maintainer"
+    return (await caller.attribute_text(None, snapshot.author, pull.repo)).origin == "maintainer"
 
 
 def _is_pull_for_other_work(caller: Caller, item: IssueId, pull: IssueId) -> bool:
@@ -154,4 +152,6 @@ def _is_pull_for_other_work(caller: Caller, item: IssueId, pull: IssueId) -> boo
         for issue in list_issues_closed_instead(pull, item, state)
         if issue.repo in caller.sees
     }
-    return bool(other_issues) and other_issues.isdisjoint(claims_of(caller.holder.agent, state))
+    return bool(other_issues) and other_issues.isdisjoint(
+        list_agent_claims(caller.holder.agent, state)
+    )

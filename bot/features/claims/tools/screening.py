@@ -5,8 +5,8 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 
-from bot.api.arguments import Outcome, success
-from bot.api.caller import Caller, claims_of
+from bot.api.arguments import Outcome, build_success
+from bot.api.caller import Caller, list_agent_claims
 from bot.errors import Outage
 from bot.features.claims.barriers import Barrier, BarrierChecker, WorkBarred
 from bot.features.claims.texts import render_barrier_refusal, render_skipped_issues
@@ -148,7 +148,7 @@ class IssueScreener:
 
         This checks the rights as they are now, not the cached ones.
         """
-        own_claim = caller.claims().get(item)
+        own_claim = caller.list_own_claims().get(item)
         capacity_barrier = (
             None if own_claim and own_claim.expires_at else find_capacity_barrier(caller)
         )
@@ -173,7 +173,7 @@ def find_capacity_barrier(caller: Caller) -> Barrier | None:
     agent = caller.holder.agent
     state = caller.state
     instance = None if agent in get_configured_profiles(state) else caller.holder.instance
-    claims = claims_of(agent, state, instance).items()
+    claims = list_agent_claims(agent, state, instance).items()
     if (
         sum(bool(claim.expires_at) and item.repo in caller.works for item, claim in claims)
         < capacity
@@ -190,7 +190,7 @@ async def refuse_if_unreadable(caller: Caller, item: IssueId) -> Outcome | None:
     state = caller.state
     if not state.policy.agent_rules.skip_unreadable or caller.holder == TERMINAL_HOLDER:
         return None
-    if item not in state.items or (await caller.passages(item))[1].readable:
+    if item not in state.items or (await caller.attribute_title_and_body(item))[1].readable:
         return None
     author = state.items[item].author
     if author.login and not author.bot:
@@ -201,9 +201,12 @@ async def refuse_if_unreadable(caller: Caller, item: IssueId) -> Outcome | None:
 
 def _build_barrier_refusal(caller: Caller, item: IssueId, barrier: Barrier) -> Outcome:
     message = render_barrier_refusal(
-        WorkBarred(item, barrier, caller.holder.agent), caller.state, caller.name
+        WorkBarred(item, barrier, caller.holder.agent), caller.state, caller.format_item_name
     )
-    return success(str(message), caller.status(item)) | {"ok": False, "reason": barrier.value}
+    return build_success(str(message), caller.describe_status(item)) | {
+        "ok": False,
+        "reason": barrier.value,
+    }
 
 
 def summarise_barriers(
@@ -221,7 +224,7 @@ def summarise_barriers(
         first_barred = WorkBarred(items[0], barrier, caller.holder.agent)
         sentences.append(
             render_skipped_issues(
-                first_barred, counts[barrier], [*map(caller.name, items)], caller.state
+                first_barred, counts[barrier], [*map(caller.format_item_name, items)], caller.state
             )
         )
     unreadable_items = (

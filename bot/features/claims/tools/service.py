@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from functools import partial
 from typing import cast
 
-from bot.api.arguments import Outcome, checked, success
-from bot.api.caller import Caller, claims_of
+from bot.api.arguments import Outcome, build_success, validate_text
+from bot.api.caller import Caller, list_agent_claims
 from bot.api.calls import Calls
-from bot.api.staleness import STALE
+from bot.api.staleness import STALE_REASON
 from bot.errors import UserMistake
 from bot.features.claims.discoveries.filing import find_issue_filed_by_same_call
 from bot.features.claims.facts import NOTES
@@ -119,7 +119,7 @@ class ClaimTools:
 
     async def get_issue_context(self, caller: Caller, params: tools.Context) -> tools.ContextReport:
         """Handle the tool ``context``, and add a warning if ecos has not caught up with the issue."""
-        staleness = self.backlog.stale_work.check_item(caller, caller.item(params.item))
+        staleness = self.backlog.stale_work.check_item(caller, caller.resolve_item(params.item))
         if staleness is None:
             return await build_context_report(self._read_sessions, caller, params)
         size = params.size - len(json.dumps({"stale": staleness.message}))
@@ -132,21 +132,26 @@ class ClaimTools:
     async def _refuse_if_stale(self, caller: Caller, item: IssueId) -> Outcome | None:
         """Wait a moment for ecos to catch up with ``item``. Return a refusal if it has not caught up, or else None."""
         stale = self.backlog.stale_work
-        if (staleness := await stale.wait(partial(stale.check_item, caller, item))) is None:
+        if (
+            staleness := await stale.wait_until_fresh(partial(stale.check_item, caller, item))
+        ) is None:
             return None
         message = f"{staleness.message} Nothing was done: call again later."
-        return success(message, caller.status(item)) | {"ok": False, "reason": STALE}
+        return build_success(message, caller.describe_status(item)) | {
+            "ok": False,
+            "reason": STALE_REASON,
+        }
 
     async def claim_issue(self, caller: Caller, params: tools.Claim) -> Outcome:
         """Claim the named issue. With a token, renew that claim, or take it back if it has expired."""
-        item = caller.workable(params.item)
+        item = caller.resolve_workable_item(params.item)
         lasting = parse_claim_duration(params.lasting)
         token = None if params.token is None else Index(params.token)
         if caller.grant.only and (
             own_token := resolve_claim_token(caller, item, None)
         ):  # only its runner renews
-            message = f"You still hold {caller.name(item)}."
-            return success(message, {"token": own_token, **caller.status(item)})
+            message = f"You still hold {caller.format_item_name(item)}."
+            return build_success(message, {"token": own_token, **caller.describe_status(item)})
         renewal = WorkCalled(item, Verb.RENEW, caller.holder, token, lasting)
         if token and not find_expired_claim(renewal, caller.state):
             return await self._submit_and_answer(caller, renewal, "You still hold {}.")
@@ -154,7 +159,7 @@ class ClaimTools:
             return refused
         with self.backlog.mark_claim_pending(item):
             # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
-            row = await caller.titled(item)
+            row = await caller.describe_item(item)
             result = await self._try_claim(caller, item, lasting, token)
         if isinstance(result, WorkRefused):
             return await self._answer_refusal(caller, result)
@@ -170,9 +175,9 @@ class ClaimTools:
         """
         require_not_standing_back(caller.state)
         other_held_items = [
-            held_item for held_item, claim in caller.claims().items() if claim.expires_at
+            held_item for held_item, claim in caller.list_own_claims().items() if claim.expires_at
         ]
-        agent_claims = claims_of(caller.holder.agent, caller.state).values()
+        agent_claims = list_agent_claims(caller.holder.agent, caller.state).values()
         if (
             caller.holder != TERMINAL_HOLDER
             and sum(bool(claim.expires_at) for claim in agent_claims) >= MAX_CLAIMS_PER_AGENT
@@ -199,7 +204,7 @@ class ClaimTools:
             return cause
         token = token or self._calls.find_claim_token(cause, item)
         remarks = (
-            f" You also hold {', '.join(map(caller.name, other_held_items))}."
+            f" You also hold {', '.join(map(caller.format_item_name, other_held_items))}."
             if other_held_items
             else ""
         )
@@ -208,28 +213,34 @@ class ClaimTools:
         if notes := NOTES.of(caller.state).get(item):
             remarks += f" Notes from earlier work: {len(notes)}; `context` has them."
         if caller.holder == TERMINAL_HOLDER and (
-            reasons := list_reasons_not_ready(item, caller.work())
+            reasons := list_reasons_not_ready(item, caller.build_work_model())
         ):
-            remarks += f" It is not ready: {render_reasons(reasons, caller.name)}."
-        message = f"You hold {caller.name(item)} with token {token}.{remarks}"
-        outcome = success(message, {"token": token, **caller.status(item)})
+            remarks += f" It is not ready: {render_reasons(reasons, caller.format_item_name)}."
+        message = f"You hold {caller.format_item_name(item)} with token {token}.{remarks}"
+        outcome = build_success(message, {"token": token, **caller.describe_status(item)})
         return (
             add_repair_instructions(caller, outcome, pull, reasons_to_repair) if pull else outcome
         )
 
     async def add_note(self, caller: Caller, params: tools.Note) -> Outcome:
-        call = _build_work_call(caller, Verb.NOTE, caller.workable(params.item), params.token)
+        call = _build_work_call(
+            caller, Verb.NOTE, caller.resolve_workable_item(params.item), params.token
+        )
         return await self._submit_and_answer(
-            caller, call, "Noted at {}.", checked("note", params.text)
+            caller, call, "Noted at {}.", validate_text("note", params.text)
         )
 
     async def release_claim(self, caller: Caller, params: tools.Release) -> Outcome:
-        call = _build_work_call(caller, Verb.RELEASE, caller.workable(params.item), params.token)
-        is_held = call.item in claims_of(caller.holder.agent, caller.state)
-        call = replace(
-            call, waits=is_held and bool(caller.work().find_reasons_against_closing(call.item))
+        call = _build_work_call(
+            caller, Verb.RELEASE, caller.resolve_workable_item(params.item), params.token
         )
-        note = params.note and checked("note", params.note)
+        is_held = call.item in list_agent_claims(caller.holder.agent, caller.state)
+        call = replace(
+            call,
+            waits=is_held
+            and bool(caller.build_work_model().find_reasons_against_closing(call.item)),
+        )
+        note = params.note and validate_text("note", params.note)
         outcome = await self._submit_and_answer(caller, call, "{} is released.", note)
         if outcome["ok"] and (release_times := list_excess_release_times(call.item, caller.state)):
             outcome["message"] += (
@@ -239,8 +250,8 @@ class ClaimTools:
 
     async def finish_issue(self, caller: Caller, params: tools.Done) -> Outcome:
         """Handle the tool ``done``: close the issue, leave it to its pull request, or propose to drop it."""
-        item = caller.workable(params.item)
-        note = params.note and checked("note", params.note)
+        item = caller.resolve_workable_item(params.item)
+        note = params.note and validate_text("note", params.note)
         if barrier_refusal := await refuse_if_unreadable(caller, item):
             return barrier_refusal
         if params.not_planned:
@@ -286,17 +297,21 @@ class ClaimTools:
         """
         require_not_standing_back(caller.state)
         item = find_origin_item(caller, params)
-        title = checked("title", " ".join(params.title.split()))
+        title = validate_text("title", " ".join(params.title.split()))
         placement = await build_placement(caller, item, params)
         body = params.body.strip()
         call = replace(_build_work_call(caller, Verb.FILE, item, params.token), placement=placement)
         if (
             earlier_issue := find_issue_filed_by_same_call(call, title, body, caller.state)
         ) is not None:
-            message = f"Already filed as {caller.name(earlier_issue)}.{describe_new_issue_effect(caller, item, placement)}"
-            return {"ok": True, "message": message, "item": str(caller.name(earlier_issue))}
+            message = f"Already filed as {caller.format_item_name(earlier_issue)}.{describe_new_issue_effect(caller, item, placement)}"
+            return {
+                "ok": True,
+                "message": message,
+                "item": str(caller.format_item_name(earlier_issue)),
+            }
         items_before = caller.state.items
-        cause = await self._submit_call(caller, call, body and checked("body", body), title)
+        cause = await self._submit_call(caller, call, body and validate_text("body", body), title)
         if isinstance(cause, WorkRefused):
             return await self._answer_refusal(caller, cause)
         for _ in range(MAX_FILING_POLLS):
@@ -312,10 +327,14 @@ class ClaimTools:
                 new_issue = IssueId(placement.repo if placement else item.repo, filing_result)
                 await self._calls.wait_until_linked(new_issue)
                 verb = "Already filed" if new_issue in items_before else "Filed"
-                message = f"{verb} as {caller.name(new_issue)}.{describe_new_issue_effect(caller, item, placement)}"
+                message = f"{verb} as {caller.format_item_name(new_issue)}.{describe_new_issue_effect(caller, item, placement)}"
                 if new_issue not in caller.state.items:
                     message += " Other tools know it once ecos has read it from GitHub."
-                return {"ok": True, "message": message, "item": str(caller.name(new_issue))}
+                return {
+                    "ok": True,
+                    "message": message,
+                    "item": str(caller.format_item_name(new_issue)),
+                }
         pending_message = "It is filed as soon as GitHub allows; do not send it again."
         return {"ok": True, "message": pending_message, "item": None}
 
@@ -327,7 +346,10 @@ class ClaimTools:
         """
         result = await self._submit_call(caller, call, note)
         if not isinstance(result, WorkRefused):
-            return success(message.format(caller.name(call.item)), caller.status(call.item))
+            return build_success(
+                message.format(caller.format_item_name(call.item)),
+                caller.describe_status(call.item),
+            )
         return await self._answer_holder_refusal(caller, call, result, had_note=bool(note))
 
     async def _answer_holder_refusal(
@@ -367,7 +389,7 @@ class ClaimTools:
         refused = (
             predicted
             if isinstance(predicted, WorkRefused)
-            else find_status_refusal(call, caller.work())
+            else find_status_refusal(call, caller.build_work_model())
         )
         texts = tuple(filter(None, (body_text, title_text)))
         if call.verb is Verb.FILE:
@@ -392,13 +414,20 @@ class ClaimTools:
             else None
         )
         hint = ""
-        if needs_other_work and message.item in claims_of(caller.holder.agent, caller.state):
-            hint = SAME_NAME_HINT if message.item in caller.claims() else OTHER_INSTANCE_HINT
+        if needs_other_work and message.item in list_agent_claims(
+            caller.holder.agent, caller.state
+        ):
+            hint = (
+                SAME_NAME_HINT if message.item in caller.list_own_claims() else OTHER_INSTANCE_HINT
+            )
         return {
             "ok": False,
             "reason": message.reason.value,
-            "message": str(render_work_refusal(message, caller.work(), caller.name)) + hint,
-            **caller.status(message.item),
+            "message": str(
+                render_work_refusal(message, caller.build_work_model(), caller.format_item_name)
+            )
+            + hint,
+            **caller.describe_status(message.item),
             "next": await describe_ranked_issue(caller, best) if best else None,
         }
 
@@ -415,14 +444,16 @@ def resolve_pull_for_done(caller: Caller, item: IssueId, reference: str | None) 
     """
     try:
         state = caller.state
-        named_pull = caller.item(reference) if reference else None
+        named_pull = caller.resolve_item(reference) if reference else None
     except UserMistake as mistake:
         raise UserMistake(
             f"{mistake}. If you have just opened it, ecos may not know it yet: call again in a minute"
         ) from None
-    named_pull = named_pull and caller.may_work_on(named_pull)
+    named_pull = named_pull and caller.require_workable(named_pull)
     if named_pull is not None and not state.items[named_pull].is_open_pull:
-        raise UserMistake(f"{caller.name(named_pull)} is no open pull request: check the number")
+        raise UserMistake(
+            f"{caller.format_item_name(named_pull)} is no open pull request: check the number"
+        )
     if named_pull is not None and state.policy.agent_rules.check_pull_request:
         other_closed_issues = [
             other
@@ -431,8 +462,8 @@ def resolve_pull_for_done(caller: Caller, item: IssueId, reference: str | None) 
         ]
         if other_closed_issues:
             raise UserMistake(
-                f"{caller.name(named_pull)} closes {caller.name(other_closed_issues[0])}, not {caller.name(item)}: "
-                f"check the number, or add `Closes {caller.name(item)}` to its description"
+                f"{caller.format_item_name(named_pull)} closes {caller.format_item_name(other_closed_issues[0])}, not {caller.format_item_name(item)}: "
+                f"check the number, or add `Closes {caller.format_item_name(item)}` to its description"
             )
     links = (link for link in state.list_links_in_effect(item) if link.relation is Relation.CLOSES)
     pulls = (named_pull,) if named_pull else (link.source for link in links)
@@ -442,7 +473,7 @@ def resolve_pull_for_done(caller: Caller, item: IssueId, reference: str | None) 
         )
         if is_open and not may_readers_know(state, pull.repo, item.repo):
             raise UserMistake(
-                f"readers of {caller.name(item)} may not see {caller.name(pull)}: "
+                f"readers of {caller.format_item_name(item)} may not see {caller.format_item_name(pull)}: "
                 "keep your claim, and call done after the merge"
             )
     return named_pull

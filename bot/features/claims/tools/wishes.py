@@ -13,15 +13,17 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
     for request in reversed(list_open_repair_requests(pull, caller.state)):
         if (wish := request.wish) is None:
             continue
-        if (text := caller.words(wish.words.text)) is None:  # Its comment was deleted.
+        if (text := caller.get_stored_text(wish.words.text)) is None:  # Its comment was deleted.
             continue
-        passage = await caller.passage(text[wish.words.start : wish.words.end], wish.by, pull.repo)
+        passage = await caller.attribute_text(
+            text[wish.words.start : wish.words.end], wish.by, pull.repo
+        )
         row = ReviewRow(
-            pull_request=str(caller.name(pull)),
+            pull_request=str(caller.format_item_name(pull)),
             by=wish.by.login,
             origin=passage.origin,
             at=timestamp(request.at),
-            text=passage.text(),
+            text=passage.get_readable_text(),
         )
         rows.append(row)
     return rows

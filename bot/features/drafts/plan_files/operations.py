@@ -1,16 +1,16 @@
 """Defines the operations of `ecos split FILE`. Only the operator can call them; no agent can."""
 
-from bot.api.operation import Effect, Handler, Operation, Parts
+from bot.api.operation import Effect, Handler, HandlerParts, Operation
 from bot.features.drafts.plan_files.arguments import FileConfirmed, FileNamed, Preview
 
 
-def _build_preview_handler(parts: Parts) -> Handler[FileNamed, Preview]:
+def _build_preview_handler(parts: HandlerParts) -> Handler[FileNamed, Preview]:
     from bot.features.drafts.plan_files.service.handlers import preview_file
 
     return preview_file
 
 
-def _build_write_handler(parts: Parts) -> Handler[FileConfirmed, str]:
+def _build_write_handler(parts: HandlerParts) -> Handler[FileConfirmed, str]:
     from functools import partial
 
     from bot.api.calls import Calls

@@ -1,7 +1,7 @@
 """Fetches the comments that people with rights have written under a plan, for the planner of a split."""
 
 from bot.api.comments import Send, fetch_thread
-from bot.api.passage import Passages
+from bot.api.passage import TextTrustChecker
 from bot.frozen import dataclass
 from bot.messaging.events.formats import timestamp
 from bot.text.credential_files import mask_credentials
@@ -35,14 +35,16 @@ class Discussion:
     """False if some comments are missing or truncated."""
 
 
-async def fetch_discussion(plan: IssueId, room: int, passages: Passages, send: Send) -> Discussion:
+async def fetch_discussion(
+    plan: IssueId, room: int, passages: TextTrustChecker, send: Send
+) -> Discussion:
     """Fetch the newest comments under ``plan`` that fit into ``room`` code points. They stay out of the log."""
     thread = await fetch_thread(plan, passages.state, send)
     room = min(room, MAX_DISCUSSION_CHARS)
     comments: list[PlanComment] = []
     is_whole = thread.missing is None
     for comment in thread.comments:
-        text = await comment.read_decision(passages)
+        text = await comment.read_maintainer_text(passages)
         if text is None:
             continue
         text = mask_credentials(text)

@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from bot.api.passage import Passages
+from bot.api.passage import TextTrustChecker
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Theory, TheoryFact, WorkFact
 from bot.crews.proposal import (
     CODE_LOOKUPS,
@@ -143,7 +143,7 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[Entry]:
     return [entry for entry in entries if entry.start in starts]
 
 
-class SplitLookups(Passages):
+class SplitLookups(TextTrustChecker):
     """Builds the brief, answers the crew's tools and verifies its proposal, for one split of a plan."""
 
     def __init__(self, plan: IssueId, context: Context, around: GatherDependencies) -> None:
@@ -176,7 +176,7 @@ class SplitLookups(Passages):
     def state(self) -> State:
         return self._context.state
 
-    def words(self, text: TextId | None) -> str | None:
+    def get_stored_text(self, text: TextId | None) -> str | None:
         return self._context.history.text(text) if text else None
 
     def serialize_file_readings(self) -> str:
@@ -194,7 +194,7 @@ class SplitLookups(Passages):
         else:
             self._knows_all_files_read = await self._code_tools.replay_readings(readings)
 
-    async def role(self, user: Actor, repo: RepoId) -> Permission:
+    async def fetch_role(self, user: Actor, repo: RepoId) -> Permission:
         """Return the permission of ``user`` in ``repo``, and retry with backoff until GitHub answers.
 
         If a failed call counted as no permission, a maintainer's plan would pass for an outsider's.
@@ -242,8 +242,8 @@ class SplitLookups(Passages):
             TheoryFact(FactId(f"T{number}"), Theory.TASK, line.words, ticked=False)
             for number, line in enumerate(lines[: briefing.MAX_PLAN_FACTS], start=1)
         )
-        _, body = await self.passages(self._plan)
-        text = replace(body, source=strip_sections(body.source or "")).text()
+        _, body = await self.attribute_title_and_body(self._plan)
+        text = replace(body, source=strip_sections(body.source or "")).get_readable_text()
         work = tuple(
             [await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work]
         )
@@ -399,7 +399,7 @@ class SplitLookups(Passages):
         """
         if item not in self.state.items:
             return None
-        title, body = await self.passages(item)
+        title, body = await self.attribute_title_and_body(item)
         audience = self._build_audience()
         if not (body.readable and audience.can_see_item(item) and item in audience.state.items):
             return None
@@ -408,8 +408,8 @@ class SplitLookups(Passages):
             "item": audience.render_short_name(item),
             "kind": "pull request" if is_pull_request(item, audience.work) else "issue",
             "status": audience.work.get_status(item).value,
-            "title": title.text(),
-            "body": truncate_line(body.text() or "", MAX_SHOWN_BODY_CHARS),
+            "title": title.get_readable_text(),
+            "body": truncate_line(body.get_readable_text() or "", MAX_SHOWN_BODY_CHARS),
         }
 
     async def _restrict_to_readable_text(self, work: WorkFact) -> WorkFact:

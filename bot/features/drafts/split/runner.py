@@ -88,7 +88,9 @@ class CrewRunner(DraftRunner):
         item = draft.item
         lookups = self._lookups[draft_id] = SplitLookups(item, context, self._gather_dependencies)
         if len(draft.steps) > 1:
-            await lookups.restore_file_readings(lookups.words(dict(draft.steps).get(LOOKUPS_STEP)))
+            await lookups.restore_file_readings(
+                lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP))
+            )
         if not draft.steps:
             await log_part_matches(item, context)  # The plan may have been edited a moment ago.
             plan_stamp = stamp_items((item,), item, context.state)

@@ -60,7 +60,7 @@ class ListOutdated(UserMistake):
 
 
 async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> MergeList:
-    item = caller.item(arguments.item)
+    item = caller.resolve_item(arguments.item)
     audience = _make_audience(caller)
     listing = MergeListing({}, ())
     if not arguments.only_request:
@@ -74,7 +74,7 @@ async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: Re
 
     Raises UserMistake.
     """
-    item = caller.item(arguments.item)
+    item = caller.resolve_item(arguments.item)
     audience = _make_audience(caller)
     if arguments.cancel:
         return await cancel_merge(calls, item, audience)
@@ -160,7 +160,7 @@ async def request_merge(
     if not await may_merge(requester, [pinned.pull for pinned in pulls], state, send):
         raise UserMistake(NO_RIGHT_MESSAGE)
     request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks)
-    await calls.decide(MergeCalled(item, request))
+    await calls.submit_and_await_decision(MergeCalled(item, request))
 
 
 async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:
@@ -168,7 +168,7 @@ async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:
     pulls = tuple(sorted(find_open_pulls(item, audience)))
     if not list_cancellations(item, pulls, calls.replica.state):
         return False
-    await calls.decide(MergeCalled(item, None, pulls))
+    await calls.submit_and_await_decision(MergeCalled(item, None, pulls))
     return True
 
 

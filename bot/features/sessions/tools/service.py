@@ -5,10 +5,10 @@ import dataclasses
 import re
 from typing import cast
 
-from bot.api.arguments import JsonObject, checked
+from bot.api.arguments import JsonObject, validate_text
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.api.fitting import fitted
+from bot.api.fitting import truncate_result
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
@@ -60,7 +60,7 @@ class SessionTools:
 
     async def create(self, caller: Caller, request: tools.SessionCreate) -> tools.SessionReport:
         """Open a session for an issue, or join its open one, and return the session's contents."""
-        item = caller.workable(request.item)
+        item = caller.resolve_workable_item(request.item)
         new_id = self._generate_session_id()
         replica_count = 1 + len(self._sessions.list_replica_standings(new_id))
         too_few = f"{request.replicas} replicas were asked for, and this ecos has {replica_count}"
@@ -84,11 +84,9 @@ class SessionTools:
             ),
         )
         session_id, session = _resolve_session(caller, request.item)
-        message = f"Session {session_id} is open for {caller.name(item)}."
+        message = f"Session {session_id} is open for {caller.format_item_name(item)}."
         if session_id != new_id:
-            message = (
-                f"{caller.name(item)} has the open session {session_id} already; you joined it."
-            )
+            message = f"{caller.format_item_name(item)} has the open session {session_id} already; you joined it."
             if request.sync_strategy and session.strategy is not strategy:
                 message += f" It stays {session.strategy}: close it to create another."
         if request.replicas > replica_count:
@@ -101,7 +99,7 @@ class SessionTools:
             self._calls, call := _build_session_call(caller, request.session, SessionVerb.JOIN)
         )
         self._sessions.mark_present(call.session, str(caller.holder))
-        message = f"You joined session {call.session} of {caller.name(call.item)}."
+        message = f"You joined session {call.session} of {caller.format_item_name(call.item)}."
         return await self._build_report(caller, call.session, {"message": message}, request.size)
 
     async def add_note(self, caller: Caller, request: tools.SessionNote) -> tools.SessionNoted:
@@ -110,7 +108,7 @@ class SessionTools:
         call = _build_session_call(caller, session_id, SessionVerb.NOTE)
         author = str(caller.holder)
         kind = NoteKind(request.kind)
-        words = checked("note", request.text)
+        words = validate_text("note", request.text)
         if session.closed is not None:
             raise UserMistake(SESSION_CLOSED_MESSAGE)
         task_remark = (
@@ -121,7 +119,7 @@ class SessionTools:
             else ""
         )
         if session.strategy is Strategy.STRONG:
-            text = self._calls.text(words, session.item)
+            text = self._calls.build_text(words, session.item)
             span = Span(text.id, 0, len(words))
             await commit_session_call(self._calls, replace(call, note_kind=kind, words=span), text)
             note = LoggedNote(author, caller.ports.now(), kind, span).load_note(lambda _: words)
@@ -129,14 +127,14 @@ class SessionTools:
         else:
             note = await self._sessions.add_note(session_id, author, kind, words)
         self._sessions.mark_present(session_id, author)
-        message = f"Noted as {note.id} in session {session_id} of {caller.name(session.item)}.{task_remark}"
+        message = f"Noted as {note.id} in session {session_id} of {caller.format_item_name(session.item)}.{task_remark}"
         return {**self._build_outcome(caller, session_id, message), "id": note.id}
 
     async def show(self, caller: Caller, request: tools.SessionShow) -> tools.SessionReport:
         """Return the contents of a session as they are now, or as they were at the requested time."""
         session_id, session = await self._resolve_with_catch_up(caller, request.session)
         if request.timestamp is None:
-            message = f"Session {session_id} of {caller.name(session.item)}."
+            message = f"Session {session_id} of {caller.format_item_name(session.item)}."
             return await self._build_report(caller, session_id, {"message": message}, request.size)
         session_id, session, as_of = _resolve_session_at_time(
             caller, request.session, request.timestamp
@@ -146,7 +144,7 @@ class SessionTools:
         participant_names = [
             participant.name for participant in session.participants if participant.since <= as_of
         ]
-        message = f"Session {session_id} of {caller.name(session.item)} as of {timestamp(as_of)}."
+        message = f"Session {session_id} of {caller.format_item_name(session.item)} as of {timestamp(as_of)}."
         past = {
             "as_of": timestamp(as_of),
             "since": view.describe_changes_since(session, as_of, past_contents, current_contents),
@@ -158,7 +156,7 @@ class SessionTools:
 
     async def list_sessions(self, caller: Caller, request: tools.SessionList) -> tools.SessionRows:
         """List the sessions that the caller may see: open before closed, and then the newest first."""
-        item = caller.item(request.item) if request.item else None
+        item = caller.resolve_item(request.item) if request.item else None
         visible_sessions = sorted(
             (session.closed is not None, -session.index, session_id, session)
             for session_id, session in SESSIONS.of(caller.state).items()
@@ -203,7 +201,7 @@ class SessionTools:
         await asyncio.shield(copy())  # if the caller leaves, the new session must not stay empty
         message = f"Session {new_id} is a copy of {session_id} as of {timestamp(as_of)}."
         if session.closed is None:
-            message += f" {session_id} stays open; {caller.name(session.item)} now means {new_id}."
+            message += f" {session_id} stays open; {caller.format_item_name(session.item)} now means {new_id}."
         if past_contents.unheard:
             message += " Some replicas did not answer, so notes may be missing."
         extra_fields = {
@@ -229,10 +227,12 @@ class SessionTools:
         notes = (await self._sessions.read_contents(call.session)).notes
         result = "It has no findings or decisions to propose."
         if any(note.kind in (NoteKind.FINDING, NoteKind.DECISION) for note in notes):
-            result = f"Its findings and decisions will be proposed in {caller.name(call.item)}."
-        other_id, session = _resolve_session(caller, str(caller.name(call.item)))
+            result = f"Its findings and decisions will be proposed in {caller.format_item_name(call.item)}."
+        other_id, session = _resolve_session(caller, str(caller.format_item_name(call.item)))
         if session.closed is None:
-            result += f" {caller.name(call.item)} now means {other_id}, which is still open."
+            result += (
+                f" {caller.format_item_name(call.item)} now means {other_id}, which is still open."
+            )
         return self._build_outcome(
             caller, call.session, f"Session {call.session} is closed. {result}"
         )
@@ -299,7 +299,9 @@ class SessionTools:
 
 def _fit_report(result: JsonObject, size: int) -> tools.SessionReport:
     """Shorten the lists and the pad of a report so that it fits into ``size`` characters."""
-    return cast("tools.SessionReport", fitted(result, size, view.REPORT_LIST_FIELDS, ("pad",)))
+    return cast(
+        "tools.SessionReport", truncate_result(result, size, view.REPORT_LIST_FIELDS, ("pad",))
+    )
 
 
 async def commit_session_call(calls: Calls, call: SessionCalled, *texts: Text) -> None:
@@ -309,7 +311,9 @@ async def commit_session_call(calls: Calls, call: SessionCalled, *texts: Text) -
     """
     dry_run = evaluate_session_call(call, calls.replica.state, calls.ports.now())
     has_effect = dry_run and isinstance(dry_run, tuple)
-    messages = (await calls.decide(call, *texts))[1] if has_effect else (dry_run,)
+    messages = (
+        (await calls.submit_and_await_decision(call, *texts))[1] if has_effect else (dry_run,)
+    )
     for message in messages:
         if isinstance(message, SessionRefused):
             raise UserMistake(str(render_refusal(message)))
@@ -321,9 +325,11 @@ def _find_referenced_sessions(caller: Caller, reference: str) -> list[tuple[Sess
     Raises UserMistake, which is the same for a hidden session as for one that does not exist.
     """
     if re.search("[#/]", reference):
-        if item_sessions := list_item_sessions(item := caller.item(reference), caller.state):
+        if item_sessions := list_item_sessions(
+            item := caller.resolve_item(reference), caller.state
+        ):
             return item_sessions
-        raise UserMistake(f"{caller.name(item)} has no session: create one first")
+        raise UserMistake(f"{caller.format_item_name(item)} has no session: create one first")
     session = SESSIONS.of(caller.state).get(session_id := SessionId(reference.strip().lower()))
     if session is None or session.item.repo not in caller.sees:
         raise UserMistake(
@@ -362,7 +368,7 @@ def _build_session_call(caller: Caller, reference: str, verb: SessionVerb) -> Se
     its issue.
     """
     session_id, session = _resolve_session(caller, reference)
-    return SessionCalled(caller.may_work_on(session.item), verb, session_id, caller.holder)
+    return SessionCalled(caller.require_workable(session.item), verb, session_id, caller.holder)
 
 
 async def _erase_from_sessions(
@@ -402,7 +408,7 @@ async def _erase_from_sessions(
         session_id: {
             logged_note.words.text
             for logged_note in item_sessions[session_id].logged
-            if logged_note.load_note(caller.words) in notes
+            if logged_note.load_note(caller.get_stored_text) in notes
         }
         for session_id in affected_ids
     }
@@ -460,7 +466,7 @@ async def _validate_erasure(
             logged_note for session in item_sessions.values() for logged_note in session.logged
         )
         if any(
-            logged_note.words.start and logged_note.load_note(caller.words) in notes
+            logged_note.words.start and logged_note.load_note(caller.get_stored_text) in notes
             for logged_note in logged
         ):
             raise UserMistake(

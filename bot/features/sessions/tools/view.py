@@ -5,7 +5,7 @@ from collections.abc import Iterable
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
-from bot.api.passage import Passage
+from bot.api.passage import AttributedText
 from bot.errors import Outage
 from bot.features.sessions.tools.arguments import SessionHead
 from bot.features.sessions.yjs.service import SessionService, is_recently_heard
@@ -30,7 +30,7 @@ def format_session_head(caller: Caller, session_id: SessionId, session: Session)
     """Return the fields that identify a session and give its status and lifetime."""
     return {
         "session": session_id,
-        "item": str(caller.name(session.item)),
+        "item": str(caller.format_item_name(session.item)),
         "status": "open" if session.closed is None else "closed",
         "sync_strategy": session.strategy.value,
         "opened": timestamp(session.opened),
@@ -43,8 +43,10 @@ def format_note(note: Note) -> JsonObject:
 
     Only agents, and people with triage rights, can write in a session.
     """
-    passage = Passage(note.text, note.by, "maintainer" if note.by[:1] == "@" else "agent", True)
-    return {"id": note.id, **passage.row(), "at": timestamp(note.at)}
+    passage = AttributedText(
+        note.text, note.by, "maintainer" if note.by[:1] == "@" else "agent", True
+    )
+    return {"id": note.id, **passage.to_row(), "at": timestamp(note.at)}
 
 
 def format_session_contents(
@@ -73,7 +75,7 @@ def format_session_contents(
             name: [*map(format_note, listed_notes[:max_rows])]
             for name, listed_notes in notes.items()
         },
-        "pad": Passage(contents.pad[:size], "", "agent", readable=True).text(),
+        "pad": AttributedText(contents.pad[:size], "", "agent", readable=True).get_readable_text(),
         "pad_origin": "agent",
         "counts": {"participants": len(names), **counts},
         "left_out": {name: count - max_rows for name, count in counts.items() if count > max_rows},

@@ -11,5 +11,5 @@ async def ask_to_take_over(calls: Calls, caller: Caller, _: Nothing) -> bool:
     """Take over if this installation stands back, and return whether it did stand back. Raises Outage."""
     rival = find_rival(caller.state)
     if rival is not None:
-        await calls.decide(TakeOverAsked(rival.item))
+        await calls.submit_and_await_decision(TakeOverAsked(rival.item))
     return rival is not None

@@ -28,7 +28,9 @@ class Repairs(RunHarness):
 
     def conflict(self):
         pull = self.id(PULL)
-        self.run(self.log_calls.decide(ConflictSeen(pull, self.state.heads[pull])))
+        self.run(
+            self.log_calls.submit_and_await_decision(ConflictSeen(pull, self.state.heads[pull]))
+        )
 
     def push(self):
         self.does(acts.Push, "anna", PULL)

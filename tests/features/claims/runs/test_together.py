@@ -165,7 +165,9 @@ def test_the_log_refuses_a_start_that_would_close_a_cycle():
     crew.settle()
     call = StartCalled(back, Holder(PROFILE, instance="laptop-1"), "laptop", (), 60_000, "digest")
     crew.run(
-        crew.log_calls.decide(replace(call, joint=crew.id(crew.plan), basis=(crew.id(third),)))
+        crew.log_calls.submit_and_await_decision(
+            replace(call, joint=crew.id(crew.plan), basis=(crew.id(third),))
+        )
     )
     assert back not in AGENT_RUNS.of(crew.state)
 

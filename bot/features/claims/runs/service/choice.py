@@ -94,8 +94,8 @@ class IssueSelector:
         self._can_join = params.can_join or is_preview
         self._running_issues = {booking.item for booking in list_running_bookings(self._state)}
         self._find_cached_repository_obstacle = cache(self._find_repository_obstacle)
-        self.plan = caller.item(params.plan) if params.plan else None
-        self.issue = caller.item(params.issue) if params.issue else None
+        self.plan = caller.resolve_item(params.plan) if params.plan else None
+        self.issue = caller.resolve_item(params.issue) if params.issue else None
         work = backlog.get_work_view(caller)
         if is_preview and params.together is not None:
             work = Work(build_preview_state(caller, params), work.sees, caller.ports.now())
@@ -317,7 +317,9 @@ class IssueSelector:
         ]
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"
         if self.issue:
-            fallback_text = f"{caller.name(self.issue)} is closed, or is no work for an agent"
+            fallback_text = (
+                f"{caller.format_item_name(self.issue)} is closed, or is no work for an agent"
+            )
         has_backoff = (
             SKIP_REASON_TEXTS[StartObstacle.BACKOFF] in reasons
             or SKIP_REASON_TEXTS[StartObstacle.BASE] in reasons

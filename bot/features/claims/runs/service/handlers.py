@@ -5,9 +5,9 @@ from contextlib import suppress
 from dataclasses import replace as replace_fields
 from functools import partial
 
-from bot.api.caller import Caller, caller_of
+from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
-from bot.api.staleness import LONG_WAIT
+from bot.api.staleness import SLOW_OPERATION_WAIT_SECONDS
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import AgentChanged
@@ -84,7 +84,9 @@ class RunService:
     async def enroll_profile(self, caller: Caller, params: types.Enroll) -> str:
         """Register a profile as an agent, and return its name. An agent that already exists keeps its rights."""
         if find_agent_by_name(_validate_profile_name(params.profile), caller.state) is None:
-            await self._calls.decide(AgentChanged(params.profile, Agent(params.profile)))
+            await self._calls.submit_and_await_decision(
+                AgentChanged(params.profile, Agent(params.profile))
+            )
         return params.profile
 
     async def is_plan(self, caller: Caller, params: types.IsPlan) -> bool:
@@ -93,12 +95,12 @@ class RunService:
         A runner asks only once, so that a plan whose parts are removed never becomes its work.
         """
         item = await self._resolve_item_when_fresh(caller, params.item)
-        return requesting.is_plan(item, caller.work())
+        return requesting.is_plan(item, caller.build_work_model())
 
     async def inspect_issues(self, caller: Caller, params: types.Inspect) -> types.Inspection:
         """Describe what the named issue, or each issue of the named plan, lacks before an agent may take it."""
         item = await self._resolve_item_when_fresh(caller, params.item)
-        issues = requesting.list_issues_to_run(item, caller.work())
+        issues = requesting.list_issues_to_run(item, caller.build_work_model())
         candidates = [await requesting.describe_candidate(caller, issue) for issue in issues]
         return types.Inspection(caller.state.policy.agent_rules.label, tuple(candidates))
 
@@ -110,36 +112,38 @@ class RunService:
 
         def check_staleness() -> Staleness | None:
             try:
-                return self._stale_work.check_plan(caller, caller.item(reference))
+                return self._stale_work.check_plan(caller, caller.resolve_item(reference))
             except UserMistake:
                 return self._stale_work.check_plan(caller, None)
 
-        staleness = await self._stale_work.wait(check_staleness, LONG_WAIT)
+        staleness = await self._stale_work.wait_until_fresh(
+            check_staleness, SLOW_OPERATION_WAIT_SECONDS
+        )
         if staleness and not staleness.is_lasting:
             raise Outage(f"{staleness.message} Try again in a minute")
-        return caller.item(reference)
+        return caller.resolve_item(reference)
 
     async def request_run(self, caller: Caller, params: types.Request) -> str:
         """Record the operator's request to run an issue, and return the issue's name. Only the terminal may
         call this.
         """
-        item = caller.item(params.item)
+        item = caller.resolve_item(params.item)
         request = RunRequest(
             DASHBOARD_OPERATOR,
             params.profile and _require_registered_profile(caller, params.profile),
         )
         await requesting.request_run(self._calls, caller, item, request, params.approved)
-        return str(caller.name(item))
+        return str(caller.format_item_name(item))
 
     async def set_run_together(self, caller: Caller, params: types.Together) -> str:
         """Record whether the issues of a plan run together, and return the plan's name. Only the terminal may
         call this.
         """
-        plan = caller.item(params.plan)
+        plan = caller.resolve_item(params.plan)
         await requesting.set_run_together(
             self._calls, caller, plan, DASHBOARD_OPERATOR, params.together
         )
-        return str(caller.name(plan))
+        return str(caller.format_item_name(plan))
 
     async def get_next_job(self, caller: Caller, params: types.Next) -> types.NextResult:
         """Start or resume an attempt in the caller's slot and return its job, or say why there is no work."""
@@ -151,7 +155,9 @@ class RunService:
         is started.
         """
         caller = await _build_agent_caller_for_dry_run(caller, params.profile)
-        await self._stale_work.wait(partial(self._starter.find_staleness, caller, params))
+        await self._stale_work.wait_until_fresh(
+            partial(self._starter.find_staleness, caller, params)
+        )
         preview = await self._starter.preview_jobs(caller, params)
         contexts = [
             {
@@ -200,10 +206,10 @@ class RunService:
             if _should_log_heartbeat(booking, new_booking) and not _find_interruption(
                 caller, booking
             ):
-                await self._calls.decide(call)
+                await self._calls.submit_and_await_decision(call)
             if not params.text_digest:
                 # An older runner pushes after such a beat even if it is stale, and takes an error for a lost claim.
-                await self._stale_work.wait(
+                await self._stale_work.wait_until_fresh(
                     partial(self._stale_work.check_item, caller, booking.item)
                 )
             external_stop = await self._find_stop_for_competing_pull(caller, booking)
@@ -258,7 +264,7 @@ class RunService:
         pull = find_closing_pull(booking.item, caller.state)
         if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
             return None
-        if caller.work().get_status(item) is not Status.IN_REVIEW:
+        if caller.build_work_model().get_status(item) is not Status.IN_REVIEW:
             return None  # An outsider's pull request that is idle does not count.
         with suppress(Outage):  # The next heartbeat asks again.
             if pull.id.repo != item.repo or not is_runner_branch(
@@ -303,7 +309,7 @@ class RunService:
             rules.build_attempt_ended(call, booking), booking, caller.state, caller.ports.now()
         )
         texts = build_question_texts(self._calls, caller, item, need)
-        await self._calls.decide(
+        await self._calls.submit_and_await_decision(
             replace(call, need=need, question=texts[0].id if texts else None),
             *texts,
             *delivered_texts,
@@ -324,7 +330,7 @@ class RunService:
         if delivered is None or call.pull is None or call.ending is not AttemptEnding.PULL_REQUEST:
             return call, []
         summary, tests = (
-            self._calls.text(words, call.item) if words else None
+            self._calls.build_text(words, call.item) if words else None
             for words in (delivered.summary, "\n".join(delivered.tests))
         )
         delivery = Delivery(
@@ -347,7 +353,9 @@ class RunService:
         caller = await _build_agent_caller(caller, params.profile)
         repo = await caller.access.repository(caller.grant, params.repository)
         failure = AttemptEnding(params.failure) if params.failure else None
-        await self._calls.decide(BaseCalled(caller.holder.agent, params.runner, repo, failure))
+        await self._calls.submit_and_await_decision(
+            BaseCalled(caller.holder.agent, params.runner, repo, failure)
+        )
         budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
         return budget.find_backoff(params.runner, repo) is not None
 
@@ -364,7 +372,7 @@ class RunService:
                 item, profile, token, params.ending, cost=convert_dollars_to_cost(params.dollars)
             )
             if rules.decide_late_charge(call, caller.state):
-                await self._calls.decide(call)
+                await self._calls.submit_and_await_decision(call)
 
     async def set_limits(self, caller: Caller, params: types.Set) -> types.ProfileRow:
         """Change the limits of a profile, or pause or resume it, and return its updated row."""
@@ -384,7 +392,7 @@ class RunService:
                 "an agent's token can only lower limits and pause: "
                 "raise a limit or end a person's pause on the machine of ecos"
             )
-        await self._calls.decide(call)
+        await self._calls.submit_and_await_decision(call)
         return listing.build_profile_row(
             caller, profile, self._starter.declared_limits.get(profile)
         )
@@ -427,7 +435,7 @@ async def _build_agent_caller(caller: Caller, profile: str, slot: str = "") -> C
     """
     is_terminal = caller.grant == OPERATOR
     name = _require_registered_profile(caller, profile) if is_terminal else caller.grant.name
-    agent = await caller_of(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
+    agent = await build_caller(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
     return replace_fields(agent, for_terminal=is_terminal)
 
 
@@ -448,7 +456,7 @@ def _build_issue_scoped_caller(caller: Caller, job: types.Job) -> Caller:
 
     The agent need not be registered yet.
     """
-    item = caller.item(job.item)
+    item = caller.resolve_item(job.item)
     state = caller.state
     sees = frozenset(repo for repo in caller.sees if may_readers_know(state, repo, item.repo))
     grant = Grant(caller.holder.agent, agent=True, only=item)
@@ -481,7 +489,7 @@ def _find_interruption(caller: Caller, booking: Booking) -> tuple[AttemptEnding,
     if find_intervention_reason(item, state) is InterventionReason.STOPPED:
         return AttemptEnding.STOPPED, "a person stopped it"
     questions = QUESTIONS.of(state).get(item)
-    work = caller.work()
+    work = caller.build_work_model()
     if questions and not questions[-1].settled:
         return AttemptEnding.ASKED, "it asked a person"
     if work.get_status(item) is Status.ON_HOLD:
@@ -506,7 +514,9 @@ def _find_stop_for_pending_merge(
     An attempt in a joint run is not stopped: it waits instead.
     """
     is_joint = booking.item in JOINT_RUN_MEMBERS.of(caller.state)
-    if is_joint or not would_push_to_held_pull(booking.item, caller.state, caller.work()):
+    if is_joint or not would_push_to_held_pull(
+        booking.item, caller.state, caller.build_work_model()
+    ):
         return None
     return AttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
 
@@ -517,6 +527,6 @@ def _explain_publishing_delay(caller: Caller, booking: Booking, staleness: Stale
         return staleness.message
     return (
         WAITS_TO_MERGE_MESSAGE
-        if would_push_to_held_pull(booking.item, caller.state, caller.work())
+        if would_push_to_held_pull(booking.item, caller.state, caller.build_work_model())
         else ""
     )

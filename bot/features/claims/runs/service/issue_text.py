@@ -44,8 +44,8 @@ def hash_stored_issue_text(caller: Caller, item: IssueId) -> str:
     """Hash the text of ``item`` as ecos has stored it. Return an empty string if that text is gone."""
     if (snapshot := caller.state.items.get(item)) is None:
         return ""
-    title = caller.words(snapshot.title)
-    body = caller.words(snapshot.body) if snapshot.body else ""
+    title = caller.get_stored_text(snapshot.title)
+    body = caller.get_stored_text(snapshot.body) if snapshot.body else ""
     return "" if title is None or body is None else hash_issue_text(title, body)
 
 
@@ -57,7 +57,7 @@ async def is_text_trusted(caller: Caller, item: IssueId) -> bool:
         await caller.access.role(author, item.repo)
     if item not in caller.state.items:
         return False
-    body = (await caller.passages(item))[1]
+    body = (await caller.attribute_title_and_body(item))[1]
     return body.origin == "maintainer" or bool(body.approved_by)
 
 

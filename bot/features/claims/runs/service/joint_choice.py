@@ -63,7 +63,7 @@ def build_preview_state(caller: Caller, params: types.Next) -> State:
     """Return a copy of the state for a preview, with the ``--together`` choice that a real run would store."""
     state = caller.state.create_branch()
     if params.plan and params.together is not None:
-        fact = TogetherChosen(caller.item(params.plan), DASHBOARD_OPERATOR, params.together)
+        fact = TogetherChosen(caller.resolve_item(params.plan), DASHBOARD_OPERATOR, params.together)
         apply_fact(state, fact, state.applied, caller.ports.now())
     return state
 
@@ -75,5 +75,5 @@ def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.J
     is_shown = plan.repo in caller.sees and may_readers_know(caller.state, plan.repo, issue.repo)
     if plan_snapshot is None or not is_shown:
         return types.Joint(branch=branch)
-    title = caller.words(plan_snapshot.title) or ""
-    return types.Joint(branch=branch, plan=str(caller.name(plan)), title=title)
+    title = caller.get_stored_text(plan_snapshot.title) or ""
+    return types.Joint(branch=branch, plan=str(caller.format_item_name(plan)), title=title)

@@ -69,7 +69,7 @@ def build_listing(
 
 def _has_issue_ended(caller: Caller, name: str) -> bool:
     try:
-        return not is_workable(caller.item(name), caller.state)
+        return not is_workable(caller.resolve_item(name), caller.state)
     except UserMistake:  # deleted or hidden
         return True
 
@@ -105,7 +105,7 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
     visible_pull = run.pull if run.pull and run.pull.repo in caller.sees else None
     ending = last_attempt.ending if last_attempt else None
     return types.RunRow(
-        item=str(caller.name(item)),
+        item=str(caller.format_item_name(item)),
         profile=last_attempt.profile if last_attempt else "",
         slot=booking.slot if booking else None,
         attempts=total.attempts,
@@ -115,5 +115,5 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
         ending=_ENDINGS_FOR_OLDER_RUNNERS.get(ending, ending) if ending else None,
         exact_ending=ending.value if ending else None,
         needs=need.value if need else None,
-        pull_request=str(caller.name(visible_pull)) if visible_pull else None,
+        pull_request=str(caller.format_item_name(visible_pull)) if visible_pull else None,
     )

@@ -31,10 +31,10 @@ async def fetch_pull_branch(caller: Caller, pull: IssueId, *, must_be_open: bool
     """Ask GitHub for the branch of ``pull``. Raises Outage."""
     github_pull = await fetch_pull_from_github(caller.access.github.send, pull, caller.state)
     if must_be_open and github_pull and github_pull.state == "closed":  # The next poll will tell.
-        raise Outage(f"{caller.name(pull)} was just merged or closed")
+        raise Outage(f"{caller.format_item_name(pull)} was just merged or closed")
     branch = get_head_branch_name(github_pull, pull)
     if branch is None:
-        raise Outage(f"GitHub does not show {caller.name(pull)} at present")
+        raise Outage(f"GitHub does not show {caller.format_item_name(pull)} at present")
     return branch
 
 
@@ -119,7 +119,9 @@ class ConflictPoller:
             return
         with suppress(Outage):  # A later poll asks again.
             if not github_pull.mergeable:
-                await self._calls.decide(ConflictSeen(pull, github_pull.head.sha))
+                await self._calls.submit_and_await_decision(
+                    ConflictSeen(pull, github_pull.head.sha)
+                )
             if self._polls.get(pull, (None,))[0] == version:
                 self._polls[pull] = (
                     version,

@@ -48,15 +48,15 @@ async def describe_candidate(caller: Caller, item: IssueId) -> types.Candidate:
     # No await follows, so the text and its digest belong to the same version of the issue.
     issue = caller.state.items.get(item)
     if issue is None:
-        raise UserMistake(f"{caller.name(item)} is gone")
+        raise UserMistake(f"{caller.format_item_name(item)} is gone")
     text_digest = hash_stored_issue_text(caller, item)
     unapproved = None
     if not is_trusted:
-        body = caller.words(issue.body) or ""
+        body = caller.get_stored_text(issue.body) or ""
         unapproved = types.UnapprovedText(issue.author.login, body, text_digest)
     return types.Candidate(
-        item=str(caller.name(item)),
-        title=caller.words(issue.title) or "",
+        item=str(caller.format_item_name(item)),
+        title=caller.get_stored_text(issue.title) or "",
         text_digest=text_digest,
         lacks_label=lacks_required_label(item, caller.state),
         unapproved=unapproved,
@@ -70,9 +70,11 @@ async def request_run(
 
     ``approved_digest`` is the digest of the text that the operator has read. Raises UserMistake or Outage.
     """
-    no_work_error = UserMistake(f"{caller.name(item)} is closed, or is no work for an agent")
+    no_work_error = UserMistake(
+        f"{caller.format_item_name(item)} is closed, or is no work for an agent"
+    )
     not_approved_error = TextNotApproved(
-        f"the text of {caller.name(item)} is not approved as it is now: read it again"
+        f"the text of {caller.format_item_name(item)} is not approved as it is now: read it again"
     )
     if not is_workable(item, caller.state):
         raise no_work_error
@@ -82,23 +84,23 @@ async def request_run(
             raise not_approved_error
         issue = caller.state.items[item]
         shown_text = ShownText(issue.title, issue.body)
-    _, refusals = await calls.decide(RunCalled(item, request, shown_text))
+    _, refusals = await calls.submit_and_await_decision(RunCalled(item, request, shown_text))
     if refusals:
         raise not_approved_error if is_workable(item, caller.state) else no_work_error
 
 
 def validate_joint_run(caller: Caller, plan: IssueId) -> None:
     """Raise UserMistake unless the issues of ``plan`` can run together."""
-    work = caller.work()
-    name = caller.name(plan)
+    work = caller.build_work_model()
+    name = caller.format_item_name(plan)
     if not is_workable(plan, caller.state) or not is_plan(plan, work):
         raise UserMistake(f"{name} is no open plan: only the issues of a plan can run together")
     plans = map_issues_to_joint_plans(work)
     for issue in list_issues_to_run(plan, work):
         if (other_plan := plans.get(issue, plan)) != plan:
             raise RunsWithOtherPlan(
-                f"{caller.name(issue)} already runs together with {caller.name(other_plan)}: "
-                f"end that first, with `ecos run {caller.name(other_plan)} --no-together`"
+                f"{caller.format_item_name(issue)} already runs together with {caller.format_item_name(other_plan)}: "
+                f"end that first, with `ecos run {caller.format_item_name(other_plan)} --no-together`"
             )
 
 
@@ -108,4 +110,4 @@ async def set_run_together(
     """Record whether the issues of ``plan`` run together. Raises UserMistake or Outage."""
     if together:
         validate_joint_run(caller, plan)
-    await calls.decide(TogetherCalled(plan, by, together))
+    await calls.submit_and_await_decision(TogetherCalled(plan, by, together))

@@ -35,7 +35,7 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
         pull_snapshot = state.items.get(pull)  # With polling, it may be too new to be known.
         if members and (pull_snapshot is None or pull_snapshot.is_open_pull):
             branches[pull.repo] = next(iter(members.values())).branch
-    work = caller.work()
+    work = caller.build_work_model()
     needed_issues = _list_reachable_items(
         issues,
         lambda issue: (dependency.item for dependency in work.find_direct_dependencies(issue)),

@@ -6,9 +6,9 @@ from dataclasses import replace as replace_fields
 
 from msgspec.structs import replace as replace_struct
 
-from bot.api.caller import Caller, caller_of
+from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
-from bot.api.staleness import STALE
+from bot.api.staleness import STALE_REASON
 from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.rules import find_status_refusal
@@ -77,7 +77,9 @@ def build_question_texts(
 ) -> tuple[Text, ...]:
     """Return the question to a person about ``need`` as a tuple of one text to store, or of none without a need."""
     return (
-        (calls.text(render_question(need, get_item_language(caller, item)), item),) if need else ()
+        (calls.build_text(render_question(need, get_item_language(caller, item)), item),)
+        if need
+        else ()
     )
 
 
@@ -121,7 +123,7 @@ class AttemptStarter:
                 caller, params, is_preview=is_preview
             ).explain_no_work()
         if explanation[0] == "nothing-ready" and (staleness := self.find_staleness(caller, params)):
-            return STALE, f"Work waits, since {staleness.message}"
+            return STALE_REASON, f"Work waits, since {staleness.message}"
         return explanation
 
     def find_staleness(self, caller: Caller, params: types.Next) -> Staleness | None:
@@ -131,7 +133,7 @@ class AttemptStarter:
         reference = params.issue or params.plan
         repos = None if caller.works == caller.sees else caller.works
         return self._backlog.stale_work.check_plan(
-            caller, caller.item(reference) if reference else None, repos
+            caller, caller.resolve_item(reference) if reference else None, repos
         )
 
     async def wait_for_job(self, caller: Caller, params: types.Next) -> types.NextResult:
@@ -173,7 +175,7 @@ class AttemptStarter:
                         min(deadline - clock(), pause, RECHECK_INTERVAL_SECONDS),
                     ),
                 )
-                refreshed_caller = await caller_of(caller.grant, caller.access, caller.ports)
+                refreshed_caller = await build_caller(caller.grant, caller.access, caller.ports)
                 caller = replace_fields(refreshed_caller, for_terminal=caller.for_terminal)
                 if token and self._tokens.named(caller.grant.name) is not token:
                     raise UserMistake("the token was revoked while this call waited")
@@ -187,7 +189,7 @@ class AttemptStarter:
         booking = self._find_slot_booking(caller)
         if booking is None or not self._may_slot_start(caller, params):
             return False
-        return self._backlog.stale_work.is_stale(booking.item, caller.work())
+        return self._backlog.stale_work.is_stale(booking.item, caller.build_work_model())
 
     def _count_allowed_slots(self, caller: Caller, params: types.Next) -> int:
         """Return how many slots the runner may use. A runner that asks for no slots is shutting down, and gets none."""
@@ -218,7 +220,7 @@ class AttemptStarter:
         busy = (
             get_profile_account(profile, caller.state).running or self._starts_in_progress[profile]
         )
-        is_looking_for_work = reason in ("nothing-ready", STALE) or (
+        is_looking_for_work = reason in ("nothing-ready", STALE_REASON) or (
             reason in ("backoff", "paused")
             and not self._build_selector(caller, params).budget.find_runner_obstacle(params.runner)
         )
@@ -232,7 +234,7 @@ class AttemptStarter:
         if is_looking_for_work and (
             changed_issues := self.issue_changes.list_issues_with_unread_changes(caller)
         ):
-            message = f"{caller.name(changed_issues[0])} has changed on GitHub, and waits until ecos has read that."
+            message = f"{caller.format_item_name(changed_issues[0])} has changed on GitHub, and waits until ecos has read that."
             may_find_work_soon = True
         return types.NextResult(
             slots=slots,
@@ -313,7 +315,7 @@ class AttemptStarter:
             ):
                 secret = new_token()
                 time = estimate_time_of_lost_attempt(booking, now)
-                await self._calls.decide(
+                await self._calls.submit_and_await_decision(
                     BeatCalled(
                         item=item,
                         profile=profile,
@@ -326,7 +328,7 @@ class AttemptStarter:
                 if resumed_job := self._complete_job(caller, job, secret):
                     return replace_struct(resumed_job, resumed=True)
                 return None
-        await self._calls.decide(build_vanished_end_call(profile, booking, now))
+        await self._calls.submit_and_await_decision(build_vanished_end_call(profile, booking, now))
         return None
 
     async def _start_best_issue(self, caller: Caller, params: types.Next) -> types.Job | None:
@@ -374,7 +376,7 @@ class AttemptStarter:
         secret = new_token()
         # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
         job = await self._prepare_job(caller, item, pull)
-        if job is None or self._backlog.stale_work.is_stale(item, caller.work()):
+        if job is None or self._backlog.stale_work.is_stale(item, caller.build_work_model()):
             return None
         call, texts = self._build_start_call(caller, params, item, pull)
         if (call.joint and not params.can_join) or not _simulate_start(caller, call, caller.state):
@@ -383,7 +385,7 @@ class AttemptStarter:
         is_named = call.plan == item or is_requested_despite_failing_base(item, caller.state)
         if is_named and budget.find_backoff(params.runner, item.repo):
             job = replace_struct(job, despite_base=True)
-        await self._calls.decide(replace(call, digest=digest_of(secret)), *texts)
+        await self._calls.submit_and_await_decision(replace(call, digest=digest_of(secret)), *texts)
         return self._complete_job(caller, job, secret)
 
     def _build_start_call(
@@ -418,7 +420,9 @@ class AttemptStarter:
         )
         if pull is None and (plan := selector.joint_runs.find_plan(item)):
             call = replace(
-                call, joint=plan, basis=tuple(list_unmerged_prerequisites(item, caller.work()))
+                call,
+                joint=plan,
+                basis=tuple(list_unmerged_prerequisites(item, caller.build_work_model())),
             )
         return replace(call, need=need, question=texts[0].id if texts else None), texts
 
@@ -429,10 +433,10 @@ class AttemptStarter:
 
         A waived dependency is left out, because it would hold back the pull request.
         """
-        row = await caller.titled(item)
-        work = caller.work()
+        row = await caller.describe_item(item)
+        work = caller.build_work_model()
         state = caller.state
-        name = str(caller.name(item))
+        name = str(caller.format_item_name(item))
         unmerged_basis = [
             issue
             for issue in list_unmerged_prerequisites(item, work)
@@ -444,7 +448,7 @@ class AttemptStarter:
             if not dependency.order and work.is_dependency_met(item, dependency)
         ]
         dependency_names = (
-            str(caller.name(blocker))
+            str(caller.format_item_name(blocker))
             for blocker in (*unmerged_basis, *met_dependencies)
             if may_readers_know(state, blocker.repo, item.repo)
         )
@@ -480,7 +484,7 @@ class AttemptStarter:
         uses.
         """
         if params.plan and params.together:
-            validate_joint_run(caller, caller.item(params.plan))
+            validate_joint_run(caller, caller.resolve_item(params.plan))
         state = build_preview_state(caller, params)
         now = caller.ports.now()
         jobs = list[types.Job]()
@@ -513,8 +517,12 @@ class AttemptStarter:
 def _simulate_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
     """Return the facts that the log would add for ``call``, or no facts if it would refuse the call."""
     claim_call = WorkCalled(call.item, Verb.CLAIM, call.by, pull=call.pull)
-    is_unblocked = call.joint and can_begin_in_joint_run(call.item, call.joint, caller.work())
-    if not is_unblocked and find_status_refusal(claim_call, caller.work(), is_runner=True):
+    is_unblocked = call.joint and can_begin_in_joint_run(
+        call.item, call.joint, caller.build_work_model()
+    )
+    if not is_unblocked and find_status_refusal(
+        claim_call, caller.build_work_model(), is_runner=True
+    ):
         return ()
     return decide_attempt_start(call, state, caller.ports.now()).facts
 

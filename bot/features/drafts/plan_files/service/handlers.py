@@ -28,7 +28,7 @@ async def write_confirmed_file(calls: Calls, caller: Caller, confirmed: FileConf
             FileRefusalReason.CHANGED,
             "the file or its issue has changed meanwhile. Ask again",
         )
-    return str(caller.name(await write_master_issue(calls, DASHBOARD_OPERATOR, file)))
+    return str(caller.format_item_name(await write_master_issue(calls, DASHBOARD_OPERATOR, file)))
 
 
 async def _load_plan_file(caller: Caller, file_named: FileNamed) -> PlanFile:
@@ -65,7 +65,7 @@ def _identify_local_file(
 def _build_preview(caller: Caller, file: PlanFile) -> Preview:
     state = caller.state
     plan = file.plan
-    issue = find_master_issue(file, state, caller.words)
+    issue = find_master_issue(file, state, caller.get_stored_text)
     is_changed = issue is None or issue.mark.version != plan.version
     if issue is not None and is_changed:
         require_open_issue(issue, file, state)
@@ -74,7 +74,7 @@ def _build_preview(caller: Caller, file: PlanFile) -> Preview:
         repository=str(state.repositories[repo].snapshot.name),
         title=plan.title,
         version=plan.version,
-        issue=str(caller.name(issue.item)) if issue else None,
+        issue=str(caller.format_item_name(issue.item)) if issue else None,
         is_changed=is_changed,
         is_outline=plan.is_outline,
         is_cut=plan.is_cut,

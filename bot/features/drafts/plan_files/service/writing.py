@@ -58,7 +58,7 @@ async def split_file(
     if issue is not None and issue.mark.version == file.plan.version:
         return issue.item
     item = await write_master_issue(calls, by, file)
-    await calls.decide(CommandSubmitted(item, by, ("split",)))
+    await calls.submit_and_await_decision(CommandSubmitted(item, by, ("split",)))
     return item
 
 
@@ -112,12 +112,12 @@ async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
             )
         await calls.replica.wait_until(lambda: _has_file_version(find_issue(), file))
     if issue.item not in TRACKED_MASTERS.of(calls.replica.state):
-        await calls.decide(CommandSubmitted(issue.item, by, ("track",)))
+        await calls.submit_and_await_decision(CommandSubmitted(issue.item, by, ("track",)))
     # A text that ecos wrote states no links, so they are made by commands in the person's name.
     # These check rights and readers as usual.
     for part in sorted(_list_named_work(issue.item, calls.replica.state) - listed_before):
         link_command = ("link", str(get_issue_ref(calls.replica.state, part)), "as", "contains")
-        await calls.decide(CommandSubmitted(issue.item, by, link_command))
+        await calls.submit_and_await_decision(CommandSubmitted(issue.item, by, link_command))
     return issue.item
 
 
@@ -148,8 +148,8 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     fetched_issue = reader.read_item(await calls.ports.github.send(call))
     if fetched_issue is None or item in calls.replica.state.items:
         return
-    title = calls.text(fetched_issue.title, item)
-    body = calls.text(fetched_issue.body or "", item)
+    title = calls.build_text(fetched_issue.title, item)
+    body = calls.build_text(fetched_issue.body or "", item)
     written = ItemWritten(
         Source(REREAD_DELIVERY, repository.installation, repository.snapshot, fetched_issue.author),
         fetched_issue.to_snapshot(item.repo, title.id, body.id),
@@ -174,10 +174,10 @@ async def _submit_write_request(
             "its issue would get too long. Shorten what was added there",
         )
     item = issue.item if issue else IssueId(file.target, 0)
-    title = calls.text(file.plan.title, item)
-    body = calls.text(description, item)
+    title = calls.build_text(file.plan.title, item)
+    body = calls.build_text(description, item)
     request = PlanFileRead(item, by, title.id, body.id, issue.body_id if issue else None)
-    cause, refusals = await calls.decide(request, title, body)
+    cause, refusals = await calls.submit_and_await_decision(request, title, body)
     if refusals:
         raise FileRefused(file.path, FileRefusalReason.CHANGED, "its issue is gone")
     await calls.replica.wait_until(lambda: [*calls.list_outcomes(cause)])
