@@ -22,7 +22,7 @@ from bot.config.settings import read_settings
 from bot.dashboard.cookies import Cookies
 from bot.dashboard.service import derive_cookie_key
 from bot.log.reader import LedgerReader
-from bot.messaging.events.store import Store
+from bot.messaging.events.store import EventStore
 from bot.system.clock import wall_clock
 from bot.system.garbage_collector import pause_garbage_collector
 
@@ -131,10 +131,10 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
             plans.write(settings.ledger_path, there, size.items)
         with (
             LedgerReader(settings.ledger_path) as log,
-            closing(Store(get_events_path(folder), log)) as events,
+            closing(EventStore(get_events_path(folder), log)) as events,
         ):
-            events.resume()
-            events.add((), log.head().index)  # the bot need not publish the past year
+            events.find_resume_index()
+            events.add_records((), log.head().index)  # the bot need not publish the past year
         cookies = Cookies(derive_cookie_key(settings), wall_clock, secure=False)
         owner = f"{cookies.get_cookie_name('user')}={cookies.build_session_value(plans.owner_of(there), 'visit')}"
         with (

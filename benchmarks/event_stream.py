@@ -18,7 +18,7 @@ from bot.api.rpc.client import HttpxRpcClient
 from bot.config.folder import get_operator_token_path
 from bot.features.claims.tools.arguments import Ready
 from bot.lab.sandbox import acts, shell
-from bot.messaging.jsonrpc import LONGEST
+from bot.messaging.jsonrpc import MAX_DEADLINE_MS
 from bot.operations import ADD_TOKEN, TOOLS
 from bot.system.clock import wall_clock
 
@@ -63,7 +63,7 @@ async def _tokens(data: Path, port: int, readers: int) -> list[str]:
         TokenRow(str(n), repository=str(sandbox.REPO))
         for n in range(0, readers, MAX_READERS_PER_TOKEN)
     )
-    async with aclosing(HttpxRpcClient(address, LONGEST)) as client:
+    async with aclosing(HttpxRpcClient(address, MAX_DEADLINE_MS)) as client:
         async with asyncio.timeout(TIMEOUT):
             while not (await client.call(TOOLS["ready"], Ready()))["ready"]:  # noqa: ASYNC110 until it knows the repository
                 await asyncio.sleep(0.05)

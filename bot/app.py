@@ -62,15 +62,15 @@ from bot.log.port import Agreement, Log, Role
 from bot.log.salts import salt
 from bot.log.schema import damage
 from bot.log.solo import Solo
-from bot.messaging.access import Access
+from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import QueueLimits
 from bot.messaging.database import Database
-from bot.messaging.jobs.crews import QueuedCrews, performer
+from bot.messaging.jobs.crews import QueuedCrews, build_crew_performer
 from bot.messaging.jobs.pages import QueuedPages
-from bot.messaging.jobs.worker import Perform
-from bot.messaging.service import Basis, Messaging
-from bot.messaging.tokens import tokens_to_import
+from bot.messaging.jobs.worker import JobPerformer
+from bot.messaging.service import Messaging, MessagingDependencies
+from bot.messaging.tokens import build_token_import
 from bot.operations import MESSAGING_OPERATIONS, OPERATIONS, OPERATOR_OPERATIONS, TOOLS
 from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
 from bot.orchestrator.runtime.library import PaperLibrary
@@ -248,20 +248,22 @@ class Bot:
         log: Log = self.member.log if self.member else self.agreement
         if pbft is not None:
             log = pbft.log(log)
-        basis = Basis(ledger, log, self.clock or wall_clock, self.supervisor)
-        access = Access(lambda: self.state, self._wrap_with_attribution(client), basis.now)
+        basis = MessagingDependencies(ledger, log, self.clock or wall_clock, self.supervisor)
+        access = RepositoryAccess(
+            lambda: self.state, self._wrap_with_attribution(client), basis.now
+        )
         self.messaging = Messaging(settings.data_dir, opened.bus, basis, access, timeouts.jobs)
         self.relay = FreshnessRelay(lambda: self.replica, self.messaging.group)
         self.messaging.join(self.member)
         queues = self.messaging.dispatchers
         pages = QueuedPages(client, settings.github_api_url, queues[IMPORTS_QUEUE], adapters.now)
-        self.performers: dict[str, Perform] = {IMPORTS_QUEUE: pages.perform}
+        self.performers: dict[str, JobPerformer] = {IMPORTS_QUEUE: pages.perform_page_job}
         self.crews: Crews = WordMatcher()
         queued_crews: Crews = self.crews
         if settings.crews is not None:
             self.crews = CrewPool(settings.crews)
             queued_crews = QueuedCrews(queues[CREWS_QUEUE], access.state)
-            self.performers[CREWS_QUEUE] = performer(self.crews, settings.crews.model)
+            self.performers[CREWS_QUEUE] = build_crew_performer(self.crews, settings.crews.model)
         # GitHub cannot derive a narrower token from a user's, so with such a token no worker can read pages.
         github = adapters.github(self._wrap_with_attribution(self._user_client or pages))
         on_folded = self._notify_parts_of_fold
@@ -308,7 +310,7 @@ class Bot:
         as_user = self.settings.user is not None
         self._own_writes = Database(path, SCHEMA, RECOVERY_ADVICE)
         journal = (
-            Journal(self._own_writes.run, os.urandom(32)) if as_user or path.exists() else None
+            Journal(self._own_writes.execute, os.urandom(32)) if as_user or path.exists() else None
         )
         self._attribution = Attribution(Authorship(journal, lambda: self.state))
         if journal is None or not as_user:
@@ -323,7 +325,7 @@ class Bot:
         """
         return github if self.pbft else AttributingGitHub(github, self._attribution)
 
-    def _connect_operations(self, access: Access) -> None:
+    def _connect_operations(self, access: RepositoryAccess) -> None:
         messaging = self.messaging
         self.calls = calls = Calls(self.replica, self._ports, salt)
         self.claims = ClaimTools(
@@ -393,7 +395,7 @@ class Bot:
             self.member.folded(before, after, payload)
         if self.pbft is not None:
             self.pbft.folded(before, after, payload)
-        self.messaging.folded(before, after, payload)
+        self.messaging.on_entry_folded(before, after, payload)
         self.claims.on_entry_folded(before, after, payload)
         self.runs.on_entry_folded(payload)
         self.sessions.handle_folded_entry(before, after, payload)
@@ -409,7 +411,7 @@ class Bot:
             refuse_newer_ledger(self.ledger.newest_fold(), self.ledger.newest("decided"))
             with pause_garbage_collector():
                 self.replica.recover()
-            self.messaging.tokens.read()
+            self.messaging.tokens.load_from_log()
         except apsw.Error as error:
             raise Misconfigured(f"{self.ledger.path}: {damage(error)}") from error
 
@@ -419,8 +421,8 @@ class Bot:
         if self.pbft is not None:
             await self.pbft.catch_up()
         await self.apply_policy_and_upgrade()
-        await self.agreement.append(tokens_to_import(self.settings.data_dir, self.ledger))
-        self.messaging.tokens.read()
+        await self.agreement.append(build_token_import(self.settings.data_dir, self.ledger))
+        self.messaging.tokens.load_from_log()
         self.shell.lead(fence, await self.agreement.barrier())
 
     async def apply_policy_and_upgrade(self) -> None:
@@ -503,7 +505,7 @@ class Bot:
     def _build_status_report(self) -> Mapping[str, Any]:
         sections = {
             "signatures": asdict(self.meters.signatures),
-            "messaging": self.messaging.report(),
+            "messaging": self.messaging.build_status_report(),
         }
         sections["background"] = self.supervisor.build_report()
         if self.clock is not None:

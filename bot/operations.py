@@ -9,7 +9,7 @@ from bot.api import arguments as types
 from bot.api.arguments import ActResult, JobId, JsonObject, Named, TokenRow
 from bot.api.operation import Effect, Handler, HandlerParts, Operation, Right, Tool
 from bot.messaging.bus.queue import JobRow
-from bot.messaging.jobs.worker import GO_ON, Claimed, Reported
+from bot.messaging.jobs.worker import REPORT_REPLY_TYPE, Claimed, Reported
 from bot.messaging.jsonrpc import Nothing
 
 if TYPE_CHECKING:
@@ -82,7 +82,7 @@ TAKE_JOB = Operation(
 REPORT_JOB = Operation(
     name="worker.report",
     params=Reported,
-    result=GO_ON,
+    result=REPORT_REPLY_TYPE,
     handler=lambda bot: _get_messaging_handlers(bot).report_on_job,
     effect=IDEMPOTENT,
     right=Right.WORKER,

@@ -81,7 +81,7 @@ async def _watch(bot: Bot) -> None:
 async def serve() -> None:
     async with run_replica(read_settings(os.environ)) as replica, asyncio.TaskGroup() as tasks:
         bot = replica.bot
-        await bot.messaging.feed.current()
+        await bot.messaging.feed.wait_until_current()
         while bot.state.imports or bot.state.waiting:  # noqa: ASYNC110 it has no event
             await asyncio.sleep(PAUSE)
         for work in (replica.wait_for_failure(), _change(bot), _retitle(bot), _watch(bot)):

@@ -43,7 +43,7 @@ class Ecos:
             deliveries = await self._bus.receive("topic", group, TIMEOUT)
             for one in deliveries:
                 yield one.body
-            await self._bus.confirm("topic", group, deliveries)
+            await self._bus.acknowledge("topic", group, deliveries)
 
 
 class Taskiq:

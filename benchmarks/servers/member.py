@@ -129,7 +129,7 @@ def _pbft(ledger: Ledger, folder: Path, position: int, addresses: list[str]) -> 
 
 def _mesh(me: ReplicaId, certificate: Path, addresses: list[str]) -> Mesh:
     mesh = Mesh("bench", me, Credentials.read(certificate))
-    mesh.expect({f"m{nth}": one for nth, one in enumerate(addresses)}, ())
+    mesh.set_expected_members({f"m{nth}": one for nth, one in enumerate(addresses)}, ())
     return mesh
 
 

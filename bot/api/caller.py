@@ -8,9 +8,9 @@ from bot.api.arguments import ItemRow
 from bot.api.passage import AttributedText, TextTrustChecker
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
-from bot.messaging.access import Access
-from bot.messaging.events.formats import timestamp
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.access import RepositoryAccess
+from bot.messaging.events.formats import format_timestamp
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.inputs import command_answer, name_lookup
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import Grant
@@ -49,7 +49,7 @@ class Caller(TextTrustChecker):
     """The repositories that the caller may see. Others do not exist for it."""
     works: frozenset[RepoId]
     """The repositories in which the caller may claim issues."""
-    access: Access
+    access: RepositoryAccess
     ports: Ports
     for_terminal: bool = False
     """Whether the operator's own runner acts as this agent."""
@@ -124,7 +124,7 @@ class Caller(TextTrustChecker):
         return {item: claim for item, claim in own_claims if item.repo in self.works}
 
     async def fetch_role(self, user: Actor, repo: RepoId) -> Permission:
-        return await self.access.role(user, repo)
+        return await self.access.fetch_role(user, repo)
 
     async def describe_item(self, item: IssueId, title: AttributedText | None = None) -> ItemRow:
         """Describe ``item`` with its name, title, URL and, for an issue, labels. The title is null if the
@@ -138,7 +138,7 @@ class Caller(TextTrustChecker):
         row |= {"title": title.get_readable_text(), "origin": title.origin}
         if title.approved_by:
             row["approved_by"] = title.approved_by
-        if is_issue and (labels := await self.access.labels.of(item)) is not None:
+        if is_issue and (labels := await self.access.labels.fetch_names(item)) is not None:
             row["labels"] = labels
         path = str(self.format_item_name(item)).replace("#", "/issues/" if is_issue else "/pull/")
         row["url"] = f"{self.ports.pages}/{path}"
@@ -154,11 +154,11 @@ class Caller(TextTrustChecker):
             "holder": taken_by.by or None if taken_by else None,
         }
         if claim:
-            row["last_seen"] = timestamp(claim.seen)
+            row["last_seen"] = format_timestamp(claim.seen)
         if claim and claim.holder.instance and claim.holder.is_same_agent_or_person(self.holder):
             row["instance"] = claim.holder.instance
         if claim and claim.expires_at:
-            row["until"] = timestamp(claim.expires_at)
+            row["until"] = format_timestamp(claim.expires_at)
         if taken_by and taken_by.pull and taken_by.pull.repo in self.sees:
             row["pull_request"] = str(self.format_item_name(taken_by.pull))
         standing = (work or self.build_work_model()).explain_status(item)
@@ -198,12 +198,12 @@ class Caller(TextTrustChecker):
 
         An agent has its user's id and right, and a name that no person can have.
         """
-        if self.grant == OPERATOR:
+        if self.grant == OPERATOR_GRANT:
             return Provenance(command_answer.OPERATOR, "operator", Permission.ADMIN)
-        agent, user = self.access.agent(self.grant)
+        agent, user = self.access.get_agent_and_user(self.grant)
         owner = user.login if user else agent.bot
         name = f"agent {agent.name}" + (f" for {owner}" if owner else "")
-        roles = await self.access.roles(self.grant, [repo])
+        roles = await self.access.fetch_agent_roles(self.grant, [repo])
         return Provenance(user.id if user else NO_USER_ID, name, roles.get(repo, Permission.NONE))
 
 
@@ -219,7 +219,7 @@ def list_agent_claims(
     }
 
 
-async def build_caller(grant: Grant, access: Access, ports: Ports) -> Caller:
+async def build_caller(grant: Grant, access: RepositoryAccess, ports: Ports) -> Caller:
     """Build the caller for ``grant``, with the repositories that it may see and work in.
 
     Raises UserMistake for an agent that is unknown or not confirmed, and Outage.
@@ -239,7 +239,7 @@ async def build_caller(grant: Grant, access: Access, ports: Ports) -> Caller:
         for repo, repository in state.repositories.items()
         if not state.is_inaccessible(repository)
     ]
-    if grant == OPERATOR:
+    if grant == OPERATOR_GRANT:
         return Caller(
             grant=grant,
             holder=TERMINAL_HOLDER,
@@ -248,8 +248,8 @@ async def build_caller(grant: Grant, access: Access, ports: Ports) -> Caller:
             access=access,
             ports=ports,
         )
-    agent, user = access.agent(grant)
-    roles = await access.roles(grant, repos)
+    agent, user = access.get_agent_and_user(grant)
+    roles = await access.fetch_agent_roles(grant, repos)
     sees, works = (
         frozenset(repo for repo, role in roles.items() if role.is_at_least(needed))
         for needed in (Permission.READ, Permission.TRIAGE)

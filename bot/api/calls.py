@@ -9,8 +9,8 @@ from bot.api.masking import mask_incoming
 from bot.api.operation import HandlerParts, Operation, Params, Result, Right
 from bot.errors import Outage, UserMistake
 from bot.frozen import dataclass
-from bot.messaging.access import Access
-from bot.messaging.group import BRIEFLY, commit
+from bot.messaging.access import RepositoryAccess
+from bot.messaging.group import OPTIONAL_CATCH_UP_SECONDS, append_with_retry
 from bot.orchestrator.runtime.ports import Ports
 from bot.record import codec
 from bot.record.clients import Grant
@@ -32,7 +32,7 @@ class OperationRunner:
     """Runs an operation for the holder of a token, and renews an agent's claims on the way."""
 
     parts: HandlerParts
-    access: Access
+    access: RepositoryAccess
     ports: Ports
     renew: Callable[[Mapping[IssueId, Claim]], Awaitable[None]]
     """Is called with the claims of whoever calls a tool, since each call is a sign of life."""
@@ -54,7 +54,7 @@ class OperationRunner:
             raise
         if operation.right is Right.AGENT and operation.local:
             with suppress(Outage, TimeoutError):  # it works without the log
-                await wait_for(self.renew(caller.list_own_claims()), BRIEFLY)
+                await wait_for(self.renew(caller.list_own_claims()), OPTIONAL_CATCH_UP_SECONDS)
         elif operation.right is Right.AGENT:
             await self.renew(caller.list_own_claims())
         return await operation.handler(self.parts)(caller, params)
@@ -107,7 +107,7 @@ class Calls:
 
     async def submit(self, cause: str, inbound: FeatureInbound, texts: tuple[Text, ...]) -> None:
         """Write ``inbound`` into the log under ``cause``, without waiting for the decision."""
-        await commit(self.ports.log, codec.encode(Received(inbound), cause, texts))
+        await append_with_retry(self.ports.log, codec.encode(Received(inbound), cause, texts))
 
     def list_outcomes(self, cause: str) -> Iterator[Done | str]:
         """List how the writes of ``cause`` have ended so far: each with its receipt, or why it was given up."""

@@ -87,7 +87,7 @@ class EventFollower:
             if fields.get("event") == "interrupted":
                 raise Outage(fields.get("data", ""))
             if "data" in fields and "event" not in fields:
-                self.handle(CLOUD_EVENTS.read(fields["data"]))
+                self.handle(CLOUD_EVENTS.decode(fields["data"]))
             self._is_failing = self._is_failing and "retry" in fields
             self._cursor = fields.get("id", self._cursor)
             fields = {}
@@ -105,7 +105,7 @@ class EventFollower:
                 try:
                     if delivery.fault is not None:
                         raise UserMistake(delivery.fault)
-                    self.handle(CLOUD_EVENTS.read(delivery.body))
+                    self.handle(CLOUD_EVENTS.decode(delivery.body))
                 except UserMistake as error:
                     self.warn(f"skipped entry {delivery.position} of {EVENTS_TOPIC}: {error}")
-            await bus.confirm(EVENTS_TOPIC, group, deliveries)
+            await bus.acknowledge(EVENTS_TOPIC, group, deliveries)

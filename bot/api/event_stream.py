@@ -18,14 +18,14 @@ from bot.api.http import HEADERS_BY_STATUS, catch_up_with_group, run_while_conne
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.frozen import dataclass
-from bot.messaging.access import Access
-from bot.messaging.bus.port import BATCH
-from bot.messaging.events.event import Event, types_named
-from bot.messaging.events.feed import Feed
-from bot.messaging.events.formats import Format, format_named
-from bot.messaging.events.inbox import holder_of
-from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
-from bot.messaging.group import Group
+from bot.messaging.access import RepositoryAccess
+from bot.messaging.bus.port import MAX_BATCH_MESSAGES
+from bot.messaging.events.event import Event, parse_event_types
+from bot.messaging.events.feed import EventFeed
+from bot.messaging.events.formats import EventFormat, get_format
+from bot.messaging.events.inbox import get_inbox_name
+from bot.messaging.events.reader import CURSOR_BEGINNING, EventReader, UnknownCursor
+from bot.messaging.group import ReplicaGroup
 from bot.record.clients import Grant
 from bot.system.files import get_open_file_limit
 from bot.webhooks.request_body import BodyRefused, Disconnected
@@ -47,9 +47,9 @@ class _Subscription:
     """One client's parsed request for events."""
 
     request: Request
-    reader: Reader
+    reader: EventReader
     cursor: str
-    format: Format
+    format: EventFormat
     follow: bool
 
 
@@ -57,7 +57,11 @@ class EventStreamEndpoint:
     """The ASGI application that serves ``/events``."""
 
     def __init__(
-        self, feed: Feed, access: Access, authenticate: Callable[[Request], Grant], group: Group
+        self,
+        feed: EventFeed,
+        access: RepositoryAccess,
+        authenticate: Callable[[Request], Grant],
+        group: ReplicaGroup,
     ) -> None:
         """Create the endpoint. ``authenticate`` returns the grant of a request, or raises Refused."""
         self._group = group
@@ -66,7 +70,7 @@ class EventStreamEndpoint:
         self._authenticate = authenticate
         self._max_readers = min(MAX_READERS, get_open_file_limit() // 4)
         self._closed = False
-        self._encoded_events: dict[str, tuple[Event, Format, bytes]] = {}
+        self._encoded_events: dict[str, tuple[Event, EventFormat, bytes]] = {}
         self.readers = Counter[str]()
         """The number of connected readers, by the name of their token."""
 
@@ -99,7 +103,7 @@ class EventStreamEndpoint:
         """
         grant = self._authenticate(request)
         if grant.agent:
-            self._access.agent(grant)
+            self._access.get_agent_and_user(grant)
         if grant.only:
             raise BodyRefused(403, "the token of one issue reads no events")
         if grant.queues:
@@ -121,22 +125,24 @@ class EventStreamEndpoint:
         inbox = query.get("inbox", "false")
         if not {follow, inbox} <= {"true", "false"}:
             raise UserMistake("follow and inbox are true or false")
-        holder = holder_of(grant) if inbox == "true" else None
+        holder = get_inbox_name(grant) if inbox == "true" else None
         types, names = (
             sorted({entry.strip() for value in query.getlist(name) for entry in value.split(",")})
             for name in ("type", "repository")
         )
-        format_ = format_named(query.get("format", "cloudevents"))
-        repositories = frozenset([await self._access.repository(grant, name) for name in names])
-        reader = Reader(
+        format_ = get_format(query.get("format", "cloudevents"))
+        repositories = frozenset(
+            [await self._access.resolve_repository(grant, name) for name in names]
+        )
+        reader = EventReader(
             feed=self._feed,
             access=self._access,
             grant=grant,
-            types=types_named(types),
+            types=parse_event_types(types),
             repositories=repositories,
             holder=holder,
         )
-        cursor = request.headers.get("last-event-id") or query.get("after") or BEGINNING
+        cursor = request.headers.get("last-event-id") or query.get("after") or CURSOR_BEGINNING
         follows = follow == "true" and request.method != "HEAD"
         return _Subscription(request, reader, await reader.seek(cursor), format_, follows)
 
@@ -177,15 +183,15 @@ class EventStreamEndpoint:
                 return
         raise Outage("ecos stops")
 
-    def _encode_event(self, event: Event, format_: Format) -> bytes:
+    def _encode_event(self, event: Event, format_: EventFormat) -> bytes:
         """Encode ``event`` as a server-sent event. The result is cached, since most readers get the same
         newest events.
         """
         cached = self._encoded_events.get(event.id)
         if cached is None or cached[:2] != (event, format_):
-            if len(self._encoded_events) >= BATCH:
+            if len(self._encoded_events) >= MAX_BATCH_MESSAGES:
                 self._encoded_events.clear()
-            block = b"id: %s\ndata: %s\n\n" % (event.id.encode(), format_.write(event))
+            block = b"id: %s\ndata: %s\n\n" % (event.id.encode(), format_.encode(event))
             cached = self._encoded_events[event.id] = event, format_, block
         return cached[2]
 

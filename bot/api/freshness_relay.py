@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Callable
 
 from bot.errors import Outage
-from bot.messaging.group import CHECK, LOOK, Group
+from bot.messaging.group import LEADER_POLL_SECONDS, MAJORITY_CHECK_SECONDS, ReplicaGroup
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.runtime.freshness import LeaderReport
 from bot.replica import Replica
@@ -21,10 +21,10 @@ class FreshnessRelay:
     Create it before the group is joined.
     """
 
-    def __init__(self, replica: Callable[[], Replica], group: Group) -> None:
+    def __init__(self, replica: Callable[[], Replica], group: ReplicaGroup) -> None:
         self._replica = replica
         self._group = group
-        self._ask_leader = group.at_leader(
+        self._ask_leader = group.register_leader_call(
             "freshness", Nothing, LeaderReport, self._answer_as_leader
         )
 
@@ -34,13 +34,13 @@ class FreshnessRelay:
         asked_at = clock()
         while True:
             is_settled = report.term == self._replica().state.term and not report.reasons
-            if self._group.follows and not (
+            if self._group.is_follower and not (
                 is_settled and clock() < asked_at + POLL_INTERVAL_SECONDS
             ):
                 report = await self._fetch_report()
                 asked_at = clock()
                 self._replica().freshness.receive_leader_report(report)
-            await asyncio.sleep(LOOK)
+            await asyncio.sleep(LEADER_POLL_SECONDS)
 
     async def _fetch_report(self) -> LeaderReport:
         """Ask the leader for its report, and return an empty report after a timeout or an outage.
@@ -50,7 +50,7 @@ class FreshnessRelay:
         """
         term = self._replica().state.term
         try:
-            async with asyncio.timeout(CHECK):
+            async with asyncio.timeout(MAJORITY_CHECK_SECONDS):
                 return await self._ask_leader(Nothing())
         except TimeoutError:
             return LeaderReport()

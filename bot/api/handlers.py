@@ -14,13 +14,13 @@ from bot.frozen import dataclass
 from bot.github.registration import fetch_raw_answer, is_allowed_path
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.bus.sqlite import SqliteBus
-from bot.messaging.events.relay import topic_of
+from bot.messaging.events.relay import get_topic_name
 from bot.messaging.jobs.board import Take
-from bot.messaging.jobs.spread import Taker
-from bot.messaging.jobs.worker import WAIT, Claimed, GoOn, Reported
+from bot.messaging.jobs.spread import WorkerInfo
+from bot.messaging.jobs.worker import CLAIM_WAIT_SECONDS, Claimed, Reported, ReportReply
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.service import Messaging
-from bot.messaging.tokens import OPERATOR, check_name
+from bot.messaging.tokens import OPERATOR_GRANT, validate_token_name
 from bot.orchestrator.inputs.quoted_input import add_terminal_line
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.say import replies
@@ -80,8 +80,12 @@ class MessagingHandlers:
         access = self.messaging.access
         if row.stream and isinstance(messaging.bus, SqliteBus):
             raise UserMistake("--stream needs Redis: set ECOS_REDIS_URL and restart ecos")
-        user = await access.user(row.user) if row.user else None
-        repo = await access.repository(OPERATOR, row.repository) if row.repository else None
+        user = await access.fetch_user(row.user) if row.user else None
+        repo = (
+            await access.resolve_repository(OPERATOR_GRANT, row.repository)
+            if row.repository
+            else None
+        )
         grant = Grant(
             name=row.name,
             everything=row.everything,
@@ -91,12 +95,12 @@ class MessagingHandlers:
             stream=row.stream,
         )
         if grant.stream:
-            check_name(grant.name)
-            await messaging.unpublish(grant.name)  # an earlier token may have seen more
+            validate_token_name(grant.name)
+            await messaging.delete_unused_topic(grant.name)  # an earlier token may have seen more
         return await messaging.tokens.add(grant)
 
     async def list_tokens(self, _: Caller, __: Nothing) -> list[TokenRow]:
-        return [self._describe_token(grant) for grant in self.messaging.tokens.grants()]
+        return [self._describe_token(grant) for grant in self.messaging.tokens.list_grants()]
 
     def _describe_token(self, grant: Grant) -> TokenRow:
         user = grant.user.login if grant.user else None
@@ -118,34 +122,36 @@ class MessagingHandlers:
         grant = await self.messaging.tokens.revoke(named.name)
         try:
             if grant.stream:
-                await self.messaging.unpublish(grant.name)
+                await self.messaging.delete_unused_topic(grant.name)
         except Outage as outage:
-            advice = f"the token is revoked, but delete {topic_of(grant)} in Redis yourself"
+            advice = f"the token is revoked, but delete {get_topic_name(grant)} in Redis yourself"
             raise Outage(f"{advice}: {outage}") from outage
         return Nothing()
 
     async def list_jobs(self, _: Caller, nothing: Nothing) -> list[JobRow]:
-        return await self.messaging.board.jobs(nothing)
+        return await self.messaging.board.list_jobs(nothing)
 
     async def retry_job(self, _: Caller, job: JobId) -> Nothing:
-        return await self.messaging.board.retry(job.name)
+        return await self.messaging.board.retry_job(job.name)
 
     async def drop_job(self, _: Caller, job: JobId) -> Nothing:
-        return await self.messaging.board.drop(job.name)
+        return await self.messaging.board.drop_job(job.name)
 
     async def list_worker_queues(self, worker: Caller, _: Nothing) -> list[str]:
         return [*worker.grant.queues]
 
     async def take_job(self, worker: Caller, params: types.TakeJob) -> Claimed:
         _check_queue_access(worker.grant, params.queue)
-        check_name(params.host)
-        taker = Taker(f"{worker.grant.name}@{params.host}")
-        wait = min(WAIT, params.wait)
-        return await self.messaging.board.pass_on(Take(params.queue, taker, wait, params.version))
+        validate_token_name(params.host)
+        taker = WorkerInfo(f"{worker.grant.name}@{params.host}")
+        wait = min(CLAIM_WAIT_SECONDS, params.wait)
+        return await self.messaging.board.claim_for_remote_worker(
+            Take(params.queue, taker, wait, params.version)
+        )
 
-    async def report_on_job(self, worker: Caller, job_report: Reported) -> GoOn:
+    async def report_on_job(self, worker: Caller, job_report: Reported) -> ReportReply:
         _check_queue_access(worker.grant, job_report.queue)
-        return await self.messaging.board.report(job_report)
+        return await self.messaging.board.report_progress(job_report)
 
 
 def _check_queue_access(grant: Grant, queue: str) -> None:

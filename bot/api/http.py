@@ -12,7 +12,7 @@ from starlette.types import Message, Receive, Scope
 from bot.api.arguments import get_wait_seconds
 from bot.api.connection import STREAMING_SCOPE_KEY
 from bot.errors import Outage
-from bot.messaging.group import Group
+from bot.messaging.group import ReplicaGroup
 from bot.record.clients import Grant
 from bot.webhooks.request_body import BodyRefused, Disconnected
 
@@ -51,7 +51,9 @@ class RequestBody:
             bytes_left -= len((await self()).get("body", b""))
 
 
-async def catch_up_with_group(group: Group, request: Request, seconds: float | None = None) -> None:
+async def catch_up_with_group(
+    group: ReplicaGroup, request: Request, seconds: float | None = None
+) -> None:
     """Wait until this member has caught up with its group, if the request carries a token. Raises Refused.
 
     Call it before the token is checked, since another member may have added or revoked the token.
@@ -64,7 +66,7 @@ async def catch_up_with_group(group: Group, request: Request, seconds: float | N
 
 
 async def authenticate_sender(
-    group: Group, request: Request, authenticate: Callable[[Request], Grant], seconds: float
+    group: ReplicaGroup, request: Request, authenticate: Callable[[Request], Grant], seconds: float
 ) -> Grant:
     """Return the grant of ``request`` before its body is read. If it is refused, catch up with the group and
     try once more.

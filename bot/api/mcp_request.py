@@ -8,7 +8,7 @@ from typing import Any
 from bot.api.arguments import JsonObject
 from bot.config.values import quote_for_error
 from bot.frozen import dataclass
-from bot.messaging.jsonrpc import INVALID, NOT_JSON, WRONG_PARAMS
+from bot.messaging.jsonrpc import INVALID_PARAMS, INVALID_REQUEST, PARSE_ERROR
 
 HANDSHAKE_REVISIONS = ("2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05")
 """The older revisions of MCP, in which a client begins with ``initialize``."""
@@ -43,14 +43,15 @@ def parse_mcp_request(body: bytes) -> McpRequest:
     try:
         message = json.loads(dump_compact_json(json.loads(body.decode("utf-8-sig", "replace"))))
     except (ValueError, RecursionError):
-        raise ProtocolError(NOT_JSON, "the message is not JSON") from None
+        raise ProtocolError(PARSE_ERROR, "the message is not JSON") from None
     match message:
         case {"jsonrpc": "2.0", "method": str(method)} if type(message.get("id", 0)) in (str, int):
             params = message.get("params")
             if isinstance(params, dict | None):
                 return McpRequest(message.get("id"), method, params or {})
     raise ProtocolError(
-        INVALID, 'send one object with "jsonrpc": "2.0", "id", "method", and an object as "params"'
+        INVALID_REQUEST,
+        'send one object with "jsonrpc": "2.0", "id", "method", and an object as "params"',
     )
 
 
@@ -83,7 +84,7 @@ def is_modern_revision(request: McpRequest, headers: Mapping[str, str] | None) -
         and isinstance(meta.get(CAPABILITIES_META_KEY), dict)
     ):
         raise ProtocolError(
-            WRONG_PARAMS, f"params._meta needs {REVISION_META_KEY} and {CAPABILITIES_META_KEY}"
+            INVALID_PARAMS, f"params._meta needs {REVISION_META_KEY} and {CAPABILITIES_META_KEY}"
         )
     if headers is not None:
         _check_header(headers, "MCP-Protocol-Version", meta[REVISION_META_KEY])

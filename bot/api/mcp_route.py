@@ -34,7 +34,7 @@ from bot.config.messaging import (
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
-from bot.messaging.tokens import Tokens
+from bot.messaging.tokens import TokenManager
 from bot.record.clients import Grant
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
@@ -48,7 +48,7 @@ class McpEndpoint:
 
     tools: Mapping[str, Tool[Any, Any]]
     run: OperationRunner
-    tokens: Tokens
+    tokens: TokenManager
     operator: OperatorEndpoint
     settings: McpSettings
 
@@ -70,7 +70,9 @@ class McpEndpoint:
             await upload.discard()
             status = refused.status
             message = REQUEST_TOO_LARGE_TEXT if status == 413 else str(refused)
-            reply = build_error_reply(ProtocolError(jsonrpc.code_of(status), message, status))
+            reply = build_error_reply(
+                ProtocolError(jsonrpc.get_error_code(status), message, status)
+            )
         except Disconnected:
             return
         headers |= _MCP_HEADERS_BY_STATUS.get(reply.status, {})
@@ -126,7 +128,7 @@ class McpEndpoint:
 
     def _authenticate_agent(self, request: Request) -> Grant:
         try:
-            grant = self.tokens.caller(request, self.operator.is_from_terminal)
+            grant = self.tokens.authenticate(request, self.operator.is_from_terminal)
         except BodyRefused:
             raise BodyRefused(
                 401,

@@ -23,7 +23,7 @@ from bot.api.mcp_tools import describe_tool, parse_tool_arguments
 from bot.api.operation import Tool
 from bot.config.values import quote_for_error
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.messaging.jsonrpc import INTERNAL, NO_METHOD, WRONG_PARAMS
+from bot.messaging.jsonrpc import INTERNAL_ERROR, INVALID_PARAMS, METHOD_NOT_FOUND
 from bot.record.plain import to_plain
 
 ToolCall = Callable[[Tool[Any, Any], Any], Awaitable[Mapping[str, Any]]]
@@ -150,7 +150,7 @@ class McpServer:
             case "tools/call":
                 return await self._run_cancellable_call(request, peer)
             case "tools/list" if request.params.get("cursor"):
-                raise ProtocolError(WRONG_PARAMS, "the list has one page: send no cursor")
+                raise ProtocolError(INVALID_PARAMS, "the list has one page: send no cursor")
             case "tools/list":
                 return self._tool_list | (CACHE_HINTS if modern else {})
             case "server/discover":
@@ -169,7 +169,9 @@ class McpServer:
                 }
             case "ping" if not modern:
                 return {}
-        raise ProtocolError(NO_METHOD, f"ecos has no method {quote_for_error(request.method)}", 404)
+        raise ProtocolError(
+            METHOD_NOT_FOUND, f"ecos has no method {quote_for_error(request.method)}", 404
+        )
 
     def _cancel_call(self, peer: McpPeer, request_id: object) -> None:
         for task, running in self._running_calls.items():
@@ -213,9 +215,9 @@ class McpServer:
         arguments = params.get("arguments")
         if (tool := self._tools.get(name)) is None:
             message = f"there is no tool {quote_for_error(name)}: use {', '.join(self._tools)}"
-            raise ProtocolError(WRONG_PARAMS, message)
+            raise ProtocolError(INVALID_PARAMS, message)
         if not isinstance(arguments, dict | None):
-            raise ProtocolError(WRONG_PARAMS, "params.arguments must be an object")
+            raise ProtocolError(INVALID_PARAMS, "params.arguments must be an object")
         try:
             typed = parse_tool_arguments(tool, arguments or {})
             running.waits = get_wait_seconds(typed) > 0
@@ -225,7 +227,7 @@ class McpServer:
         except Exception:
             log.exception("a tool failed", tool=name)
             message = "this is a bug in ecos: its log has the details"
-            raise ProtocolError(INTERNAL, message, 200) from None
+            raise ProtocolError(INTERNAL_ERROR, message, 200) from None
         return _wrap_tool_result(result)
 
 

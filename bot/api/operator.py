@@ -17,7 +17,7 @@ from starlette.responses import JSONResponse, Response
 from bot.api.operation import Operation
 from bot.api.rpc.server import OperationRunner
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
@@ -46,7 +46,7 @@ async def dispatch_operator_request(
                 params = from_plain(operation.params, payload)
             except ValueError:
                 break
-            result: OperatorPayload = await run(operation, OPERATOR, params)
+            result: OperatorPayload = await run(operation, OPERATOR_GRANT, params)
             return result
     no_group_text = "this ecos runs alone: `ecos group init` makes a group"
     raise UserMistake(no_group_text if "group" in payload else INVALID_REQUEST_TEXT)

@@ -41,7 +41,7 @@ def build_messaging_routes(
     """Return the routes for API clients, and a callback that ends their waiting requests so that the server
     can stop.
     """
-    authenticate = partial(messaging.tokens.caller, from_terminal=operator.is_from_terminal)
+    authenticate = partial(messaging.tokens.authenticate, from_terminal=operator.is_from_terminal)
     stream = EventStreamEndpoint(messaging.feed, messaging.access, authenticate, messaging.group)
     endpoint = RpcEndpoint(operations, run_operation, authenticate, messaging.group)
 

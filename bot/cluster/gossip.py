@@ -14,7 +14,7 @@ from bot.consensus.gossip.node import Node
 from bot.consensus.gossip.port import ITEM_LIMIT, Standing, Streams
 from bot.consensus.gossip.repair import Pieces
 from bot.errors import Outage
-from bot.messaging.peers import Identity, Peers
+from bot.messaging.peers import MemberIdentity, Peers
 
 TOPIC = "gossip"
 TICK = 0.1
@@ -52,7 +52,7 @@ class Gossip:
 
     async def run(self) -> None:
         """Until it is cancelled. Only meanwhile are streams read and extended."""
-        self._peers.hear(TOPIC, self._hear)
+        self._peers.register_message_handler(TOPIC, self._hear)
         self._running = True
         try:
             while True:
@@ -113,7 +113,7 @@ class Gossip:
         for names, message in outbox:
             body = encode(message)
             for name in filter(routes.__contains__, names):
-                self._peers.tell(routes[name], TOPIC, body)
+                self._peers.send_message(routes[name], TOPIC, body)
         while node.notifications:
             self._notified(node.notifications.pop(0))
 
@@ -124,7 +124,7 @@ class Gossip:
                 for stream in extended:
                     node.spread(stream)
 
-    def _hear(self, sender: Identity, body: bytes) -> None:
+    def _hear(self, sender: MemberIdentity, body: bytes) -> None:
         if not self._running:
             return
         try:

@@ -12,7 +12,7 @@ from bot.features.awareness.open_work import UsualClosingDays
 from bot.features.claims.runs.service.reports import ReportStore
 from bot.features.sessions.yjs.service import SessionService
 from bot.log.history import Reading
-from bot.messaging.events.feed import Feed
+from bot.messaging.events.feed import EventFeed
 from bot.messaging.service import Messaging
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
@@ -45,7 +45,7 @@ class BotParts:
     """The parts of the running bot that pages use. They are not filtered by what a viewer may see."""
 
     calls: Calls
-    feed: Feed
+    feed: EventFeed
     sessions: SessionService
     pages: str
     """The base URL of GitHub's web pages."""

@@ -9,7 +9,7 @@ from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.view import filter_visible_state
 from bot.errors import Outage
 from bot.github.port import Call, Outcome
-from bot.messaging.access import PAUSE, Access
+from bot.messaging.access import RETRY_DELAY_MS, RepositoryAccess
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
@@ -43,7 +43,7 @@ class _RoleCallBudget:
         """Tell whether a call for ``login`` would be refused, or ``Access`` still remembers that one was."""
         return (
             self._is_exhausted(login)
-            or self._parts.now() - self._refused_at.get(login, -PAUSE) < PAUSE
+            or self._parts.now() - self._refused_at.get(login, -RETRY_DELAY_MS) < RETRY_DELAY_MS
         )
 
     def _is_exhausted(self, login: str) -> bool:
@@ -73,7 +73,9 @@ class ViewerFactory:
         self._settings = settings
         self._parts = parts
         self._budget = _RoleCallBudget(parts)
-        self._access = Access(lambda: parts.state, self._budget, parts.now, ROLE_CACHE_DURATION)
+        self._access = RepositoryAccess(
+            lambda: parts.state, self._budget, parts.now, ROLE_CACHE_DURATION
+        )
         self._previously_visible: set[tuple[UserId, RepoId]] = set()
         self._upstream_cache: tuple[object, set[RepoId], list[IssueId]] = None, set(), []
         """The link table and the unserved repositories at the last lookup, and the linked items of those
@@ -175,7 +177,7 @@ class ViewerFactory:
     async def _fetch_role(self, user: Actor | None, repo: RepoId) -> Permission:
         if user == DASHBOARD_OPERATOR:
             return Permission.ADMIN
-        return await self._access.role(user, repo) if user else Permission.NONE
+        return await self._access.fetch_role(user, repo) if user else Permission.NONE
 
     async def _can_read_repository(self, user: Actor, repo: RepoId) -> bool | None:
         """Tell whether ``user`` may read ``repo``. During an outage, return None if they could before, and

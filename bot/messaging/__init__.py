@@ -1,4 +1,4 @@
-"""How other programs work with ecos: they follow its ``events``, take its ``jobs``, and send requests (``jsonrpc``).
+"""Lets other programs work with ecos: they follow its ``events``, take its ``jobs``, and send requests (``jsonrpc``).
 
-The ``bus`` stores topics and queues. They are copies: what is lost there is made again from the log.
+The ``bus`` stores topics and queues. Both are only copies: what the bus loses is rebuilt from the log.
 """

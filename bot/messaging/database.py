@@ -1,4 +1,4 @@
-"""A SQLite file beside the ledger. Commits do not wait for the disk, so they run on the event loop."""
+"""Wraps a SQLite file that lies beside the ledger. Commits do not wait for the disk, so they run on the event loop."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -10,23 +10,28 @@ import apsw
 from bot.errors import Outage
 from bot.system.private_files import ensure_private_file, make_journal_private
 
-BUSY = 250
-"""Milliseconds to wait for another process that writes."""
-REMADE = "delete it; it is made again from the log"
+BUSY_TIMEOUT_MS = 250
+"""How long to wait for another process that is writing the file."""
+REBUILD_ADVICE = "delete it; it is made again from the log"
+"""The default advice for an operator whose database file is damaged."""
 
 
 class Database:
-    """Opened at its first use; in memory without a ``path``. Its methods raise Outage."""
+    """A SQLite database that is opened at its first use. Without a ``path`` it is in memory.
 
-    def __init__(self, path: Path | None, schema: str, advice: str = REMADE) -> None:
+    Its methods raise Outage.
+    """
+
+    def __init__(self, path: Path | None, schema: str, advice: str = REBUILD_ADVICE) -> None:
         self._advice = advice
         self._path = path
         self._schema = schema
         self._db: apsw.Connection | None = None
 
-    def run(self, sql: str, *values: Any) -> list[Any]:
+    def execute(self, sql: str, *values: Any) -> list[Any]:
+        """Execute ``sql`` with ``values`` as its parameters, and return all rows."""
         try:
-            return (self._db or self._open()).execute(sql, values).fetchall()
+            return (self._db or self._open_connection()).execute(sql, values).fetchall()
         except (apsw.CorruptError, apsw.NotADBError, apsw.SQLError) as error:
             raise Outage(
                 f"{self._path} is damaged ({error}): stop ecos and {self._advice}"
@@ -36,25 +41,26 @@ class Database:
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
-        self.run("BEGIN IMMEDIATE")
+        """Run the block in a write transaction, which is rolled back if the block raises."""
+        self.execute("BEGIN IMMEDIATE")
         try:
             yield
-            self.run("COMMIT")
+            self.execute("COMMIT")
         finally:
             if self._db is not None and self._db.in_transaction:
-                self.run("ROLLBACK")
+                self.execute("ROLLBACK")
 
     def close(self) -> None:
         if self._db is not None:
             self._db.close()
             self._db = None
 
-    def _open(self) -> apsw.Connection:
+    def _open_connection(self) -> apsw.Connection:
         if self._path is not None:
             ensure_private_file(self._path)
         db = apsw.Connection(str(self._path or ":memory:"))
         try:
-            db.set_busy_timeout(BUSY)
+            db.set_busy_timeout(BUSY_TIMEOUT_MS)
             db.pragma("journal_mode", "wal")
             db.pragma("synchronous", "normal")
             db.execute(self._schema).fetchall()

@@ -1,4 +1,6 @@
-"""What messaging needs from a group of replicas. A replica alone is always current, and always leads."""
+"""Gives messaging what it needs from a group of replicas. A replica that runs alone is always current and
+always leads.
+"""
 
 import asyncio
 import json
@@ -11,7 +13,7 @@ import structlog
 from bot.errors import Outage
 from bot.log.outcome import NoLeader, OutcomeUnknown
 from bot.log.port import Log
-from bot.messaging.peers import GroupView, Identity
+from bot.messaging.peers import GroupView, MemberIdentity
 from bot.record.entry import Proposal
 from bot.record.plain import from_plain, to_plain
 from bot.system.notifier import Notifier
@@ -21,167 +23,193 @@ _log = structlog.get_logger()
 Params = TypeVar("Params")
 Result = TypeVar("Result")
 
-LOOK = 0.1
-"""Seconds between two looks at who leads."""
-CHECK = 2.0
-"""Seconds between two checks that a majority answers."""
-BRIEFLY = 1.0
-"""Seconds for which a request that needs no majority waits for one."""
-CUT_OFF = (
+LEADER_POLL_SECONDS = 0.1
+"""The time between two checks of which member leads."""
+MAJORITY_CHECK_SECONDS = 2.0
+"""The time between two checks that a majority of the group answers."""
+OPTIONAL_CATCH_UP_SECONDS = 1.0
+"""How long a request that needs no majority waits for one."""
+NO_MAJORITY_MESSAGE = (
     "this member of ecos reaches no majority of its group, or still copies the log: "
     "try again, or ask another member"
 )
-NEW_LEADER = "the group of ecos is changing its leader: try again"
+LEADER_CHANGE_MESSAGE = "the group of ecos is changing its leader: try again"
 
 
-class Group:
-    """``fault``: why this member may be out of date. ``news`` rings when it gets one."""
+class ReplicaGroup:
+    """This replica's access to its group: who leads, catching up with the log, and calls to other members.
+
+    ``news`` is notified when ``fault`` is set.
+    """
 
     def __init__(self, news: Notifier | None = None) -> None:
         self.view: GroupView | None = None
         self.fault: str | None = None
+        """Why this member may be out of date, or None."""
         self._news = news or Notifier()
-        self._offered: dict[str, Callable[[Identity, bytes], Awaitable[bytes]]] = {}
+        self._request_handlers: dict[str, Callable[[MemberIdentity, bytes], Awaitable[bytes]]] = {}
 
     def join(self, view: GroupView) -> None:
+        """Attach this object to the running group, and serve the requests that were registered before."""
         self.view = view
-        for topic, handler in self._offered.items():
-            view.peers.serve(topic, handler)
+        for topic, handler in self._request_handlers.items():
+            view.peers.register_request_handler(topic, handler)
 
     @property
-    def leads(self) -> bool:
-        """As far as this member knows."""
+    def is_leader(self) -> bool:
+        """Whether this member is the leader, as far as it knows."""
         return self.view is None or self.view.leader == self.view.peers.me.replica
 
     @property
-    def follows(self) -> bool:
-        return self.view is not None and self.view.leader is not None and not self.leads
+    def is_follower(self) -> bool:
+        """Whether another member is known to be the leader."""
+        return self.view is not None and self.view.leader is not None and not self.is_leader
 
     async def catch_up(self, seconds: float | None = None) -> None:
-        """Return when this member knows all that any member has answered. Raises Outage, which names no member."""
+        """Wait until this member has applied everything that any member has acknowledged.
+
+        Raises Outage, whose message names no member.
+        """
         if self.view is not None:
             try:
                 async with asyncio.timeout(seconds):
                     await self.view.catch_up()
             except (Outage, TimeoutError) as error:
-                raise Outage(CUT_OFF) from error
+                raise Outage(NO_MAJORITY_MESSAGE) from error
             self.fault = None
 
     async def try_catch_up(self) -> bool:
-        """Whether it worked. A member that knows that it is cut off does not wait."""
+        """Try briefly to catch up with the group, and return whether that worked.
+
+        A member that knows that it is cut off does not wait.
+        """
         with suppress(Outage):
             if self.fault is None:
-                await self.catch_up(BRIEFLY)
+                await self.catch_up(OPTIONAL_CATCH_UP_SECONDS)
                 return True
         return False
 
-    async def confirm(self) -> None:
-        """Raises Outage unless this member leads. One that was frozen hears of its successor here."""
+    async def confirm_leadership(self) -> None:
+        """Catch up with the group, and raise Outage unless this member is the leader.
+
+        A leader that was frozen learns of its successor here.
+        """
         await self.catch_up()
-        if not self.leads:
-            raise Outage(NEW_LEADER)
+        if not self.is_leader:
+            raise Outage(LEADER_CHANGE_MESSAGE)
 
     async def run(self) -> None:
-        """Keeps ``fault`` current, for open streams."""
+        """Check regularly that a majority answers, so that ``fault`` stays current for open streams."""
         while True:
-            await asyncio.sleep(CHECK)
+            await asyncio.sleep(MAJORITY_CHECK_SECONDS)
             try:
                 await self.catch_up()
             except Outage as outage:
                 self.fault = str(outage)
                 self._news.notify_all()
 
-    def at_leader(
+    def register_leader_call(
         self,
         topic: str,
-        takes: type[Params],
-        gives: type[Result],
-        run: Callable[[Params], Coroutine[Any, Any, Result]],
+        params_type: type[Params],
+        result_type: type[Result],
+        function: Callable[[Params], Coroutine[Any, Any, Result]],
     ) -> Callable[[Params], Coroutine[Any, Any, Result]]:
-        """A function that has the leader call ``run``. It raises Outage if that changes. Use this before ``join``."""
+        """Return a function that makes the leader call ``function``, whichever member calls it.
 
-        async def serve(_: Identity, body: bytes) -> bytes:
-            if not self.leads:
-                raise Outage(NEW_LEADER)
-            return _bytes(await run(_value(takes, body)))
+        The returned function raises Outage if the leader changes. Register it before ``join``.
+        """
 
-        async def ask(view: GroupView, params: Params) -> Result:
+        async def handle_request(_: MemberIdentity, body: bytes) -> bytes:
+            if not self.is_leader:
+                raise Outage(LEADER_CHANGE_MESSAGE)
+            return _encode_json(await function(_decode_json(params_type, body)))
+
+        async def ask_leader(view: GroupView, params: Params) -> Result:
             if view.leader is None:
-                raise Outage(NEW_LEADER)
-            if self.leads:
-                return await run(params)
-            answer = await view.peers.ask(view.leader, topic, _bytes(params))
-            return _value(gives, answer)
+                raise Outage(LEADER_CHANGE_MESSAGE)
+            if self.is_leader:
+                return await function(params)
+            answer = await view.peers.send_request(view.leader, topic, _encode_json(params))
+            return _decode_json(result_type, answer)
 
-        async def call(params: Params) -> Result:
+        async def call_at_leader(params: Params) -> Result:
             view = self.view
             if view is None:
-                return await run(params)
-            return await _with_one_leader(view, ask(view, params))
+                return await function(params)
+            return await _run_unless_leader_changes(view, ask_leader(view, params))
 
-        self._offered[topic] = serve
-        return call
+        self._request_handlers[topic] = handle_request
+        return call_at_leader
 
-    def at_all(
-        self, topic: str, takes: type[Params], run: Callable[[Params], None]
+    def register_broadcast(
+        self, topic: str, params_type: type[Params], function: Callable[[Params], None]
     ) -> Callable[[Params], None]:
-        """A function that calls ``run`` here and at each member that is connected. Use this after ``join``."""
+        """Return a function that calls ``function`` on this member and on each connected member.
+
+        Register it after ``join``.
+        """
         if (view := self.view) is None:
-            return run
+            return function
 
-        told = set[Identity]()
+        warned_senders = set[MemberIdentity]()
 
-        def hear(sender: Identity, body: bytes) -> None:
+        def handle_message(sender: MemberIdentity, body: bytes) -> None:
             try:
-                params = _value(takes, body)
+                params = _decode_json(params_type, body)
             except Outage:
-                if sender not in told:
+                if sender not in warned_senders:
                     _log.warning(
                         "a member is another version of ecos: finish the upgrade",
                         member=sender.name,
                     )
-                told.add(sender)
+                warned_senders.add(sender)
             else:
-                run(params)
+                function(params)
 
-        def call(params: Params) -> None:
-            run(params)
-            body = _bytes(params)
+        def broadcast(params: Params) -> None:
+            function(params)
+            body = _encode_json(params)
             for peer in view.peers.connected:
-                view.peers.tell(peer.replica, topic, body)
+                view.peers.send_message(peer.replica, topic, body)
 
-        view.peers.hear(topic, hear)
-        return call
+        view.peers.register_message_handler(topic, handle_message)
+        return broadcast
 
 
-async def commit(log: Log, proposal: Proposal) -> Index:
-    """Append an entry whose repetition does no harm, also across a change of leader. The caller limits the time."""
+async def append_with_retry(log: Log, proposal: Proposal) -> Index:
+    """Append ``proposal`` to the log, retrying across a change of leader, and return its index.
+
+    The entry may be appended twice, so its repetition must do no harm. The caller limits the time.
+    """
     while True:
         with suppress(NoLeader, OutcomeUnknown):
             return (await log.append([proposal]))[0].index
-        await asyncio.sleep(LOOK)
+        await asyncio.sleep(LEADER_POLL_SECONDS)
 
 
-async def _with_one_leader(view: GroupView, work: Coroutine[Any, Any, Result]) -> Result:
+async def _run_unless_leader_changes(view: GroupView, work: Coroutine[Any, Any, Result]) -> Result:
+    """Return the result of ``work``, or cancel it and raise Outage if another member becomes the leader first."""
     leader = view.leader
     task = asyncio.create_task(work)
     try:
         while view.leader in (leader, None):
-            await asyncio.wait({task}, timeout=LOOK)
+            await asyncio.wait({task}, timeout=LEADER_POLL_SECONDS)
             if task.done():
                 return task.result()
-        raise Outage(NEW_LEADER)
+        raise Outage(LEADER_CHANGE_MESSAGE)
     finally:
         task.cancel()
 
 
-def _bytes(value: object) -> bytes:
-    """ASCII, since texts from GitHub may contain lone surrogates."""
+def _encode_json(value: object) -> bytes:
+    """Encode ``value`` as JSON in ASCII, since texts from GitHub may contain lone surrogates."""
     return json.dumps(to_plain(value)).encode()
 
 
-def _value(shape: type[Result], body: bytes) -> Result:
+def _decode_json(result_type: type[Result], body: bytes) -> Result:
+    """Decode a message from another member as ``result_type``. Raises Outage if it does not fit."""
     try:
-        return from_plain(shape, json.loads(body))
+        return from_plain(result_type, json.loads(body))
     except ValueError:
         raise Outage("the leader is another version of ecos: finish the upgrade") from None

@@ -1,4 +1,7 @@
-"""What client and server agree on. https://www.jsonrpc.org/specification."""
+"""Defines the limits, error codes and encoding that the JSON-RPC client and server share.
+
+See https://www.jsonrpc.org/specification.
+"""
 
 import json
 import zlib
@@ -9,38 +12,41 @@ from bot.frozen import dataclass
 from bot.record.plain import to_plain
 from bot.vocabulary import Duration
 
-DEADLINE = Duration(5_000)
-LONGEST = Duration(1000 * MAX_REQUEST_SECONDS)
+DEFAULT_DEADLINE_MS = Duration(5_000)
+MAX_DEADLINE_MS = Duration(1000 * MAX_REQUEST_SECONDS)
 DEADLINE_HEADER = "ecos-deadline"
-"""The milliseconds that are left, so that the two clocks need not agree."""
-GZIP_ABOVE = 1024
-BODY_LIMIT = 16_000_000
-"""Bytes of a request, before and after it is unpacked."""
+"""The header with the milliseconds that are left for a request. It is relative, so the two clocks need not agree."""
+GZIP_THRESHOLD_BYTES = 1024
+MAX_BODY_BYTES = 16_000_000
+"""The largest request body, both before and after it is decompressed."""
 
-NOT_JSON = -32700
-INVALID = -32600
-NO_METHOD = -32601
-WRONG_PARAMS = -32602
-INTERNAL = -32603
-MISTAKE = 1
+PARSE_ERROR = -32700
+INVALID_REQUEST = -32600
+METHOD_NOT_FOUND = -32601
+INVALID_PARAMS = -32602
+INTERNAL_ERROR = -32603
+USER_MISTAKE = 1
 UNAVAILABLE = 2
 FORBIDDEN = 3
 
 
 @dataclass(frozen=True, slots=True)
 class Nothing:
-    """No parameters, or no result."""
+    """The empty parameters or the empty result of an operation."""
 
 
-def code_of(status: int) -> int:
-    """For a request that is refused with this status of HTTP."""
-    return UNAVAILABLE if status == 503 else INVALID
+def get_error_code(status: int) -> int:
+    """Return the JSON-RPC error code for a request that is refused with this HTTP status."""
+    return UNAVAILABLE if status == 503 else INVALID_REQUEST
 
 
-def packed(document: Any, *, zipped: bool = True) -> tuple[bytes, dict[str, str]]:
-    """A body and its headers. It is ASCII, since texts from GitHub may contain lone surrogates."""
+def encode_body(document: Any, *, allow_gzip: bool = True) -> tuple[bytes, dict[str, str]]:
+    """Encode ``document`` as JSON, compress it if it is large, and return the body with its headers.
+
+    The JSON is ASCII, since texts from GitHub may contain lone surrogates.
+    """
     body = json.dumps(to_plain(document), separators=(",", ":")).encode()
     headers = {"content-type": "application/json"}
-    if zipped and len(body) > GZIP_ABOVE:
+    if allow_gzip and len(body) > GZIP_THRESHOLD_BYTES:
         return zlib.compress(body, 1, wbits=31), headers | {"content-encoding": "gzip"}
     return body, headers

@@ -1,4 +1,6 @@
-"""The names of an issue's labels. The state has only their digests, so GitHub is asked, and its answers are kept."""
+"""Finds the names of an issue's labels. The state has only their digests, so GitHub is asked and its answers
+are cached.
+"""
 
 import asyncio
 from collections import defaultdict
@@ -14,8 +16,9 @@ from bot.text.hidden import strip_invisible_characters
 from bot.text.skills import hash_label
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
-KEPT = Duration(600_000)
-PAUSE = Duration(60_000)
+CACHE_TTL_MS = Duration(600_000)
+"""How long the label names of a repository stay in the cache."""
+RETRY_DELAY_MS = Duration(60_000)
 """How long GitHub is not asked again after it gave no answer."""
 
 
@@ -23,63 +26,78 @@ class _Label(Shape):
     name: str
 
 
-class _Listed:
-    """What is known of one repository ``until`` then. ``of_issue``: by number and digests."""
+class _RepositoryLabels:
+    """The cached label names of one repository."""
 
-    def __init__(self, names: list[str] | None, until: Instant) -> None:
+    def __init__(self, names: list[str] | None, expires_at: Instant) -> None:
         self.failed = names is None
-        self.until = until
-        self.by_digest = defaultdict[str, list[str]](list)
-        self.of_issue: dict[tuple[int, tuple[str, ...]], list[str] | None] = {}
+        """Whether GitHub gave no list of labels."""
+        self.expires_at = expires_at
+        self.names_by_digest = defaultdict[str, list[str]](list)
+        self.names_by_issue: dict[tuple[int, tuple[str, ...]], list[str] | None] = {}
+        """The label names that were fetched for single issues, by the issue's number and its label digests."""
         for name in names or ():
-            self.by_digest[hash_label(name)].append(name)
+            self.names_by_digest[hash_label(name)].append(name)
 
 
-class LabelNames:
+class LabelNameCache:
+    """Translates the label digests of issues into names, which it fetches from GitHub and caches."""
+
     def __init__(
         self, state: Callable[[], State], github: GitHub, now: Callable[[], Instant]
     ) -> None:
         self._state = state
         self._github = github
         self._now = now
-        self._listed: dict[RepoId, _Listed] = {}
-        self._asking = defaultdict[RepoId, asyncio.Lock](asyncio.Lock)
+        self._labels_by_repo: dict[RepoId, _RepositoryLabels] = {}
+        self._request_locks = defaultdict[RepoId, asyncio.Lock](asyncio.Lock)
 
-    async def of(self, item: IssueId) -> list[str] | None:
-        """Sorted, without ecos's own ``claimed``. ``None`` if GitHub does not say at present."""
+    async def fetch_names(self, item: IssueId) -> list[str] | None:
+        """Return the sorted names of the labels of ``item``, without ecos's own label ``claimed``.
+
+        Returns None if GitHub does not answer at present.
+        """
         marks = get_stored_marks(item, self._state()).marks
         if not (digests := (*marks.labels, *marks.skills)):
             return []
-        async with self._asking[item.repo]:
-            names = await self._names(item, digests)
+        async with self._request_locks[item.repo]:
+            names = await self._resolve_digests(item, digests)
         if names is None:
             return None
         return sorted(
             {strip_invisible_characters(name) for name in names if hash_label(name) in digests}
         )
 
-    async def _names(self, item: IssueId, digests: tuple[str, ...]) -> list[str] | None:
-        listed = self._listed.get(item.repo)
-        if listed is None or listed.until <= self._now():
-            names = await self._ask(item.repo, "labels")
-            until = Instant(self._now() + (PAUSE if names is None else KEPT))
-            listed = _Listed(names, until)
-            self._listed[item.repo] = listed
-        if listed.failed:
+    async def _resolve_digests(self, item: IssueId, digests: tuple[str, ...]) -> list[str] | None:
+        """Return label names for ``digests`` from the repository's labels, or from the issue's own if that is
+        ambiguous.
+        """
+        cached = self._labels_by_repo.get(item.repo)
+        if cached is None or cached.expires_at <= self._now():
+            names = await self._request_label_names(item.repo, "labels")
+            expires_at = Instant(self._now() + (RETRY_DELAY_MS if names is None else CACHE_TTL_MS))
+            cached = _RepositoryLabels(names, expires_at)
+            self._labels_by_repo[item.repo] = cached
+        if cached.failed:
             return None
-        if all(len(listed.by_digest[digest]) == 1 for digest in digests):
-            return [listed.by_digest[digest][0] for digest in digests]
+        if all(len(cached.names_by_digest[digest]) == 1 for digest in digests):
+            return [cached.names_by_digest[digest][0] for digest in digests]
         # A label is new, or two have one digest, such as `rust` and `area/rust`.
-        if (key := (item.number, digests)) not in listed.of_issue:
-            listed.of_issue[key] = await self._ask(item.repo, f"issues/{item.number}/labels")
-        return listed.of_issue[key]
+        if (key := (item.number, digests)) not in cached.names_by_issue:
+            cached.names_by_issue[key] = await self._request_label_names(
+                item.repo, f"issues/{item.number}/labels"
+            )
+        return cached.names_by_issue[key]
 
-    async def _ask(self, repo: RepoId, path: str) -> list[str] | None:
-        home = self._state().repositories.get(repo)
-        if home is None or home.installation is None:
+    async def _request_label_names(self, repo: RepoId, path: str) -> list[str] | None:
+        """Return the names of all labels that GitHub lists at ``path`` of ``repo``, or None if they cannot be
+        fetched.
+        """
+        repository = self._state().repositories.get(repo)
+        if repository is None or repository.installation is None:
             return None
-        path = f"{reader.build_repository_path(home.snapshot.name)}/{path}"
-        call = Call(home.installation, "GET", path, (("per_page", "100"),))
+        path = f"{reader.build_repository_path(repository.snapshot.name)}/{path}"
+        call = Call(repository.installation, "GET", path, (("per_page", "100"),))
         try:
             labels = await listing.fetch_all_pages(
                 self._github.send,

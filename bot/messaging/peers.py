@@ -7,70 +7,101 @@ from bot.errors import Misconfigured
 from bot.frozen import dataclass
 from bot.vocabulary import ReplicaId
 
-MESSAGE_LIMIT = 64 * 1024 * 1024
-"""Bytes of one message."""
+MAX_MESSAGE_BYTES = 64 * 1024 * 1024
+"""The largest message that one member may send to another."""
 
 
 @dataclass(frozen=True, slots=True)
-class Identity:
-    """``name`` and ``serial`` are those of a member's certificate. ``replica`` is made anew for each empty disk."""
+class MemberIdentity:
+    """Identifies a member of the group by its certificate and its replica id."""
 
     name: str
+    """The name in the member's certificate."""
     serial: str
+    """The serial number of the member's certificate."""
     replica: ReplicaId
+    """The id of the replica. A new one is created for each empty disk."""
 
 
 class Removed(Misconfigured):
+    """Raised when this member has been removed from its group."""
+
     def __init__(self, name: str) -> None:
         super().__init__(
             f"{name} was removed from the group: to join again, it needs new files from `ecos group add`"
         )
 
 
-Hear = Callable[[Identity, bytes], None]
-Serve = Callable[[Identity, bytes], Awaitable[bytes]]
+MessageHandler = Callable[[MemberIdentity, bytes], None]
+"""A function that receives a one-way message with its sender."""
+RequestHandler = Callable[[MemberIdentity, bytes], Awaitable[bytes]]
+"""A function that receives a request with its sender, and returns the response."""
 
 
 class Peers(Protocol):
-    """Messages arrive unchanged and from whom they say, or not at all. Those of an unknown topic are dropped."""
+    """Sends messages and requests to the other members of a group.
+
+    A message arrives unchanged and from the sender that it names, or not at all. Messages of an unknown topic
+    are dropped.
+    """
 
     @property
-    def me(self) -> Identity: ...
+    def me(self) -> MemberIdentity:
+        """The identity of this member."""
 
     @property
-    def connected(self) -> Collection[Identity]: ...
+    def connected(self) -> Collection[MemberIdentity]:
+        """The members to which this one has a connection now."""
 
-    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
-        """Send without waiting. Returns False if it was dropped: there is no connection, or too much waits there."""
+    def send_message(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+        """Send a one-way message to the member ``to``, without waiting.
 
-    def hear(self, topic: str, handler: Hear) -> None:
-        """``handler`` gets what others :meth:`tell`."""
+        Returns False if the message was dropped, because there is no connection or too much is queued on it.
+        """
 
-    async def ask(self, to: ReplicaId, topic: str, body: bytes) -> bytes:
-        """Raises Outage if the connection is or gets lost, and the Outage or UserMistake of the other side."""
+    def register_message_handler(self, topic: str, handler: MessageHandler) -> None:
+        """Make ``handler`` receive the messages of ``topic`` that others send with :meth:`send_message`."""
 
-    def serve(self, topic: str, handler: Serve) -> None:
-        """``handler`` answers what others :meth:`ask`. It is cancelled when their connection is lost."""
+    async def send_request(self, to: ReplicaId, topic: str, body: bytes) -> bytes:
+        """Send a request to the member ``to``, and return its response.
 
-    def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
-        """``handler`` is called when the last connection to a member has closed, or has been silent for seconds."""
+        Raises Outage if the connection is or gets lost. An Outage or UserMistake of the other side is raised
+        here too.
+        """
 
-    def expect(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
-        """Keep a connection to each of these names, and refuse the certificates with ``revoked`` serials."""
+    def register_request_handler(self, topic: str, handler: RequestHandler) -> None:
+        """Make ``handler`` answer the requests of ``topic`` that others send with :meth:`send_request`.
+
+        The handler is cancelled when the sender's connection is lost.
+        """
+
+    def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
+        """Call ``handler`` whenever the last connection to a member has closed, or has been silent for seconds."""
+
+    def set_expected_members(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
+        """Keep a connection to each member in ``addresses``, and refuse certificates whose serials are in
+        ``revoked``.
+        """
 
 
 class GroupView(Protocol):
-    """What the rest of a replica needs to know of its group."""
+    """The interface through which the rest of a replica sees its group."""
 
     @property
     def peers(self) -> Peers: ...
 
     @property
     def leader(self) -> ReplicaId | None:
-        """As far as this member knows; it may be this one."""
+        """The leader as far as this member knows, which may be this member itself."""
 
-    def repositories(self, name: str) -> tuple[str, ...]:
-        """Those whose jobs the member ``name`` takes first, in lower case: ``repository`` or ``owner/repository``."""
+    def get_preferred_repositories(self, name: str) -> tuple[str, ...]:
+        """Return the repositories whose jobs the member ``name`` takes first.
+
+        Each is in lower case, as ``repository`` or ``owner/repository``.
+        """
 
     async def catch_up(self) -> None:
-        """Return when the state includes all that any member had answered before. Raises Outage within seconds."""
+        """Wait until the state includes everything that any member had acknowledged before this call.
+
+        If that is not possible, it raises Outage within seconds.
+        """

@@ -1,4 +1,4 @@
-"""Connects the parts of messaging in a running bot. If one fails it is started again; webhooks go on meanwhile."""
+"""Connects the parts of messaging in a running bot. A part that fails is restarted, and webhooks go on meanwhile."""
 
 import asyncio
 from collections.abc import Callable, Iterator, Mapping
@@ -16,21 +16,21 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.log.history import Reading
 from bot.log.port import Log
-from bot.messaging.access import Access
+from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import Bus
-from bot.messaging.bus.queue import JobState, Queue, QueueLimits
+from bot.messaging.bus.queue import JobQueue, JobState, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
-from bot.messaging.events.feed import Feed
-from bot.messaging.events.reader import Reader
-from bot.messaging.events.relay import Relay, topic_of
-from bot.messaging.events.store import Store
-from bot.messaging.group import LOOK, Group
-from bot.messaging.jobs.board import LOCAL, Board, OwnSource
-from bot.messaging.jobs.dispatcher import Dispatcher
-from bot.messaging.jobs.worker import SLOTS, Perform, Worker
+from bot.messaging.events.feed import EventFeed
+from bot.messaging.events.reader import EventReader
+from bot.messaging.events.relay import EventRelay, get_topic_name
+from bot.messaging.events.store import EventStore
+from bot.messaging.group import LEADER_POLL_SECONDS, ReplicaGroup
+from bot.messaging.jobs.board import LOCAL_WORKER_NAME, InProcessJobSource, JobBoard
+from bot.messaging.jobs.dispatcher import JobDispatcher
+from bot.messaging.jobs.worker import JOBS_PER_QUEUE, JobPerformer, JobWorker
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.peers import GroupView
-from bot.messaging.tokens import OPERATOR, Tokens
+from bot.messaging.tokens import OPERATOR_GRANT, TokenManager
 from bot.record.clients import Grant, TokenChanged
 from bot.record.payload import Payload
 from bot.state.model import State
@@ -39,137 +39,184 @@ from bot.vocabulary import Instant
 
 
 @dataclass(frozen=True, slots=True)
-class Basis:
-    """``history``: what ``log`` committed, on this replica's disk."""
+class MessagingDependencies:
+    """The parts of the replica that messaging builds on."""
 
     history: Reading
+    """The entries that ``log`` has committed, on this replica's disk."""
     log: Log
     now: Callable[[], Instant]
     supervisor: Supervisor
 
 
 class Messaging(Collector):
-    """``unpublish`` deletes the topic of a name that no token has. It raises Outage."""
+    """Owns and runs the event feed, the tokens, the job queues and the published topics of a bot."""
 
     def __init__(
-        self, folder: Path, bus: Bus, basis: Basis, access: Access, terms: QueueLimits
+        self,
+        folder: Path,
+        bus: Bus,
+        dependencies: MessagingDependencies,
+        access: RepositoryAccess,
+        queue_limits: QueueLimits,
     ) -> None:
         self.bus = bus
-        self.feed = Feed(basis.history, Store(get_events_path(folder), basis.history), access.state)
+        self.feed = EventFeed(
+            dependencies.history,
+            EventStore(get_events_path(folder), dependencies.history),
+            access.state,
+        )
         self.access = access
-        self.group = group = Group(self.feed.news)
-        self.tokens = Tokens(basis.history, basis.log, group, access.state)
+        self.group = group = ReplicaGroup(self.feed.news)
+        self.tokens = TokenManager(dependencies.history, dependencies.log, group, access.state)
         self.dispatchers = {
-            one: Dispatcher(Queue(bus, one, basis.now, terms), group) for one in QUEUES
+            queue_name: JobDispatcher(
+                JobQueue(bus, queue_name, dependencies.now, queue_limits), group
+            )
+            for queue_name in QUEUES
         }
-        self.board = Board(self.dispatchers, group)
-        self.unpublish = group.at_leader("topics.delete", str, Nothing, self._unpublish)
+        self.board = JobBoard(self.dispatchers, group)
+        self.delete_unused_topic = group.register_leader_call(
+            "topics.delete", str, Nothing, self._delete_unused_topic
+        )
+        """Makes the leader delete the topic of a name that no token has. It raises Outage."""
         self.fault: str | None = None
-        self._shared = not isinstance(bus, SqliteBus)
-        self._supervisor = basis.supervisor
+        self._is_bus_shared = not isinstance(bus, SqliteBus)
+        self._supervisor = dependencies.supervisor
         self._parts: dict[str, RestartablePart] = {}
-        self._published: set[Grant] = set()
-        self._arranging = asyncio.Lock()
+        self._published_grants: set[Grant] = set()
+        self._relay_lock = asyncio.Lock()
 
     def join(self, view: GroupView | None) -> None:
-        """Call it before :meth:`start`."""
+        """Connect messaging to the group of replicas, if there is one. Call it before :meth:`start`."""
         if view is not None:
             self.group.join(view)
             for dispatcher in self.dispatchers.values():
-                view.peers.on_lost(dispatcher.lost)
+                view.peers.on_member_lost(dispatcher.on_member_lost)
 
-    def folded(self, before: State, after: State, payload: Payload | None) -> None:
-        self.feed.folded(before, after, payload)
+    def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
+        """Pass an entry that the replica has folded to the event feed and, if it changes a token, to the tokens."""
+        self.feed.on_entry_folded(before, after, payload)
         if isinstance(payload, TokenChanged):
-            self.tokens.fold(after.applied, payload)
+            self.tokens.apply_change(after.applied, payload)
             self.feed.news.notify_all()  # open streams check their tokens
 
     def start(
-        self, performers: Mapping[str, Perform], local: tuple[str, ...], **more: RestartablePart
+        self,
+        performers: Mapping[str, JobPerformer],
+        local_queues: tuple[str, ...],
+        **extra_parts: RestartablePart,
     ) -> None:
-        """``local``: the queues on which this process works, too. Call ``tokens.read`` before any entry is folded."""
+        """Start the workers, the dispatchers, the event feed and ``extra_parts`` under the supervisor.
+
+        ``local_queues`` are the queues on which this process works, too. Call ``tokens.load_from_log`` before
+        any entry is folded.
+        """
         view = self.group.view
-        me = view.peers.me.name if view else LOCAL
-        for name in performers.keys() & local:
-            for nth in range(SLOTS):
-                worker = Worker(me, OwnSource(self.board, name), performers[name])
-                self._start(f"worker {nth + 1} for {name}", worker)
+        worker_name = view.peers.me.name if view else LOCAL_WORKER_NAME
+        for name in performers.keys() & local_queues:
+            for slot in range(JOBS_PER_QUEUE):
+                worker = JobWorker(
+                    worker_name, InProcessJobSource(self.board, name), performers[name]
+                )
+                self._start_part(f"worker {slot + 1} for {name}", worker)
         for name, dispatcher in self.dispatchers.items():
-            self._start(f"queue {name}", dispatcher)
-        for name, part in more.items():
-            self._start(name, part)
-        self._start("events", self.feed)
-        self._start("topics", self)
+            self._start_part(f"queue {name}", dispatcher)
+        for name, part in extra_parts.items():
+            self._start_part(name, part)
+        self._start_part("events", self.feed)
+        self._start_part("topics", self)
         if view is not None:
-            self._start("group", self.group)
+            self._start_part("group", self.group)
 
     async def run(self) -> None:
-        """Follows the tokens and the lead."""
+        """Update the published topics and the queues whenever the tokens or this member's role in the group change."""
         group = self.group
         notifier = self.tokens.changed
         while True:
-            seen = notifier.notification_count
-            role = (group.leads, group.follows)
-            await self._arrange()
+            seen_notifications = notifier.notification_count
+            role = (group.is_leader, group.is_follower)
+            await self._reconcile_relays()
             for name, dispatcher in self.dispatchers.items():
-                dispatcher.look()
-                if group.follows and not self._shared:  # the leader has queues of its own
-                    await self.bus.swap(name, await self.bus.load(name), b"")
+                dispatcher.on_leader_change()
+                if (
+                    group.is_follower and not self._is_bus_shared
+                ):  # the leader has queues of its own
+                    await self.bus.compare_and_swap_queue(
+                        name, await self.bus.load_queue(name), b""
+                    )
             self.fault = None
-            while (seen, role) == (notifier.notification_count, (group.leads, group.follows)):
-                await notifier.wait(seen, LOOK if group.view else None)
+            while (seen_notifications, role) == (
+                notifier.notification_count,
+                (group.is_leader, group.is_follower),
+            ):
+                await notifier.wait(seen_notifications, LEADER_POLL_SECONDS if group.view else None)
 
-    def _to_publish(self) -> set[Grant]:
-        if self._shared and not self.group.leads:
+    def _list_grants_to_publish(self) -> set[Grant]:
+        """Return the grants whose events this member should publish, each as a topic.
+
+        On a shared bus, only the leader publishes.
+        """
+        if self._is_bus_shared and not self.group.is_leader:
             return set()
-        return {OPERATOR, *(one for one in self.tokens.grants() if one.stream)}
+        return {OPERATOR_GRANT, *(grant for grant in self.tokens.list_grants() if grant.stream)}
 
-    async def _arrange(self) -> None:
-        async with self._arranging:
-            wanted = self._to_publish()
-            old = self._published - wanted
-            self._published = self._published & wanted
-            await self._stop(*map(topic_of, old))
-            for grant in wanted - self._published:
-                reader = Reader(self.feed, self.access, grant)
-                self._start(topic_of(grant), Relay(reader, self.bus, partial(self._confirm, grant)))
-            self._published = wanted
+    async def _reconcile_relays(self) -> None:
+        """Start a relay for each topic that this member should publish, and stop the other relays."""
+        async with self._relay_lock:
+            grants = self._list_grants_to_publish()
+            obsolete_grants = self._published_grants - grants
+            self._published_grants = self._published_grants & grants
+            await self._stop_parts(*map(get_topic_name, obsolete_grants))
+            for grant in grants - self._published_grants:
+                reader = EventReader(self.feed, self.access, grant)
+                self._start_part(
+                    get_topic_name(grant),
+                    EventRelay(reader, self.bus, partial(self._confirm_publisher, grant)),
+                )
+            self._published_grants = grants
 
-    async def _confirm(self, grant: Grant) -> None:
+    async def _confirm_publisher(self, grant: Grant) -> None:
+        """Catch up with the group, and raise Outage if this member should no longer publish the topic of ``grant``."""
         await self.group.catch_up()
-        if grant not in self._to_publish():
+        if grant not in self._list_grants_to_publish():
             raise Outage("this member does not publish it any more")
 
-    async def _unpublish(self, name: str) -> Nothing:
-        await self.group.confirm()
-        await self._arrange()
-        if not self.tokens.named(name):
-            await self.bus.delete(topic_of(Grant(name)))
+    async def _delete_unused_topic(self, name: str) -> Nothing:
+        """On the leader, delete the topic of ``name`` unless a token has that name."""
+        await self.group.confirm_leadership()
+        await self._reconcile_relays()
+        if not self.tokens.find_by_name(name):
+            await self.bus.delete_topic(get_topic_name(Grant(name)))
         return Nothing()
 
     async def close(self) -> None:
-        await self._stop("topics")
-        await self._stop(*self._parts)
+        await self._stop_parts("topics")
+        await self._stop_parts(*self._parts)
         try:
-            self.feed.save()
+            self.feed.save_progress()
         except Outage as outage:
             structlog.get_logger().warning(f"events: {outage}")
         self.feed.store.close()
 
-    def report(self) -> dict[str, Any]:
-        """For ``ecos doctor``, as JSON."""
+    def build_status_report(self) -> dict[str, Any]:
+        """Return the kind of bus, the faults and the job counts as JSON, for ``ecos doctor``."""
         return {
-            "bus": "Redis" if self._shared else "SQLite",
+            "bus": "Redis" if self._is_bus_shared else "SQLite",
             "faults": {name: part.fault for name, part in self._parts.items() if part.fault},
             "jobs": {
-                name: {state: sum(job.state is state for job in one.listed) for state in JobState}
-                for name, one in self.dispatchers.items()
+                name: {
+                    state: sum(job.state is state for job in dispatcher.cached_jobs)
+                    for state in JobState
+                }
+                for name, dispatcher in self.dispatchers.items()
             },
         }
 
     def collect(self) -> Iterator[Metric]:
+        """Yield the Prometheus metrics of jobs and faults."""
         jobs = GaugeMetricFamily("ecos_jobs", "Jobs in the queues.", labels=["queue", "state"])
-        report = self.report()
+        report = self.build_status_report()
         for name, counts in report["jobs"].items():
             for state, count in counts.items():
                 jobs.add_metric([name, state], count)
@@ -178,9 +225,9 @@ class Messaging(Collector):
             "ecos_messaging_faults", "Topics and queues that do not work.", len(report["faults"])
         )
 
-    def _start(self, name: str, part: RestartablePart) -> None:
+    def _start_part(self, name: str, part: RestartablePart) -> None:
         self._parts[name] = part
         self._supervisor.keep_running(name, part)
 
-    async def _stop(self, *names: str) -> None:
+    async def _stop_parts(self, *names: str) -> None:
         await self._supervisor.stop_parts(*[name for name in names if self._parts.pop(name, None)])

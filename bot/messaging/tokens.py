@@ -1,4 +1,4 @@
-"""The tokens of readers and workers: what each allows, from the log, which holds only their hashes."""
+"""Manages the tokens of readers and workers. What each allows comes from the log, which holds only their hashes."""
 
 from collections.abc import Callable
 from hashlib import sha256
@@ -14,7 +14,7 @@ from bot.errors import BrokenInvariant, Misconfigured, UserMistake
 from bot.frozen import replace
 from bot.log.history import START, Reading
 from bot.log.port import Log
-from bot.messaging.group import Group, commit
+from bot.messaging.group import ReplicaGroup, append_with_retry
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
@@ -24,56 +24,64 @@ from bot.system.notifier import Notifier
 from bot.vocabulary import Index
 from bot.webhooks.request_body import BodyRefused
 
-KEY = "tokens"
-"""Of all entries about tokens."""
-OPERATOR = Grant("(terminal)", everything=True)
-"""The terminal on the bot's machine. No token can have its name."""
+TOKENS_LOG_KEY = "tokens"
+"""The key that all log entries about tokens have."""
+OPERATOR_GRANT = Grant("(terminal)", everything=True)
+"""The grant of the terminal on the bot's machine. No token can have its name."""
 
 
-class Grants:
-    """The part that only reads."""
+class GrantIndex:
+    """A read-only view of which tokens exist and what each allows, built from the log."""
 
     def __init__(self, history: Reading) -> None:
         self.changed = Notifier()
         self._history = history
-        self._grants: dict[str, Grant] = {}
-        self._named: dict[str, Grant] = {}
-        self._known: set[str] = set()
-        self._applied = START
+        self._grants_by_digest: dict[str, Grant] = {}
+        self._grants_by_name: dict[str, Grant] = {}
+        self._seen_digests: set[str] = set()
+        self._applied_index = START
 
-    def read(self) -> None:
-        """Take in what the log has. It may be ahead of the state."""
-        for committed in self._history.by_key(KEY):
+    def load_from_log(self) -> None:
+        """Apply the token changes in the log that have not been applied yet. The log may be ahead of the state."""
+        for committed in self._history.by_key(TOKENS_LOG_KEY):
             entry = committed.entry
-            if entry.index <= self._applied:
+            if entry.index <= self._applied_index:
                 continue
             payload = codec.decode(entry)
             if isinstance(payload, TokenChanged):
-                self.fold(entry.index, payload)
+                self.apply_change(entry.index, payload)
 
-    def fold(self, index: Index, change: TokenChanged) -> None:
-        if index <= self._applied:
+    def apply_change(self, index: Index, change: TokenChanged) -> None:
+        """Add or revoke a token as the log entry at ``index`` says, unless that entry has been applied already.
+
+        A new token is ignored if its digest was seen before or its name is taken.
+        """
+        if index <= self._applied_index:
             return
         if change.grant is None:
-            if revoked := self._grants.pop(change.digest, None):
-                del self._named[revoked.name]
-        elif change.digest not in self._known and not self.named(change.grant.name):
-            self._grants[change.digest] = change.grant
-            self._named[change.grant.name] = change.grant
-        self._known.add(change.digest)
-        self._applied = index
+            if revoked := self._grants_by_digest.pop(change.digest, None):
+                del self._grants_by_name[revoked.name]
+        elif change.digest not in self._seen_digests and not self.find_by_name(change.grant.name):
+            self._grants_by_digest[change.digest] = change.grant
+            self._grants_by_name[change.grant.name] = change.grant
+        self._seen_digests.add(change.digest)
+        self._applied_index = index
         self.changed.notify_all()
 
-    def grants(self) -> list[Grant]:
-        return sorted(self._grants.values(), key=lambda grant: grant.name)
+    def list_grants(self) -> list[Grant]:
+        """Return the grants of all valid tokens, sorted by name."""
+        return sorted(self._grants_by_digest.values(), key=lambda grant: grant.name)
 
-    def named(self, name: str) -> Grant | None:
-        return self._named.get(name)
+    def find_by_name(self, name: str) -> Grant | None:
+        """Return the grant of the token called ``name``, or None."""
+        return self._grants_by_name.get(name)
 
 
-class Tokens(Grants):
+class TokenManager(GrantIndex):
+    """Creates and revokes tokens through the log, and authenticates requests."""
+
     def __init__(
-        self, history: Reading, log: Log, group: Group, state: Callable[[], State] = State
+        self, history: Reading, log: Log, group: ReplicaGroup, state: Callable[[], State] = State
     ) -> None:
         super().__init__(history)
         self.group = group
@@ -81,43 +89,48 @@ class Tokens(Grants):
         self._state = state
 
     async def add(self, grant: Grant) -> str:
-        """Returns the token. Raises UserMistake or Outage, as does :meth:`revoke`."""
-        check_name(grant.name)
-        token = new_token()
-        if not self.named(grant.name):
-            await self._change(TokenChanged(digest_of(token), grant))
-        if digest_of(token) not in self._grants:
+        """Create a token with ``grant``, and return its secret. Raises UserMistake or Outage."""
+        validate_token_name(grant.name)
+        token = generate_token()
+        if not self.find_by_name(grant.name):
+            await self._commit_change(TokenChanged(hash_token(token), grant))
+        if hash_token(token) not in self._grants_by_digest:
             raise UserMistake(f"the token {grant.name} exists: choose another name, or revoke it")
         return token
 
     async def revoke(self, name: str) -> Grant:
-        for digest, grant in self._grants.items():
+        """Revoke the token called ``name``, and return its grant. Raises UserMistake or Outage."""
+        for digest, grant in self._grants_by_digest.items():
             if grant.name == name:
-                await self._change(TokenChanged(digest, None))
+                await self._commit_change(TokenChanged(digest, None))
                 return grant
         raise UserMistake(
             f"there is no token {quote_for_error(name)}; `ecos token list` shows them"
         )
 
-    def holder(self, token: str) -> Grant | None:
-        return self._grants.get(digest_of(token.partition(".")[0]))
+    def find_grant(self, token: str) -> Grant | None:
+        """Return the grant of the secret ``token``, or None. An instance name after a dot is ignored."""
+        return self._grants_by_digest.get(hash_token(token.partition(".")[0]))
 
-    def caller(self, request: Request, from_terminal: Callable[[Request], bool]) -> Grant:
-        """Who sent ``request``. An agent names its instance as ``TOKEN.NAME``, or in a header. Raises Refused."""
+    def authenticate(self, request: Request, from_terminal: Callable[[Request], bool]) -> Grant:
+        """Return the grant of whoever sent ``request``. Raises Refused.
+
+        An agent names its instance as ``TOKEN.NAME``, or in a header.
+        """
         scheme, _, token = request.headers.get("authorization", "").partition(" ")
         if scheme.lower() != "bearer":
             raise BodyRefused(
                 401, "send `Authorization: Bearer TOKEN`; `ecos token add` makes a token"
             )
-        grant = self.holder(token.strip())
-        if grant is None and (of_run := self._of_run(token.strip())):
-            return of_run
+        grant = self.find_grant(token.strip())
+        if grant is None and (run_grant := self._find_agent_run_grant(token.strip())):
+            return run_grant
         if grant is None and not from_terminal(request):
             raise BodyRefused(
                 401, "the token is wrong or revoked; `ecos agent add` or `ecos token add` makes one"
             )
         if grant is None or not grant.agent:
-            return grant or OPERATOR
+            return grant or OPERATOR_GRANT
         _, dot, name = token.strip().partition(".")
         instance = name if dot else request.headers.get(INSTANCE_HEADER, "")
         if instance and not CLIENT_NAME_PATTERN.fullmatch(instance):
@@ -126,48 +139,61 @@ class Tokens(Grants):
             )
         return replace(grant, instance=instance)
 
-    def _of_run(self, token: str) -> Grant | None:
-        """That of an agent which a runner started. It is always its slot, whatever instance it names."""
-        digest = digest_of(token.partition(".")[0])
+    def _find_agent_run_grant(self, token: str) -> Grant | None:
+        """Return the grant of an agent that a runner started with ``token``, or None.
+
+        The instance of such an agent is always its slot, whatever instance it names.
+        """
+        digest = hash_token(token.partition(".")[0])
         for profile, account in PROFILE_ACCOUNTS.of(self._state()).items():
             for booking in account.running:
                 if booking.digest == digest:
                     return Grant(profile, agent=True, instance=booking.slot, only=booking.item)
         return None
 
-    async def _change(self, change: TokenChanged) -> None:
-        index = await commit(self._log, codec.encode(change, KEY))
-        self.read()
-        while self._applied < index:
+    async def _commit_change(self, change: TokenChanged) -> None:
+        """Append ``change`` to the log, and wait until it has been applied here."""
+        index = await append_with_retry(self._log, codec.encode(change, TOKENS_LOG_KEY))
+        self.load_from_log()
+        while self._applied_index < index:
             await self.changed.wait(self.changed.notification_count)
 
 
-def tokens_to_import(folder: Path, history: Reading) -> list[Proposal]:
-    """Those of ``tokens.json``, as one batch; none once the log has had a token. Raises Misconfigured."""
-    grants = {} if history.by_key(KEY) else tokens_of_file(folder)
-    return [codec.encode(TokenChanged(*one), KEY) for one in grants.items()]
+def build_token_import(folder: Path, history: Reading) -> list[Proposal]:
+    """Return the proposals that move the tokens of ``tokens.json`` into the log, as one batch.
+
+    There are none once the log has had a token. Raises Misconfigured.
+    """
+    grants = {} if history.by_key(TOKENS_LOG_KEY) else read_token_file(folder)
+    return [
+        codec.encode(TokenChanged(*digest_and_grant), TOKENS_LOG_KEY)
+        for digest_and_grant in grants.items()
+    ]
 
 
-def tokens_of_file(folder: Path) -> dict[str, Grant]:
-    """Earlier versions kept tokens in a file. Raises Misconfigured if it cannot be read."""
+def read_token_file(folder: Path) -> dict[str, Grant]:
+    """Return the grants, by digest, from the file in which earlier versions of ecos kept tokens.
+
+    Raises Misconfigured if the file cannot be read.
+    """
     path = get_token_hashes_path(folder)
     try:
         return codec.load(dict[str, Grant], path.read_bytes()) if path.exists() else {}
     except (BrokenInvariant, OSError) as error:
-        why = getattr(error, "strerror", "it is not as ecos wrote it")
+        reason = getattr(error, "strerror", "it is not as ecos wrote it")
         raise Misconfigured(
-            f"{path} cannot be read ({why}): restore it, or delete it and add the tokens again"
+            f"{path} cannot be read ({reason}): restore it, or delete it and add the tokens again"
         ) from None
 
 
-def check_name(name: str) -> None:
+def validate_token_name(name: str) -> None:
     if not CLIENT_NAME_PATTERN.fullmatch(name):
         raise UserMistake(f"{quote_for_error(name)} is no name: {CLIENT_NAME_ADVICE}")
 
 
-def new_token() -> str:
+def generate_token() -> str:
     return f"ecos_{token_hex(24)}"
 
 
-def digest_of(token: str) -> str:
+def hash_token(token: str) -> str:
     return sha256(token.encode()).hexdigest()

@@ -21,8 +21,8 @@ from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.config.messaging import McpSettings
 from bot.log.memory import Memory
 from bot.log.solo import Solo
-from bot.messaging.group import Group
-from bot.messaging.tokens import Tokens
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.tokens import TokenManager
 from bot.operations import TOOLS
 from bot.record.clients import Grant
 from bot.system.clock import wall_clock
@@ -49,7 +49,7 @@ async def serving(run: OperationRunner) -> AsyncIterator[tuple[str, str]]:
     history = Memory(frozenset())
     log = Solo(history, ReplicaId("replica-1"), wall_clock)
     await log.claim()
-    tokens = Tokens(history, log, Group())
+    tokens = TokenManager(history, log, ReplicaGroup())
     mcp = McpEndpoint(
         TOOLS,
         run,

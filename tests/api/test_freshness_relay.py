@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from bot.api.freshness_relay import FreshnessRelay
-from bot.messaging.group import Group
+from bot.messaging.group import ReplicaGroup
 from bot.orchestrator.runtime.freshness import LeaderReport
 from bot.system.tasks import cancel_and_wait, wait_for
 
@@ -19,7 +19,7 @@ async def test_the_report_of_the_leader_reaches_a_follower():
     replica = SimpleNamespace(freshness=freshness, state=SimpleNamespace(term=2))
 
     def join(name):
-        group = Group()
+        group = ReplicaGroup()
         relay = FreshnessRelay(lambda: replica, group)
         peers = SimpleNamespace(
             me=SimpleNamespace(replica=name),

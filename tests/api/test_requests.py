@@ -22,15 +22,15 @@ from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, RpcEndpoint
 from bot.api.server import get_socket_url, open_listening_socket
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.frozen import replace
-from bot.messaging.group import Group
-from bot.messaging.jsonrpc import LONGEST
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.jsonrpc import MAX_DEADLINE_MS
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import Grant
 from bot.vocabulary import Duration
 from tests.webhooks.serving import serving
 
 ECHO = Operation("echo", list[str], str, lambda _: pytest.fail("Echo.run answers"), Effect.READS)
-LONG_TIMEOUTS = {"ecos-deadline": str(LONGEST)}
+LONG_TIMEOUTS = {"ecos-deadline": str(MAX_DEADLINE_MS)}
 
 
 @dataclass
@@ -42,7 +42,7 @@ class Echo:
 
     def caller(self, request: Request) -> Grant:
         self.headers = request.headers
-        return OPERATOR
+        return OPERATOR_GRANT
 
     async def run(self, _: object, __: Grant, words: list[str]) -> str:
         self.calls.append(self.headers)
@@ -58,7 +58,7 @@ class Echo:
 @pytest.fixture(scope="module")
 def served() -> Iterator[Echo]:
     echo = Echo()
-    endpoint = RpcEndpoint([ECHO], echo.run, echo.caller, Group())
+    endpoint = RpcEndpoint([ECHO], echo.run, echo.caller, ReplicaGroup())
     with serving(
         Starlette(routes=[Route("/rpc", endpoint.handle_request, methods=["POST"])])
     ) as echo.url:
@@ -71,7 +71,9 @@ def echo(served: Echo) -> Echo:
     return served
 
 
-def call(url: str, *words: str, repeatable: bool = True, deadline: Duration = LONGEST) -> str:
+def call(
+    url: str, *words: str, repeatable: bool = True, deadline: Duration = MAX_DEADLINE_MS
+) -> str:
     async def once() -> str:
         async with aclosing(HttpxRpcClient(BotAddress(url, "token"), deadline)) as client:
             effect = Effect.READS if repeatable else Effect.CHANGES
@@ -90,7 +92,7 @@ def test_each_try_says_how_much_of_the_deadline_is_left(echo: Echo) -> None:
     echo.outages = 2
     assert call(echo.url, "é\ud800") == "é\ud800"
     first, second, third = (int(one["ecos-deadline"]) for one in echo.calls)
-    assert LONGEST >= first >= second >= third != first
+    assert MAX_DEADLINE_MS >= first >= second >= third != first
 
 
 @pytest.mark.parametrize(("repeatable", "tries"), [(True, 3), (False, 1)])

@@ -36,7 +36,7 @@ async def test_a_result_is_one_object_with_its_exit_code(tmp_path: Path) -> None
             assert (code, {name: result[name] for name in fields}) == (expected, fields), command
 
         _, out, _ = await ecos(life.environment, "token", "add", "ci", "--everything", "--json")
-        assert replica.bot.messaging.tokens.holder(json.loads(out)["token"])
+        assert replica.bot.messaging.tokens.find_grant(json.loads(out)["token"])
 
         _, out, _ = await ecos(life.environment, "docs", "--summary", "--issue=WAZAA#29", "--json")
         _, story, _ = await ecos(life.environment, "why", json.loads(out)["draft"])

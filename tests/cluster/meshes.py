@@ -33,7 +33,7 @@ class Meshes:
         """It connects to those that were started before."""
         replica = ReplicaId(f"replica-{len(self.tasks) + 1}")
         mesh = Mesh(group, replica, self.credentials(name, authority))
-        mesh.expect(dict(self.addresses), ())
+        mesh.set_expected_members(dict(self.addresses), ())
         listening = open_listening_socket("127.0.0.1", 0)
         self.addresses[name] = f"127.0.0.1:{listening.getsockname()[1]}"
         self.tasks[mesh] = asyncio.create_task(mesh.run(listening))

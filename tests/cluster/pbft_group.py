@@ -16,7 +16,7 @@ from bot.consensus.pbft.ed25519 import Ed25519, public_key
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from bot.log.ledger import Ledger
-from bot.messaging.peers import Hear, Identity, Peers
+from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
 from bot.vocabulary import Instant, ReplicaId
 
 NEVER = 10**9
@@ -35,15 +35,15 @@ class End:
     """The part of ``Peers`` that PBFT uses."""
 
     group: "Group"
-    me: Identity
-    heard: Hear = lambda *_: None
+    me: MemberIdentity
+    heard: MessageHandler = lambda *_: None
     lost: Callable[[ReplicaId], None] = lambda _: None
 
     def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         asyncio.get_running_loop().call_soon(self._arrive, to, body)
         return True
 
-    def hear(self, topic: str, handler: Hear) -> None:
+    def hear(self, topic: str, handler: MessageHandler) -> None:
         self.heard = handler
 
     def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
@@ -67,7 +67,7 @@ class Group:
 
     def start(self, node: int, check: Check = anything, now: int = 1_000) -> Pbft:
         name = replica_of(NodeId(node))
-        end = self.ends[name] = End(self, Identity(name, name, name))
+        end = self.ends[name] = End(self, MemberIdentity(name, name, name))
         ledger = self.ledgers[node] = open_ledger(self.folder / f"{node}.sqlite")
         own = committee(self.size, node)
         self.engines[node] = Pbft(ledger, own, cast("Peers", end), lambda: Instant(now), self.pace)

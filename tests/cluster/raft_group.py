@@ -13,7 +13,7 @@ from bot.consensus.raft.membership import Configuration
 from bot.log.history import History
 from bot.log.memory import Memory
 from bot.log.port import Role
-from bot.messaging.peers import Hear, Identity, Peers
+from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
 from bot.vocabulary import Index, Instant, ReplicaId
 
 ONCE = ("received",)
@@ -43,16 +43,16 @@ class Wire:
 class End:
     """The part of ``Peers`` that Raft uses."""
 
-    heard: Hear
+    heard: MessageHandler
     lost: Callable[[ReplicaId], None]
 
     def __init__(self, wire: Wire, node: NodeId) -> None:
-        self.me = Identity(f"member-{node}", str(node), replica_of(node))
+        self.me = MemberIdentity(f"member-{node}", str(node), replica_of(node))
         self._wire, self._node = wire, node
         wire.ends[node] = self
 
     @property
-    def connected(self) -> list[Identity]:
+    def connected(self) -> list[MemberIdentity]:
         return [end.me for to, end in self._wire.ends.items() if self._wire.links(self._node, to)]
 
     def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
@@ -60,7 +60,7 @@ class End:
         asyncio.get_running_loop().call_soon(self._arrive, node_of(to), body)
         return True
 
-    def hear(self, topic: str, handler: Hear) -> None:
+    def hear(self, topic: str, handler: MessageHandler) -> None:
         self.heard = handler
 
     def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:

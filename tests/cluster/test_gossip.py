@@ -189,7 +189,7 @@ def test_problems_are_logged_once_and_end_nothing(tmp_path: Path) -> None:
             running = [tasks.create_task(one.run()) for one in (a, b)]
             await asyncio.sleep(0)
             for body in (b"", b"\xc1", encode(["Newer"]), encode(Pull(1, [(("t", "b"), -1)]))):
-                group.all[0].tell(group.all[1].me.replica, TOPIC, body)
+                group.all[0].send_message(group.all[1].me.replica, TOPIC, body)
                 a.notify(bytes(ITEM_LIMIT + 1))
             a.notify(b"fits")
             await until(lambda: len(problems()) >= 4)

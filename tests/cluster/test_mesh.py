@@ -13,7 +13,7 @@ from bot.cluster.mesh import mesh as module
 from bot.cluster.mesh.certificates import Authority
 from bot.cluster.mesh.link import HEAD, QUEUE_LIMIT, Kind
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.messaging.peers import MESSAGE_LIMIT, Identity
+from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity
 from bot.vocabulary import ReplicaId
 from tests.cluster.meshes import Meshes, meshes, until
 
@@ -56,12 +56,12 @@ async def rest(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> by
 def test_messages_of_any_size_arrive_in_order_with_their_sender(play: Play) -> None:
     async def story(group: Meshes) -> None:
         a, b = group.all
-        heard: list[tuple[Identity, bytes]] = []
-        b.hear("t", lambda who, body: heard.append((who, body)))
+        heard: list[tuple[MemberIdentity, bytes]] = []
+        b.register_message_handler("t", lambda who, body: heard.append((who, body)))
         bodies = [b"", b"x", bytes(range(256)) * 10_000, b"y"]
-        assert a.tell(b.me.replica, "unknown", b"z")
-        assert all(a.tell(b.me.replica, "t", body) for body in bodies)
-        assert not a.tell(b.me.replica, "t", bytes(MESSAGE_LIMIT + 1))
+        assert a.send_message(b.me.replica, "unknown", b"z")
+        assert all(a.send_message(b.me.replica, "t", body) for body in bodies)
+        assert not a.send_message(b.me.replica, "t", bytes(MAX_MESSAGE_BYTES + 1))
         await until(lambda: len(heard) == len(bodies))
         assert heard == [(a.me, body) for body in bodies]
 
@@ -72,17 +72,17 @@ def test_a_request_ends_with_its_answer_its_error_or_the_connection(play: Play) 
     async def story(group: Meshes) -> None:
         a, b = group.all
         lost: list[ReplicaId] = []
-        a.on_lost(lost.append)
+        a.on_member_lost(lost.append)
 
-        async def answer(_: Identity, body: bytes) -> bytes:
+        async def answer(_: MemberIdentity, body: bytes) -> bytes:
             if body == b"wrong":
                 raise UserMistake("no")
             if body == b"stop":
                 await group.stop(b)
             return b"%d" % (2 * int(body))
 
-        b.serve("t", answer)
-        both = (a.ask(b.me.replica, "t", body) for body in (b"1", b"2"))
+        b.register_request_handler("t", answer)
+        both = (a.send_request(b.me.replica, "t", body) for body in (b"1", b"2"))
         assert await asyncio.gather(*both) == [b"2", b"4"]
         for body, error, words in (
             (b"wrong", UserMistake, "no"),
@@ -91,7 +91,7 @@ def test_a_request_ends_with_its_answer_its_error_or_the_connection(play: Play) 
             (b"1", Outage, "cannot be reached"),
         ):
             with pytest.raises(error, match=words):
-                await a.ask(b.me.replica, "t", body)
+                await a.send_request(b.me.replica, "t", body)
         assert lost == [b.me.replica]
 
     play(story)
@@ -149,7 +149,7 @@ def test_another_protocol_is_refused(play: Play) -> None:
 def test_a_revoked_member_is_cut_off_and_ends(play: Play) -> None:
     async def story(group: Meshes) -> None:
         a, b = group.all
-        a.expect({}, {b.me.serial})
+        a.set_expected_members({}, {b.me.serial})
         assert not a.connected
         with pytest.raises(Misconfigured, match="b was removed"):
             await group.tasks[b]
@@ -161,7 +161,7 @@ def test_members_that_do_not_trust_each_other_keep_their_ids_and_seats(play: Pla
     async def story(group: Meshes) -> None:
         a, b = group.all
         b._fixed = {"a": a.me.replica, "b": b.me.replica}
-        a.expect({}, {b.me.serial})
+        a.set_expected_members({}, {b.me.serial})
         await until(lambda: "a" in b.problems)
         assert not b._removed
 
@@ -178,10 +178,10 @@ def test_a_frame_past_the_limit_closes_the_connection_unread(play: Play) -> None
     async def story(group: Meshes) -> None:
         reader, writer = await raw(group)
         await until(lambda: len(group.all[0].connected) == 2)
-        writer.write(HEAD.pack(MESSAGE_LIMIT + 1, Kind.TELL, 0, 0))
+        writer.write(HEAD.pack(MAX_MESSAGE_BYTES + 1, Kind.TELL, 0, 0))
         await rest(reader, writer)
         await until(lambda: len(group.all[0].connected) == 1)
-        assert not group.all[0].tell(RAW, "t", b"")
+        assert not group.all[0].send_message(RAW, "t", b"")
 
     play(story)
 
@@ -192,10 +192,10 @@ def test_little_waits_for_a_frozen_member_and_it_is_given_up(
     async def story(group: Meshes) -> None:
         a, piece, sent = group.all[0], bytes(2**20), 0
         lost: list[ReplicaId] = []
-        a.on_lost(lost.append)
+        a.on_member_lost(lost.append)
         _, writer = await raw(group)
         await until(lambda: len(a.connected) == 2)
-        while a.tell(RAW, "t", piece):
+        while a.send_message(RAW, "t", piece):
             sent += len(piece)
             assert sent < 4 * QUEUE_LIMIT
             await asyncio.sleep(0)

@@ -9,7 +9,7 @@ import pytest
 
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import BEAT, ENROLL, NEXT
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from tests.cli.living import sandbox
 from tests.cluster.group.bots import bots, free_address
 
@@ -60,14 +60,14 @@ async def test_a_follower_shows_and_stops_a_run_that_reports_to_another(tmp_path
         await group.settled()
         assert await group.leader() != "c"
         call = group.up["a"].bot.operations.run
-        await call(ENROLL, OPERATOR, runs.Enroll("coder"))
-        job = (await call(NEXT, OPERATOR, runs.Next("coder", "laptop"))).job
+        await call(ENROLL, OPERATOR_GRANT, runs.Enroll("coder"))
+        job = (await call(NEXT, OPERATOR_GRANT, runs.Next("coder", "laptop"))).job
         assert job is not None
         beat, item = (
             runs.Beat("coder", job.token, 1, output="some words"),
             job.item.replace("#", "/"),
         )
-        await call(BEAT, OPERATOR, beat)
+        await call(BEAT, OPERATOR_GRANT, beat)
         await group.settled()
         async with httpx.AsyncClient(
             base_url=str(run.dashboard), timeout=None, trust_env=False, follow_redirects=True
@@ -77,4 +77,4 @@ async def test_a_follower_shows_and_stops_a_run_that_reports_to_another(tmp_path
             form = {"item": item, "csrf": re.findall('name="csrf" value="(.*?)"', page)[0]}
             (await client.post("/actions/stop", data=form)).raise_for_status()
         await group.settled()
-        assert (await call(BEAT, OPERATOR, beat)).message == "a person stopped it"
+        assert (await call(BEAT, OPERATOR_GRANT, beat)).message == "a person stopped it"

@@ -12,7 +12,7 @@ from bot.features.claims.teams.model import AssignTasks
 from bot.features.claims.tools import arguments as tools
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
-from bot.messaging.events.event import all_types
+from bot.messaging.events.event import list_event_types
 from bot.orchestrator.why.cause_history import find_term_leader
 from bot.record.action import Withdraw
 from bot.record.inbound import SweepDue
@@ -148,6 +148,6 @@ def test_wrong_addresses(harness: AgentHarness, path: str, status: int) -> None:
 def test_activity_names_no_type_as_programs_do(harness: AgentHarness) -> None:
     html = Visitor(harness, "anna").html("/activity")
     options = dict(re.findall(r'<option value="(.+?)">(.*?)<', html))
-    assert [one for one in all_types() if options[one] == one] == []
+    assert [one for one in list_event_types() if options[one] == one] == []
     assert "is part of" in html
     assert "part-of" not in html

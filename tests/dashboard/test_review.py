@@ -16,7 +16,7 @@ from bot.features.claims.runs.operations import PREVIEW
 from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, form_in, parts_of
 from tests.features.claims.runs.crew import WAZAA, RunHarness
@@ -170,7 +170,7 @@ def test_a_request_for_changes_reaches_the_agent():
 
     assert tom.post("/actions/changes", **form, text="Round half to even.").status_code == 303
     assert "changes requested" in tom.html(path_of(harness))
-    (context,) = harness.run(harness.request(OPERATOR, harness.asking(), PREVIEW)).contexts
+    (context,) = harness.run(harness.request(OPERATOR_GRANT, harness.asking(), PREVIEW)).contexts
     assert "Round half to even." in str(context)
 
 

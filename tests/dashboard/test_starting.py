@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.claims.runs.operations import PREVIEW
 from bot.github.own.seal import append_seal
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import Visitor, form_in, with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
@@ -127,7 +127,7 @@ def test_the_page_of_an_issue_shows_its_run_and_sends_changes_to_the_agent():
     assert "changes requested" in tom.html(page)
     assert "Round half to even." in tom.html(page)
     assert "Round half" not in Visitor(harness, "rita").html(page)
-    (context,) = harness.run(harness.request(OPERATOR, harness.asking(), PREVIEW)).contexts
+    (context,) = harness.run(harness.request(OPERATOR_GRANT, harness.asking(), PREVIEW)).contexts
     assert "Round half to even." in str(context)
     assert "Round half" not in str([entry.entry for entry in harness.history.read()][-8:])
 

@@ -62,8 +62,8 @@ class Visitor:
             self.csrf = cookies.build_csrf_token("visit")
 
     def send(self, method: str, path: str, **more: Any) -> httpx.Response:
-        while self.harness.feed.behind:
-            self.harness.feed._advance()
+        while self.harness.feed.entries_behind:
+            self.harness.feed._process_next_entry()
         response: httpx.Response = self.harness.run(self.client.request(method, path, **more))
         return response
 

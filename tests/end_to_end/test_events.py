@@ -142,11 +142,13 @@ async def test_webhooks_go_on_while_redis_is_down_but_a_wrong_password_is_refuse
             life.environment["ECOS_REDIS_URL"] = server.url
             async with lived_in(life) as replica:
                 await link(life, replica, "Uses FLUENCE#20")
-                await until(lambda: EVENTS_TOPIC in replica.bot.messaging.report()["faults"])
+                await until(
+                    lambda: EVENTS_TOPIC in replica.bot.messaging.build_status_report()["faults"]
+                )
                 assert "uses gerivdb/FLUENCE#20" in (await ecos(life.environment, "events"))[1]
                 assert (
                     f"{EVENTS_TOPIC}: ECOS_REDIS_URL" in (await ecos(life.environment, "doctor"))[1]
                 )
                 server.start()
-                await until(lambda: not replica.bot.messaging.report()["faults"])
+                await until(lambda: not replica.bot.messaging.build_status_report()["faults"])
                 assert server.call("XLEN", EVENTS_TOPIC) == 1

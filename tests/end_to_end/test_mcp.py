@@ -22,8 +22,8 @@ from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.log.memory import Memory
 from bot.log.solo import Solo
-from bot.messaging.group import Group
-from bot.messaging.tokens import Tokens
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.tokens import TokenManager
 from bot.operations import TOOLS
 from bot.record.clients import Grant
 from bot.running import Running
@@ -229,16 +229,16 @@ async def test_a_refused_request_gets_the_reason_and_changes_nothing(tmp_path: P
 
 
 @pytest.fixture
-async def tokens() -> AsyncIterator[Tokens]:
+async def tokens() -> AsyncIterator[TokenManager]:
     history = Memory(frozenset())
     log = Solo(history, ReplicaId("replica-1"), wall_clock)
     await log.claim()
-    yield Tokens(history, log, Group())
+    yield TokenManager(history, log, ReplicaGroup())
     await log.close()
 
 
 @pytest.mark.parametrize("said", ["no answer within", "revoked", "a bug in ecos", "half ?"])
-async def test_a_call_is_answered_whatever_its_tool_does(tokens: Tokens, said: str) -> None:
+async def test_a_call_is_answered_whatever_its_tool_does(tokens: TokenManager, said: str) -> None:
     late = said == "no answer within"
 
     async def tool(*_: Any) -> dict[str, Any]:
@@ -270,7 +270,7 @@ def test_hosts_and_origins_are_explicit() -> None:
             read_mcp_settings(read_variables_with_defaults({name: wrong}))
 
 
-async def test_a_refusal_waits_until_the_client_has_sent_its_body(tokens: Tokens) -> None:
+async def test_a_refusal_waits_until_the_client_has_sent_its_body(tokens: TokenManager) -> None:
     pieces = [bytes(100_000)] * 100
 
     async def body() -> AsyncIterator[bytes]:

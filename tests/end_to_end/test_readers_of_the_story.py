@@ -11,7 +11,7 @@ from bot.features.claims.events import OFFER_CHANGED_EVENT
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.run import demo_run
 from bot.lab.sandbox.stories.story import load_story
-from bot.messaging.events.event import PREFIX, all_types
+from bot.messaging.events.event import EVENT_TYPE_PREFIX, list_event_types
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.record.clients import Grant
 from tests.end_to_end.process import ROOT, ecos, until
@@ -45,7 +45,10 @@ class Reader:
 async def all_events(folder: Path) -> list[str]:
     code, out, err = await ecos({"ECOS_DATA_DIR": str(folder)}, "events", "--json")
     assert (code, err) == (0, "")
-    return [f"{one.id} {PREFIX}{one.type}" for one in map(CLOUD_EVENTS.read, out.splitlines())]
+    return [
+        f"{one.id} {EVENT_TYPE_PREFIX}{one.type}"
+        for one in map(CLOUD_EVENTS.decode, out.splitlines())
+    ]
 
 
 @pytest.mark.long
@@ -99,9 +102,9 @@ async def test_nothing_is_lost_and_all_is_in_order(
 
     assert http.lines() == wanted
     assert [*dict.fromkeys(group.lines())] == wanted != group.lines()
-    types = {line.split()[1].removeprefix(PREFIX) for line in wanted}
+    types = {line.split()[1].removeprefix(EVENT_TYPE_PREFIX) for line in wanted}
     assert types >= (
-        {one for one in all_types() if "claim" not in one}
+        {one for one in list_event_types() if "claim" not in one}
         - {OFFER_CHANGED_EVENT, "repair.needed"}  # no agents
         if name == "ecosystem"
         else {"linked", "blocked", "free"}

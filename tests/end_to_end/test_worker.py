@@ -12,7 +12,7 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import QueueLimits
-from bot.messaging.jobs.spread import Taker
+from bot.messaging.jobs.spread import WorkerInfo
 from bot.orchestrator.leader import Leader
 from bot.record.draft import CrewFault, DraftEngine
 from bot.running import Running
@@ -51,7 +51,7 @@ async def ask_for_a_draft(life: Life, replica: Running) -> str:
     await settled(life, replica)
     code, _, err = await ecos(life.environment, *DOCS)
     assert (code, "No worker takes the job" in err) == (0, True)
-    await until(lambda: bool(replica.bot.messaging.dispatchers["crews"].listed))
+    await until(lambda: bool(replica.bot.messaging.dispatchers["crews"].cached_jobs))
     (job,) = json.loads((await ecos(life.environment, "jobs", "--json"))[1])
     assert (job["key"], job["state"]) == ("gerivdb/WAZAA#29", "waiting")
     return str(job["id"])
@@ -61,7 +61,7 @@ async def ask_for_a_draft(life: Life, replica: Running) -> str:
 async def test_a_large_import_is_read_by_a_worker_or_by_the_bot(
     tmp_path: Path, local: str, timeout: float | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.messaging.jobs.pages.TIMEOUT", timeout)
+    monkeypatch.setattr("bot.messaging.jobs.pages.WORKER_TIMEOUT_SECONDS", timeout)
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
     async with sandbox(tmp_path, story=STORY.replace("acts:", f"{many}acts:")) as life:
         life.environment["ECOS_LOCAL_QUEUES"] = local
@@ -106,7 +106,9 @@ async def test_a_waiting_job_holds_no_budget_and_hands_out_nothing_erased(tmp_pa
                 {}
             ]
             await ecos(life.environment, "erase", "WAZAA#29", "--yes")
-            assert await replica.bot.messaging.dispatchers["crews"].claim(Taker("w"), 0) is None
+            assert (
+                await replica.bot.messaging.dispatchers["crews"].claim(WorkerInfo("w"), 0) is None
+            )
             await settled(life, replica)
             assert not OPEN_DRAFTS.of(replica.bot.state)
 

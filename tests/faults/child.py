@@ -37,7 +37,7 @@ from bot.github.writes.task import WriteTimeouts
 from bot.log.history import Change
 from bot.log.ledger import Ledger
 from bot.log.outcome import NotCommitted
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.context import Context
 from bot.record.entry import CommittedEntry, Proposal
 from bot.running import Running
@@ -109,7 +109,7 @@ class Orders:
 
     async def add_agent(self, name: str) -> str:
         row = AgentRow(name, ("WAZAA",))
-        return (await self._bot.operations.run(ADD_AGENT, OPERATOR, row)).token
+        return (await self._bot.operations.run(ADD_AGENT, OPERATOR_GRANT, row)).token
 
     async def hash(self) -> tuple[int, str]:
         return self._bot.state.applied, compute_state_hash(self._bot.state)

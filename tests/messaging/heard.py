@@ -9,13 +9,13 @@ import httpx
 from bot.api.event_stream import EventStreamEndpoint
 from bot.cli.admin.events import format_event
 from bot.github.port import Call, Outcome
-from bot.messaging.access import Access
+from bot.messaging.access import RepositoryAccess
 from bot.messaging.events.event import Event
-from bot.messaging.events.feed import Feed
+from bot.messaging.events.feed import EventFeed
 from bot.messaging.events.formats import CLOUD_EVENTS
-from bot.messaging.events.store import Store
-from bot.messaging.group import Group
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.events.store import EventStore
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import Grant
 from bot.record.snapshots import Actor
 from tests.replica.harness import ReplicaHarness
@@ -36,12 +36,17 @@ def as_user(harness: ReplicaHarness, login: str) -> Grant:
 
 
 def sent(
-    harness: ReplicaHarness, grant: Grant = OPERATOR, query: str = "", store: Path | None = None
+    harness: ReplicaHarness,
+    grant: Grant = OPERATOR_GRANT,
+    query: str = "",
+    store: Path | None = None,
 ) -> httpx.Response:
     async def ask() -> httpx.Response:
-        access = Access(lambda: harness.state, GitHubOf(harness), lambda: harness.now)
-        feed = Feed(harness.history, Store(store, harness.history), access.state)
-        transport = httpx.ASGITransport(EventStreamEndpoint(feed, access, lambda _: grant, Group()))
+        access = RepositoryAccess(lambda: harness.state, GitHubOf(harness), lambda: harness.now)
+        feed = EventFeed(harness.history, EventStore(store, harness.history), access.state)
+        transport = httpx.ASGITransport(
+            EventStreamEndpoint(feed, access, lambda _: grant, ReplicaGroup())
+        )
         async with asyncio.TaskGroup() as tasks, httpx.AsyncClient(transport=transport) as client:
             running = tasks.create_task(feed.run())
             answer = await client.get(f"http://localhost/events?follow=false&{query}")
@@ -55,10 +60,10 @@ def sent(
 def events_in(answer: httpx.Response) -> list[Event]:
     assert answer.text.endswith("event: end\ndata: no more events at present\n\n"), answer.text
     lines = answer.text.splitlines()
-    return [CLOUD_EVENTS.read(one[6:]) for one in lines if one.startswith("data: {")]
+    return [CLOUD_EVENTS.decode(one[6:]) for one in lines if one.startswith("data: {")]
 
 
-def heard(harness: ReplicaHarness, grant: Grant = OPERATOR, query: str = "") -> list[str]:
+def heard(harness: ReplicaHarness, grant: Grant = OPERATOR_GRANT, query: str = "") -> list[str]:
     """As on the terminal, without times and the owner."""
     harness.flow()
     events = events_in(sent(harness, grant, query))

@@ -12,8 +12,8 @@ from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient, create_http_client
 from bot.config.folder import get_operator_token_path
 from bot.errors import Outage
-from bot.messaging.group import CUT_OFF, NEW_LEADER
-from bot.messaging.jsonrpc import LONGEST
+from bot.messaging.group import LEADER_CHANGE_MESSAGE, NO_MAJORITY_MESSAGE
+from bot.messaging.jsonrpc import MAX_DEADLINE_MS
 from bot.orchestrator.runtime.context import Context
 from bot.vocabulary import Index
 from tests.cluster.group.bots import Bots
@@ -33,7 +33,7 @@ def held(monkeypatch: pytest.MonkeyPatch) -> set[object]:
             yield run
 
     monkeypatch.setattr(Context, "tail", late)
-    monkeypatch.setattr("bot.cluster.group.member.TIMEOUT", LONGEST)
+    monkeypatch.setattr("bot.cluster.group.member.TIMEOUT", MAX_DEADLINE_MS)
     monkeypatch.setattr("bot.cluster.group.member.ROUND", 0.04)
     return ledgers
 
@@ -46,18 +46,21 @@ def address(group: Bots, name: str, token: str = "") -> BotAddress:
 
 async def call(to: BotAddress, method: Operation[Params, Result], params: Params) -> Result:
     """Again if an election came between."""
-    async with aclosing(HttpxRpcClient(to, LONGEST)) as client:
+    async with aclosing(HttpxRpcClient(to, MAX_DEADLINE_MS)) as client:
         while True:
             try:
                 return await client.call(method, params)
             except Outage as outage:
-                if not str(outage).endswith((CUT_OFF, NEW_LEADER)):
+                if not str(outage).endswith((NO_MAJORITY_MESSAGE, LEADER_CHANGE_MESSAGE)):
                     raise
 
 
 async def events(to: BotAddress, after: str = "0") -> list[str]:
     async with create_http_client(to) as web:
-        while CUT_OFF in (answer := await web.get(f"events?follow=false&after={after}")).text:
+        while (
+            NO_MAJORITY_MESSAGE
+            in (answer := await web.get(f"events?follow=false&after={after}")).text
+        ):
             pass
     assert answer.status_code == 200, answer.text
     return [line[6:] for line in answer.text.splitlines() if line.startswith("data: {")]

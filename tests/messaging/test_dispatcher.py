@@ -7,13 +7,20 @@ from typing import Any
 import pytest
 
 from bot.errors import Misconfigured
-from bot.messaging.bus.queue import Job, JobState, Queue, QueueLimits
+from bot.messaging.bus.queue import Job, JobQueue, JobState, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
-from bot.messaging.group import Group
-from bot.messaging.jobs.board import Board, OwnSource
-from bot.messaging.jobs.dispatcher import Dispatcher
-from bot.messaging.jobs.spread import Taker
-from bot.messaging.jobs.worker import Assignment, Perform, Progress, Report, Stage, Worker
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.jobs.board import InProcessJobSource, JobBoard
+from bot.messaging.jobs.dispatcher import JobDispatcher
+from bot.messaging.jobs.spread import WorkerInfo
+from bot.messaging.jobs.worker import (
+    Assignment,
+    JobPerformer,
+    JobWorker,
+    ProgressCallback,
+    Report,
+    Stage,
+)
 from bot.vocabulary import Duration, Instant
 
 pytestmark = pytest.mark.anyio
@@ -31,35 +38,35 @@ class QueueHarness:
         self.start()
 
     def start(self) -> None:
-        self.dispatcher = Dispatcher(
-            Queue(self.bus, "q", lambda: Instant(self.now), TERMS), Group()
+        self.dispatcher = JobDispatcher(
+            JobQueue(self.bus, "q", lambda: Instant(self.now), TERMS), ReplicaGroup()
         )
-        self.done = asyncio.create_task(self.dispatcher.do(Job("a", "key"), self))
+        self.done = asyncio.create_task(self.dispatcher.submit_and_wait(Job("a", "key"), self))
         self.tasks.append(self.done)
 
-    async def input(self, *, remote: bool) -> Any:
+    async def build_input(self, *, remote: bool) -> Any:
         return [*self.taken]
 
-    def waits(self) -> None:
+    def on_unassigned(self) -> None:
         pass
 
-    def take(self, output: Any) -> None:
+    def accept_output(self, output: Any) -> None:
         if output == "nonsense":
             raise ValueError("nonsense")
         self.taken.append(output)
 
-    def work(self, perform: Perform) -> "asyncio.Task[None]":
-        source = OwnSource(Board({"q": self.dispatcher}, Group()), "q")
-        self.tasks.append(asyncio.create_task(Worker("w", source, perform).run()))
+    def work(self, perform: JobPerformer) -> "asyncio.Task[None]":
+        source = InProcessJobSource(JobBoard({"q": self.dispatcher}, ReplicaGroup()), "q")
+        self.tasks.append(asyncio.create_task(JobWorker("w", source, perform).run()))
         return self.tasks[-1]
 
     async def claim(self) -> Assignment:
-        assignment = await self.dispatcher.claim(Taker("w"), 3_600)
+        assignment = await self.dispatcher.claim(WorkerInfo("w"), 3_600)
         assert assignment is not None
         return assignment
 
     async def job(self, wanted: Callable[[Job], bool]) -> Job:
-        while not (found := [*filter(wanted, await self.dispatcher.jobs())]):  # noqa: ASYNC110
+        while not (found := [*filter(wanted, await self.dispatcher.list_jobs())]):  # noqa: ASYNC110
             await asyncio.sleep(0.001)
         return found[0]
 
@@ -80,16 +87,16 @@ async def endless(*_: object) -> None:
 
 async def test_the_next_worker_goes_on_where_a_silent_one_stopped(harness: QueueHarness) -> None:
     first = await harness.claim()
-    assert await harness.dispatcher.report(Report(first.lease, output="half"))
+    assert await harness.dispatcher.handle_report(Report(first.lease, output="half"))
     harness.now += TERMS.lease
     second = await harness.claim()
-    await harness.dispatcher.report(Report(first.lease, Stage.DONE, "late"))
+    await harness.dispatcher.handle_report(Report(first.lease, Stage.DONE, "late"))
     for _ in range(2):
-        await harness.dispatcher.report(Report(second.lease, Stage.DONE, "rest"))
+        await harness.dispatcher.handle_report(Report(second.lease, Stage.DONE, "rest"))
     await harness.done
 
     assert (second.input, harness.taken) == (["half"], ["half", "rest"])
-    assert await harness.dispatcher.jobs() == []
+    assert await harness.dispatcher.list_jobs() == []
 
 
 async def test_a_long_job_keeps_its_lease_and_is_given_back_at_a_stop(
@@ -103,7 +110,7 @@ async def test_a_long_job_keeps_its_lease_and_is_given_back_at_a_stop(
     worker.cancel()
     await asyncio.wait({worker})
 
-    assert await harness.dispatcher.jobs() == [Job("a", "key")]
+    assert await harness.dispatcher.list_jobs() == [Job("a", "key")]
 
 
 async def test_a_dead_letter_outlives_the_bot_until_it_is_retried(harness: QueueHarness) -> None:
@@ -115,8 +122,8 @@ async def test_a_dead_letter_outlives_the_bot_until_it_is_retried(harness: Queue
     assert (dead.attempts, dead.reason) == (2, "the worker's result is not valid: nonsense")
     worker.cancel()
     harness.start()
-    assert await harness.dispatcher.claim(Taker("w"), 0.01) is None
-    await harness.dispatcher.retry("a")
+    assert await harness.dispatcher.claim(WorkerInfo("w"), 0.01) is None
+    await harness.dispatcher.retry_job("a")
 
     assert (await harness.claim()).job == "a"
 
@@ -127,9 +134,9 @@ async def test_the_reason_of_a_crash_quotes_nobody(harness: QueueHarness) -> Non
 
     harness.work(crash)
     assert (await harness.job(lambda job: job.state is JobState.DEAD)).reason == "KeyError"
-    await harness.dispatcher.drop("a")
+    await harness.dispatcher.drop_job("a")
     await harness.done
-    assert (harness.taken, await harness.dispatcher.jobs()) == ([], [])
+    assert (harness.taken, await harness.dispatcher.list_jobs()) == ([], [])
 
 
 @pytest.mark.parametrize("loss", ["bot", "bus"])
@@ -143,7 +150,7 @@ async def test_a_job_comes_back_without_waiting_for_its_lease(
         await harness.bus.close()
 
     assert (await harness.claim()).job == "a"
-    assert not await harness.dispatcher.report(Report(first.lease))
+    assert not await harness.dispatcher.handle_report(Report(first.lease))
 
 
 async def test_work_that_nobody_waits_for_is_stopped(harness: QueueHarness) -> None:
@@ -161,7 +168,7 @@ async def test_work_that_nobody_waits_for_is_stopped(harness: QueueHarness) -> N
     harness.done.cancel()
     await stopped.wait()
 
-    assert await harness.dispatcher.jobs() == []
+    assert await harness.dispatcher.list_jobs() == []
 
 
 async def test_a_worker_with_wrong_settings_ends_and_costs_no_attempt(
@@ -172,7 +179,7 @@ async def test_a_worker_with_wrong_settings_ends_and_costs_no_attempt(
 
     with pytest.raises(Misconfigured):
         await harness.work(unfit)
-    assert await harness.dispatcher.jobs() == [Job("a", "key")]
+    assert await harness.dispatcher.list_jobs() == [Job("a", "key")]
 
 
 @pytest.mark.parametrize("kept", [True, False])
@@ -180,8 +187,8 @@ async def test_a_worker_waits_until_its_progress_is_kept(
     harness: QueueHarness, kept: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """If that takes long, it repeats its report. If that fails, it does not go on."""
-    monkeypatch.setattr("bot.messaging.jobs.dispatcher.REPORTS", 1)
-    monkeypatch.setattr("bot.messaging.jobs.worker.PAUSE", 0)
+    monkeypatch.setattr("bot.messaging.jobs.dispatcher.HEARTBEAT_INTERVAL_MS", 1)
+    monkeypatch.setattr("bot.messaging.jobs.worker.RETRY_DELAY_SECONDS", 0)
     keeping: asyncio.Future[None] = asyncio.get_running_loop().create_future()
     reports: asyncio.Queue[Any] = asyncio.Queue()
     went_on, ended = list[bool](), asyncio.Event()
@@ -190,9 +197,9 @@ async def test_a_worker_waits_until_its_progress_is_kept(
         reports.put_nowait(output)
         return keeping
 
-    monkeypatch.setattr(harness, "take", take)
+    monkeypatch.setattr(harness, "accept_output", take)
 
-    async def perform(_: Any, progress: Progress) -> None:
+    async def perform(_: Any, progress: ProgressCallback) -> None:
         try:
             await progress("cost")
             went_on.append(keeping.done())

@@ -9,7 +9,7 @@ import pytest
 from bot.errors import Outage
 from bot.github.port import NoAnswer
 from bot.lab.sandbox import acts
-from bot.messaging.access import TRUSTED, Access
+from bot.messaging.access import ROLE_CACHE_TTL_MS, RepositoryAccess
 from bot.record.clients import Grant
 from bot.vocabulary import Visibility
 from tests.messaging.heard import GitHubOf, as_user, events_in, heard, sent
@@ -199,16 +199,18 @@ def test_a_wrong_query_is_explained(query: str, error: str) -> None:
 
 def test_during_a_suspension_only_those_wait_who_saw_the_repository() -> None:
     harness = written()
-    access = Access(lambda: harness.state, GitHubOf(harness), lambda: harness.now)
+    access = RepositoryAccess(lambda: harness.state, GitHubOf(harness), lambda: harness.now)
 
     def sees(login: str) -> bool:
         return bool(
-            asyncio.run(access.visible(as_user(harness, login), [harness.id("Vault#7").repo]))
+            asyncio.run(
+                access.filter_visible(as_user(harness, login), [harness.id("Vault#7").repo])
+            )
         )
 
     assert (sees("tom"), sees("rita")) == (True, False)
     harness.act(acts.Suspend("anna", "gerivdb"))
-    harness.wait(TRUSTED)
+    harness.wait(ROLE_CACHE_TTL_MS)
     assert not sees("rita")
     with pytest.raises(Outage):
         sees("tom")

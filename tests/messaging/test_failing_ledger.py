@@ -5,7 +5,7 @@ import pytest
 
 from bot.errors import Outage
 from bot.log.memory import Memory
-from bot.messaging.events.store import Store
+from bot.messaging.events.store import EventStore
 from bot.vocabulary import Index
 
 
@@ -16,4 +16,4 @@ class Unreadable(Memory):
 
 def test_it_is_an_outage() -> None:
     with pytest.raises(Outage, match="the ledger cannot be read"):
-        Store(None, Unreadable()).add((), Index(1))
+        EventStore(None, Unreadable()).add_records((), Index(1))

@@ -17,7 +17,7 @@ from bot.features.claims.paths import Paths, PathsReported, digest_path
 from bot.features.claims.teams.offers import Offer, OfferSet, StaffingChanged
 from bot.features.claims.tools.arguments import Ask
 from bot.frozen import replace
-from bot.messaging.events.event import Event, all_types
+from bot.messaging.events.event import Event, list_event_types
 from bot.messaging.events.formats import CLOUD_EVENTS, FORMATS
 from bot.record.payload import Received
 from bot.state.feature_tables.claims import CLAIMS
@@ -64,7 +64,7 @@ def examples() -> list[Event]:
     last = {one.type: one for one in (*_events_of_a_repair(), *events_in(sent(harness)))}
     return [
         replace(one, id=f"{n:024}", time=Instant(1_772_442_000_250), sequence=f"{n:012}-000000")
-        for n, one in enumerate((last[name] for name in all_types()), 1)
+        for n, one in enumerate((last[name] for name in list_event_types()), 1)
     ]
 
 
@@ -80,36 +80,36 @@ def _events_of_a_repair() -> list[Event]:
 def golden(name: str) -> list[bytes]:
     path = GOLDEN / f"{name}.jsonl"
     if os.environ.get("REWRITE"):
-        path.write_bytes(b"".join(FORMATS[name].write(one) + b"\n" for one in examples()))
+        path.write_bytes(b"".join(FORMATS[name].encode(one) + b"\n" for one in examples()))
     return path.read_bytes().splitlines()
 
 
 @pytest.mark.parametrize(("source", "target"), [*product(FORMATS, FORMATS)])
 def test_each_direction(source: str, target: str) -> None:
-    events = [*map(FORMATS[source].read, golden(source))]
+    events = [*map(FORMATS[source].decode, golden(source))]
 
     assert events == examples()
-    assert [*map(FORMATS[target].write, events)] == golden(target)
+    assert [*map(FORMATS[target].encode, events)] == golden(target)
 
 
 def test_the_webhook_for_a_dispatch_is_read_as_its_event() -> None:
     for line, event in zip(golden("github"), examples(), strict=True):
         request = json.loads(line)
         webhook = {"action": request["event_type"], "client_payload": request["client_payload"]}
-        assert FORMATS["github"].read(json.dumps(webhook | {"branch": "main"})) == event
+        assert FORMATS["github"].decode(json.dumps(webhook | {"branch": "main"})) == event
 
 
 def test_a_round_trip_through_the_library_of_cloudevents() -> None:
     for line, event in zip(golden("cloudevents"), examples(), strict=True):
-        assert CLOUD_EVENTS.read(JSONFormat().write(JSONFormat().read(CloudEvent, line))) == event
+        assert CLOUD_EVENTS.decode(JSONFormat().write(JSONFormat().read(CloudEvent, line))) == event
 
 
 @given(st.sampled_from([*FORMATS]), st.text(), st.integers(0, 2**42))
 def test_any_text_stays_one_line_and_comes_back(name: str, text: str, time: Instant) -> None:
     event = replace(examples()[0], data={"by": text}, time=time, sequence=None)
-    (line,) = FORMATS[name].write(event).splitlines()
+    (line,) = FORMATS[name].encode(event).splitlines()
 
-    assert FORMATS[name].read(line) == event
+    assert FORMATS[name].decode(line) == event
 
 
 @pytest.mark.parametrize("name", FORMATS)
@@ -118,4 +118,4 @@ def test_what_is_no_event_is_refused(name: str) -> None:
     changes = ((b"ecos.", b"com."), (b"250Z", b"250"), (b'"item"', b'"x"'), (b'"1.0"', b'"0.3"'))
     for wrong in (b"", b"\xff", b"[]", b"[" * 99_999, *(line.replace(*one) for one in changes)):
         with pytest.raises(UserMistake, match="no event of ecos"):
-            FORMATS[name].read(wrong)
+            FORMATS[name].decode(wrong)

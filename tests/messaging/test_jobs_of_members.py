@@ -15,14 +15,14 @@ from bot.cluster.mesh.mesh import Mesh
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
-from bot.messaging.bus.queue import Job, Queue, QueueLimits
+from bot.messaging.bus.queue import Job, JobQueue, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
-from bot.messaging.group import Group
-from bot.messaging.jobs.board import Board, OwnSource, Take
-from bot.messaging.jobs.dispatcher import Dispatcher
-from bot.messaging.jobs.pages import _Page
-from bot.messaging.jobs.spread import Taker
-from bot.messaging.jobs.worker import SLOTS, Worker
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.jobs.board import InProcessJobSource, JobBoard, Take
+from bot.messaging.jobs.dispatcher import JobDispatcher
+from bot.messaging.jobs.pages import _PageJobHandler
+from bot.messaging.jobs.spread import WorkerInfo
+from bot.messaging.jobs.worker import JOBS_PER_QUEUE, JobWorker
 from bot.messaging.jsonrpc import Nothing
 from bot.record.draft import DraftEngine
 from bot.system.clock import wall_clock
@@ -43,23 +43,23 @@ class Seat:
 
     def __init__(self, team: "Team", peers: Mesh) -> None:
         self.team, self.peers, self.leader = team, peers, team.leader
-        self.group = group = Group()
-        self.dispatcher = Dispatcher(
-            Queue(team.bus, "q", wall_clock, QueueLimits(DAY, 5, DAY)), group
+        self.group = group = ReplicaGroup()
+        self.dispatcher = JobDispatcher(
+            JobQueue(team.bus, "q", wall_clock, QueueLimits(DAY, 5, DAY)), group
         )
-        self.board = Board({"q": self.dispatcher}, group)
+        self.board = JobBoard({"q": self.dispatcher}, group)
         group.join(self)
-        peers.on_lost(self.dispatcher.lost)
+        peers.on_member_lost(self.dispatcher.on_member_lost)
 
-    def repositories(self, name: str) -> tuple[str, ...]:
+    def get_preferred_repositories(self, name: str) -> tuple[str, ...]:
         return (name,)
 
     async def catch_up(self) -> None:
         self.leader = self.team.leader
 
     def work(self) -> None:
-        for _ in range(SLOTS):
-            slot = Worker(self.peers.me.name, OwnSource(self.board, "q"), self._perform)
+        for _ in range(JOBS_PER_QUEUE):
+            slot = JobWorker(self.peers.me.name, InProcessJobSource(self.board, "q"), self._perform)
             self.team.tasks.append(asyncio.create_task(slot.run()))
 
     async def _perform(self, *_: object) -> None:
@@ -81,27 +81,30 @@ class Team:
         return [Seat(self, one) for one in self.meshes.all]
 
     def want(self, seat: Seat, *keys: str) -> None:
-        self.tasks += (asyncio.create_task(seat.dispatcher.do(Job(key, key), self)) for key in keys)
+        self.tasks += (
+            asyncio.create_task(seat.dispatcher.submit_and_wait(Job(key, key), self))
+            for key in keys
+        )
 
     async def takers(self, count: int) -> str:
         await until(lambda: len(self.started) >= count)
         started, self.started = self.started, []
         return "".join(sorted(started))
 
-    async def input(self, *, remote: bool) -> str:
+    async def build_input(self, *, remote: bool) -> str:
         return "input"
 
-    def waits(self) -> None:
+    def on_unassigned(self) -> None:
         pass
 
-    def take(self, output: Any) -> None:
+    def accept_output(self, output: Any) -> None:
         pass
 
 
 @pytest.fixture
 async def team(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Team]:
-    monkeypatch.setattr("bot.messaging.jobs.worker.WAIT", DAY)
-    monkeypatch.setattr("bot.messaging.jobs.board.PAUSE", 0.1)
+    monkeypatch.setattr("bot.messaging.jobs.worker.CLAIM_WAIT_SECONDS", DAY)
+    monkeypatch.setattr("bot.messaging.jobs.board.RETRY_DELAY_SECONDS", 0.1)
     async with meshes(tmp_path, *"abc") as connected:
         team = Team(connected)
         yield team
@@ -115,11 +118,11 @@ async def team(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator
 async def test_messages_of_another_version_are_logged_once(team: Team) -> None:
     a, b, _ = team.seats()
     heard = list[Job]()
-    b.group.at_all("news", Job, heard.append)
-    tell = a.group.at_all("news", Job, lambda _: None)
+    b.group.register_broadcast("news", Job, heard.append)
+    tell = a.group.register_broadcast("news", Job, lambda _: None)
     with capture_logs() as logs:
         for _unreadable in range(2):
-            a.peers.tell(b.peers.me.replica, "news", b"{}")
+            a.peers.send_message(b.peers.me.replica, "news", b"{}")
         tell(Job("key", "payload"))
         await until(lambda: heard)
     assert [one["member"] for one in logs if "another version" in one["event"]] == ["a"]
@@ -129,7 +132,7 @@ async def test_jobs_go_by_name_then_by_load_and_leave_a_dead_member(team: Team) 
     a, b, c = team.seats()
     for seat in (a, b, c):
         seat.work()
-    await until(lambda: len(a.dispatcher._asking) == 3 * SLOTS)
+    await until(lambda: len(a.dispatcher._waiting_workers) == 3 * JOBS_PER_QUEUE)
     team.want(a, "o/C#1", "o/C")
     assert await team.takers(2) == "cc"
     team.want(a, "o/C#2", "o/x")
@@ -140,32 +143,34 @@ async def test_jobs_go_by_name_then_by_load_and_leave_a_dead_member(team: Team) 
     Seat(team, team.meshes.start("d")).work()
     assert await team.takers(1) == "d"
 
-    await b.board.drop("o/x")
+    await b.board.drop_job("o/x")
     with pytest.raises(UserMistake, match="no job"):
-        await b.board.retry("o/x")
-    rows = await b.board.jobs(Nothing())
+        await b.board.retry_job("o/x")
+    rows = await b.board.list_jobs(Nothing())
     assert ([one.attempts for one in rows], rows[-1].worker) == ([2, 2, 1, 1], "d")
 
 
 async def test_a_former_leader_leaves_a_shared_queue_alone(team: Team) -> None:
     a, b, c = team.seats()
     c.work()
-    await until(lambda: len(a.dispatcher._asking) == SLOTS)
+    await until(lambda: len(a.dispatcher._waiting_workers) == JOBS_PER_QUEUE)
     team.leader = b.leader = c.leader = b.peers.me.replica
     team.want(b, "o/x")
     assert await team.takers(1) == "c"
     with pytest.raises(Outage):
-        await a.dispatcher.jobs()
-    assert [one.worker for one in await a.board.jobs(Nothing())] == ["c"]
+        await a.dispatcher.list_jobs()
+    assert [one.worker for one in await a.board.list_jobs(Nothing())] == ["c"]
 
 
 async def test_the_job_of_a_worker_that_hung_up_at_a_follower_comes_back(team: Team) -> None:
     a, b, c = team.seats()
-    asking = asyncio.create_task(b.board.pass_on(Take("q", Taker("w"), DAY, __version__)))
-    await until(lambda: a.dispatcher._asking)
+    asking = asyncio.create_task(
+        b.board.claim_for_remote_worker(Take("q", WorkerInfo("w"), DAY, __version__))
+    )
+    await until(lambda: a.dispatcher._waiting_workers)
     asking.cancel()
     team.want(a, "o/x")
-    await until(lambda: not a.dispatcher._asking)
+    await until(lambda: not a.dispatcher._waiting_workers)
     c.work()
     assert await team.takers(1) == "c"
 
@@ -174,14 +179,16 @@ async def test_the_job_of_a_worker_that_hung_up_at_a_follower_comes_back(team: T
 async def test_followers_read_pages_and_run_crews_and_pass_jobs_on(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def taken(page: _Page, output: Any) -> None:
+    def taken(page: _PageJobHandler, output: Any) -> None:
         take(page, output)
         pages.append(type(output))
 
-    pages, take = list[type](), _Page.take
-    monkeypatch.setattr(_Page, "take", taken)
-    monkeypatch.setattr("bot.messaging.jobs.pages.TIMEOUT", None)
-    monkeypatch.setattr("bot.messaging.jobs.dispatcher.is_for", lambda _, to, *__: to.name != "a")
+    pages, take = list[type](), _PageJobHandler.accept_output
+    monkeypatch.setattr(_PageJobHandler, "accept_output", taken)
+    monkeypatch.setattr("bot.messaging.jobs.pages.WORKER_TIMEOUT_SECONDS", None)
+    monkeypatch.setattr(
+        "bot.messaging.jobs.dispatcher.is_best_worker", lambda _, to, *__: to.name != "a"
+    )
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
     story = STORY.replace("acts:", f"{many}acts:")
     async with sandbox(tmp_path, story=story) as life, AsyncExitStack() as stack:

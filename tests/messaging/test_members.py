@@ -19,7 +19,7 @@ from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.operations import ADD_AGENT, LIST_AGENTS
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.arguments import AgentRow
-from bot.messaging.group import CUT_OFF
+from bot.messaging.group import NO_MAJORITY_MESSAGE
 from bot.messaging.jsonrpc import UNAVAILABLE, Nothing
 from bot.operations import ADD_TOKEN, REVOKE_TOKEN, TOOLS
 from bot.record.clients import Grant
@@ -50,14 +50,14 @@ async def test_a_file_of_tokens_is_imported_once(tmp_path: Path) -> None:
             await run.bot.messaging.tokens.revoke("old")
             await run.bot.messaging.tokens.add(Grant("new"))
         async with lived_in(life) as run:
-            assert run.bot.messaging.tokens.grants() == [Grant("new")]
+            assert run.bot.messaging.tokens.list_grants() == [Grant("new")]
             assert len(run.bot.ledger.by_key("tokens")) == 3
 
 
 async def test_a_token_counts_at_all_members_that_reach_a_majority(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.messaging.group.CHECK", 0.05)
+    monkeypatch.setattr("bot.messaging.group.MAJORITY_CHECK_SECONDS", 0.05)
     old_file(tmp_path / "a")
     async with sandbox(tmp_path) as life, bots(life, tmp_path, *"abc") as group:
         a, b, c = (address(group, name) for name in "abc")
@@ -82,7 +82,7 @@ async def test_a_token_counts_at_all_members_that_reach_a_majority(
             monkeypatch.setattr("bot.cluster.group.member.TIMEOUT", 0.1)
             await asyncio.sleep(0.05)  # a check with the old timeout ends meanwhile
             await asyncio.gather(group.stop("a", kill=True), group.stop("b", kill=True))
-            assert CUT_OFF.encode() in await stream.aread()
+            assert NO_MAJORITY_MESSAGE.encode() in await stream.aread()
         ready = {"jsonrpc": "2.0", "id": 1, "method": "work.ready"}
         async with create_http_client(address(group, "c")) as web:
             for answer in (
@@ -164,7 +164,7 @@ async def test_agents_race_at_all_members_while_the_leader_changes(
             result = await work(address(group, member, added.token), tools.Next())
             got.append((name, result["token"]))
 
-    monkeypatch.setattr("bot.messaging.events.feed.RECENT", 5)
+    monkeypatch.setattr("bot.messaging.events.feed.MAX_BUFFERED_ENTRIES", 5)
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 199))
     story, got = STORY.replace("acts:", f"{many}acts:"), list[tuple[str, int]]()
     async with sandbox(tmp_path, story=story) as life, bots(life, tmp_path, *"abc") as group:

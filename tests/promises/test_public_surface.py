@@ -34,7 +34,7 @@ from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.simulation.options import Options
 from bot.log.history import Vote
 from bot.messaging.bus import queue
-from bot.messaging.events.record import Record
+from bot.messaging.events.record import EventRecord
 from bot.messaging.jobs import board, crews, pages
 from bot.operations import OPERATIONS
 from bot.record.clients import Grant
@@ -57,16 +57,16 @@ SENT: dict[str, Any] = {
     "etcd founded": layout.Founded,
     "etcd position": layout.Position,
     "etcd row": layout.Row,
-    "event store": Record,
+    "event store": EventRecord,
     "gossip": gossip.Message,
     "group proposal": frame._Proposal,
     "group report": Report,
     "group seat": Seat,
     "group status": GroupStatus,
-    "job crew output": crews._Output,
+    "job crew output": crews._CrewProgress,
     "job page answer": GitHubAnswer,
     "job page call": Call,
-    "job page order": pages._Order,
+    "job page order": pages._PageRequest,
     "job queue": queue.Job,
     "job take": board.Take,
     "ledger vote": Vote,

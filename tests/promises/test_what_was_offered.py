@@ -38,8 +38,8 @@ from bot.lab.demo.demo_report import NO_BOOKS, ChaosResult, DemoReport
 from bot.lab.sandbox.stories.story import load_story
 from bot.log import schema
 from bot.messaging.events import store
-from bot.messaging.events.event import PREFIX, all_types
-from bot.messaging.jsonrpc import NO_METHOD
+from bot.messaging.events.event import EVENT_TYPE_PREFIX, list_event_types
+from bot.messaging.jsonrpc import METHOD_NOT_FOUND
 from bot.operations import OPERATIONS
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
@@ -140,7 +140,7 @@ def repofile(line: str) -> bool:
 
 
 def event(line: str) -> bool:
-    return line in {PREFIX + name for name in all_types()}
+    return line in {EVENT_TYPE_PREFIX + name for name in list_event_types()}
 
 
 def format_(line: str) -> bool:
@@ -149,7 +149,7 @@ def format_(line: str) -> bool:
         "ledger schema": schema.VERSION,
         "fold": FOLD_VERSION,
         "rules": RULES_VERSION,
-        "events store": store.VERSION,
+        "events store": store.RECORD_FORMAT_VERSION,
     }
     return all(
         number == PROTOCOL if name == "mesh protocol" else int(number) <= today.get(name, 0)
@@ -209,7 +209,7 @@ class Live:
         """``work.claim  item lasting token``. The wrong type of ``params`` keeps the method from running."""
         name, *fields = line.split()
         told = await self._call("/rpc", name, self.agent, params=[])
-        if told["error"]["code"] == NO_METHOD:
+        if told["error"]["code"] == METHOD_NOT_FOUND:
             return False
         known, needed = _fields(OPERATIONS[name].params)
         return needed <= {*fields} <= known

@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 
 from bot.frozen import replace
 from bot.messaging.events.event import Event
-from bot.messaging.events.record import Record
+from bot.messaging.events.record import EventRecord
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import Grant
 from bot.record.link import Link
@@ -82,16 +82,16 @@ def test_what_is_hidden_changes_no_byte(
 
 @pytest.mark.parametrize("leak", ["index", "sums", "blockers"])
 def test_it_shows_when_something_leaks(leak: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    real = Record.event
+    real = EventRecord.build_event
 
-    def leaking(record: Record, visible: frozenset[RepoId], state: State) -> Event | None:
+    def leaking(record: EventRecord, visible: frozenset[RepoId], state: State) -> Event | None:
         event, whole = real(record, visible, state), real(record, None, state)
         if event is None or whole is None:
             return None if leak == "blockers" else event
         fields = {"index": {"sequence": whole.sequence}, "sums": {"data": whole.data}}
         return replace(event, **fields.get(leak, {}))  # type: ignore[arg-type]
 
-    monkeypatch.setattr(Record, "event", leaking)
+    monkeypatch.setattr(EventRecord, "build_event", leaking)
     turns, world = (PROGRESS, PART) if leak == "sums" else (FREED, BLOCKER)
     one, other = (played(Open(), turns, world, exists=exists) for exists in (True, False))
 

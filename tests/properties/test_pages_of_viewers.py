@@ -31,7 +31,7 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.messaging.events.record import Record
+from bot.messaging.events.record import EventRecord
 from bot.record.policy import Agent
 from bot.vocabulary import DAY, Instant, Permission, RepoName
 from tests.conftest import LONG
@@ -392,9 +392,9 @@ LEAKS: dict[str, tuple[object, str, object]] = {
         lambda item, audience, language: forecast_completion(item, everything(audience), language),
     ),
     "hidden work counts in events": (
-        Record,
+        EventRecord,
         "event",
-        lambda one, sees, state, real=Record.event: (
+        lambda one, sees, state, real=EventRecord.build_event: (
             real(one, sees, state) and real(one, None, state)
         ),
     ),

@@ -34,8 +34,8 @@ from bot.features.sessions.tools import service
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging import access
-from bot.messaging.events.formats import timestamp
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.events.formats import format_timestamp
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.operations import TOOLS
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import AttemptEnding, Grant
@@ -265,7 +265,7 @@ class World:
         item = dice.choice((CHORE, CHORE, OTHER, OTHER, ECO, self.case.hidden, guess))
         token, plan = self.tokens.get(item), dice.choice((None, None, PLAN, item))
         repository = dice.choice((None, None, None, None, "WAZAA", name, "Crypt"))
-        session, now = dice.choice((item, *self.sessions)), timestamp(self.harness.now)
+        session, now = dice.choice((item, *self.sessions)), format_timestamp(self.harness.now)
         return {
             "session_create": session_tools.SessionCreate(item, dice.choice((None, "strong"))),
             "session_join": session_tools.SessionJoin(session),
@@ -326,14 +326,14 @@ class WorldOfOneIssue(World):
             self.harness.open("anna", "WAZAA", "Own", f"Part of {PLAN}"),
         )
         self.harness.settle()
-        self.harness.run(self.harness.request(OPERATOR, runs.Enroll("coder")))
+        self.harness.run(self.harness.request(OPERATOR_GRANT, runs.Enroll("coder")))
         self.harness.says("anna", CHORE, "/ecos stop")
         self.harness.says("anna", self.case.hidden, f"Needed-By: {self.item}")
         self.harness.does(acts.CloseIssue, "anna", self.case.hidden)
 
     def play(self, hidden_acts: int) -> list[str]:
         harness, asked = self.harness, runs.Next("coder", "laptop", plan=PLAN, lasting=86_400)
-        job = harness.run(harness.request(OPERATOR, asked)).job
+        job = harness.run(harness.request(OPERATOR_GRANT, asked)).job
         assert (job.item, job.depends_on) == (f"gerivdb/{self.item}", ())
         grant = Grant("coder", agent=True, instance="laptop-1", only=harness.id(self.item))
         self.sessions, logged = [PLAN], len(harness.payloads())

@@ -23,7 +23,7 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools import context
 from bot.features.sessions.tools import view
 from bot.lab.sandbox import acts
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.operations import TOOLS
 from bot.state.feature_tables import approvals
 from bot.state.fold import facts
@@ -225,7 +225,7 @@ class World:
         self.ask(tools.Inbox("0"))
         events = self.harness.feed.store
         position: Any = (0, 0)
-        while records := events.after(position):
+        while records := events.read_after(position):
             self.check([repr(record) for record in records], "an event")
             position = records[-1].position
         assert self.seen == {"outsider", "agent"}
@@ -246,7 +246,7 @@ class World:
             "relation": "uses" if tool == "link" else None,
             "token": self.tokens.get(item),
             "note": "all" if tool == "session_erase" else self.text("agent"),
-            "timestamp": timestamp(self.harness.now),
+            "timestamp": format_timestamp(self.harness.now),
             "title": self.word("agent"),
             "body": self.word("agent"),
         }

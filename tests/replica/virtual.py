@@ -264,7 +264,9 @@ class Life:
         github: GitHub = self
         if harness.course.token and harness.own_writes is None:
             harness.own_writes = Database(None, SCHEMA)
-        journal = Journal(harness.own_writes.run, harness.salt()) if harness.own_writes else None
+        journal = (
+            Journal(harness.own_writes.execute, harness.salt()) if harness.own_writes else None
+        )
         attribution = Attribution(Authorship(journal, lambda: self.replica.state))
         if journal and harness.course.token:
             sealing = SealingGitHub(self, attribution, journal, self._clock)

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 from bot.cli.agents.run_request import request_work
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox.direct import Port
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner.pulls import PullRequestClient
 from tests.features.claims.runs.crew import start_polling
 from tests.features.claims.runs.test_requests import LABEL, STRICT
@@ -16,7 +16,7 @@ from tests.runner.test_request import Keyboard
 
 
 async def call_bot(harness, operation, asked):
-    return await harness.request(OPERATOR, asked, operation)
+    return await harness.request(OPERATOR_GRANT, asked, operation)
 
 
 async def send_after_a_poll(harness, item, call):

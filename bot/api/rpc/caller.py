@@ -62,7 +62,9 @@ class RpcCaller(ABC):
     transport.
     """
 
-    def __init__(self, address: BotAddress, deadline: Duration = jsonrpc.DEADLINE) -> None:
+    def __init__(
+        self, address: BotAddress, deadline: Duration = jsonrpc.DEFAULT_DEADLINE_MS
+    ) -> None:
         self.address = address
         self.timeout_seconds = deadline / 1000
 
@@ -76,7 +78,7 @@ class RpcCaller(ABC):
         Raises UserMistake, Misconfigured (for a wrong address or token) or Outage. After an Outage, the
         operation may have been carried out all the same.
         """
-        request = jsonrpc.packed(
+        request = jsonrpc.encode_body(
             {"jsonrpc": "2.0", "id": 1, "method": operation.name, "params": params}
         )
         seconds = self.timeout_seconds + get_wait_seconds(params)

@@ -38,7 +38,9 @@ def convert_httpx_response(response: httpx.Response) -> HttpResponse:
 class HttpxRpcClient(RpcCaller):
     """A JSON-RPC client that calls the bot through httpx."""
 
-    def __init__(self, address: BotAddress, deadline: Duration = jsonrpc.DEADLINE) -> None:
+    def __init__(
+        self, address: BotAddress, deadline: Duration = jsonrpc.DEFAULT_DEADLINE_MS
+    ) -> None:
         super().__init__(address, deadline)
         self._http = create_http_client(address)
 

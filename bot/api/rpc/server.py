@@ -22,8 +22,8 @@ from bot.api.operation import Operation, Right
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
-from bot.messaging.group import Group
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import Grant
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
@@ -43,7 +43,7 @@ def has_right(grant: Grant, right: Right) -> bool:
     """Return whether a token with ``grant`` may call operations that require ``right``."""
     if right is Right.WORKER:
         return bool(grant.queues)
-    return grant == OPERATOR or (right in (Right.AGENT, Right.RUNNER) and grant.agent)
+    return grant == OPERATOR_GRANT or (right in (Right.AGENT, Right.RUNNER) and grant.agent)
 
 
 class RpcEndpoint:
@@ -57,7 +57,7 @@ class RpcEndpoint:
         operations: Iterable[Operation[Any, Any]],
         run_operation: OperationRunner,
         authenticate: Callable[[Request], Grant],
-        group: Group,
+        group: ReplicaGroup,
     ) -> None:
         self._group = group
         self._operations = {operation.name: operation for operation in operations}
@@ -77,7 +77,7 @@ class RpcEndpoint:
                 document = await _read_json_body(
                     request,
                     upload,
-                    jsonrpc.BODY_LIMIT if grant.queues else MAX_NON_WORKER_BODY_BYTES,
+                    jsonrpc.MAX_BODY_BYTES if grant.queues else MAX_NON_WORKER_BODY_BYTES,
                 )
                 operation = (
                     self._operations.get(document["method"])
@@ -93,11 +93,11 @@ class RpcEndpoint:
                 outcome = await run_while_connected(request.receive, work)
             self._authenticate(request)  # the token may have been revoked meanwhile
         except _NotJson:
-            outcome = _build_error_member(jsonrpc.NOT_JSON, "the body is not JSON")
+            outcome = _build_error_member(jsonrpc.PARSE_ERROR, "the body is not JSON")
         except BodyRefused as refused:
             await upload.discard()
             status = refused.status
-            outcome = _build_error_member(jsonrpc.code_of(refused.status), str(refused))
+            outcome = _build_error_member(jsonrpc.get_error_code(refused.status), str(refused))
         except TimeoutError:
             outcome = _build_error_member(jsonrpc.UNAVAILABLE, DEADLINE_PASSED_MESSAGE)
         except Disconnected:
@@ -110,8 +110,8 @@ class RpcEndpoint:
             else None
         )
         accepts_gzip = "gzip" in request.headers.get("accept-encoding", "")
-        body, headers = jsonrpc.packed(
-            {"jsonrpc": "2.0", "id": request_id, **outcome}, zipped=accepts_gzip
+        body, headers = jsonrpc.encode_body(
+            {"jsonrpc": "2.0", "id": request_id, **outcome}, allow_gzip=accepts_gzip
         )
         return Response(body, status, headers | HEADERS_BY_STATUS.get(status, {}))
 
@@ -124,24 +124,25 @@ class RpcEndpoint:
         """
         if not _is_jsonrpc_request(document):
             return _build_error_member(
-                jsonrpc.INVALID, 'send one object with "jsonrpc": "2.0", "id" and "method"'
+                jsonrpc.INVALID_REQUEST, 'send one object with "jsonrpc": "2.0", "id" and "method"'
             )
         operation = self._operations.get(document["method"])
         if operation is None:
             return _build_error_member(
-                jsonrpc.NO_METHOD, f"this ecos has no method {quote_for_error(document['method'])}"
+                jsonrpc.METHOD_NOT_FOUND,
+                f"this ecos has no method {quote_for_error(document['method'])}",
             )
         if not has_right(grant, operation.right):
             return _build_error_member(jsonrpc.FORBIDDEN, f"this needs {operation.right.value}")
         try:
             params = from_plain(operation.params, document.get("params", {}))
         except ValueError as error:
-            return _build_error_member(jsonrpc.WRONG_PARAMS, f"wrong params: {str(error)[:200]}")
+            return _build_error_member(jsonrpc.INVALID_PARAMS, f"wrong params: {str(error)[:200]}")
         try:
             with extend_deadline_for_wait(params, scope, deadline):
                 return {"result": await self._run_operation(operation, grant, params)}
         except UserMistake as mistake:
-            return _build_error_member(jsonrpc.MISTAKE, str(mistake))
+            return _build_error_member(jsonrpc.USER_MISTAKE, str(mistake))
         except Outage as outage:
             return _build_error_member(jsonrpc.UNAVAILABLE, str(outage))
 
@@ -165,12 +166,15 @@ def _build_error_member(code: int, message: str) -> dict[str, Any]:
 
 def _parse_deadline_header(request: Request) -> Duration:
     """Return how many milliseconds the caller allows for ``request``. Raises Refused if the header is invalid."""
-    text = request.headers.get(jsonrpc.DEADLINE_HEADER, str(jsonrpc.DEADLINE))
+    text = request.headers.get(jsonrpc.DEADLINE_HEADER, str(jsonrpc.DEFAULT_DEADLINE_MS))
     if not (
-        text.isascii() and text.isdigit() and len(text) < 9 and 0 < int(text) <= jsonrpc.LONGEST
+        text.isascii()
+        and text.isdigit()
+        and len(text) < 9
+        and 0 < int(text) <= jsonrpc.MAX_DEADLINE_MS
     ):
         raise BodyRefused(
-            400, f"Ecos-Deadline is a number of milliseconds, from 1 to {jsonrpc.LONGEST}"
+            400, f"Ecos-Deadline is a number of milliseconds, from 1 to {jsonrpc.MAX_DEADLINE_MS}"
         )
     return Duration(int(text))
 
@@ -185,7 +189,7 @@ async def _read_json_body(request: Request, upload: RequestBody, max_bytes: int)
     if encoding not in ("gzip", "identity"):
         raise BodyRefused(415, "send the body as it is, or with gzip")
     try:
-        body = await read_body(request.scope, upload, max_bytes, jsonrpc.LONGEST)
+        body = await read_body(request.scope, upload, max_bytes, jsonrpc.MAX_DEADLINE_MS)
         if encoding == "gzip":
             body = zlib.decompressobj(wbits=31).decompress(body, max_bytes + 1)
         if len(body) > max_bytes:

@@ -17,16 +17,18 @@ from bot.config.messaging import parse_redis_url
 from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.messaging.bus.choice import open_bus
-from bot.messaging.events.event import Event, all_types, types_named
-from bot.messaging.events.formats import FORMATS, timestamp
-from bot.messaging.tokens import check_name
+from bot.messaging.events.event import Event, list_event_types, parse_event_types
+from bot.messaging.events.formats import FORMATS, format_timestamp
+from bot.messaging.tokens import validate_token_name
 from bot.record import codec
 
 
 @click.command("events")
 @click.option("-f", "--follow", is_flag=True, help="Wait for new events, also across restarts.")
 @click.option("--after", metavar="CURSOR", help="An event's id, an index of the log, or 'now'.")
-@click.option("--type", "types", multiple=True, help=f"Only these: {', '.join(all_types())}.")
+@click.option(
+    "--type", "types", multiple=True, help=f"Only these: {', '.join(list_event_types())}."
+)
 @click.option("--repository", "names", multiple=True, help="Only those with an item there.")
 @json_option("One CloudEvent on each line.")
 @click.option("--format", "form", type=click.Choice([*FORMATS]), help="JSON lines of this kind.")
@@ -40,14 +42,14 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
     types = [name.strip() for listed in options["types"] for name in listed.split(",")]
     repositories = [name.strip() for listed in options["names"] for name in listed.split(",")]
     format_name = options["form"] or ("cloudevents" if wants_json() else None)
-    wanted_types = types_named(types)
+    wanted_types = parse_event_types(types)
     group = options["group"]
 
     def print_event(event: Event) -> None:
         if not wanted_types or event.type in wanted_types:
             click.echo(
                 replace_hidden_characters(
-                    FORMATS[format_name].write(event).decode()
+                    FORMATS[format_name].encode(event).decode()
                     if format_name
                     else format_event(event)
                 )
@@ -74,7 +76,7 @@ async def _consume_as_group(
     Raises Misconfigured if ``ECOS_TOKEN`` is set, or if the settings do not lead to the bus that the bot
     publishes in.
     """
-    check_name(group)
+    validate_token_name(group)
     setting_texts = read_variables_with_defaults(environment)
     folder = get_data_dir(environment)
     url = parse_redis_url(setting_texts["ECOS_REDIS_URL"])
@@ -105,4 +107,4 @@ def format_event(event: Event) -> str:
         relation = data.pop("relation", {"blocked": "by", "free": "of"}.get(event.type, "with"))
         words += [str(relation), str(event.other)]
     words += [f"{name}={codec.dump(value).decode().strip(chr(34))}" for name, value in data.items()]
-    return f"{timestamp(event.time)[:19]}Z  {event.type:<15}  {' '.join(words)}"
+    return f"{format_timestamp(event.time)[:19]}Z  {event.type:<15}  {' '.join(words)}"

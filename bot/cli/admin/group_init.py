@@ -37,7 +37,7 @@ from bot.errors import Misconfigured
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.log.schema import damage
-from bot.messaging.tokens import tokens_to_import
+from bot.messaging.tokens import build_token_import
 from bot.orchestrator.runtime.recovery import refuse_newer_ledger
 from bot.record.group import Seat
 from bot.system.private_files import make_private_folder
@@ -157,7 +157,7 @@ def init_group(
         asyncio.run(check(etcd))
     with _open_ledger_for_new_group(data_folder, files, backup) as ledger:
         entries = ledger.tip().index
-        asyncio.run(found(ledger, files, seats, etcd, tokens_to_import(data_folder, ledger)))
+        asyncio.run(found(ledger, files, seats, etcd, build_token_import(data_folder, ledger)))
     return entries
 
 

@@ -25,7 +25,15 @@ from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import parse_configured_token
 from bot.github.client import HttpGitHub
 from bot.messaging.jobs import crews, pages
-from bot.messaging.jobs.worker import SLOTS, Assignment, GoOn, Report, Reported, Worker, pause
+from bot.messaging.jobs.worker import (
+    JOBS_PER_QUEUE,
+    Assignment,
+    JobWorker,
+    Report,
+    Reported,
+    ReportReply,
+    wait_after_outage,
+)
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import LIST_QUEUES, REPORT_JOB, TAKE_JOB
 from bot.system.signals import add_stop_signal_handler
@@ -35,7 +43,7 @@ from bot.system.signals import add_stop_signal_handler
 @click.option(
     "--slots",
     type=click.IntRange(1, 16),
-    default=SLOTS,
+    default=JOBS_PER_QUEUE,
     show_default=True,
     help="Jobs of each queue that run at once.",
 )
@@ -62,20 +70,22 @@ async def _run_workers(environment: Mapping[str, str], slots: int) -> None:
         client = await stack.enter_async_context(aclosing(remote.create_rpc_client(environment)))
         report = lru_cache(1)(print_safe_text)  # a line that repeats the last one is left out
         queues = await _fetch_queue_names(client, report)
-        performers = {IMPORTS_QUEUE: pages.performer(_create_github_client)}
+        performers = {IMPORTS_QUEUE: pages.build_page_performer(_create_github_client)}
         if CREWS_QUEUE in queues:
             settings = read_crew_settings(read_variables_with_defaults(environment), environment)
             if not settings.python.exists():
                 raise Misconfigured(explain_missing_crewai(settings.python))
             pool = CrewPool(replace(settings, at_once=slots, background=False))
             stack.push_async_callback(pool.close)
-            performers[CREWS_QUEUE] = crews.performer(pool, settings.model)
+            performers[CREWS_QUEUE] = crews.build_crew_performer(pool, settings.model)
         host = re.sub(r"[^A-Za-z0-9.-]", "", socket.gethostname()).strip(".-")[:40] or "worker"
         report(f"ecos worker takes jobs for {' and '.join(queues)}")
         try:
             async with asyncio.TaskGroup() as group:
                 for queue in queues * slots:
-                    worker = Worker(host, RemoteJobSource(client, queue), performers[queue], report)
+                    worker = JobWorker(
+                        host, RemoteJobSource(client, queue), performers[queue], report
+                    )
                     group.create_task(worker.run())
         except ExceptionGroup as errors:
             raise errors.exceptions[0] from None
@@ -94,7 +104,7 @@ class RemoteJobSource:
         )
         return (await self.client.call(TAKE_JOB, request)).assignment
 
-    async def report(self, report: Report) -> GoOn:
+    async def report(self, report: Report) -> ReportReply:
         return await self.client.call(REPORT_JOB, Reported(self.queue, report))
 
 
@@ -104,7 +114,7 @@ async def _fetch_queue_names(client: HttpxRpcClient, report: Callable[[str], Non
         try:
             return await client.call(LIST_QUEUES, Nothing())
         except Outage as outage:
-            await pause(outage, report)
+            await wait_after_outage(outage, report)
 
 
 def _create_github_client(api: str, token: str) -> HttpGitHub:

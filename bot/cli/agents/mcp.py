@@ -77,7 +77,7 @@ async def _forward_tool_call(
 
     The bot's address is looked up again for each call, since the bot may have another port after a restart.
     """
-    if len(jsonrpc.packed(arguments, zipped=False)[0]) > MAX_NON_WORKER_BODY_BYTES:
+    if len(jsonrpc.encode_body(arguments, allow_gzip=False)[0]) > MAX_NON_WORKER_BODY_BYTES:
         raise UserMistake(REQUEST_TOO_LARGE_TEXT)
     async with aclosing(remote.create_rpc_client(environment)) as bot:
         bot.timeout_seconds = max(bot.timeout_seconds, MIN_TOOL_DEADLINE / 1000)

@@ -147,13 +147,13 @@ def _follow_inbox(environment: Mapping[str, str], after: str | None) -> None:
     """Print the events of the caller's inbox as they arrive, beginning after the cursor ``after``, or now."""
     from bot.api.event_client import EventFollower  # noqa: PLC0415
     from bot.messaging.events.event import Event  # noqa: PLC0415
-    from bot.messaging.events.inbox import brief  # noqa: PLC0415
+    from bot.messaging.events.inbox import summarize_event  # noqa: PLC0415
 
     def print_event(event: Event) -> None:
         if wants_json():
-            click.echo(json.dumps(brief(event)))
+            click.echo(json.dumps(summarize_event(event)))
         else:
-            print_safe_text(_format_event(brief(event)))
+            print_safe_text(_format_event(summarize_event(event)))
 
     follower = EventFollower(print_event, partial(click.echo, err=True), follow=True)
     query = (("inbox", "true"), ("after", after or "now"))

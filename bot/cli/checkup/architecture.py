@@ -40,9 +40,9 @@ from bot.features.sessions import operations
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
 from bot.messaging.bus.queue import JobState
-from bot.messaging.bus.sqlite import unread_in
+from bot.messaging.bus.sqlite import read_consumer_lag
 from bot.messaging.jsonrpc import Nothing
-from bot.messaging.tokens import KEY, Grants, tokens_of_file
+from bot.messaging.tokens import TOKENS_LOG_KEY, GrantIndex, read_token_file
 from bot.operations import LIST_JOBS
 from bot.record.clients import Grant
 from bot.record.plain import from_plain
@@ -101,7 +101,7 @@ def describe_setup(
     unread = (
         None
         if in_redis
-        else unread_in(get_bus_path(find_ledger_to_read(data_folder).parent), wall_clock())
+        else read_consumer_lag(get_bus_path(find_ledger_to_read(data_folder).parent), wall_clock())
     )
     running = report.get("running", True)
     idle = _count_jobs_in_idle_queues(environment) if running else None
@@ -163,9 +163,13 @@ def _count_jobs_in_idle_queues(environment: Mapping[str, str]) -> dict[str, int]
 
 def _read_token_grants(history: Reading, data_folder: Path) -> tuple[Grant, ...]:
     """Return the grants of all tokens: from the log if it has them, and otherwise from the data folder's token file."""
-    logged = Grants(history)
-    logged.read()
-    return tuple(logged.grants() if history.by_key(KEY) else tokens_of_file(data_folder).values())
+    logged = GrantIndex(history)
+    logged.load_from_log()
+    return tuple(
+        logged.list_grants()
+        if history.by_key(TOKENS_LOG_KEY)
+        else read_token_file(data_folder).values()
+    )
 
 
 def _read_member_files(folder: Path) -> _MemberFiles:

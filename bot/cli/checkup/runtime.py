@@ -16,7 +16,7 @@ from bot.errors import Misconfigured, Outage
 from bot.log.file_guard import LedgerLost, refuse_lost
 from bot.log.history import Reading
 from bot.messaging.bus.choice import open_bus
-from bot.messaging.tokens import tokens_of_file
+from bot.messaging.tokens import read_token_file
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.state.pending import MAX_CLOCK_SKEW, is_beyond_clock_skew
 from bot.system.clock import wall_clock
@@ -120,7 +120,7 @@ def check_start_obstacles(environment: Mapping[str, str]) -> Iterator[Finding]:
     with suppress(Misconfigured):
         url = parse_redis_url(read_variables_with_defaults(environment)["ECOS_REDIS_URL"])
     try:
-        tokens_of_file(folder)
+        read_token_file(folder)
         if url is not None:
             asyncio.run(try_bus_connection(url))
     except Misconfigured as error:

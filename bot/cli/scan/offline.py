@@ -10,8 +10,8 @@ from bot.features.claims.tools.backlog import Backlog, list_ready_issues
 from bot.github.port import Call, NoAnswer
 from bot.log.memory import Memory
 from bot.log.solo import Solo
-from bot.messaging.access import Access
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.access import RepositoryAccess
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.snapshots import Actor
 from bot.system.clock import wall_clock
@@ -25,10 +25,10 @@ class _OfflineGitHub:
         return NoAnswer("only the data folder is read", sent=False)
 
 
-class _RecordedAccess(Access):
+class _RecordedAccess(RepositoryAccess):
     """Looks up people's roles in what the last scan recorded, without asking GitHub."""
 
-    async def role(self, user: Actor, repo: RepoId) -> Permission:
+    async def fetch_role(self, user: Actor, repo: RepoId) -> Permission:
         return (
             Permission.TRIAGE if is_trusted_author(user, repo, self.state()) else Permission.UNKNOWN
         )
@@ -44,7 +44,7 @@ def list_ready_offline(ledger: LedgerView, request: tools.Ready) -> tools.ReadyL
         )
         access = _RecordedAccess(lambda: ledger.state, ports.github, wall_clock)
         return await list_ready_issues(
-            Backlog(), await build_caller(OPERATOR, access, ports), request
+            Backlog(), await build_caller(OPERATOR_GRANT, access, ports), request
         )
 
     return asyncio.run(list_ready())

@@ -7,7 +7,7 @@ from contextlib import suppress
 from bot.cluster.group.member import ROUND, Member
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
-from bot.messaging.peers import Identity
+from bot.messaging.peers import MemberIdentity
 from bot.record.group import GroupChanged, Seat
 from bot.vocabulary import ReplicaId
 
@@ -33,7 +33,7 @@ class Changes:
     def __init__(self, member: Member) -> None:
         self._member = member
         self._roster = member.roster
-        member.peers.hear(_TRANSFER, self._asked_to_transfer)
+        member.peers.register_message_handler(_TRANSFER, self._asked_to_transfer)
 
     async def add(self, seat: Seat) -> None:
         """Adding the same one again is harmless."""
@@ -70,13 +70,13 @@ class Changes:
         def leads() -> bool:
             if member.leader is not None and member.leader != to:
                 member.engine.hand_over(to)
-                member.peers.tell(member.leader, _TRANSFER, to.encode())
+                member.peers.send_message(member.leader, _TRANSFER, to.encode())
             return member.leader == to
 
         if not await _soon(leads):
             raise Outage(f"{name} did not take the lead: see `ecos group status`")
 
-    def _asked_to_transfer(self, _: Identity, to: bytes) -> None:
+    def _asked_to_transfer(self, _: MemberIdentity, to: bytes) -> None:
         self._member.engine.hand_over(ReplicaId(to.decode()))
 
     async def _seat(self, name: str) -> Seat:

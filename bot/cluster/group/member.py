@@ -73,7 +73,7 @@ class Member:
     def policy_hash(self) -> str:
         return self._state.policy_hash
 
-    def repositories(self, name: str) -> tuple[str, ...]:
+    def get_preferred_repositories(self, name: str) -> tuple[str, ...]:
         seat = self.roster.seats.get(name)
         return seat.repositories if seat else ()
 
@@ -156,7 +156,7 @@ class Member:
             raise Removed(me.name)  # it may hold the lease of etcd, and reach no other member
         leaving = {serial: one for serial, one in roster.revoked.items() if self.needs(serial)}
         addresses = {one.name: one.address for one in (*leaving.values(), *roster.seats.values())}
-        self.peers.expect(addresses, roster.revoked.keys() - leaving.keys())
+        self.peers.set_expected_members(addresses, roster.revoked.keys() - leaving.keys())
 
     def _report(self) -> None:
         applied, digests = self._state.applied, self._checkpoints.digests

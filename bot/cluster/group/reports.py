@@ -5,7 +5,7 @@ from hashlib import sha256
 from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
 from bot.frozen import dataclass
-from bot.messaging.peers import Identity, Peers
+from bot.messaging.peers import MemberIdentity, Peers
 from bot.record import codec
 from bot.record.group import ReleaseVersion
 from bot.vocabulary import Index, ReplicaId
@@ -64,8 +64,8 @@ class Reports:
         self._peers = peers
         self._heard: dict[ReplicaId, int] = {}
         self._round = 0
-        peers.hear(TOPIC, self._hear)
-        peers.on_lost(self._forget)
+        peers.register_message_handler(TOPIC, self._hear)
+        peers.on_member_lost(self._forget)
 
     def exchange(self, own: Report) -> None:
         """Call it once in each round."""
@@ -73,12 +73,12 @@ class Reports:
         self.current[self._peers.me.replica] = own
         body = codec.dump(own)
         for peer in self._peers.connected:
-            self._peers.tell(peer.replica, TOPIC, body)
+            self._peers.send_message(peer.replica, TOPIC, body)
         for replica, heard in [*self._heard.items()]:
             if self._round - heard > STALE:
                 self._forget(replica)
 
-    def _hear(self, peer: Identity, body: bytes) -> None:
+    def _hear(self, peer: MemberIdentity, body: bytes) -> None:
         self.current[peer.replica] = codec.load(Report, body)
         self._heard[peer.replica] = self._round
 

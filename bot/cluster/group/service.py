@@ -26,7 +26,7 @@ from bot.config.settings import Settings
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.history import History
 from bot.log.port import Engine
-from bot.messaging.peers import Identity
+from bot.messaging.peers import MemberIdentity
 from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
 from bot.replica import Replica
@@ -80,7 +80,7 @@ class GroupService:
     def speaking(self, replica: Replica, alone: Speak) -> Speak:
         """Adds the acts of ``ecos group`` to those of a single replica."""
 
-        async def work(_: Identity, __: bytes) -> bytes:
+        async def work(_: MemberIdentity, __: bytes) -> bytes:
             return json.dumps(replica.build_status_report()).encode()
 
         async def speak(act: OperatorPayload) -> OperatorPayload:
@@ -93,7 +93,7 @@ class GroupService:
                 return {**await alone(act), **await self.work(), **own}
             return await alone(act)
 
-        self.mesh.serve(_WORK, work)
+        self.mesh.register_request_handler(_WORK, work)
         return speak
 
     async def _change(self, act: OperatorPayload) -> None:
@@ -116,7 +116,7 @@ class GroupService:
         if (leader := self.member.leader) is not None:
             with suppress(Outage, TimeoutError):
                 async with asyncio.timeout(TIMEOUT / 4):
-                    return dict(json.loads(await self.mesh.ask(leader, _WORK, b"")))
+                    return dict(json.loads(await self.mesh.send_request(leader, _WORK, b"")))
         return {}
 
 

@@ -10,7 +10,7 @@ from struct import Struct
 from typing import NamedTuple, cast
 
 from bot.cluster.mesh.certificates import holder
-from bot.messaging.peers import MESSAGE_LIMIT, Identity
+from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity
 
 QUEUE_LIMIT = 16 * 1024 * 1024
 """While so many bytes wait to be sent, further frames are dropped."""
@@ -49,7 +49,7 @@ class Link(asyncio.Protocol):
     ) -> None:
         self._opened, self._heard, self._closed = opened, heard, closed
         self._buffer = bytearray()
-        self.peer: Identity | None = None
+        self.peer: MemberIdentity | None = None
         self.silent = 0
         self.asked: dict[int, asyncio.Future[Frame]] = {}
         self.serving: set[asyncio.Task[None]] = set()
@@ -69,7 +69,7 @@ class Link(asyncio.Protocol):
         buffer += data
         while len(buffer) >= HEAD.size:
             length, kind, number, named = HEAD.unpack_from(buffer)
-            if length > (MESSAGE_LIMIT if self.peer else HELLO_LIMIT):
+            if length > (MAX_MESSAGE_BYTES if self.peer else HELLO_LIMIT):
                 self.transport.abort()
                 return
             start = HEAD.size + named
@@ -83,7 +83,7 @@ class Link(asyncio.Protocol):
     def send(self, frame: Frame) -> bool:
         """Returns False if it was dropped."""
         transport, topic = self.transport, frame.topic.encode()
-        if transport.is_closing() or len(frame.body) > MESSAGE_LIMIT:
+        if transport.is_closing() or len(frame.body) > MAX_MESSAGE_BYTES:
             return False
         if transport.get_write_buffer_size() > QUEUE_LIMIT:
             return False

@@ -13,7 +13,7 @@ import structlog
 from bot.cluster.mesh.certificates import Credentials
 from bot.cluster.mesh.link import Frame, Kind, Link
 from bot.errors import Outage, UserMistake
-from bot.messaging.peers import Hear, Identity, Removed, Serve
+from bot.messaging.peers import MemberIdentity, MessageHandler, Removed, RequestHandler
 from bot.vocabulary import ReplicaId
 
 PROTOCOL = "1"
@@ -45,14 +45,14 @@ class Mesh:
         fixed: Mapping[str, ReplicaId] | None = None,
     ) -> None:
         self._fixed = fixed
-        self.me = Identity(credentials.name, credentials.serial, replica)
+        self.me = MemberIdentity(credentials.name, credentials.serial, replica)
         self.problems: dict[str, str] = {}
         self._group = group
         self._credentials = credentials
         self._links: list[Link] = []
         self._routes: dict[ReplicaId, Link] = {}
-        self._hearing: dict[str, Hear] = {}
-        self._serving: dict[str, Serve] = {}
+        self._hearing: dict[str, MessageHandler] = {}
+        self._serving: dict[str, RequestHandler] = {}
         self._lost: list[Callable[[ReplicaId], None]] = []
         self._addresses: Mapping[str, str] = {}
         self._revoked: Collection[str] = ()
@@ -61,17 +61,17 @@ class Mesh:
         self._removed = self._ended = False
 
     @property
-    def connected(self) -> Collection[Identity]:
+    def connected(self) -> Collection[MemberIdentity]:
         return [link.peer for link in self._routes.values() if link.peer]
 
-    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+    def send_message(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         link = self._routes.get(to)
         return link is not None and link.send(Frame(Kind.TELL, body, topic))
 
-    def hear(self, topic: str, handler: Hear) -> None:
+    def register_message_handler(self, topic: str, handler: MessageHandler) -> None:
         self._hearing[topic] = handler
 
-    async def ask(self, to: ReplicaId, topic: str, body: bytes) -> bytes:
+    async def send_request(self, to: ReplicaId, topic: str, body: bytes) -> bytes:
         link, number = self._routes.get(to), next(self._numbers) % 2**32
         if link is None or not link.send(Frame(Kind.ASK, body, topic, number)):
             raise Outage("another member of the group cannot be reached; try again")
@@ -84,13 +84,13 @@ class Mesh:
             return answer.body
         raise (UserMistake if answer.kind == Kind.MISTAKE else Outage)(answer.body.decode())
 
-    def serve(self, topic: str, handler: Serve) -> None:
+    def register_request_handler(self, topic: str, handler: RequestHandler) -> None:
         self._serving[topic] = handler
 
-    def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
+    def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self._lost.append(handler)
 
-    def expect(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
+    def set_expected_members(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
         self._addresses, self._revoked = addresses, revoked
         for link in [link for link in self._links if link.peer and link.serial in revoked]:
             self._refuse(link, _REVOKED)
@@ -183,7 +183,7 @@ class Mesh:
             return self._refuse(link, "its file names another group")
         if link.serial in self._revoked:
             return self._refuse(link, _REVOKED)
-        peer = Identity(link.name, link.serial, ReplicaId(hello[2]))
+        peer = MemberIdentity(link.name, link.serial, ReplicaId(hello[2]))
         if self._fixed is not None and self._fixed.get(peer.name) != peer.replica:
             return self._refuse(link, f"{peer.name} has another id in this group")
         others = (self.me, *(one for one in self.connected if one != peer))
@@ -200,7 +200,7 @@ class Mesh:
         self._problem(link.name, why)
         self._forget(link)
 
-    async def _answer(self, link: Link, peer: Identity, asked: Frame) -> None:
+    async def _answer(self, link: Link, peer: MemberIdentity, asked: Frame) -> None:
         try:
             if asked.topic not in self._serving or len(link.serving) > REQUESTS:
                 raise Outage(f"{self.me.name} does not answer this at present; try again")

@@ -20,7 +20,7 @@ from bot.log.admission import admit
 from bot.log.history import History
 from bot.log.outcome import Disputed, NotCommitted, OutcomeUnknown, Overloaded, Refused
 from bot.log.port import TERM_STARTED, Fence, Receipt
-from bot.messaging.peers import MESSAGE_LIMIT, Peers
+from bot.messaging.peers import MAX_MESSAGE_BYTES, Peers
 from bot.record.entry import Proposal
 from bot.vocabulary import Instant, ReplicaId, Term
 
@@ -79,8 +79,10 @@ class Runner(Turns):
         super().__init__(history, pace.write)
         self._look()
         nodes = {replica_of(one): one for one in self._others}
-        peers.hear(TOPIC, lambda by, body: self.step(self.node.hear, body, nodes.get(by.replica)))
-        peers.on_lost(self._lost)
+        peers.register_message_handler(
+            TOPIC, lambda by, body: self.step(self.node.hear, body, nodes.get(by.replica))
+        )
+        peers.on_member_lost(self._lost)
 
     def ask(
         self, batch: Sequence[Proposal], *, no_deadline: bool
@@ -173,9 +175,11 @@ class Runner(Turns):
                 each[one].append(message)
         for one, messages in each.items():
             body = encode(messages)
-            small = len(body) <= MESSAGE_LIMIT // 16
+            small = len(body) <= MAX_MESSAGE_BYTES // 16
             for part in (body,) if small else (encode([message]) for message in messages):
-                self._peers.tell(replica_of(one), TOPIC, part)  # what is dropped is repaired
+                self._peers.send_message(
+                    replica_of(one), TOPIC, part
+                )  # what is dropped is repaired
 
     def _answer(self, digest: Digest, receipts: tuple[Receipt, ...] | None) -> None:
         if receipts is None:

@@ -18,7 +18,7 @@ from bot.consensus.raft.node import Node
 from bot.log.history import History
 from bot.log.outcome import OutcomeUnknown
 from bot.log.port import Fence
-from bot.messaging.peers import Identity, Peers
+from bot.messaging.peers import MemberIdentity, Peers
 from bot.record.entry import CommittedEntry
 from bot.vocabulary import Instant, ReplicaId
 
@@ -49,8 +49,8 @@ class Runner(Turns):
         self._member = node.member
         pace.observe(node.member)
         self._outbox = wire.Outbox(peers, pace.tick / 5)
-        peers.hear(wire.TOPIC, self._hear)
-        peers.on_lost(self._lost)
+        peers.register_message_handler(wire.TOPIC, self._hear)
+        peers.on_member_lost(self._lost)
 
     def answer(self, ticket: Ticket) -> "asyncio.Future[Answer]":
         answer = self.asked[ticket] = self._loop.create_future()
@@ -64,7 +64,7 @@ class Runner(Turns):
     def _set_clock(self) -> None:
         self._member.clock = self._now()
 
-    def _hear(self, sender: Identity, body: bytes) -> None:
+    def _hear(self, sender: MemberIdentity, body: bytes) -> None:
         for message in wire.received(self._member.me, sender, body):
             self.step(self.driver.hear, message, self._now())
             if isinstance(message, Forward):

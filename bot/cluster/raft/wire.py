@@ -9,7 +9,7 @@ import structlog
 from bot.cluster.raft.journal import node_of, replica_of
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import AppendEntries, Peer
-from bot.messaging.peers import MESSAGE_LIMIT, Identity, Peers
+from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity, Peers
 from bot.vocabulary import Index
 
 TOPIC = "raft"
@@ -60,10 +60,12 @@ class Outbox:
             self._tell(to, [message])
 
     def _tell(self, to: NodeId, messages: list[Peer]) -> bool:
-        return all(self._peers.tell(replica_of(to), TOPIC, body) for body in _bodies(messages))
+        return all(
+            self._peers.send_message(replica_of(to), TOPIC, body) for body in _bodies(messages)
+        )
 
 
-def received(me: NodeId, sender: Identity, body: bytes) -> list[Peer]:
+def received(me: NodeId, sender: MemberIdentity, body: bytes) -> list[Peer]:
     """The messages in ``body`` that are from ``sender`` and for ``me``."""
     try:
         messages: list[Peer] = decode(body)
@@ -82,7 +84,7 @@ def connected(peers: Peers) -> frozenset[NodeId]:
 
 def _bodies(messages: list[Peer]) -> Iterator[bytes]:
     body = encode(messages)
-    if len(body) <= MESSAGE_LIMIT // 16 or len(messages) == 1:
+    if len(body) <= MAX_MESSAGE_BYTES // 16 or len(messages) == 1:
         yield body
     else:
         yield from (encode([one]) for one in messages)

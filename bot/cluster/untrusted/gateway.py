@@ -14,7 +14,7 @@ from bot.consensus.pbft.committee import EXECUTOR
 from bot.errors import Outage, UserMistake
 from bot.github.grant import build_installation_grant_call
 from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
-from bot.messaging.peers import Identity, Peers
+from bot.messaging.peers import MemberIdentity, Peers
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.inbound import InstallationChanged
 from bot.replica import Replica
@@ -54,10 +54,10 @@ class Gateway:
         self, peers: Peers, replica: Replica, github: GitHub, progress: Progress, find: Find
     ) -> None:
         self._replica, self._github, self._progress, self._find = replica, github, progress, find
-        peers.serve(_CALL, self._call)
-        peers.serve(_DELIVERY, self._delivery)
+        peers.register_request_handler(_CALL, self._call)
+        peers.register_request_handler(_DELIVERY, self._delivery)
 
-    async def _call(self, _: Identity, body: bytes) -> bytes:
+    async def _call(self, _: MemberIdentity, body: bytes) -> bytes:
         match _parsed(body):
             case [str(method), str(path), int(applied)]:
                 call = await self._allowed(method, path, applied)
@@ -110,7 +110,7 @@ class Gateway:
             for one in self._replica.inbounds.values()
         )
 
-    async def _delivery(self, _: Identity, body: bytes) -> bytes:
+    async def _delivery(self, _: MemberIdentity, body: bytes) -> bytes:
         found = await self._find(DeliveryId(body[:100].decode(errors="replace")))
         event, payload = found or ("", b"")
         return b"%d %s %s" % (self._progress.applied, event.encode(), payload)
@@ -135,7 +135,7 @@ class Relay:
 
     async def _ask(self, topic: str, body: bytes) -> bytes:
         try:
-            return await self._peers.ask(replica_of(EXECUTOR), topic, body)
+            return await self._peers.send_request(replica_of(EXECUTOR), topic, body)
         except (Outage, UserMistake) as error:
             raise Outage(f"no answer from the executor ({error})") from error
 

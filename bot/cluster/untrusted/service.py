@@ -90,7 +90,7 @@ class PbftService:
         members = {NodeId(nth): one for nth, one in enumerate(file.members)}
         ids = {one.name: replica_of(node) for node, one in members.items()}
         self.mesh = Mesh(file.group, replica_of(file.me), credentials, ids)
-        self.mesh.expect({one.name: one.address for one in file.members}, ())
+        self.mesh.set_expected_members({one.name: one.address for one in file.members}, ())
         keys = Ed25519(file.key, {node: one.public_key for node, one in members.items()})
         committee = Committee(file.group, len(members) - 1, file.me, keys)
         self.engine = Pbft(history, committee, self.mesh, now, times.pace)

@@ -8,9 +8,9 @@ from urllib.parse import urlencode
 from bot.dashboard.page import Page, PageData, Request, Viewer, format_iso_time
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
-from bot.messaging.events.event import Event, all_types, types_named
-from bot.messaging.events.record import Position
-from bot.messaging.events.store import Store
+from bot.messaging.events.event import Event, list_event_types, parse_event_types
+from bot.messaging.events.record import EventPosition
+from bot.messaging.events.store import EventStore
 from bot.orchestrator.say.wording import TEXTS
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.vocabulary import Index, IssueId, RepoId
@@ -32,7 +32,7 @@ async def _show_activity(viewer: Viewer, request: Request) -> PageData:
         raise UserMistake(
             message("`repository` is no repository that you can see: leave it out to get all")
         )
-    types = types_named(filter(None, chosen["type"].split(","))) or all_types()
+    types = parse_event_types(filter(None, chosen["type"].split(","))) or list_event_types()
     store = request.parts.feed.store
     before = request.query.get("before", "")
     events = await _read_older_events(
@@ -47,24 +47,25 @@ async def _show_activity(viewer: Viewer, request: Request) -> PageData:
     return {
         "chosen": chosen,
         "repositories": sorted(names.values(), key=str.casefold),
-        "types": sorted(all_types()),
+        "types": sorted(list_event_types()),
         "events": [_build_event_row(viewer, event) for event in events[:EVENTS_PER_PAGE]],
         "newest": f"/activity?{urlencode(link_query)}" if before else None,
         "older": f"/activity?{urlencode(older_query)}" if older_query else None,
     }
 
 
-def _find_start_position(viewer: Viewer, store: Store, before: str) -> Position:
+def _find_start_position(viewer: Viewer, store: EventStore, before: str) -> EventPosition:
     """Return the position of the event with the id ``before``, or the end of the feed if ``before`` is empty.
 
     Raises UserMistake, the same for a hidden event as for one that does not exist.
     """
     if not before:
         return Index(maxsize), 0
-    position = store.find(before) if before.isascii() else None
+    position = store.find_position(before) if before.isascii() else None
     if (
         not position
-        or not store.after((position[0], position[1] - 1))[0].change.required_repos <= viewer.sees
+        or not store.read_after((position[0], position[1] - 1))[0].change.required_repos
+        <= viewer.sees
     ):
         raise UserMistake(
             message("`before` is no event that you can see: leave it out to get the newest")
@@ -73,7 +74,11 @@ def _find_start_position(viewer: Viewer, store: Store, before: str) -> Position:
 
 
 async def _read_older_events(
-    viewer: Viewer, store: Store, before: Position, repos: list[RepoId], types: Collection[str]
+    viewer: Viewer,
+    store: EventStore,
+    before: EventPosition,
+    repos: list[RepoId],
+    types: Collection[str],
 ) -> list[Event]:
     """Read the visible events before the position ``before``, until there is more than a page of them or none is left.
 
@@ -81,10 +86,10 @@ async def _read_older_events(
     """
     events: list[Event] = []
     while len(events) <= EVENTS_PER_PAGE and (
-        records := store.selected(before, repos, types, 2 * EVENTS_PER_PAGE)
+        records := store.read_matching_before(before, repos, types, 2 * EVENTS_PER_PAGE)
     ):
         events += filter(
-            None, (record.event(viewer.sees, viewer.audience.state) for record in records)
+            None, (record.build_event(viewer.sees, viewer.audience.state) for record in records)
         )
         before = records[-1].position
         await asyncio.sleep(0)

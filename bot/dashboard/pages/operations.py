@@ -38,7 +38,7 @@ async def _show_queues(viewer: Viewer, request: Request) -> PageData:
     }
     jobs = await _fetch_jobs(parts)
     detailed = can_read_all_repositories(viewer, parts)
-    faults = parts.messaging.report()["faults"] if parts.messaging else {}
+    faults = parts.messaging.build_status_report()["faults"] if parts.messaging else {}
     redacted_fields = {} if detailed else {"key": "", "reason": ""}
     return await run_in_thread(_describe_backlog, viewer, request, report) | {
         "detailed": detailed,
@@ -67,7 +67,7 @@ async def _fetch_jobs(parts: BotParts) -> list[JobRow] | None:
     """Fetch the list of jobs. Return None during an outage, when the rest of the page is needed most."""
     try:
         async with asyncio.timeout(JOB_LIST_TIMEOUT_SECONDS):
-            return await parts.messaging.board.jobs(Nothing()) if parts.messaging else []
+            return await parts.messaging.board.list_jobs(Nothing()) if parts.messaging else []
     except (Outage, TimeoutError):
         return None
 
@@ -140,7 +140,7 @@ async def _show_replicas(_: Viewer, request: Request) -> PageData:
     own_status: PageData = {"release": __version__, "entry": state.applied, "term": state.term}
     own_status |= {
         "recorded_at": format_iso_time(state.recorded_at),
-        "events_behind": request.parts.feed.behind,
+        "events_behind": request.parts.feed.entries_behind,
     }
     if group is None:
         return own_status | {"summary": message("ecos runs as a single replica."), "group": None}

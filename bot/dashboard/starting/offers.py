@@ -7,8 +7,8 @@ from bot.dashboard.page import BotParts, PageData, Viewer
 from bot.dashboard.signals import build_draft_rows
 from bot.features.claims.runs.service.requesting import is_plan, list_issues_to_run
 from bot.features.drafts.table import OPEN_DRAFTS, compute_draft_progress, list_open_drafts
-from bot.messaging.access import Access
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.access import RepositoryAccess
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.state.feature_tables.run_requests import is_run_requested
@@ -50,11 +50,11 @@ async def act_as_operator(parts: BotParts) -> Caller:
     """Return a caller with the rights of the operator's terminal. It sees everything, so check the viewer's
     rights first.
     """
-    return await build_caller(OPERATOR, parts.get_shared(_build_access), parts.calls.ports)
+    return await build_caller(OPERATOR_GRANT, parts.get_shared(_build_access), parts.calls.ports)
 
 
-def _build_access(parts: BotParts) -> Access:
-    return Access(lambda: parts.state, parts.calls.ports.github, parts.now)
+def _build_access(parts: BotParts) -> RepositoryAccess:
+    return RepositoryAccess(lambda: parts.state, parts.calls.ports.github, parts.now)
 
 
 async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool) -> PageData:

@@ -24,8 +24,8 @@ from bot.features.sessions.yjs.editor import (
 )
 from bot.features.sessions.yjs.service import SessionService
 from bot.features.sessions.yjs.warnings import SESSION_CLOSED_MESSAGE
-from bot.messaging.access import Access
-from bot.messaging.tokens import Tokens
+from bot.messaging.access import RepositoryAccess
+from bot.messaging.tokens import TokenManager
 from bot.record.clients import Grant
 from bot.record.session import SessionId, Strategy
 from bot.state.feature_tables.sessions import SESSIONS, Session
@@ -53,8 +53,8 @@ class SessionEndpoint:
 
     sessions: SessionService
     calls: Calls
-    access: Access
-    tokens: Tokens
+    access: RepositoryAccess
+    tokens: TokenManager
     _open_connections: Counter[str] = field(default_factory=Counter)
 
     async def handle_connection(self, socket: WebSocket) -> None:
@@ -89,7 +89,7 @@ class SessionEndpoint:
         """Return the grant of an agent's token. Raises Refused if the token is invalid or there are too many
         connections.
         """
-        grant = self.tokens.holder(token)
+        grant = self.tokens.find_grant(token)
         if grant is None or not grant.agent:
             raise BodyRefused(401, BAD_TOKEN_MESSAGE)
         if (
@@ -146,7 +146,7 @@ class _ConnectionRights:
         """
         endpoint = self.endpoint
         caller = await build_caller(self.grant, endpoint.access, endpoint.calls.ports)
-        if endpoint.tokens.holder(self.token) != self.grant:
+        if endpoint.tokens.find_grant(self.token) != self.grant:
             raise UserMistake(BAD_TOKEN_MESSAGE)
         session = SESSIONS.of(caller.state).get(self.session)
         if session is None or session.item.repo not in caller.sees:

@@ -52,7 +52,7 @@ class Liar(AgreementWrapper):
         assert bot.pbft is not None
         self._bot, engine, mesh = bot, bot.pbft.engine, bot.pbft.mesh
         engine.check_with(anything)
-        honest = mesh.tell
+        honest = mesh.send_message
 
         def tell(to: ReplicaId, topic: str, body: bytes) -> bool:
             member = engine.member
@@ -64,7 +64,7 @@ class Liar(AgreementWrapper):
                 )
             return honest(to, topic, body)
 
-        mesh.tell = tell  # type: ignore[method-assign]
+        mesh.send_message = tell  # type: ignore[method-assign]
         token = TokenChanged(hash_of(b"known to the liar").hex(), Grant("liar", everything=True))
         self._try(codec.encode(token, "tokens"))
 

@@ -48,7 +48,7 @@ from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stories.story import Story, StoryAct
 from bot.lab.sandbox.world import World
-from bot.messaging.jsonrpc import LONGEST
+from bot.messaging.jsonrpc import MAX_DEADLINE_MS
 from bot.record.policy import Policy
 from bot.running import Running
 from bot.state.feature_tables.claims import CLAIMS
@@ -96,7 +96,7 @@ class DemoRun:
         """For requests to the bot, which has another port after each start."""
         address = BotAddress(self.bot.url, token)
         if address not in self._clients:
-            self._clients[address] = HttpxRpcClient(address, LONGEST)
+            self._clients[address] = HttpxRpcClient(address, MAX_DEADLINE_MS)
         return self._clients[address]
 
     async def close_clients(self) -> None:

@@ -1,1 +1,1 @@
-"""Storage for topics and queues: one interface (``port``), in this process, in SQLite or in Redis."""
+"""Stores topics and queues behind one interface (``port``): in this process, in SQLite or in Redis."""

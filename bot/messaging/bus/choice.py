@@ -15,7 +15,11 @@ from bot.vocabulary import Instant
 async def open_bus(
     redis_url: str | None, folder: Path, now: Callable[[], Instant] = wall_clock
 ) -> Bus:
-    """Raises Misconfigured for what waiting does not repair. A Redis that is down is reported when it is used."""
+    """Open the bus in Redis if ``redis_url`` is given, and otherwise in a SQLite file in ``folder``.
+
+    Raises Misconfigured for problems that waiting does not solve. A Redis that is down is reported only when
+    it is used.
+    """
     if redis_url is None:
         return SqliteBus(get_bus_path(folder), now)
     if find_spec("redis") is None:
@@ -26,7 +30,7 @@ async def open_bus(
 
     bus = RedisBus(redis_url, now)
     try:
-        await bus.check()
+        await bus.check_connection()
     except Outage:
         pass
     except Misconfigured:

@@ -1,6 +1,7 @@
-"""The interface of a bus. It may lose its newest writes or everything, so writers say what they expect to be there.
+"""Defines the interface of a bus, which stores topics and queues.
 
-Every method raises Outage if the bus does not work at present, and may be called again later.
+A bus may lose its newest writes or everything, so writers say what they expect to be there. Every method
+raises Outage if the bus does not work at present, and may be called again later.
 """
 
 from collections.abc import Sequence
@@ -9,58 +10,71 @@ from typing import Protocol
 
 from bot.vocabulary import DAY, Duration
 
-MESSAGE_LIMIT = 64 * 1024
-"""Bytes of a message's body, at most: the size that CloudEvents asks all intermediaries to pass on."""
-BATCH = 256
-"""Messages that are received at once, at most."""
-KEPT = Duration(30 * DAY)
-"""How long a message stays after it was published; longer if a group has not confirmed it."""
+MAX_MESSAGE_BYTES = 64 * 1024
+"""The largest body of a message. It is the size that CloudEvents asks all intermediaries to pass on."""
+MAX_BATCH_MESSAGES = 256
+"""The most messages that are received at once."""
+MESSAGE_RETENTION_MS = Duration(30 * DAY)
+"""How long a message stays after it was published. It stays longer if a consumer group has not acknowledged it."""
 
 
 @dataclass(frozen=True, slots=True)
 class Message:
+    """A message to publish on a topic."""
+
     id: str
     body: bytes
 
     def __post_init__(self) -> None:
-        assert len(self.body) <= MESSAGE_LIMIT, f"message {self.id} is too large"
+        assert len(self.body) <= MAX_MESSAGE_BYTES, f"message {self.id} is too large"
 
 
 @dataclass(frozen=True, slots=True)
 class Delivery:
-    """A message at ``position`` of a topic. ``fault``: why it has no body; another program put it there."""
+    """A message that a consumer group has received from a topic."""
 
     position: str
+    """The position of the message in its topic."""
     body: bytes
     fault: str | None = None
+    """Why the message has no body, or None. Such a message was put there by another program."""
 
 
 class Bus(Protocol):
-    async def last(self, topic: str) -> str | None:
-        """The id of the newest message that was published and that the bus has not lost."""
+    """Storage for topics, which consumer groups read, and for job queues."""
+
+    async def get_last_id(self, topic: str) -> str | None:
+        """Return the id of the newest message that was published on ``topic`` and that the bus has not lost."""
 
     async def publish(self, topic: str, after: str | None, messages: Sequence[Message]) -> bool:
-        """Append all ``messages`` if :meth:`last` is ``after``; else none, and return false. So there are no gaps."""
+        """Append all ``messages`` to ``topic`` if its last id is ``after``; otherwise append none and return False.
 
-    async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
-        """The oldest messages that ``group`` has not confirmed, in order; empty if none comes within ``wait`` seconds.
-
-        A group that the bus does not know starts at the oldest message.
+        This condition ensures that a topic has no gaps.
         """
 
-    async def confirm(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
-        """``group`` has handled ``deliveries``: what it received last, or the first part of that."""
+    async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
+        """Return the oldest messages that the consumer ``group`` has not acknowledged, in order.
 
-    async def trim(self, topic: str, kept: Duration = KEPT) -> None:
-        """Delete the messages that are older than ``kept`` and that all groups have confirmed."""
+        The result is empty if no message comes within ``wait`` seconds. A group that the bus does not know
+        starts at the oldest message.
+        """
 
-    async def delete(self, topic: str) -> None:
-        """Delete the topic with its groups."""
+    async def acknowledge(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
+        """Record that the consumer ``group`` has handled ``deliveries``.
 
-    async def load(self, queue: str) -> bytes:
-        """The stored form of ``queue``; empty if there is none."""
+        They must be what the group received last, or the first part of that.
+        """
 
-    async def swap(self, queue: str, old: bytes, new: bytes) -> bool:
-        """Store ``new`` if :meth:`load` is ``old``; else return false."""
+    async def trim_topic(self, topic: str, retention: Duration = MESSAGE_RETENTION_MS) -> None:
+        """Delete the messages that are older than ``retention`` and that all consumer groups have acknowledged."""
+
+    async def delete_topic(self, topic: str) -> None:
+        """Delete the topic together with its consumer groups."""
+
+    async def load_queue(self, queue: str) -> bytes:
+        """Return the stored bytes of ``queue``, which are empty if there is no such queue."""
+
+    async def compare_and_swap_queue(self, queue: str, old: bytes, new: bytes) -> bool:
+        """Store ``new`` as the bytes of ``queue`` if they are ``old`` now; otherwise return False."""
 
     async def close(self) -> None: ...

@@ -1,6 +1,8 @@
-"""A queue of jobs on any bus: leases, retries, priorities, one job at a time for each key, and dead letters.
+"""Implements a job queue on any bus, with leases, retries, priorities, one job at a time for each key, and
+dead letters.
 
-A queue is short, so it is one document, which each change replaces atomically. So these rules exist once for all buses.
+A queue is short, so it is stored as one document, which each change replaces atomically. That way these rules
+are written only once for all buses.
 """
 
 import random
@@ -17,15 +19,15 @@ from bot.messaging.bus.port import Bus
 from bot.record import codec
 from bot.vocabulary import Duration, Instant
 
-MOST_JOBS = 1_000
-REASON_LIMIT = 300
+MAX_JOBS = 1_000
+MAX_REASON_CHARACTERS = 300
 
 Result = TypeVar("Result")
 
 
 class Priority(IntEnum):
     HIGH = 0
-    """Somebody waits for it."""
+    """The priority of a job that somebody is waiting for."""
     LOW = 1
 
 
@@ -33,10 +35,13 @@ class JobState(StrEnum):
     WAITING = "waiting"
     RUNNING = "running"
     DEAD = "dead"
+    """The job has used up its attempts, and runs again only after a retry."""
 
 
 @dataclass(frozen=True, slots=True)
 class JobRow:
+    """One job as ``ecos jobs`` lists it."""
+
     id: str
     queue: str
     key: str
@@ -48,68 +53,85 @@ class JobRow:
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """Names work, and does not contain its input. Jobs with the same ``key`` run one at a time, the oldest first.
-
-    ``until``: when the ``lease`` of a running job ends, or the pause of a waiting one. ``reason``: why the last attempt
-    failed.
-    """
+    """An entry of a queue, which names a piece of work but does not contain its input."""
 
     id: str
     key: str
+    """Jobs with the same key run one at a time, the oldest first."""
     priority: Priority = Priority.LOW
     state: JobState = JobState.WAITING
     attempts: int = 0
     worker: str = ""
     lease: str = ""
+    """The random id of the worker's lease while the job is running."""
     until: Instant = Instant(0)
+    """When the lease of a running job ends, or when the retry delay of a waiting job ends."""
     reason: str = ""
+    """Why the last attempt failed."""
 
 
 @dataclass(frozen=True, slots=True)
 class QueueLimits:
-    """``lease``: how long a worker may be silent. ``pause``: the longest one before the second attempt; it doubles."""
+    """The lease time and the retry settings of a queue."""
 
     lease: Duration = Duration(30_000)
+    """How long a worker may be silent before it loses its job."""
     attempts: int = 5
+    """The number of attempts after which a failing job is dead."""
     pause: Duration = Duration(2_000)
+    """The longest delay before the second attempt. It doubles with each further attempt."""
 
 
-Jobs = dict[str, Job]
-"""By id, the oldest first."""
+JobsById = dict[str, Job]
+"""The jobs of a queue by their ids, the oldest first."""
 
 
-class Queue:
-    """Methods that take a ``lease`` return its job, or ``None`` if the lease has ended. All may raise Outage."""
+class JobQueue:
+    """A queue that is stored on a bus and leases its jobs to workers.
+
+    Methods that take a ``lease`` return its job, or None if the lease has ended. All methods may raise
+    Outage.
+    """
 
     def __init__(
-        self, bus: Bus, name: str, now: Callable[[], Instant], terms: QueueLimits = QueueLimits()
+        self, bus: Bus, name: str, now: Callable[[], Instant], limits: QueueLimits = QueueLimits()
     ) -> None:
         self._bus = bus
         self._name = name
         self._now = now
-        self.terms = terms
+        self.limits = limits
 
-    async def put(self, *new: Job) -> None:
-        """Add those of the jobs that are not there. Those that do not fit are left out, and Outage is raised."""
+    async def put(self, *new_jobs: Job) -> None:
+        """Add those of ``new_jobs`` that are not in the queue yet.
 
-        def add(jobs: Jobs) -> bool:
-            for job in new:
-                if len(jobs) < MOST_JOBS:
+        If the queue is full, the jobs that do not fit are left out and Outage is raised.
+        """
+
+        def add_jobs(jobs: JobsById) -> bool:
+            for job in new_jobs:
+                if len(jobs) < MAX_JOBS:
                     jobs.setdefault(job.id, job)
-            return all(job.id in jobs for job in new)
+            return all(job.id in jobs for job in new_jobs)
 
-        if not await self._change(add):
-            raise Outage(f"the queue {self._name} is full with {MOST_JOBS} jobs: see `ecos jobs`")
+        if not await self._update_atomically(add_jobs):
+            raise Outage(f"the queue {self._name} is full with {MAX_JOBS} jobs: see `ecos jobs`")
 
-    async def claim(self, worker: str, suits: Callable[[Job], bool] = lambda _: True) -> Job | None:
-        """Lease the most urgent job that may run now. The attempt counts from here, since a job may kill its worker."""
+    async def claim(
+        self, worker: str, is_suitable: Callable[[Job], bool] = lambda _: True
+    ) -> Job | None:
+        """Lease the most urgent suitable job that may run now to ``worker``, or return None if there is none.
 
-        def take(jobs: Jobs) -> Job | None:
-            ready = sorted(_ready(jobs, self._now()), key=lambda one: one.priority)
-            job = next(filter(suits, ready), None)
+        The attempt counts from this moment, since a job may kill its worker.
+        """
+
+        def lease_next_job(jobs: JobsById) -> Job | None:
+            ready = sorted(
+                _list_ready_jobs(jobs, self._now()), key=lambda candidate: candidate.priority
+            )
+            job = next(filter(is_suitable, ready), None)
             if job is not None:
                 job = jobs[job.id] = replace(
-                    self._renewed(job),
+                    self._extend_lease(job),
                     state=JobState.RUNNING,
                     attempts=job.attempts + 1,
                     worker=worker,
@@ -117,66 +139,77 @@ class Queue:
                 )
             return job
 
-        return await self._change(take)
+        return await self._update_atomically(lease_next_job)
 
-    async def renew(self, lease: str) -> Job | None:
-        return await self._leased(lease, self._renewed)
+    async def renew_lease(self, lease: str) -> Job | None:
+        """Extend the lease of a running job."""
+        return await self._update_leased_job(lease, self._extend_lease)
 
-    async def fail(self, lease: str, reason: str) -> Job | None:
-        return await self._leased(lease, lambda job: self._failed(job, reason, self._now()))
+    async def fail_attempt(self, lease: str, reason: str) -> Job | None:
+        """Record a failed attempt. The job is retried after a delay, or is dead if it has no attempts left."""
+        return await self._update_leased_job(
+            lease, lambda job: self._mark_failed(job, reason, self._now())
+        )
 
-    async def orphan(self, lease: str, reason: str) -> Job | None:
-        """Its worker is gone. The attempt counts, but the next one needs no pause."""
-        return await self._leased(
-            lease, lambda job: replace(self._failed(job, reason, self._now()), until=Instant(0))
+    async def fail_without_delay(self, lease: str, reason: str) -> Job | None:
+        """Record that the job's worker is gone. The attempt counts, but the next one may start without a delay."""
+        return await self._update_leased_job(
+            lease,
+            lambda job: replace(self._mark_failed(job, reason, self._now()), until=Instant(0)),
         )
 
     async def release(self, lease: str) -> Job | None:
-        """Give the job back; the attempt does not count."""
-        return await self._leased(
+        """Give a leased job back to the queue, without counting the attempt."""
+        return await self._update_leased_job(
             lease,
             lambda job: Job(
                 job.id, job.key, job.priority, attempts=job.attempts - 1, reason=job.reason
             ),
         )
 
-    async def remove(self, job: str) -> None:
-        """It is done, or nobody wants it any more."""
-        await self._change(lambda jobs: jobs.pop(job, None))
+    async def remove(self, job_id: str) -> None:
+        """Remove a job that is done, or that nobody wants any more."""
+        await self._update_atomically(lambda jobs: jobs.pop(job_id, None))
 
-    async def retry(self, job: str) -> None:
+    async def retry(self, job_id: str) -> None:
         """Give a dead job all its attempts again."""
 
-        def revive(jobs: Jobs) -> None:
-            if job in jobs and jobs[job].state is JobState.DEAD:
-                dead = jobs.pop(job)  # it goes behind a running job with its key
-                jobs[job] = Job(job, dead.key, dead.priority)
+        def revive_dead_job(jobs: JobsById) -> None:
+            if job_id in jobs and jobs[job_id].state is JobState.DEAD:
+                dead = jobs.pop(job_id)  # it goes behind a running job with its key
+                jobs[job_id] = Job(job_id, dead.key, dead.priority)
 
-        await self._change(revive)
+        await self._update_atomically(revive_dead_job)
 
-    async def jobs(self) -> list[Job]:
-        return await self._change(lambda jobs: [*jobs.values()])
+    async def list_jobs(self) -> list[Job]:
+        return await self._update_atomically(lambda jobs: [*jobs.values()])
 
-    async def _leased(self, lease: str, changed: Callable[[Job], Job]) -> Job | None:
-        def change(jobs: Jobs) -> Job | None:
+    async def _update_leased_job(self, lease: str, update: Callable[[Job], Job]) -> Job | None:
+        """Replace the running job that has ``lease`` by the result of ``update``, and return the new job or None."""
+
+        def replace_job(jobs: JobsById) -> Job | None:
             for job in jobs.values():
                 if job.state is JobState.RUNNING and job.lease == lease:
-                    jobs[job.id] = changed(job)
+                    jobs[job.id] = update(job)
                     return jobs[job.id]
             return None
 
-        return await self._change(change)
+        return await self._update_atomically(replace_job)
 
-    async def _change(self, change: Callable[[Jobs], Result]) -> Result:
+    async def _update_atomically(self, change: Callable[[JobsById], Result]) -> Result:
+        """Apply ``change`` to the stored jobs with compare-and-swap, repeating it after a conflict, and
+        return its result.
+        """
         while True:
-            old = await self._bus.load(self._name)
-            jobs = {job.id: self._current(job) for job in self._decoded(old)}
+            old = await self._bus.load_queue(self._name)
+            jobs = {job.id: self._expire_lease(job) for job in self._decode_jobs(old)}
             result = change(jobs)
             new = codec.dump([*jobs.values()]) if jobs else b""
-            if new == old or await self._bus.swap(self._name, old, new):
+            if new == old or await self._bus.compare_and_swap_queue(self._name, old, new):
                 return result
 
-    def _decoded(self, stored: bytes) -> list[Job]:
+    def _decode_jobs(self, stored: bytes) -> list[Job]:
+        """Decode the stored queue. One that another program has overwritten counts as empty."""
         try:
             return codec.load(list[Job], stored) if stored else []
         except BrokenInvariant:
@@ -185,31 +218,41 @@ class Queue:
             )
             return []
 
-    def _current(self, job: Job) -> Job:
+    def _expire_lease(self, job: Job) -> Job:
+        """Return ``job`` as of now: a running job whose lease has expired has failed.
+
+        An ``until`` that lies too far ahead, because the clock was set back, is brought forward.
+        """
         now = self._now()
         if job.state is JobState.RUNNING and job.until <= now:
-            silent = f"no sign of life for {self.terms.lease / 1000:g} s"
-            return self._failed(job, silent, job.until)
-        latest = Instant(now + self.terms.lease + (self.terms.pause << self.terms.attempts))
+            reason = f"no sign of life for {self.limits.lease / 1000:g} s"
+            return self._mark_failed(job, reason, job.until)
+        latest = Instant(now + self.limits.lease + (self.limits.pause << self.limits.attempts))
         return replace(job, until=latest) if job.until > latest else job  # the clock was set back
 
-    def _renewed(self, job: Job) -> Job:
-        return replace(job, until=Instant(self._now() + self.terms.lease))
+    def _extend_lease(self, job: Job) -> Job:
+        """Return a copy of ``job`` whose lease runs for a full period from now."""
+        return replace(job, until=Instant(self._now() + self.limits.lease))
 
-    def _failed(self, job: Job, reason: str, at: Instant) -> Job:
-        doublings = min(max(job.attempts, 1), self.terms.attempts) - 1
-        pause = random.randint(0, self.terms.pause << doublings)  # noqa: S311 jitter
+    def _mark_failed(self, job: Job, reason: str, failed_at: Instant) -> Job:
+        """Return a copy of ``job`` after a failed attempt: waiting for a random backoff, or dead if no
+        attempts are left.
+        """
+        doublings = min(max(job.attempts, 1), self.limits.attempts) - 1
+        delay_ms = random.randint(0, self.limits.pause << doublings)  # noqa: S311 jitter
         return replace(
             job,
-            state=JobState.DEAD if job.attempts >= self.terms.attempts else JobState.WAITING,
+            state=JobState.DEAD if job.attempts >= self.limits.attempts else JobState.WAITING,
             lease="",
-            until=Instant(at + pause),
-            reason=" ".join(reason.split())[:REASON_LIMIT].encode(errors="replace").decode(),
+            until=Instant(failed_at + delay_ms),
+            reason=" ".join(reason.split())[:MAX_REASON_CHARACTERS]
+            .encode(errors="replace")
+            .decode(),
         )
 
 
-def _ready(jobs: Jobs, now: Instant) -> list[Job]:
-    """The oldest job of each key, if it may start. Dead ones delay no others."""
+def _list_ready_jobs(jobs: JobsById, now: Instant) -> list[Job]:
+    """Return the oldest job of each key, if it may start now. Dead jobs delay no others."""
     oldest: dict[str, Job] = {}
     for job in jobs.values():
         if job.state is not JobState.DEAD:

@@ -1,9 +1,10 @@
-"""The bus in Redis 7.0 or later, or in a Redis Cluster.
+"""Implements the bus in Redis 7.0 or later, or in a Redis Cluster.
 
-A topic is the stream with its name; an entry has one field, ``event``. The hash ``{TOPIC}:last`` says what was
-published last. A queue is the string ``ecos:queue:NAME``.
+A topic is the stream with its name, and each entry has one field, ``event``. The hash ``{TOPIC}:last`` says
+what was published last. A queue is the string ``ecos:queue:NAME``.
 
-Even reads are scripts that may write: a replica refuses those, so ecos never reads from a former primary.
+Even reads are scripts that may write. A Redis replica refuses those, so ecos never reads from a former
+primary.
 """
 
 import asyncio
@@ -12,17 +13,25 @@ from math import ceil
 from time import monotonic
 from typing import Any
 
-from bot.messaging.bus.port import BATCH, KEPT, MESSAGE_LIMIT, Delivery, Message
-from bot.messaging.bus.redis_nodes import Nodes
+from bot.messaging.bus.port import (
+    MAX_BATCH_MESSAGES,
+    MAX_MESSAGE_BYTES,
+    MESSAGE_RETENTION_MS,
+    Delivery,
+    Message,
+)
+from bot.messaging.bus.redis_nodes import RedisConnectionPool
 from bot.state.pending import MAX_CLOCK_SKEW
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration, Instant
 
-CONSUMER = "ecos"
+CONSUMER_NAME = "ecos"
 
-_GROWS = "#!lua"
-_EVEN_IF_FULL = "#!lua flags=allow-oom"
-_FIELDS = """
+_LUA_HEADER = "#!lua"
+"""The first line of a script that adds data, which Redis refuses when it is out of memory."""
+_LUA_HEADER_ALLOW_OOM = "#!lua flags=allow-oom"
+"""The first line of a script that Redis runs even when it is out of memory."""
+_LUA_FIELDS_FUNCTION = """
 local function fields(list)
   local map = {}
   for i = 1, #list, 2 do map[list[i]] = list[i + 1] end
@@ -30,7 +39,7 @@ local function fields(list)
 end
 """
 # The stream is the one that ecos wrote to if it has an entry from then, or has counted all of those as removed.
-_FIND_LAST = """
+_LUA_FIND_LAST_ID = """
 local function info() return fields(redis.call('XINFO', 'STREAM', KEYS[1])) end
 local last, entry, added = unpack(redis.call('HMGET', KEYS[2], 'id', 'entry', 'added'))
 local stream = redis.call('EXISTS', KEYS[1]) == 1 and info()
@@ -42,9 +51,9 @@ if last and not (stream and entry and added and stream['entries-added'] >= added
   last = false
 end
 """
-_LAST = f"{_EVEN_IF_FULL}{_FIELDS}{_FIND_LAST}return last"
+_LAST_ID_SCRIPT = f"{_LUA_HEADER_ALLOW_OOM}{_LUA_FIELDS_FUNCTION}{_LUA_FIND_LAST_ID}return last"
 # Redis does not undo a script that fails, so permissions are checked before the first write.
-_PUBLISH = f"""{_GROWS}{_FIELDS}{_FIND_LAST}
+_PUBLISH_SCRIPT = f"""{_LUA_HEADER}{_LUA_FIELDS_FUNCTION}{_LUA_FIND_LAST_ID}
 if (last and '=' .. last or '') ~= ARGV[1] then return 0 end
 if not (redis.acl_check_cmd('HSET', KEYS[2], 'id', '') and redis.acl_check_cmd('XINFO', 'STREAM', KEYS[1])) then
   return redis.error_reply('NOPERM HSET or XINFO is not allowed')
@@ -53,9 +62,9 @@ for i = 3, #ARGV do entry = redis.call('XADD', KEYS[1], '*', 'event', ARGV[i]) e
 redis.call('HSET', KEYS[2], 'id', ARGV[2], 'entry', entry, 'added', info()['entries-added'])
 return 1
 """
-_READ = f"""{_EVEN_IF_FULL}{_FIELDS}
+_READ_SCRIPT = f"""{_LUA_HEADER_ALLOW_OOM}{_LUA_FIELDS_FUNCTION}
 local function read(call, from)
-  return call('XREADGROUP', 'GROUP', ARGV[1], '{CONSUMER}', 'COUNT', {BATCH}, 'STREAMS', KEYS[1], from)
+  return call('XREADGROUP', 'GROUP', ARGV[1], '{CONSUMER_NAME}', 'COUNT', {MAX_BATCH_MESSAGES}, 'STREAMS', KEYS[1], from)
 end
 local found, deliveries = read(redis.pcall, '0'), {{}}
 if found.err then
@@ -66,12 +75,12 @@ if found.err or #found[1][2] == 0 then found = read(redis.call, '>') end
 for i, entry in ipairs(found and found[1][2] or {{}}) do
   local body = entry[2] and fields(entry[2]).event
   local fault = not entry[2] and 'it was deleted' or not body and 'it has no field `event`'
-    or #body > {MESSAGE_LIMIT} and 'it has ' .. #body .. ' bytes, more than {MESSAGE_LIMIT}'
+    or #body > {MAX_MESSAGE_BYTES} and 'it has ' .. #body .. ' bytes, more than {MAX_MESSAGE_BYTES}'
   deliveries[i] = {{entry[1], fault and '' or body, fault}}
 end
 return deliveries
 """
-_TRIM = f"""{_EVEN_IF_FULL}{_FIELDS}
+_TRIM_SCRIPT = f"""{_LUA_HEADER_ALLOW_OOM}{_LUA_FIELDS_FUNCTION}
 if redis.call('EXISTS', KEYS[1]) == 0 then return end
 local now = redis.call('TIME')
 now = now[1] * 1000 + math.floor(now[2] / 1000)
@@ -88,8 +97,8 @@ for _, group in ipairs(redis.call('XINFO', 'GROUPS', KEYS[1])) do
 end
 redis.call('XTRIM', KEYS[1], 'MINID', string.format('%.0f-%.0f', time, number))
 """
-_LOAD = f"{_EVEN_IF_FULL}\nreturn redis.call('GET', KEYS[1])"
-_SWAP = f"""{_GROWS}
+_LOAD_QUEUE_SCRIPT = f"{_LUA_HEADER_ALLOW_OOM}\nreturn redis.call('GET', KEYS[1])"
+_SWAP_QUEUE_SCRIPT = f"""{_LUA_HEADER}
 if (redis.call('GET', KEYS[1]) or '') ~= ARGV[1] then return 0 end
 redis.call('SET', KEYS[1], ARGV[2])
 return 1
@@ -97,69 +106,94 @@ return 1
 
 
 class RedisBus:
-    """See ``Bus`` for what the methods promise. It connects at its first use, and again after a failure."""
+    """Implements ``Bus`` in Redis. It connects at its first use, and again after a failure."""
 
     def __init__(self, url: str, now: Callable[[], Instant] = wall_clock) -> None:
         self._now = now
-        self._nodes = Nodes(url)
+        self._nodes = RedisConnectionPool(url)
 
-    async def check(self) -> str:
-        """Such as ``Redis 8.8.0, cluster``. Raises Misconfigured if waiting will not help, else Outage."""
-        return await self._nodes.check()
+    async def check_connection(self) -> str:
+        """Connect to Redis, and return a description such as ``Redis 8.8.0, cluster``.
 
-    async def last(self, topic: str) -> str | None:
-        last = await self._script(_LAST, _topic_keys(topic))
-        return None if last is None else str(last, errors="replace")
+        A failure raises Misconfigured if waiting will not help, and Outage otherwise.
+        """
+        return await self._nodes.check_connection()
+
+    async def get_last_id(self, topic: str) -> str | None:
+        last_id = await self._run_script(_LAST_ID_SCRIPT, _build_topic_keys(topic))
+        return None if last_id is None else str(last_id, errors="replace")
 
     async def publish(self, topic: str, after: str | None, messages: Sequence[Message]) -> bool:
         if not messages:
-            return await self.last(topic) == after
+            return await self.get_last_id(topic) == after
         ids = ("" if after is None else f"={after}", messages[-1].id)
-        bodies = (one.body for one in messages)
-        return bool(await self._script(_PUBLISH, _topic_keys(topic), *ids, *bodies))
+        bodies = (message.body for message in messages)
+        return bool(
+            await self._run_script(_PUBLISH_SCRIPT, _build_topic_keys(topic), *ids, *bodies)
+        )
 
     async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
-        end = monotonic() + wait
-        read = ("EVAL", _READ, 1, topic, group)
-        found = await self._nodes.run([topic], read)
-        while not found and (left := end - monotonic()) > 0:
+        deadline = monotonic() + wait
+        read_command = ("EVAL", _READ_SCRIPT, 1, topic, group)
+        rows = await self._nodes.execute([topic], read_command)
+        while not rows and (seconds_left := deadline - monotonic()) > 0:
             # The blocking read serves only to wait, and the script then reads again. The entry of the blocking
             # read may not be the oldest, since a broken connection may have taken one before it.
-            block = ("XREADGROUP", "GROUP", group, CONSUMER, "COUNT", 1, "BLOCK", ceil(left * 1000))
-            found = await self._nodes.run([topic], (*block, "STREAMS", topic, ">"), read, wait=left)
-        return [Delivery(at.decode(), body, fault and fault.decode()) for at, body, fault in found]
+            block_command = (
+                "XREADGROUP",
+                "GROUP",
+                group,
+                CONSUMER_NAME,
+                "COUNT",
+                1,
+                "BLOCK",
+                ceil(seconds_left * 1000),
+            )
+            rows = await self._nodes.execute(
+                [topic], (*block_command, "STREAMS", topic, ">"), read_command, wait=seconds_left
+            )
+        return [
+            Delivery(position.decode(), body, fault and fault.decode())
+            for position, body, fault in rows
+        ]
 
-    async def confirm(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
+    async def acknowledge(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
         if deliveries:
             await asyncio.sleep(0)  # other readers get their messages first
-            positions = (one.position for one in deliveries)
-            await self._nodes.run([topic], ("XACK", topic, group, *positions))
+            positions = (delivery.position for delivery in deliveries)
+            await self._nodes.execute([topic], ("XACK", topic, group, *positions))
 
-    async def trim(self, topic: str, kept: Duration = KEPT) -> None:
-        """By the earlier of two clocks: that of Redis may have jumped ahead."""
-        await self._script(_TRIM, [topic], kept, self._now() + MAX_CLOCK_SKEW)
+    async def trim_topic(self, topic: str, retention: Duration = MESSAGE_RETENTION_MS) -> None:
+        """Delete old acknowledged messages, measuring their age by the earlier of ecos's clock and that of Redis.
 
-    async def delete(self, topic: str) -> None:
-        keys = _topic_keys(topic)
-        await self._nodes.run(keys, ("DEL", *keys))
+        The clock of Redis may have jumped ahead.
+        """
+        await self._run_script(_TRIM_SCRIPT, [topic], retention, self._now() + MAX_CLOCK_SKEW)
 
-    async def load(self, queue: str) -> bytes:
-        return await self._script(_LOAD, _queue_keys(queue)) or b""
+    async def delete_topic(self, topic: str) -> None:
+        keys = _build_topic_keys(topic)
+        await self._nodes.execute(keys, ("DEL", *keys))
 
-    async def swap(self, queue: str, old: bytes, new: bytes) -> bool:
-        return bool(await self._script(_SWAP, _queue_keys(queue), old, new))
+    async def load_queue(self, queue: str) -> bytes:
+        return await self._run_script(_LOAD_QUEUE_SCRIPT, _build_queue_keys(queue)) or b""
+
+    async def compare_and_swap_queue(self, queue: str, old: bytes, new: bytes) -> bool:
+        return bool(await self._run_script(_SWAP_QUEUE_SCRIPT, _build_queue_keys(queue), old, new))
 
     async def close(self) -> None:
         await self._nodes.close()
 
-    async def _script(self, script: str, keys: list[str], *values: str | bytes | int) -> Any:
-        return await self._nodes.run(keys, ("EVAL", script, len(keys), *keys, *values))
+    async def _run_script(self, script: str, keys: list[str], *values: str | bytes | int) -> Any:
+        return await self._nodes.execute(keys, ("EVAL", script, len(keys), *keys, *values))
 
 
-def _topic_keys(topic: str) -> list[str]:
-    """They share a slot of a cluster if ``topic`` has no braces."""
+def _build_topic_keys(topic: str) -> list[str]:
+    """Return the Redis keys of the stream of ``topic`` and of the hash with its last id.
+
+    The two share a hash slot of a cluster if ``topic`` has no braces.
+    """
     return [topic, f"{{{topic}}}:last"]
 
 
-def _queue_keys(queue: str) -> list[str]:
+def _build_queue_keys(queue: str) -> list[str]:
     return [f"ecos:queue:{queue}"]

@@ -1,7 +1,7 @@
-"""Sends commands to the Redis that has a key: the only server, or a primary of a cluster.
+"""Sends commands to the Redis server that holds a key: the only server, or a primary of a cluster.
 
-It uses the connections of redis-py without its clients, so one server and a cluster share all code, and no command is
-sent twice unless Redis refused it.
+It uses the connections of redis-py without its clients. That way one server and a cluster share all code, and
+no command is sent twice unless Redis refused it.
 """
 
 import asyncio
@@ -22,37 +22,39 @@ from redis.exceptions import ClusterError, InvalidResponse, MovedError, RedisErr
 
 from bot.errors import Misconfigured, Outage
 
-TIMEOUT = 5.0
-"""Seconds to connect and get an answer, unless the URL has ``socket_timeout``."""
-TLS_FILES = ("ssl_ca_certs", "ssl_certfile", "ssl_keyfile")
+DEFAULT_TIMEOUT_SECONDS = 5.0
+"""The time allowed to connect and get an answer, unless the URL sets ``socket_timeout``."""
+TLS_FILE_OPTIONS = ("ssl_ca_certs", "ssl_certfile", "ssl_keyfile")
 
-_OPTIONS = ("db", "username", "password", "client_name", "socket_timeout")
-_TLS_OPTIONS = (*TLS_FILES, "ssl_cert_reqs", "ssl_check_hostname")
-_FORM = (
+_URL_OPTIONS = ("db", "username", "password", "client_name", "socket_timeout")
+_TLS_OPTIONS = (*TLS_FILE_OPTIONS, "ssl_cert_reqs", "ssl_check_hostname")
+_MALFORMED_URL_MESSAGE = (
     "ECOS_REDIS_URL is malformed: write redis://USER:PASSWORD@HOST:PORT/NUMBER, rediss://… or unix:///PATH, "
     "with special characters percent-encoded"
 )
 
 
-def options_of(url: str) -> dict[str, Any]:
-    """The arguments of a connection of redis-py. Raises Misconfigured.
+def parse_redis_url(url: str) -> dict[str, Any]:
+    """Validate a Redis URL, and return the arguments for a connection of redis-py. Raises Misconfigured.
 
-    No error quotes the URL: if it is malformed, any part may be the password.
+    No error quotes the URL, since any part of a malformed URL may be the password.
     """
     try:
         parts = urlsplit(url)
-        options: dict[str, Any] = {"socket_timeout": TIMEOUT, **parse_url(url)}
+        options: dict[str, Any] = {"socket_timeout": DEFAULT_TIMEOUT_SECONDS, **parse_url(url)}
     except ValueError:
-        raise Misconfigured(_FORM) from None
+        raise Misconfigured(_MALFORMED_URL_MESSAGE) from None
     if parts.scheme == "unix":
-        complete = bool(parts.path and not parts.hostname)
+        is_complete = bool(parts.path and not parts.hostname)
     else:
-        complete = bool(parts.hostname and re.fullmatch(r"/?[0-9]*", parts.path))
-    if not complete or parts.fragment:
-        raise Misconfigured(_FORM)
-    known = _OPTIONS + (_TLS_OPTIONS if parts.scheme == "rediss" else ())
-    if parse_qs(parts.query, keep_blank_values=True).keys() - known:
-        raise Misconfigured(f"ECOS_REDIS_URL has an unknown option: use only {', '.join(known)}")
+        is_complete = bool(parts.hostname and re.fullmatch(r"/?[0-9]*", parts.path))
+    if not is_complete or parts.fragment:
+        raise Misconfigured(_MALFORMED_URL_MESSAGE)
+    allowed_options = _URL_OPTIONS + (_TLS_OPTIONS if parts.scheme == "rediss" else ())
+    if parse_qs(parts.query, keep_blank_values=True).keys() - allowed_options:
+        raise Misconfigured(
+            f"ECOS_REDIS_URL has an unknown option: use only {', '.join(allowed_options)}"
+        )
     if not 0 < options["socket_timeout"] < math.inf:
         raise Misconfigured("ECOS_REDIS_URL: set socket_timeout to a positive number of seconds")
     if options.get("ssl_cert_reqs") not in {None, "none", "optional", "required"}:
@@ -60,12 +62,12 @@ def options_of(url: str) -> dict[str, Any]:
     return options
 
 
-Command = Sequence[str | bytes | int]
-Node = tuple[str, int] | None
-"""Host and port; ``None`` is the server that the URL names."""
+RedisCommand = Sequence[str | bytes | int]
+NodeAddress = tuple[str, int] | None
+"""The host and port of a Redis server. ``None`` stands for the server that the URL names."""
 
-_FAILURES = (RedisError, OSError)
-_ADVICE = (
+_REDIS_ERRORS = (RedisError, OSError)
+_ERROR_ADVICE = (
     ("^Authentication|AUTH", Misconfigured, "correct the user and the password"),
     ("DB index|SELECT is not", Misconfigured, "correct the database number; a cluster has only 0"),
     (
@@ -86,90 +88,114 @@ _ADVICE = (
     ("^ResponseError", Outage, "see the log of Redis"),
     ("", Outage, "check that Redis runs at this address, and whether it needs TLS (rediss://)"),
 )
-"""The first row whose pattern is in the error's type and text: whether waiting may help, and what to do."""
+"""Translates errors of Redis. Each row has a pattern, the exception to raise and advice for the operator.
+
+The first row whose pattern is found in the error's type and text applies. Its exception says whether waiting
+may help.
+"""
 
 
-class Nodes:
+class RedisConnectionPool:
+    """Keeps connections to one Redis server or to the nodes of a cluster, and routes each command by its key."""
+
     def __init__(self, url: str) -> None:
         self._url = url
-        self._known: set[Node] = {None}
-        self._primaries: list[tuple[range, Node]] = []
-        self._idle: dict[Node, list[Connection]] = {}
+        self._known_nodes: set[NodeAddress] = {None}
+        self._primaries: list[tuple[range, NodeAddress]] = []
+        self._idle_connections: dict[NodeAddress, list[Connection]] = {}
 
     @cached_property
-    def _options(self) -> dict[str, Any]:
-        return options_of(self._url)
+    def _connection_options(self) -> dict[str, Any]:
+        return parse_redis_url(self._url)
 
-    async def check(self) -> str:
-        async with self._explained():
-            return await self._discover()
+    async def check_connection(self) -> str:
+        """Connect to Redis, and return a description of its version and mode. Raises Misconfigured or Outage."""
+        async with self._translate_errors():
+            return await self._discover_nodes()
 
-    async def run(self, keys: Sequence[str], *commands: Command, wait: float = 0) -> Any:
-        """The answer to the last of ``commands``, which may block for ``wait`` seconds. ``keys`` share a slot."""
+    async def execute(self, keys: Sequence[str], *commands: RedisCommand, wait: float = 0) -> Any:
+        """Send ``commands`` to the primary that holds ``keys``, and return the answer to the last command.
+
+        The commands may block for ``wait`` seconds. All ``keys`` must share a hash slot.
+        """
         try:
-            async with self._explained(keys):
+            async with self._translate_errors(keys):
                 with suppress(MovedError):
-                    return await self._send(await self._primary(keys[0]), commands, wait)
+                    return await self._send_to_node(
+                        await self._find_primary(keys[0]), commands, wait
+                    )
                 self._primaries = []
-                return await self._send(await self._primary(keys[0]), commands, wait)
+                return await self._send_to_node(await self._find_primary(keys[0]), commands, wait)
         except Misconfigured as error:
             raise Outage(str(error)) from None
 
     async def close(self) -> None:
-        """A connection that is in use closes when its call ends. The next call connects again."""
-        idle = self._idle
-        self._idle = {}
+        """Close the idle connections. One that is in use closes when its call ends, and the next call
+        connects again.
+        """
+        idle = self._idle_connections
+        self._idle_connections = {}
         self._primaries = []
         for connections in idle.values():
             while connections:
                 await connections.pop().disconnect(nowait=True)
 
     @asynccontextmanager
-    async def _explained(self, keys: Sequence[str] = ()) -> AsyncIterator[None]:
+    async def _translate_errors(self, keys: Sequence[str] = ()) -> AsyncIterator[None]:
+        """Turn an error of Redis in the block into Misconfigured or Outage with advice, and close the connections."""
         try:
             yield
         except Misconfigured:
             await self.close()
             raise
-        except _FAILURES as error:
+        except _REDIS_ERRORS as error:
             await self.close()
             error_text = (
                 re.split(r", with args| script: \w{40}", str(error))[0] or "no answer in time"
             )
-            kind, advice = next(
+            error_type, advice = next(
                 row[1:]
-                for row in _ADVICE
+                for row in _ERROR_ADVICE
                 if re.search(row[0], f"{type(error).__name__} {error_text}")
             )
-            if password := self._options.get("password"):
+            if password := self._connection_options.get("password"):
                 error_text = error_text.replace(password, "***")
-            about = f" for {' or '.join(keys)}" if keys and isinstance(error, ResponseError) else ""
-            raise kind(
-                f"ECOS_REDIS_URL does not work{about} ({error_text[:200].rstrip('. ')}): {advice}"
+            keys_note = (
+                f" for {' or '.join(keys)}" if keys and isinstance(error, ResponseError) else ""
+            )
+            raise error_type(
+                f"ECOS_REDIS_URL does not work{keys_note} ({error_text[:200].rstrip('. ')}): {advice}"
             ) from None
 
-    async def _primary(self, key: str) -> Node:
+    async def _find_primary(self, key: str) -> NodeAddress:
+        """Return the primary that holds ``key``, discovering the nodes first if they are not known."""
         if not self._primaries:
-            await self._discover()
+            await self._discover_nodes()
         slot = key_slot(key.encode())
         for slots, node in self._primaries:
             if slot in slots:
                 return node
         raise ClusterError(f"no node of the cluster has the slot {slot}")
 
-    async def _discover(self) -> str:
-        """Ask the nodes in random order, so that one with an outdated view is not asked each time."""
-        for name in TLS_FILES:
-            if name in self._options and not os.access(self._options[name], os.R_OK):
-                raise Misconfigured(f"ECOS_REDIS_URL: set {name} to a file that ecos may read")
-        *others, final = random.sample([*self._known], len(self._known))
-        for node in others:
-            with suppress(*_FAILURES):
-                return await self._ask(node)
-        return await self._ask(final)
+    async def _discover_nodes(self) -> str:
+        """Find out which primary serves which hash slots, and return a description of the server.
 
-    async def _ask(self, node: Node) -> str:
-        info = str(await self._send(node, [["INFO"]]))
+        The known nodes are asked in random order, so that one with an outdated view is not asked each time.
+        """
+        for name in TLS_FILE_OPTIONS:
+            if name in self._connection_options and not os.access(
+                self._connection_options[name], os.R_OK
+            ):
+                raise Misconfigured(f"ECOS_REDIS_URL: set {name} to a file that ecos may read")
+        *other_nodes, last_node = random.sample([*self._known_nodes], len(self._known_nodes))
+        for node in other_nodes:
+            with suppress(*_REDIS_ERRORS):
+                return await self._read_topology(node)
+        return await self._read_topology(last_node)
+
+    async def _read_topology(self, node: NodeAddress) -> str:
+        """Check the version and mode of ``node``, learn the primaries from it, and return a description of it."""
+        info = str(await self._send_to_node(node, [["INFO"]]))
         version = re.search(r"redis_version:((\d+)[\d.]*)", info)
         if version is None:
             raise InvalidResponse("the server is not a Redis")
@@ -178,48 +204,59 @@ class Nodes:
         if "_mode:sentinel" in info:
             raise Misconfigured("ECOS_REDIS_URL names a Sentinel: name the primary")
         if "cluster_enabled:1" not in info:
-            await self._send(node, [["EVAL", "#!lua flags=allow-oom\n", 0]])  # a replica refuses
+            await self._send_to_node(
+                node, [["EVAL", "#!lua flags=allow-oom\n", 0]]
+            )  # a replica refuses
             self._primaries = [(range(REDIS_CLUSTER_HASH_SLOTS), node)]
             return f"Redis {version[1]}"
-        asked = node[0] if node else self._options.get("host", "localhost")
+        asked_host = node[0] if node else self._connection_options.get("host", "localhost")
         shards = {
-            range(first, last + 1): [(host.decode() if host else asked, p) for host, p, *_ in nodes]
-            for first, last, *nodes in await self._send(node, [["CLUSTER", "SLOTS"]])
+            range(first, last + 1): [
+                (host.decode() if host else asked_host, port) for host, port, *_ in nodes
+            ]
+            for first, last, *nodes in await self._send_to_node(node, [["CLUSTER", "SLOTS"]])
         }
         if not shards:
             raise ClusterError("no node of the cluster has a slot")
         self._primaries = [(slots, nodes[0]) for slots, nodes in shards.items()]
-        self._known = {None, *(one for nodes in shards.values() for one in nodes)}
+        self._known_nodes = {None, *(member for nodes in shards.values() for member in nodes)}
         return f"Redis {version[1]}, cluster"
 
-    async def _send(self, node: Node, commands: Sequence[Command], wait: float = 0) -> Any:
-        idle = self._idle.setdefault(node, [])
-        connection = idle.pop() if idle else self._connection(node)
-        reusable = False
+    async def _send_to_node(
+        self, node: NodeAddress, commands: Sequence[RedisCommand], wait: float = 0
+    ) -> Any:
+        """Send ``commands`` to ``node`` over an idle or a new connection, and return the answer to the last one."""
+        idle = self._idle_connections.setdefault(node, [])
+        connection = idle.pop() if idle else self._create_connection(node)
+        is_reusable = False
         try:
-            async with asyncio.timeout(self._options["socket_timeout"] + wait):
-                answer = await _exchange(connection, commands)
-            reusable = self._idle.get(node) is idle
+            async with asyncio.timeout(self._connection_options["socket_timeout"] + wait):
+                answer = await _send_pipeline(connection, commands)
+            is_reusable = self._idle_connections.get(node) is idle
             return answer
         except (InvalidResponse, ValueError):  # their text may repeat what was sent
             raise InvalidResponse("the server is not a Redis") from None
         finally:
-            if reusable:
+            if is_reusable:
                 idle.append(connection)
             else:
                 await connection.disconnect(nowait=True)
 
-    def _connection(self, node: Node) -> Connection:
-        options = self._options | {"socket_timeout": None, "socket_connect_timeout": None}
-        kind: type[Connection] = options.pop("connection_class", Connection)
+    def _create_connection(self, node: NodeAddress) -> Connection:
+        options = self._connection_options | {
+            "socket_timeout": None,
+            "socket_connect_timeout": None,
+        }
+        connection_class: type[Connection] = options.pop("connection_class", Connection)
         if node is not None:
             options["host"], options["port"] = node
             if options.pop("path", None):
-                kind = Connection
-        return kind(**options, protocol=2, driver_info=None)
+                connection_class = Connection
+        return connection_class(**options, protocol=2, driver_info=None)
 
 
-async def _exchange(connection: Connection, commands: Sequence[Command]) -> Any:
+async def _send_pipeline(connection: Connection, commands: Sequence[RedisCommand]) -> Any:
+    """Send ``commands`` in one write, read all their answers, and return the last."""
     with suppress(RedisError):
         if connection.is_connected and await connection.can_read():  # Redis closed it while idle
             await connection.disconnect(nowait=True)

@@ -7,8 +7,8 @@ from time import monotonic
 
 from bot.errors import Outage
 from bot.log.history import START, Reading
-from bot.messaging.events.record import records
-from bot.messaging.events.store import Store
+from bot.messaging.events.record import build_records
+from bot.messaging.events.store import EventStore
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record import codec
 from bot.record.clients import InboxRead
@@ -19,121 +19,153 @@ from bot.state.model import State
 from bot.system.notifier import Notifier
 from bot.vocabulary import Instant
 
-RECENT = 2_000
-"""Entries that the feed may be behind before it has to read and fold them itself."""
-SAVE = 1.0
-"""Seconds after which progress without events is saved."""
-SLICE = 0.005
-"""Seconds of work after which others get the event loop."""
+MAX_BUFFERED_ENTRIES = 2_000
+"""How many entries the feed may be behind before it has to read and fold them itself."""
+SAVE_INTERVAL_SECONDS = 1.0
+"""The time after which the feed saves progress that produced no events."""
+TIME_SLICE_SECONDS = 0.005
+"""How long the feed works before it yields the event loop to others."""
 
 
-class Feed:
-    """``state``: the replica's. ``news`` rings when there are new records."""
+class EventFeed:
+    """Follows the log, derives the events of each entry, and saves them in the store."""
 
-    def __init__(self, history: Reading, store: Store, state: Callable[[], State]) -> None:
+    def __init__(self, history: Reading, store: EventStore, state: Callable[[], State]) -> None:
         self.store = store
         self.state = state
+        """Returns the current state of the replica."""
         self.news = Notifier()
+        """Is notified when the store has new records."""
         self.fault: str | None = None
         self._history = history
-        self._recent: deque[tuple[State, State, Payload | None]] = deque(maxlen=RECENT)
-        self._folded = Notifier()
-        self._progress = Notifier()
-        self._at = State()
-        self._saved = START
+        self._buffered_entries: deque[tuple[State, State, Payload | None]] = deque(
+            maxlen=MAX_BUFFERED_ENTRIES
+        )
+        self._entry_folded = Notifier()
+        self._progress_made = Notifier()
+        self._processed_state = State()
+        """The state after the last entry that the feed has processed."""
+        self._saved_index = START
         self._saved_at = 0.0
 
-    def folded(self, before: State, after: State, payload: Payload | None) -> None:
-        """Called with each entry that the replica folds, so that it is not folded twice."""
+    def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
+        """Take over an entry that the replica has folded, so that the feed need not fold it a second time."""
         # While progress is unsaved, ``run`` wakes by itself to save it.
-        unsaved = self._saved < before.applied
-        if before is self._at and unsaved and is_uneventful(payload):
-            self._at = after
+        has_unsaved_progress = self._saved_index < before.applied
+        if before is self._processed_state and has_unsaved_progress and is_uneventful(payload):
+            self._processed_state = after
         else:
-            self._recent.append((before, after, payload))
-            self._folded.notify_all()
+            self._buffered_entries.append((before, after, payload))
+            self._entry_folded.notify_all()
 
     @property
-    def behind(self) -> int:
-        """A member that starts again may have stored more events than it has folded entries."""
-        return max(0, self.state().applied - self._at.applied)
+    def entries_behind(self) -> int:
+        """The number of folded entries that the feed has not processed yet.
 
-    async def current(self) -> None:
-        """Return when all that has happened until now is stored. Raises Outage while the feed does not work."""
-        upto = self.state().applied
-        while self._at.applied < upto:
+        It is never negative, although a restarted member may have stored the events of more entries than it
+        has folded.
+        """
+        return max(0, self.state().applied - self._processed_state.applied)
+
+    async def wait_until_current(self) -> None:
+        """Wait until the events of everything that has happened so far are stored.
+
+        Raises Outage while the feed does not work.
+        """
+        target_index = self.state().applied
+        while self._processed_state.applied < target_index:
             if self.fault is not None:
                 raise Outage("ecos cannot store events at present; its log says why")
-            await self._progress.wait(self._progress.notification_count, SAVE)
+            await self._progress_made.wait(
+                self._progress_made.notification_count, SAVE_INTERVAL_SECONDS
+            )
 
     async def run(self) -> None:
-        """Raises Outage; it can then be run again."""
-        await self._resume()
+        """Process new log entries until cancelled. Raises Outage, after which it can be run again."""
+        await self._resume_from_store()
         while True:
-            end = monotonic() + SLICE
-            upto = self.state().applied
-            while self._at.applied < upto and monotonic() < end:
-                self._advance()
-            if monotonic() > self._saved_at + SAVE:
-                self.save()
+            slice_end = monotonic() + TIME_SLICE_SECONDS
+            target_index = self.state().applied
+            while self._processed_state.applied < target_index and monotonic() < slice_end:
+                self._process_next_entry()
+            if monotonic() > self._saved_at + SAVE_INTERVAL_SECONDS:
+                self.save_progress()
             self.fault = None
-            self._progress.notify_all()
-            if self.behind:
+            self._progress_made.notify_all()
+            if self.entries_behind:
                 await asyncio.sleep(0)
             else:
-                unsaved = self._saved < self._at.applied
-                await self._folded.wait(self._folded.notification_count, SAVE if unsaved else None)
+                has_unsaved_progress = self._saved_index < self._processed_state.applied
+                await self._entry_folded.wait(
+                    self._entry_folded.notification_count,
+                    SAVE_INTERVAL_SECONDS if has_unsaved_progress else None,
+                )
 
-    def save(self) -> None:
-        """Note how far the log is read, so that a start need not fold it again."""
-        if self._saved < self._at.applied:
-            self.store.add((), self._at.applied)
-            self._saved = self._at.applied
+    def save_progress(self) -> None:
+        """Save how far the log has been processed, so that the next start need not fold it again."""
+        if self._saved_index < self._processed_state.applied:
+            self.store.add_records((), self._processed_state.applied)
+            self._saved_index = self._processed_state.applied
             self._saved_at = monotonic()
 
-    async def _resume(self) -> None:
-        saved = self.store.resume()
-        if self._saved != saved:
-            states = (*(before for before, _, _ in self._recent), self.state())
-            known = next((one for one in states if one.applied == saved), None)
-            if known is None:
-                self._at = await asyncio.to_thread(recover_state, self._history, saved)
+    async def _resume_from_store(self) -> None:
+        """Continue at the entry up to which the store is complete, rebuilding the state of that entry if necessary."""
+        saved_index = self.store.find_resume_index()
+        if self._saved_index != saved_index:
+            states = (*(before for before, _, _ in self._buffered_entries), self.state())
+            matching_state = next((state for state in states if state.applied == saved_index), None)
+            if matching_state is None:
+                self._processed_state = await asyncio.to_thread(
+                    recover_state, self._history, saved_index
+                )
             else:
-                self._at = known
-            self._saved = saved
+                self._processed_state = matching_state
+            self._saved_index = saved_index
 
-    def _advance(self) -> None:
-        before, after, payload = self._next()
+    def _process_next_entry(self) -> None:
+        """Store the events of the next log entry, and move past it."""
+        before, after, payload = self._take_next_entry()
         if isinstance(payload, InboxRead):
-            self.store.see(payload.holder, (payload.index, payload.nth))
+            self.store.set_inbox_position(payload.holder, (payload.index, payload.nth))
         step = build_transition(before, after, payload)
         changes = (
-            [one for source in EVENT_SOURCES.rows for one in source.changes(step)] if step else []
+            [change for source in EVENT_SOURCES.rows for change in source.changes(step)]
+            if step
+            else []
         )
         if step and changes:
             # The first entry has the random id of a replica, which readers never see.
-            key = self._history.page(START, 1)[0].entry.key.encode()
-            made = records(step, changes, self._time(step), key, self._taken)
-            self.store.add(made, after.applied)
-            self._saved = after.applied
+            secret_key = self._history.page(START, 1)[0].entry.key.encode()
+            new_records = build_records(
+                step, changes, self._get_cause_time(step), secret_key, self._is_event_id_taken
+            )
+            self.store.add_records(new_records, after.applied)
+            self._saved_index = after.applied
             self._saved_at = monotonic()
             self.news.notify_all()
-        self._at = after
+        self._processed_state = after
 
-    def _next(self) -> tuple[State, State, Payload | None]:
-        recent = self._recent
-        at = self._at
-        while recent and recent[0][0].applied < at.applied:
-            recent.popleft()
-        if recent and recent[0][0].applied == at.applied:
-            return recent.popleft()
-        (committed,) = self._history.page(at.applied, 1)
+    def _take_next_entry(self) -> tuple[State, State, Payload | None]:
+        """Return the states before and after the next entry, and its payload.
+
+        They come from the buffer if it has them. Otherwise the entry is read from the log and folded here.
+        """
+        buffered = self._buffered_entries
+        state = self._processed_state
+        while buffered and buffered[0][0].applied < state.applied:
+            buffered.popleft()
+        if buffered and buffered[0][0].applied == state.applied:
+            return buffered.popleft()
+        (committed,) = self._history.page(state.applied, 1)
         payload = codec.decode(committed.entry) if committed.first else None
-        return at, evolve.fold_decoded_entry(at, committed, payload), payload
+        return state, evolve.fold_decoded_entry(state, committed, payload), payload
 
-    def _taken(self, event: str) -> bool:
-        return self.store.find(event) is not None
+    def _is_event_id_taken(self, event_id: str) -> bool:
+        return self.store.find_position(event_id) is not None
 
-    def _time(self, step: Transition) -> Instant:
-        """When the cause came. The time of the entry itself would show how busy ecos is with hidden repositories."""
+    def _get_cause_time(self, step: Transition) -> Instant:
+        """Return when ecos received the cause of the entry in ``step``.
+
+        The time of the entry itself would reveal how busy ecos is with hidden repositories.
+        """
         return self._history.by_key(step.payload.cause)[0].entry.recorded_at

@@ -1,4 +1,7 @@
-"""The registry of formats: each writes an event as JSON and reads it again, so all translate to one another. Pure."""
+"""Defines the formats of events. Each writes an event as JSON and reads it back, so all translate to one another.
+
+The module has no side effects.
+"""
 
 import json
 from collections.abc import Callable, Mapping
@@ -8,7 +11,7 @@ from typing import Any
 
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
-from bot.messaging.events.event import PREFIX, Event
+from bot.messaging.events.event import EVENT_TYPE_PREFIX, Event
 from bot.record import codec
 from bot.record.plain import from_plain
 from bot.vocabulary import Instant
@@ -18,40 +21,48 @@ _MILLISECOND = timedelta(milliseconds=1)
 
 
 @dataclass(frozen=True, slots=True)
-class Format:
-    """``wrap`` puts a CloudEvent into a document of this format; ``unwrap`` takes it out, or raises ValueError."""
+class EventFormat:
+    """A JSON format for events, defined by how it wraps a CloudEvent."""
 
     wrap: Callable[[Mapping[str, Any]], Any]
+    """Puts a CloudEvent into a document of this format."""
     unwrap: Callable[[Any], Any]
+    """Takes the CloudEvent out of a document of this format, or raises ValueError."""
 
-    def write(self, event: Event) -> bytes:
-        """One line, without its end."""
-        return codec.dump(self.wrap(_cloud_event(event)))
+    def encode(self, event: Event) -> bytes:
+        """Encode ``event`` as one line of JSON, without a line break at the end."""
+        return codec.dump(self.wrap(_build_cloud_event(event)))
 
-    def read(self, line: bytes | str) -> Event:
-        """Raises UserMistake."""
+    def decode(self, line: bytes | str) -> Event:
+        """Parse one line of this format as an event. Raises UserMistake if it is none."""
         try:
-            return _event(self.unwrap(json.loads(line)))
+            return _parse_cloud_event(self.unwrap(json.loads(line)))
         except (ValueError, TypeError, RecursionError) as error:
-            why = "it is not JSON" if isinstance(error, json.JSONDecodeError) else str(error)[:200]
-            raise UserMistake(f"no event of ecos: {why}") from None
+            reason = (
+                "it is not JSON" if isinstance(error, json.JSONDecodeError) else str(error)[:200]
+            )
+            raise UserMistake(f"no event of ecos: {reason}") from None
 
 
-def timestamp(at: Instant) -> str:
-    time = _EPOCH + at * _MILLISECOND
+def format_timestamp(instant: Instant) -> str:
+    """Format ``instant`` as an ISO 8601 time in UTC, with milliseconds."""
+    time = _EPOCH + instant * _MILLISECOND
     return time.isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
-def _cloud_event(event: Event) -> dict[str, Any]:
-    """https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/formats/json-format.md."""
+def _build_cloud_event(event: Event) -> dict[str, Any]:
+    """Return ``event`` as a CloudEvent in the JSON format.
+
+    See https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/formats/json-format.md.
+    """
     item = event.item
     return {
         "specversion": "1.0",
         "id": event.id,
         "source": f"/repositories/{item.repository_id}",
-        "type": PREFIX + event.type,
+        "type": EVENT_TYPE_PREFIX + event.type,
         "subject": str(item),
-        "time": timestamp(event.time),
+        "time": format_timestamp(event.time),
         "datacontenttype": "application/json",
         "partitionkey": f"{item.repository_id}/{item.number}",
         **({"sequence": event.sequence} if event.sequence else {}),
@@ -59,14 +70,14 @@ def _cloud_event(event: Event) -> dict[str, Any]:
     }
 
 
-def _event(document: Any) -> Event:
+def _parse_cloud_event(document: Any) -> Event:
     match document:
         case {"specversion": "1.0", "type": str(type_), "time": str(time), "data": {**data}} if (
-            type_.startswith(PREFIX)
+            type_.startswith(EVENT_TYPE_PREFIX)
         ):
             fields = {
                 "id": document.get("id"),
-                "type": type_.removeprefix(PREFIX),
+                "type": type_.removeprefix(EVENT_TYPE_PREFIX),
                 "time": (datetime.fromisoformat(time) - _EPOCH) // _MILLISECOND,
                 "item": data.pop("item", None),
                 "other": data.pop("other", None),
@@ -75,10 +86,13 @@ def _event(document: Any) -> Event:
             }
             return from_plain(Event, fields)
         case _:
-            raise ValueError(f"expected a CloudEvent 1.0 with time, data and a type {PREFIX}…")
+            raise ValueError(
+                f"expected a CloudEvent 1.0 with time, data and a type {EVENT_TYPE_PREFIX}…"
+            )
 
 
-def _from_notification(document: Any) -> Any:
+def _unwrap_notification(document: Any) -> Any:
+    """Return the CloudEvent inside a JSON-RPC notification. Raises ValueError."""
     match document:
         case {"jsonrpc": "2.0", "method": str(), "params": event}:
             return event
@@ -86,8 +100,12 @@ def _from_notification(document: Any) -> Any:
             raise ValueError("expected a notification of JSON-RPC 2.0")
 
 
-def _from_dispatch(document: Any) -> Any:
-    """The request to GitHub, and the webhook that GitHub sends for it, have the same ``client_payload``."""
+def _unwrap_repository_dispatch(document: Any) -> Any:
+    """Return the CloudEvent inside a ``repository_dispatch``. Raises ValueError.
+
+    It accepts both the request to GitHub and the webhook that GitHub sends for it, which have the same
+    ``client_payload``.
+    """
     match document:
         case {"client_payload": {"event": event}}:
             return event
@@ -95,22 +113,23 @@ def _from_dispatch(document: Any) -> Any:
             raise ValueError("expected a repository_dispatch with client_payload.event")
 
 
-CLOUD_EVENTS = Format(lambda event: event, lambda document: document)
+CLOUD_EVENTS = EventFormat(lambda event: event, lambda document: document)
 FORMATS = {
     "cloudevents": CLOUD_EVENTS,
-    "jsonrpc": Format(
+    "jsonrpc": EventFormat(
         lambda event: {"jsonrpc": "2.0", "method": event["type"], "params": event},
-        _from_notification,
+        _unwrap_notification,
     ),
     # https://docs.github.com/rest/repos/repos#create-a-repository-dispatch-event
-    "github": Format(
+    "github": EventFormat(
         lambda event: {"event_type": event["type"], "client_payload": {"event": event}},
-        _from_dispatch,
+        _unwrap_repository_dispatch,
     ),
 }
 
 
-def format_named(name: str) -> Format:
+def get_format(name: str) -> EventFormat:
+    """Return the event format called ``name``. Raises UserMistake if there is none."""
     if name not in FORMATS:
         raise UserMistake(f"{quote_for_error(name)} is no format: choose from {', '.join(FORMATS)}")
     return FORMATS[name]

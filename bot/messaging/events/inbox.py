@@ -1,4 +1,4 @@
-"""The events about the claims of one holder, since it last looked."""
+"""Reads an inbox: the events about one holder's claims since the holder last looked."""
 
 from contextlib import suppress
 from dataclasses import replace
@@ -6,18 +6,18 @@ from typing import Any
 
 from bot.errors import Outage, UserMistake
 from bot.log.port import Log
-from bot.messaging.access import Access
+from bot.messaging.access import RepositoryAccess
 from bot.messaging.events.event import Event
-from bot.messaging.events.feed import Feed
-from bot.messaging.events.formats import timestamp
-from bot.messaging.events.reader import BEGINNING, Reader
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.events.feed import EventFeed
+from bot.messaging.events.formats import format_timestamp
+from bot.messaging.events.reader import CURSOR_BEGINNING, EventReader
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record import codec
 from bot.record.clients import Grant, InboxRead
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
 
-MOST = 50
-_ADVICE = {
+MAX_EVENTS_PER_READ = 50
+_ADVICE_BY_STATUS_OR_TYPE = {
     "ending": "Your claim was about to expire. Any call renews it.",
     "expired": "Your claim expired: `claim` with your token takes it back, if nobody else took it.",
     "claim.answered": "A person ended the hold: claim the issue again, and read `context`.",
@@ -30,9 +30,9 @@ _ADVICE = {
 }
 
 
-def holder_of(grant: Grant) -> str:
-    """Raises UserMistake."""
-    if grant == OPERATOR or grant.agent:
+def get_inbox_name(grant: Grant) -> str:
+    """Return the name of the inbox that belongs to ``grant``. Raises UserMistake if such a token has no inbox."""
+    if grant == OPERATOR_GRANT or grant.agent:
         return (
             Holder(grant.name, instance=grant.instance) if grant.agent else TERMINAL_HOLDER
         ).inbox
@@ -41,43 +41,50 @@ def holder_of(grant: Grant) -> str:
     return str(Holder(login=grant.user.login))
 
 
-async def unread(
-    feed: Feed, access: Access, log: Log, grant: Grant, after: str | None
+async def read_inbox(
+    feed: EventFeed, access: RepositoryAccess, log: Log, grant: Grant, after: str | None
 ) -> tuple[list[dict[str, Any]], bool]:
-    """The events, and whether there are more. Raises UserMistake or Outage."""
-    holder = holder_of(grant)
+    """Return the next events in the inbox of ``grant`` and whether there are more, and mark them as read.
+
+    Reading starts after the cursor ``after`` or, without one, where the holder last stopped. Raises
+    UserMistake or Outage.
+    """
+    holder = get_inbox_name(grant)
     events = list[Event]()
-    reader = Reader(feed, access, grant, holder=holder)
-    await reader.seek(after or BEGINNING)
-    before = replace(reader, position=feed.store.seen(holder))
+    reader = EventReader(feed, access, grant, holder=holder)
+    await reader.seek(after or CURSOR_BEGINNING)
+    previous_reader = replace(reader, position=feed.store.get_inbox_position(holder))
     if not after:
-        reader.position = before.position
-    while len(events) <= MOST and (page := await reader.read()):
+        reader.position = previous_reader.position
+    while len(events) <= MAX_EVENTS_PER_READ and (page := await reader.read()):
         events += page
-    more = len(events) > MOST
-    if more:
-        await reader.seek(events[MOST - 1].id)
+    has_more = len(events) > MAX_EVENTS_PER_READ
+    if has_more:
+        await reader.seek(events[MAX_EVENTS_PER_READ - 1].id)
     if after:
-        has_unread_changed = await _first(before) != await _first(reader)
+        has_unread_changed = await _peek_next_event(previous_reader) != await _peek_next_event(
+            reader
+        )
     else:
         has_unread_changed = bool(events)
     if has_unread_changed:  # Other members learn the new position from the log.
         with suppress(Outage):  # They may then show these events again.
             await log.append([codec.encode(InboxRead(holder, *reader.position), f"inbox:{holder}")])
-    if reader.position != before.position:
-        feed.store.see(holder, reader.position)
-    return [*map(brief, events[:MOST])], more
+    if reader.position != previous_reader.position:
+        feed.store.set_inbox_position(holder, reader.position)
+    return [*map(summarize_event, events[:MAX_EVENTS_PER_READ])], has_more
 
 
-async def _first(reader: Reader) -> list[Event]:
+async def _peek_next_event(reader: EventReader) -> list[Event]:
+    """Return a list with the next event of ``reader``, or an empty list, without moving the reader."""
     return (await replace(reader).read())[:1]
 
 
-def brief(event: Event) -> dict[str, Any]:
-    """Shorter than a CloudEvent, since a model reads it."""
+def summarize_event(event: Event) -> dict[str, Any]:
+    """Return ``event`` as JSON that is shorter than a CloudEvent, since a model reads it, with advice on what to do."""
     other = {"other": str(event.other), "other_state": event.other.state} if event.other else {}
     data = {name: value for name, value in event.data.items() if name != "holder"}
-    if advice := _ADVICE.get(str(data.get("status", event.type))):
+    if advice := _ADVICE_BY_STATUS_OR_TYPE.get(str(data.get("status", event.type))):
         data["message"] = advice
-    head = {"id": event.id, "time": timestamp(event.time), "type": event.type}
-    return {**head, "item": str(event.item), **other, **data}
+    header = {"id": event.id, "time": format_timestamp(event.time), "type": event.type}
+    return {**header, "item": str(event.item), **other, **data}

@@ -1,4 +1,4 @@
-"""A change with its id and its place in the log, from which each reader's event is made. Pure."""
+"""Defines the stored record of a change, from which each reader's event is made. The module has no side effects."""
 
 import hmac
 from collections.abc import Callable, Iterator
@@ -11,39 +11,47 @@ from bot.state.events import Change, Transition, get_item_state
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, RepoId
 
-Position = tuple[Index, int]
-"""The index of an entry, and a place among its events."""
-ID_LENGTH = 24
+EventPosition = tuple[Index, int]
+"""The place of an event in the feed: the index of its log entry, and its number among that entry's events."""
+EVENT_ID_LENGTH = 24
 
 
 @dataclass(frozen=True, slots=True)
-class Record:
+class EventRecord:
+    """A stored change with its event id and its position in the log, before it is filtered for a reader."""
+
     id: str
-    position: Position
+    position: EventPosition
     time: Instant
     change: Change
     item: Item
     other: Item | None
 
-    def repositories(self) -> set[RepoId]:
-        """All those on which it depends what a reader gets."""
+    def collect_relevant_repositories(self) -> set[RepoId]:
+        """Return all repositories whose visibility affects which event a reader gets from this record."""
         change = self.change
         return change.required_repos.union(change.unless, *change.unless_all, *change.sums.values())
 
-    def event(self, visible: frozenset[RepoId] | None, state: State) -> Event | None:
-        """For a reader who sees these repositories, or everything (``None``). Names are the current ones."""
+    def build_event(self, visible: frozenset[RepoId] | None, state: State) -> Event | None:
+        """Return the event for a reader who sees the repositories in ``visible``, or None if that reader gets none.
+
+        A ``visible`` of None means that the reader sees everything. Repositories have their current names in
+        the event.
+        """
         change = self.change
-        seen = self.repositories() if visible is None else visible
-        if not change.required_repos <= seen or not change.unless.isdisjoint(seen):
+        visible_repos = self.collect_relevant_repositories() if visible is None else visible
+        if not change.required_repos <= visible_repos or not change.unless.isdisjoint(
+            visible_repos
+        ):
             return None
-        if any(group <= seen for group in change.unless_all):
+        if any(group <= visible_repos for group in change.unless_all):
             return None
         sums = {
-            name: sum(number for repo, number in numbers.items() if repo in seen)
+            name: sum(number for repo, number in numbers.items() if repo in visible_repos)
             for name, numbers in change.sums.items()
         }
-        item = _renamed(self.item, state)
-        other = self.other and _renamed(self.other, state)
+        item = _apply_current_name(self.item, state)
+        other = self.other and _apply_current_name(self.other, state)
         sequence = "{:012}-{:06}".format(*self.position) if visible is None else None
         data = dict(sorted({**change.data, **sums}.items()))
         return Event(
@@ -57,31 +65,46 @@ class Record:
         )
 
 
-def records(
-    step: Transition, changes: list[Change], time: Instant, key: bytes, taken: Callable[[str], bool]
-) -> Iterator[Record]:
-    """An id depends on nothing that its readers may not see. Without ``key``, nobody can guess that of a hidden one."""
-    for nth, change in enumerate(changes):
-        what = (change.type, change.item, change.other, change.through, time)
-        ids = (hmac.digest(key, codec.dump((what, n)), "sha256").hex()[:ID_LENGTH] for n in count())
-        yield Record(
-            id=next(one for one in ids if not taken(one)),
-            position=(step.after.applied, nth),
+def build_records(
+    step: Transition,
+    changes: list[Change],
+    time: Instant,
+    secret_key: bytes,
+    is_taken: Callable[[str], bool],
+) -> Iterator[EventRecord]:
+    """Yield a record with an unused event id for each of ``changes``.
+
+    An id depends on nothing that the event's readers may not see. Without ``secret_key``, nobody can guess
+    the id of a hidden event.
+    """
+    for event_number, change in enumerate(changes):
+        identity = (change.type, change.item, change.other, change.through, time)
+        candidate_ids = (
+            hmac.digest(secret_key, codec.dump((identity, attempt)), "sha256").hex()[
+                :EVENT_ID_LENGTH
+            ]
+            for attempt in count()
+        )
+        yield EventRecord(
+            id=next(candidate for candidate in candidate_ids if not is_taken(candidate)),
+            position=(step.after.applied, event_number),
             time=time,
             change=change,
-            item=_item(step, change.item),
-            other=_item(step, change.other) if change.other else None,
+            item=_describe_item(step, change.item),
+            other=_describe_item(step, change.other) if change.other else None,
         )
 
 
-def _item(step: Transition, item: IssueId) -> Item:
-    home = step.after.repositories.get(item.repo) or step.before.repositories.get(item.repo)
-    known = step.after.items.get(item) or step.before.items.get(item)
-    name = str(home.snapshot.name) if home else ""
-    kind = known.kind if known else None
+def _describe_item(step: Transition, item: IssueId) -> Item:
+    """Return the repository name, kind and state of ``item``, as an event shows them."""
+    repository = step.after.repositories.get(item.repo) or step.before.repositories.get(item.repo)
+    snapshot = step.after.items.get(item) or step.before.items.get(item)
+    name = str(repository.snapshot.name) if repository else ""
+    kind = snapshot.kind if snapshot else None
     return Item(name, item.repo, item.number, kind, get_item_state(step.after, item))
 
 
-def _renamed(item: Item, state: State) -> Item:
-    home = state.repositories.get(item.repository_id)
-    return item if home is None else replace(item, repository=str(home.snapshot.name))
+def _apply_current_name(item: Item, state: State) -> Item:
+    """Return ``item`` with the name that its repository has in ``state``."""
+    repository = state.repositories.get(item.repository_id)
+    return item if repository is None else replace(item, repository=str(repository.snapshot.name))

@@ -1,4 +1,4 @@
-"""The records of all events in SQLite, so that a reader can go on anywhere without a replay of the log."""
+"""Keeps the records of all events in SQLite, so that a reader can continue anywhere without a replay of the log."""
 
 import json
 from collections.abc import Iterable
@@ -10,104 +10,141 @@ import apsw
 
 from bot.errors import Outage
 from bot.log.history import START, Reading
-from bot.messaging.bus.port import BATCH
+from bot.messaging.bus.port import MAX_BATCH_MESSAGES
 from bot.messaging.database import Database
-from bot.messaging.events.record import Position, Record
+from bot.messaging.events.record import EventPosition, EventRecord
 from bot.record import codec
 from bot.record.plain import to_plain
 from bot.vocabulary import Index, RepoId
 
-VERSION = 1
-"""Raise it when stored records can no longer be read: the store is then filled again, and readers lose their place."""
+RECORD_FORMAT_VERSION = 1
+"""The version of the stored records. Increase it when old records can no longer be read.
 
-_REPO = "json_extract(CAST(record AS TEXT), '$.item.repository_id')"
-_TYPE = "json_extract(CAST(record AS TEXT), '$.change.type')"
-_INBOX = "json_extract(CAST(record AS TEXT), '$.change.inbox')"
+The store is then filled again, and readers lose their position.
+"""
+
+_REPO_COLUMN = "json_extract(CAST(record AS TEXT), '$.item.repository_id')"
+_TYPE_COLUMN = "json_extract(CAST(record AS TEXT), '$.change.type')"
+_INBOX_COLUMN = "json_extract(CAST(record AS TEXT), '$.change.inbox')"
 _SCHEMA = f"""
 CREATE TABLE IF NOT EXISTS events (
     idx INTEGER, nth INTEGER, id TEXT UNIQUE, record BLOB, PRIMARY KEY (idx, nth)) WITHOUT ROWID;
-CREATE INDEX IF NOT EXISTS events_by_topic ON events ({_REPO}, {_TYPE}, idx, nth);
-CREATE INDEX IF NOT EXISTS events_by_inbox ON events ({_INBOX}, idx, nth) WHERE {_INBOX} IS NOT NULL;
+CREATE INDEX IF NOT EXISTS events_by_topic ON events ({_REPO_COLUMN}, {_TYPE_COLUMN}, idx, nth);
+CREATE INDEX IF NOT EXISTS events_by_inbox ON events ({_INBOX_COLUMN}, idx, nth) WHERE {_INBOX_COLUMN} IS NOT NULL;
 CREATE TABLE IF NOT EXISTS progress (one INTEGER PRIMARY KEY, idx INTEGER, digest TEXT);
 CREATE TABLE IF NOT EXISTS inboxes (holder TEXT PRIMARY KEY, idx INTEGER, nth INTEGER) WITHOUT ROWID;
 """
-_AFTER = "SELECT record FROM events WHERE (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"
-_BEFORE = "SELECT record FROM events WHERE (idx, nth) < (?, ?) ORDER BY idx DESC, nth DESC LIMIT ?"
-_OF_INBOXES = f"""SELECT record FROM events INDEXED BY events_by_inbox
-    WHERE {_INBOX} IN (?, ?) AND {_INBOX} IS NOT NULL AND (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"""  # noqa: S608 constants
-_SELECTED = f"""SELECT record FROM events WHERE (idx, nth) IN (
+_SELECT_AFTER = "SELECT record FROM events WHERE (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"
+_SELECT_BEFORE = (
+    "SELECT record FROM events WHERE (idx, nth) < (?, ?) ORDER BY idx DESC, nth DESC LIMIT ?"
+)
+_SELECT_BY_INBOX = f"""SELECT record FROM events INDEXED BY events_by_inbox
+    WHERE {_INBOX_COLUMN} IN (?, ?) AND {_INBOX_COLUMN} IS NOT NULL AND (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"""  # noqa: S608 constants
+_SELECT_BY_REPO_AND_TYPE = f"""SELECT record FROM events WHERE (idx, nth) IN (
     SELECT idx, nth FROM events INDEXED BY events_by_topic
-    WHERE {_REPO} IN (SELECT value FROM json_each(?)) AND {_TYPE} IN (SELECT value FROM json_each(?))
+    WHERE {_REPO_COLUMN} IN (SELECT value FROM json_each(?)) AND {_TYPE_COLUMN} IN (SELECT value FROM json_each(?))
     AND (idx, nth) < (?, ?) ORDER BY idx DESC, nth DESC LIMIT ?) ORDER BY idx DESC, nth DESC"""  # noqa: S608 constants
 
 
-class Store:
-    """Its methods raise Outage."""
+class EventStore:
+    """The SQLite database of event records, and of how far each inbox has been read. Its methods raise Outage."""
 
     def __init__(self, path: Path | None, history: Reading) -> None:
         self._db = Database(path, _SCHEMA)
         self._history = history
-        self._page = lru_cache(8)(self._read)  # most readers ask for the same, newest records
+        self._read_page_cached = lru_cache(8)(
+            self._read_page
+        )  # most readers ask for the same, newest records
 
-    def resume(self) -> Index:
-        """Up to which entry it is complete. It is emptied if it was made from another log, as after a restore."""
-        for index, digest in self._db.run("SELECT idx, digest FROM progress"):
-            if digest == self._digest(index):
+    def find_resume_index(self) -> Index:
+        """Return the index of the log entry up to which the store is complete.
+
+        The store is emptied if it was made from another log, as after a restore.
+        """
+        for index, digest in self._db.execute("SELECT idx, digest FROM progress"):
+            if digest == self._hash_log_entry(index):
                 return Index(index)
         with self._db.transaction():
-            self._db.run("DELETE FROM events; DELETE FROM progress; DELETE FROM inboxes")
-        self._page.cache_clear()
+            self._db.execute("DELETE FROM events; DELETE FROM progress; DELETE FROM inboxes")
+        self._read_page_cached.cache_clear()
         return START
 
-    def add(self, records: Iterable[Record], upto: Index) -> None:
-        """Each record can be found before the next one is taken from ``records``."""
-        with self._db.transaction():
-            for one in records:
-                row = (*one.position, one.id, json.dumps(to_plain(one)).encode())
-                self._db.run("INSERT INTO events VALUES (?, ?, ?, ?)", *row)
-            self._db.run("REPLACE INTO progress VALUES (1, ?, ?)", upto, self._digest(upto))
-        self._page.cache_clear()
+    def add_records(self, records: Iterable[EventRecord], upto: Index) -> None:
+        """Store ``records`` in one transaction, and note that the log is processed up to ``upto``.
 
-    def find(self, event: str) -> Position | None:
-        rows = self._db.run("SELECT idx, nth FROM events WHERE id = ?", event)
+        Each record can be found before the next one is taken from ``records``.
+        """
+        with self._db.transaction():
+            for record in records:
+                row = (*record.position, record.id, json.dumps(to_plain(record)).encode())
+                self._db.execute("INSERT INTO events VALUES (?, ?, ?, ?)", *row)
+            self._db.execute(
+                "REPLACE INTO progress VALUES (1, ?, ?)", upto, self._hash_log_entry(upto)
+            )
+        self._read_page_cached.cache_clear()
+
+    def find_position(self, event_id: str) -> EventPosition | None:
+        """Return the position of the event with this id, or None."""
+        rows = self._db.execute("SELECT idx, nth FROM events WHERE id = ?", event_id)
         return rows[0] if rows else None
 
-    def after(self, position: Position) -> tuple[Record, ...]:
-        """The next records, the oldest first."""
-        return self._page(_AFTER, position)
+    def read_after(self, position: EventPosition) -> tuple[EventRecord, ...]:
+        """Return one page of the records after ``position``, the oldest first."""
+        return self._read_page_cached(_SELECT_AFTER, position)
 
-    def before(self, position: Position) -> tuple[Record, ...]:
-        """The previous records, the newest first."""
-        return self._page(_BEFORE, position)
+    def read_before(self, position: EventPosition) -> tuple[EventRecord, ...]:
+        """Return one page of the records before ``position``, the newest first."""
+        return self._read_page_cached(_SELECT_BEFORE, position)
 
-    def of_inboxes(self, after: Position, first: str, second: str) -> list[Record]:
-        """The next records for either inbox, the oldest first. It reads no others."""
-        rows = self._db.run(_OF_INBOXES, first, second, *after, BATCH)
-        return [codec.load(Record, row[0]) for row in rows]
+    def read_inbox_records(
+        self, after: EventPosition, first_inbox: str, second_inbox: str
+    ) -> list[EventRecord]:
+        """Return one page of the records after ``after`` that are in either inbox, the oldest first.
 
-    def selected(
-        self, before: Position, repos: Iterable[RepoId], types: Iterable[str], limit: int
-    ) -> list[Record]:
-        """The previous records of these types at items of ``repos``, the newest first. It reads no others."""
-        rows = self._db.run(_SELECTED, json.dumps([*repos]), json.dumps([*types]), *before, limit)
-        return [codec.load(Record, row[0]) for row in rows]
+        The query reads no other records.
+        """
+        rows = self._db.execute(
+            _SELECT_BY_INBOX, first_inbox, second_inbox, *after, MAX_BATCH_MESSAGES
+        )
+        return [codec.load(EventRecord, row[0]) for row in rows]
 
-    def seen(self, holder: str) -> Position:
-        """How far ``holder`` has read its inbox."""
-        rows = self._db.run("SELECT idx, nth FROM inboxes WHERE holder = ?", holder)
+    def read_matching_before(
+        self, before: EventPosition, repos: Iterable[RepoId], types: Iterable[str], limit: int
+    ) -> list[EventRecord]:
+        """Return up to ``limit`` records before ``before`` that have one of ``types`` and an item in ``repos``.
+
+        The newest comes first. The query reads no other records.
+        """
+        rows = self._db.execute(
+            _SELECT_BY_REPO_AND_TYPE, json.dumps([*repos]), json.dumps([*types]), *before, limit
+        )
+        return [codec.load(EventRecord, row[0]) for row in rows]
+
+    def get_inbox_position(self, holder: str) -> EventPosition:
+        """Return how far ``holder`` has read its inbox."""
+        rows = self._db.execute("SELECT idx, nth FROM inboxes WHERE holder = ?", holder)
         return rows[0] if rows else (START, 0)
 
-    def see(self, holder: str, position: Position) -> None:
-        self._db.run("REPLACE INTO inboxes VALUES (?, ?, ?)", holder, *position)
+    def set_inbox_position(self, holder: str, position: EventPosition) -> None:
+        """Record that ``holder`` has read its inbox up to ``position``."""
+        self._db.execute("REPLACE INTO inboxes VALUES (?, ?, ?)", holder, *position)
 
     def close(self) -> None:
         self._db.close()
 
-    def _read(self, sql: str, position: Position) -> tuple[Record, ...]:
-        return tuple(codec.load(Record, row[0]) for row in self._db.run(sql, *position, BATCH))
+    def _read_page(self, sql: str, position: EventPosition) -> tuple[EventRecord, ...]:
+        return tuple(
+            codec.load(EventRecord, row[0])
+            for row in self._db.execute(sql, *position, MAX_BATCH_MESSAGES)
+        )
 
-    def _digest(self, index: Index) -> str:
+    def _hash_log_entry(self, index: Index) -> str:
+        """Return a hash of the log entry at ``index`` and the record format, which shows what log the store
+        was made from.
+        """
         try:
-            return sha256(codec.dump((VERSION, self._history.entry(index)))).hexdigest()
+            return sha256(
+                codec.dump((RECORD_FORMAT_VERSION, self._history.entry(index)))
+            ).hexdigest()
         except apsw.Error as error:
             raise Outage(f"the ledger cannot be read: {error}") from error

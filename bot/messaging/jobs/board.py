@@ -1,4 +1,4 @@
-"""All queues, as any member of a group sees them: each request is answered by the leader's dispatchers."""
+"""Gives every member of a group access to all job queues. The leader's dispatchers answer each request."""
 
 import asyncio
 from collections.abc import Mapping
@@ -9,77 +9,94 @@ from bot import __version__
 from bot.config.values import quote_for_error
 from bot.errors import EcosError, Outage, UserMistake
 from bot.messaging.bus.queue import JobRow, JobState
-from bot.messaging.group import LOOK, Group
-from bot.messaging.jobs.dispatcher import Dispatcher
-from bot.messaging.jobs.spread import Taker
+from bot.messaging.group import LEADER_POLL_SECONDS, ReplicaGroup
+from bot.messaging.jobs.dispatcher import JobDispatcher
+from bot.messaging.jobs.spread import WorkerInfo
 from bot.messaging.jobs.worker import (
-    GO_ON,
-    PAUSE,
+    REPORT_REPLY_TYPE,
+    RETRY_DELAY_SECONDS,
     Assignment,
     Claimed,
-    GoOn,
     Report,
     Reported,
+    ReportReply,
     Stage,
 )
 from bot.messaging.jsonrpc import Nothing
 
-LOCAL = "(ecos serve)"
+LOCAL_WORKER_NAME = "(ecos serve)"
 """The name of the worker in a bot that runs alone. No token can have it."""
 
 
 @dataclass(frozen=True, slots=True)
 class Take:
+    """A worker's request for the next job of a queue."""
+
     queue: str
-    taker: Taker
+    taker: WorkerInfo
     wait: float
+    """How many seconds to wait for a job."""
     version: str
+    """The worker's version of ecos, which must equal the leader's."""
 
 
-class Board:
-    """Its methods raise Outage or UserMistake."""
+class JobBoard:
+    """Forwards requests about jobs from any member to the leader's dispatchers. Its methods raise Outage or
+    UserMistake.
+    """
 
-    def __init__(self, dispatchers: Mapping[str, Dispatcher], group: Group) -> None:
+    def __init__(self, dispatchers: Mapping[str, JobDispatcher], group: ReplicaGroup) -> None:
         self.group = group
         self._dispatchers = dispatchers
-        self._returning: set[asyncio.Task[None]] = set()
-        self.take = group.at_leader("jobs.take", Take, Claimed, self._take)
-        self.report = group.at_leader("jobs.report", Reported, GO_ON, self._report)
-        self.jobs = group.at_leader("jobs.list", Nothing, list[JobRow], self._jobs)
-        self.retry = group.at_leader("jobs.retry", str, Nothing, self._retry)
-        self.drop = group.at_leader("jobs.drop", str, Nothing, self._drop)
+        self._release_tasks: set[asyncio.Task[None]] = set()
+        self.claim_job = group.register_leader_call("jobs.take", Take, Claimed, self._claim_job)
+        self.report_progress = group.register_leader_call(
+            "jobs.report", Reported, REPORT_REPLY_TYPE, self._report_progress
+        )
+        self.list_jobs = group.register_leader_call(
+            "jobs.list", Nothing, list[JobRow], self._list_jobs
+        )
+        self.retry_job = group.register_leader_call("jobs.retry", str, Nothing, self._retry_job)
+        self.drop_job = group.register_leader_call("jobs.drop", str, Nothing, self._drop_job)
 
-    async def pass_on(self, asked: Take) -> Claimed:
-        """``take`` for a worker that may hang up. The leader would not notice, so its job is given back."""
-        if self.group.leads:
-            return await self.take(asked)
-        taking = asyncio.create_task(self.take(asked))
+    async def claim_for_remote_worker(self, request: Take) -> Claimed:
+        """Claim a job for a worker that may hang up while it waits.
+
+        The leader would not notice the hang-up, so a follower gives back a job that arrives after it.
+        """
+        if self.group.is_leader:
+            return await self.claim_job(request)
+        claim_task = asyncio.create_task(self.claim_job(request))
         try:
-            return await asyncio.shield(taking)
+            return await asyncio.shield(claim_task)
         except asyncio.CancelledError:
-            returning = asyncio.create_task(self._give_back(asked.queue, taking))
-            self._returning.add(returning)
-            returning.add_done_callback(self._returning.discard)
+            release_task = asyncio.create_task(
+                self._release_when_claimed(request.queue, claim_task)
+            )
+            self._release_tasks.add(release_task)
+            release_task.add_done_callback(self._release_tasks.discard)
             raise
 
-    async def _give_back(self, queue: str, taking: "asyncio.Task[Claimed]") -> None:
+    async def _release_when_claimed(self, queue: str, claim_task: "asyncio.Task[Claimed]") -> None:
+        """Wait for a claim whose worker is gone, and give its job back to the queue."""
         with suppress(EcosError):  # the lease then ends by itself
-            if assignment := (await taking).assignment:
-                await self.report(Reported(queue, Report(assignment.lease, Stage.STOPPED)))
+            if assignment := (await claim_task).assignment:
+                await self.report_progress(Reported(queue, Report(assignment.lease, Stage.STOPPED)))
 
-    async def _take(self, asked: Take) -> Claimed:
-        if asked.version != __version__:
+    async def _claim_job(self, request: Take) -> Claimed:
+        """On the leader, check the worker's version and claim the next job for it."""
+        if request.version != __version__:
             raise UserMistake(f"the bot is ecos {__version__}: install that on the worker, too")
-        taker = asked.taker
+        taker = request.taker
         view = self.group.view
         if view is not None and taker.member is not None:
-            taker = replace(taker, repositories=view.repositories(taker.name))
-        return Claimed(await self._dispatchers[asked.queue].claim(taker, asked.wait))
+            taker = replace(taker, repositories=view.get_preferred_repositories(taker.name))
+        return Claimed(await self._dispatchers[request.queue].claim(taker, request.wait))
 
-    async def _report(self, sent: Reported) -> GoOn:
-        return await self._dispatchers[sent.queue].report(sent.report)
+    async def _report_progress(self, request: Reported) -> ReportReply:
+        return await self._dispatchers[request.queue].handle_report(request.report)
 
-    async def _jobs(self, _: Nothing) -> list[JobRow]:
+    async def _list_jobs(self, _: Nothing) -> list[JobRow]:
         return [
             JobRow(
                 id=job.id,
@@ -91,48 +108,53 @@ class Board:
                 reason=job.reason,
             )
             for name, dispatcher in self._dispatchers.items()
-            for job in await dispatcher.jobs()
+            for job in await dispatcher.list_jobs()
         ]
 
-    async def _retry(self, job: str) -> Nothing:
-        row = await self._find(job)
+    async def _retry_job(self, job_id: str) -> Nothing:
+        row = await self._find_job(job_id)
         if row.state is not JobState.DEAD:
-            raise UserMistake(f"job {job} is {row.state}: only dead jobs need a retry")
-        await self._dispatchers[row.queue].retry(job)
+            raise UserMistake(f"job {job_id} is {row.state}: only dead jobs need a retry")
+        await self._dispatchers[row.queue].retry_job(job_id)
         return Nothing()
 
-    async def _drop(self, job: str) -> Nothing:
-        row = await self._find(job)
-        await self._dispatchers[row.queue].drop(job)
+    async def _drop_job(self, job_id: str) -> Nothing:
+        row = await self._find_job(job_id)
+        await self._dispatchers[row.queue].drop_job(job_id)
         return Nothing()
 
-    async def _find(self, job: str) -> JobRow:
-        for row in await self._jobs(Nothing()):
-            if row.id == job:
+    async def _find_job(self, job_id: str) -> JobRow:
+        for row in await self._list_jobs(Nothing()):
+            if row.id == job_id:
                 return row
-        raise UserMistake(f"there is no job {quote_for_error(job)}; `ecos jobs` lists them")
+        raise UserMistake(f"there is no job {quote_for_error(job_id)}; `ecos jobs` lists them")
 
 
 @dataclass(frozen=True, slots=True)
-class OwnSource:
-    """The ``Source`` of the workers in a bot's own process."""
+class InProcessJobSource:
+    """The ``JobSource`` of the workers that run in a bot's own process."""
 
-    board: Board
+    board: JobBoard
     queue: str
 
     async def claim(self, worker: str, wait: float) -> Assignment | None:
+        """Return the next job, or None. After a failure it pauses, until the leader changes at the latest,
+        and returns None.
+        """
         view = self.board.group.view
-        taker = Taker(worker, remote=False, member=view.peers.me.replica if view else None)
+        taker = WorkerInfo(worker, remote=False, member=view.peers.me.replica if view else None)
         leader = view and view.leader
         try:
-            return (await self.board.take(Take(self.queue, taker, wait, __version__))).assignment
+            return (
+                await self.board.claim_job(Take(self.queue, taker, wait, __version__))
+            ).assignment
         except (Outage, UserMistake):
             # The dispatcher reports an outage itself. UserMistake: the leader has another version.
-            for _ in range(round(PAUSE / LOOK)):
+            for _ in range(round(RETRY_DELAY_SECONDS / LEADER_POLL_SECONDS)):
                 if view and view.leader != leader:
                     break
-                await asyncio.sleep(LOOK)
+                await asyncio.sleep(LEADER_POLL_SECONDS)
             return None
 
-    async def report(self, report: Report) -> GoOn:
-        return await self.board.report(Reported(self.queue, report))
+    async def report(self, report: Report) -> ReportReply:
+        return await self.board.report_progress(Reported(self.queue, report))

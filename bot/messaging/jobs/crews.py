@@ -1,4 +1,4 @@
-"""Runs of crews as jobs. A worker reports steps; the bot checks them, and finds the pairs in them itself."""
+"""Runs crews as queued jobs. A worker reports steps; the bot checks them, and finds the pairs in them itself."""
 
 import asyncio
 from collections.abc import Callable
@@ -13,8 +13,8 @@ from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
 from bot.crews.settings import ModelSettings
 from bot.errors import Misconfigured
 from bot.messaging.bus import queue
-from bot.messaging.jobs.dispatcher import Dispatcher
-from bot.messaging.jobs.worker import Perform, Progress
+from bot.messaging.jobs.dispatcher import JobDispatcher
+from bot.messaging.jobs.worker import JobPerformer, ProgressCallback
 from bot.record.draft import CrewFault, ModelUsage
 from bot.record.plain import from_plain, to_plain
 from bot.state.model import State
@@ -23,42 +23,45 @@ from bot.text.plain import MAX_QUOTATION_CHARS, to_plain_line
 
 
 @dataclass(frozen=True, slots=True)
-class _Output:
-    """``booked``: all that the worker asked to book. It waits for each, so only the last one can be new.
-
-    ``asked``: how many questions its tools had. It waits for the answer to the last, ``question``.
-    ``model``: as in ``Finished``; ``None`` until the run has ended.
-    """
+class _CrewProgress:
+    """What a worker reports about a crew run so far."""
 
     steps: list[str]
     trouble: str | None = None
     fault: CrewFault | None = None
     booked: tuple[ModelUsage, ...] = ()
+    """All costs that the worker asked to book. It waits for each booking, so only the last one can be new."""
     asked: int = 0
+    """How many questions the crew's tools have asked."""
     question: Question | None = None
+    """The last question, for whose answer the worker is waiting."""
     model: str | None = None
+    """The model as in ``Finished``, or None until the crew run has ended."""
 
 
 @dataclass(slots=True)
-class _Run:
-    """``job``: what is left, so that the next attempt repeats no step. ``awaited``: the last of this attempt's
-    ``bookings`` and ``questions``.
-    """
+class _CrewRunHandler:
+    """The bot's side of a queued crew run: it gives workers their input, and validates and keeps their progress."""
 
     job: Job
-    stepped: Callable[[Step], None]
+    """The job with the steps that are done, so that the next attempt repeats no step."""
+    on_step: Callable[[Step], None]
+    """Is called with each new valid step."""
     trouble: str | None = None
     fault: CrewFault | None = None
     model: str | None = None
     bookings: int = 0
+    """How many costs the current attempt has booked."""
     questions: int = 0
-    awaited: "asyncio.Future[Any] | None" = None
+    """How many questions the current attempt has asked."""
+    pending_request: "asyncio.Future[Any] | None" = None
+    """The future of the last booking or question of the current attempt."""
 
-    async def input(self, *, remote: bool) -> str | None:
+    async def build_input(self, *, remote: bool) -> str | None:
         job = self.job
         self.bookings = 0
         self.questions = 0
-        self.awaited = None
+        self.pending_request = None
         allowance = job.reservation.renew() if job.reservation else job.allowance
         if allowance is None:
             return None
@@ -66,16 +69,22 @@ class _Run:
             wire.Start(wire.CrewRunId(0), replace(job, allowance=allowance))
         ).decode()
 
-    def waits(self) -> None:
+    def on_unassigned(self) -> None:
+        """Release the job's reserved budget while no worker has the job."""
         if self.job.reservation is not None:
             self.job.reservation.release()
 
-    def take(self, output: Any) -> "asyncio.Future[Any] | None":
-        decoded = from_plain(_Output, output)
+    def accept_output(self, output: Any) -> "asyncio.Future[Any] | None":
+        """Keep the new steps of a worker's output, and start its new booking or question.
+
+        Returns the future that the worker must wait for, if any. Raises ValueError if the output is not
+        valid.
+        """
+        decoded = from_plain(_CrewProgress, output)
         try:
             for step in map(strict_json.parse_step, decoded.steps):
                 if step not in self.job.done:
-                    self._step(step)
+                    self._record_step(step)
         except strict_json.MalformedJson:
             # The error's text may quote the model's answer, which must not get into the queue.
             raise ValueError("a step does not fit the draft") from None
@@ -86,49 +95,56 @@ class _Run:
             if decoded.booked[-1] != decoded.booked[-1].subtract(ModelUsage()):
                 raise ValueError("a cost is negative")
             self.bookings = len(decoded.booked)
-            self.awaited = asyncio.ensure_future(self.job.book(decoded.booked[-1]))
+            self.pending_request = asyncio.ensure_future(self.job.book(decoded.booked[-1]))
         elif decoded.asked > self.questions and decoded.question is not None:
             self.questions = decoded.asked
-            self.awaited = asyncio.ensure_future(self.job.ask(decoded.question))
-        return self.awaited
+            self.pending_request = asyncio.ensure_future(self.job.ask(decoded.question))
+        return self.pending_request
 
-    def _step(self, step: Step) -> None:
+    def _record_step(self, step: Step) -> None:
+        """Validate ``step`` against the steps before it, add it to the job, and pass it to ``on_step``."""
         job = self.job
         course.validate_next_step(job.done, step, job.brief)
         self.job = replace(job, done=(*job.done, step))
-        self.stepped(step)
+        self.on_step(step)
 
 
 @dataclass(frozen=True, slots=True)
 class QueuedCrews:
-    """Implements ``Crews`` with a queue."""
+    """Implements ``Crews`` by putting each crew run into a job queue, from which workers take it."""
 
-    dispatcher: Dispatcher
+    dispatcher: JobDispatcher
     state: Callable[[], State]
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        run = _Run(replace(job, done=course.select_resumable_steps(job.done, job.brief)), stepped)
-        if course.has_steps_left(run.job.done, job.brief):
+        handler = _CrewRunHandler(
+            replace(job, done=course.select_resumable_steps(job.done, job.brief)), stepped
+        )
+        if course.has_steps_left(handler.job.done, job.brief):
             priority = queue.Priority.LOW if job.automatic else queue.Priority.HIGH
-            queued = queue.Job(
+            queued_job = queue.Job(
                 job.draft, str(get_issue_ref(self.state(), job.brief.target)), priority
             )
-            await self.dispatcher.do(queued, run)
-        if run.model == "":  # the worker has no model, so steps of others do not count either
+            await self.dispatcher.submit_and_wait(queued_job, handler)
+        if handler.model == "":  # the worker has no model, so steps of others do not count either
             return course.build_crew_result((), job.brief, None, None)
-        if course.has_steps_left(run.job.done, job.brief) and run.fault is None:
-            run.trouble = "the crew's job was dropped"
-            run.fault = CrewFault.BROKEN
-        finished = course.build_crew_result(run.job.done, job.brief, run.trouble, run.fault)
-        return replace(finished, model=to_plain_line(run.model or "", MAX_QUOTATION_CHARS))
+        if course.has_steps_left(handler.job.done, job.brief) and handler.fault is None:
+            handler.trouble = "the crew's job was dropped"
+            handler.fault = CrewFault.BROKEN
+        finished = course.build_crew_result(
+            handler.job.done, job.brief, handler.trouble, handler.fault
+        )
+        return replace(finished, model=to_plain_line(handler.model or "", MAX_QUOTATION_CHARS))
 
     async def close(self) -> None:
-        """The workers close their own crews."""
+        """Do nothing, since the workers close their own crews."""
 
 
-def performer(crews: Crews, model: ModelSettings) -> Perform:
-    async def perform(given: str, progress: Progress) -> Any:
-        order = wire.decode_order(given)
+def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:
+    """Return the function with which a worker carries out a crew job and reports its steps, costs and questions."""
+
+    async def perform_crew_job(job_input: str, progress: ProgressCallback) -> Any:
+        order = wire.decode_order(job_input)
         steps = list[str]()
         booked = list[ModelUsage]()
         questions = count(1)
@@ -136,19 +152,23 @@ def performer(crews: Crews, model: ModelSettings) -> Perform:
         if model.is_unpriced and order.job.allowance.micros < NO_LIMIT_THRESHOLD_MICROS:
             raise Misconfigured("the bot has a budget in dollars: set ECOS_LLM_PRICE on the worker")
 
-        def stepped(step: Step) -> None:
+        def report_step(step: Step) -> None:
             steps.append(strict_json.serialize_step(step))
-            progress(to_plain(_Output(steps)))
+            progress(to_plain(_CrewProgress(steps)))
 
-        async def book(spent: ModelUsage) -> None:
+        async def book_cost(spent: ModelUsage) -> None:
             booked.append(spent)
-            await progress(to_plain(_Output(steps, booked=tuple(booked))))
+            await progress(to_plain(_CrewProgress(steps, booked=tuple(booked))))
 
-        async def ask(question: Question) -> str:
-            output = _Output(steps, asked=next(questions), question=question)
+        async def ask_question(question: Question) -> str:
+            output = _CrewProgress(steps, asked=next(questions), question=question)
             return await progress(to_plain(output)) or ""
 
-        finished = await crews.run(replace(order.job, book=book, ask=ask), stepped)
-        return to_plain(_Output(steps, finished.trouble, finished.fault, model=finished.model))
+        finished = await crews.run(
+            replace(order.job, book=book_cost, ask=ask_question), report_step
+        )
+        return to_plain(
+            _CrewProgress(steps, finished.trouble, finished.fault, model=finished.model)
+        )
 
-    return perform
+    return perform_crew_job

@@ -1,7 +1,7 @@
 """Hands out the jobs of one queue, and gives each result to the coroutine that waits for it.
 
-Those coroutines come from the log, so they say which jobs there are. The queue is corrected to match them. In a group,
-only the leader has such coroutines, and only it touches the queue.
+Those coroutines are started from the log, so they define which jobs exist, and the queue is corrected to
+match them. In a group, only the leader has such coroutines, and only the leader touches the queue.
 """
 
 import asyncio
@@ -13,239 +13,293 @@ from typing import Any, Protocol
 import structlog
 
 from bot.errors import Outage
-from bot.messaging.bus.queue import MOST_JOBS, Job, JobState, Queue
-from bot.messaging.group import NEW_LEADER, Group
-from bot.messaging.jobs.spread import Taker, is_for
-from bot.messaging.jobs.worker import Assignment, GoOn, Report, Stage
+from bot.messaging.bus.queue import MAX_JOBS, Job, JobQueue, JobState
+from bot.messaging.group import LEADER_CHANGE_MESSAGE, ReplicaGroup
+from bot.messaging.jobs.spread import WorkerInfo, is_best_worker
+from bot.messaging.jobs.worker import Assignment, Report, ReportReply, Stage
 from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, ReplicaId
 
-LOOK = 0.5
-"""Seconds between two looks for a pause or a lease that has ended."""
-REFRESH = 5.0
-"""Seconds between two corrections of the queue while no worker asks."""
-REPORTS = Duration(3_000)
-"""How often a worker shows a sign of life, and so hears whether its job is still wanted."""
-RETURN = 0.25
-"""Seconds for which a member that got no job still counts as free, since it asks again at once."""
+POLL_INTERVAL_SECONDS = 0.5
+"""The time between two checks for a retry delay or a lease that has ended."""
+RECONCILE_INTERVAL_SECONDS = 5.0
+"""The time between two corrections of the queue while no worker asks for a job."""
+HEARTBEAT_INTERVAL_MS = Duration(3_000)
+"""How often a worker sends a heartbeat, and thereby learns whether its job is still wanted."""
+IDLE_GRACE_SECONDS = 0.25
+"""How long a member that got no job still counts as free, since it asks again at once."""
 
 
-class Work(Protocol):
-    """The bot's side of a job."""
+class JobHandler(Protocol):
+    """The bot's side of a job: it supplies the worker's input and receives the worker's output."""
 
-    async def input(self, *, remote: bool) -> Any:
-        """What a worker needs for the rest of it; a ``remote`` one lacks the App's key. ``None`` ends the job."""
+    async def build_input(self, *, remote: bool) -> Any:
+        """Return what a worker needs to do the rest of the job, or None to end the job.
 
-    def waits(self) -> None:
-        """No worker has it at present."""
+        A ``remote`` worker lacks the App's key.
+        """
 
-    def take(self, output: Any) -> "asyncio.Future[Any] | None":
-        """Keep what a worker has found so far; it may come twice. Raises ValueError if it is not valid.
+    def on_unassigned(self) -> None:
+        """Take note that no worker has the job at present."""
 
-        Returns what must be done before the worker goes on, if anything. A text that results goes to the worker.
+    def accept_output(self, output: Any) -> "asyncio.Future[Any] | None":
+        """Keep what a worker has found so far. The same output may come twice. Raises ValueError if it is not valid.
+
+        Returns a future that must finish before the worker goes on, if there is one. If its result is a text,
+        the text is sent to the worker.
         """
 
 
 @dataclass(slots=True)
-class _Wanted:
-    """``lease``: the newest one. Only its holder is heard, also while the bus does not work.
-
-    ``member``: the holder, if it is in the group. ``lost``: a lease whose member is gone.
-    """
+class _PendingJob:
+    """A job that a coroutine is waiting for, with its handler and its current lease."""
 
     job: Job
-    work: Work
+    work: JobHandler
     ended: asyncio.Event
     lease: str | None = None
+    """The newest lease. Only reports of its holder are accepted, also while the bus does not work."""
     member: ReplicaId | None = None
+    """The holder of the lease, if that is a member of the group."""
     lost: str | None = None
+    """A lease whose member is gone."""
 
 
-class Dispatcher:
-    """``listed``: the jobs when the queue was last read. Methods other than :meth:`do` raise Outage."""
+class JobDispatcher:
+    """Assigns the jobs of one queue to workers, and processes their reports.
 
-    def __init__(self, queue: Queue, group: Group) -> None:
+    Methods other than :meth:`submit_and_wait` raise Outage.
+    """
+
+    def __init__(self, queue: JobQueue, group: ReplicaGroup) -> None:
         self._group = group
-        self._asking: list[Taker] = []
-        self._expected: dict[Taker, float] = {}
+        self._waiting_workers: list[WorkerInfo] = []
+        self._idle_until: dict[WorkerInfo, float] = {}
+        """For each member that just got no job, the time until which it still counts as free."""
         self._queue = queue
-        self._wanted: dict[str, _Wanted] = {}
+        self._pending_jobs: dict[str, _PendingJob] = {}
         self._changed = Notifier()
-        self._turn = asyncio.Lock()
+        self._queue_lock = asyncio.Lock()
         self._closed = False
-        self.listed: list[Job] = []
+        self.cached_jobs: list[Job] = []
+        """The jobs as they were when the queue was last read."""
         self.fault: str | None = None
 
-    async def do(self, job: Job, work: Work) -> None:
-        """Return when a worker has finished ``job``, or when a person has dropped it."""
-        wanted = _Wanted(job, work, asyncio.Event())
-        self._wanted[job.id] = wanted
-        work.waits()
+    async def submit_and_wait(self, job: Job, handler: JobHandler) -> None:
+        """Offer ``job`` to the workers, and wait until one has finished it or a person has dropped it."""
+        pending = _PendingJob(job, handler, asyncio.Event())
+        self._pending_jobs[job.id] = pending
+        handler.on_unassigned()
         self._changed.notify_all()
         try:
-            await wanted.ended.wait()
+            await pending.ended.wait()
         finally:
-            self._end(wanted)
+            self._finish_pending_job(pending)
 
     async def run(self) -> None:
+        """Keep the queue in line with the pending jobs while this member leads, until cancelled."""
         while True:
-            seen = self._changed.notification_count
-            self.listed = await self.jobs() if self._group.leads else []
+            seen_notifications = self._changed.notification_count
+            self.cached_jobs = await self.list_jobs() if self._group.is_leader else []
             self.fault = None
-            await self._changed.wait(seen, REFRESH)
+            await self._changed.wait(seen_notifications, RECONCILE_INTERVAL_SECONDS)
 
     def close(self) -> None:
-        """Hand out no more jobs."""
+        """Stop handing out jobs, and end the requests that are waiting for one."""
         self._closed = True
         self._changed.notify_all()
 
-    def look(self) -> None:
-        """The lead may have changed."""
+    def on_leader_change(self) -> None:
+        """Wake everything that waits on this dispatcher, since the leader may have changed."""
         self._changed.notify_all()
 
-    def lost(self, member: ReplicaId) -> None:
-        """Give its jobs to others."""
-        self._expected = {one: end for one, end in self._expected.items() if one.member != member}
-        for wanted in self._wanted.values():
-            if wanted.member == member and wanted.lease is not None:
-                wanted.lost = wanted.lease
-                wanted.lease = None
+    def on_member_lost(self, member: ReplicaId) -> None:
+        """Free the jobs of a member that is gone, so that other workers get them."""
+        self._idle_until = {
+            taker: idle_until
+            for taker, idle_until in self._idle_until.items()
+            if taker.member != member
+        }
+        for pending in self._pending_jobs.values():
+            if pending.member == member and pending.lease is not None:
+                pending.lost = pending.lease
+                pending.lease = None
         self._changed.notify_all()
 
-    async def claim(self, taker: Taker, wait: float) -> Assignment | None:
-        """The next job for ``taker``, if there is one within ``wait`` seconds."""
-        self._expected.pop(taker, None)
-        self._asking.append(taker)
+    async def claim(self, taker: WorkerInfo, wait: float) -> Assignment | None:
+        """Return the next job for ``taker``, or None if there is none within ``wait`` seconds."""
+        self._idle_until.pop(taker, None)
+        self._waiting_workers.append(taker)
         try:
-            assignment = await self._wait(taker, monotonic() + wait)
+            assignment = await self._wait_for_assignment(taker, monotonic() + wait)
         finally:
-            self._asking.remove(taker)
+            self._waiting_workers.remove(taker)
         if assignment is None and taker.member is not None:
-            self._expected[taker] = monotonic() + RETURN
+            self._idle_until[taker] = monotonic() + IDLE_GRACE_SECONDS
         return assignment
 
-    async def _wait(self, taker: Taker, end: float) -> Assignment | None:
+    async def _wait_for_assignment(self, taker: WorkerInfo, deadline: float) -> Assignment | None:
         while not self._closed:
-            if not self._group.leads:
-                raise Outage(NEW_LEADER)
-            seen = self._changed.notification_count
-            if self._wanted and (assignment := await self._assign(taker)):
+            if not self._group.is_leader:
+                raise Outage(LEADER_CHANGE_MESSAGE)
+            seen_notifications = self._changed.notification_count
+            if self._pending_jobs and (assignment := await self._try_assign_job(taker)):
                 return assignment
-            left = end - monotonic()
-            if left <= 0:
+            seconds_left = deadline - monotonic()
+            if seconds_left <= 0:
                 return None
-            await self._changed.wait(seen, min(left, LOOK) if self._wanted else left)
+            await self._changed.wait(
+                seen_notifications,
+                min(seconds_left, POLL_INTERVAL_SECONDS) if self._pending_jobs else seconds_left,
+            )
         raise Outage("ecos stops")
 
-    async def report(self, report: Report) -> GoOn:
-        """Returns whether the worker is to go on, or the answer to its output."""
-        wanted = next((one for one in self._wanted.values() if one.lease == report.lease), None)
-        if wanted is None:
+    async def handle_report(self, report: Report) -> ReportReply:
+        """Process a worker's report: keep its output, and renew, finish, fail or release its job.
+
+        Returns whether the worker should go on, or a text that answers a question in its output.
+        """
+        pending = next(
+            (
+                candidate
+                for candidate in self._pending_jobs.values()
+                if candidate.lease == report.lease
+            ),
+            None,
+        )
+        if pending is None:
             return False
         stage = report.stage
         reason = report.reason
-        kept: GoOn = True
+        reply: ReportReply = True
         try:
             if report.output is not None:
-                kept = await _kept(wanted.work.take(report.output))
-            if not kept:
+                reply = await _await_output_handling(pending.work.accept_output(report.output))
+            if not reply:
                 return False
         except ValueError as error:
             stage = Stage.FAILED
             reason = f"the worker's result is not valid: {error}"
         match stage:
             case Stage.WORKING:
-                return await self._queue.renew(report.lease) is not None and kept
+                return await self._queue.renew_lease(report.lease) is not None and reply
             case Stage.DONE:
-                self._end(wanted)
+                self._finish_pending_job(pending)
                 with suppress(Outage):  # `run` reports the outage, and removes the job later.
-                    await self._queue.remove(wanted.job.id)
+                    await self._queue.remove(pending.job.id)
             case Stage.FAILED:
-                await self._queue.fail(report.lease, reason.encode(errors="replace").decode())
+                await self._queue.fail_attempt(
+                    report.lease, reason.encode(errors="replace").decode()
+                )
             case Stage.STOPPED:
                 await self._queue.release(report.lease)
-        if wanted.lease == report.lease:
-            wanted.lease = None
+        if pending.lease == report.lease:
+            pending.lease = None
         self._changed.notify_all()
         return False
 
-    async def jobs(self) -> list[Job]:
-        async with self._turn:
-            await self._correct()
-        return self.listed
+    async def list_jobs(self) -> list[Job]:
+        """Bring the queue in line with the pending jobs, and return its jobs."""
+        async with self._queue_lock:
+            await self._reconcile_queue()
+        return self.cached_jobs
 
-    async def retry(self, job: str) -> None:
-        await self._queue.retry(job)
+    async def retry_job(self, job_id: str) -> None:
+        """Give a dead job all its attempts again."""
+        await self._queue.retry(job_id)
         self._changed.notify_all()
 
-    async def drop(self, job: str) -> None:
-        async with self._turn:
-            await self._queue.remove(job)
-            if job in self._wanted:
-                self._end(self._wanted[job])
+    async def drop_job(self, job_id: str) -> None:
+        """Remove a job from the queue, and wake the coroutine that waits for it."""
+        async with self._queue_lock:
+            await self._queue.remove(job_id)
+            if job_id in self._pending_jobs:
+                self._finish_pending_job(self._pending_jobs[job_id])
 
-    def _free(self) -> set[Taker]:
-        return {*self._asking, *(one for one, end in self._expected.items() if end > monotonic())}
+    def _list_free_workers(self) -> set[WorkerInfo]:
+        """Return the workers that are waiting for a job, and those that are expected to ask again at once."""
+        return {
+            *self._waiting_workers,
+            *(taker for taker, idle_until in self._idle_until.items() if idle_until > monotonic()),
+        }
 
-    async def _assign(self, taker: Taker) -> Assignment | None:
-        async with self._turn:
-            await self._correct()
+    async def _try_assign_job(self, taker: WorkerInfo) -> Assignment | None:
+        """Lease a suitable job to ``taker`` and return it with its input, or return None if there is none now."""
+        async with self._queue_lock:
+            await self._reconcile_queue()
             job = await self._queue.claim(
-                taker.name, lambda one: is_for(one, taker, self._free(), self.listed)
+                taker.name,
+                lambda candidate: is_best_worker(
+                    candidate, taker, self._list_free_workers(), self.cached_jobs
+                ),
             )
-            if job is None or (wanted := self._wanted.get(job.id)) is None:
+            if job is None or (pending := self._pending_jobs.get(job.id)) is None:
                 return None
-            wanted.lease = job.lease
-            wanted.member = taker.member
+            pending.lease = job.lease
+            pending.member = taker.member
         self._changed.notify_all()
-        given = await wanted.work.input(remote=taker.remote)
-        if given is None:
-            self._end(wanted)
+        job_input = await pending.work.build_input(remote=taker.remote)
+        if job_input is None:
+            self._finish_pending_job(pending)
             return None
-        interval = Duration(min(REPORTS, self._queue.terms.lease // 4))
-        return Assignment(job.id, job.lease, interval, given)
+        interval = Duration(min(HEARTBEAT_INTERVAL_MS, self._queue.limits.lease // 4))
+        return Assignment(job.id, job.lease, interval, job_input)
 
-    async def _correct(self) -> None:
-        """Remove jobs that nobody waits for, free those of an earlier process, add the missing. Dead ones stay."""
-        if not self._group.leads:
-            raise Outage(NEW_LEADER)
-        kept = set()
-        jobs = await self._queue.jobs()
-        if {(one.id, one.lease) for one in jobs} != {(one.id, one.lease) for one in self.listed}:
-            await self._group.confirm()  # a new leader may have changed it
+    async def _reconcile_queue(self) -> None:
+        """Make the stored queue match the jobs that coroutines are waiting for.
+
+        It removes jobs that nobody waits for, frees those leased by an earlier process, and adds the missing
+        ones. Dead jobs stay.
+        """
+        if not self._group.is_leader:
+            raise Outage(LEADER_CHANGE_MESSAGE)
+        kept_ids = set()
+        jobs = await self._queue.list_jobs()
+        if {(job.id, job.lease) for job in jobs} != {
+            (job.id, job.lease) for job in self.cached_jobs
+        }:
+            await self._group.confirm_leadership()  # a new leader may have changed it
         for job in jobs:
-            wanted = self._wanted.get(job.id)
-            if wanted is None and job.state is not JobState.DEAD:
+            pending = self._pending_jobs.get(job.id)
+            if pending is None and job.state is not JobState.DEAD:
                 await self._queue.remove(job.id)
                 continue
-            kept.add(job.id)
-            if wanted and job.state is not JobState.RUNNING:
-                wanted.work.waits()
-            if job.state is JobState.DEAD and job not in self.listed:
-                dead = f"job {job.id} for {job.key} failed {job.attempts} times: see `ecos jobs`"
-                structlog.get_logger().warning(dead)
-            elif wanted and wanted.lost == job.lease:
-                await self._queue.orphan(job.lease, f"the connection to {job.worker} was lost")
-            elif job.state is JobState.RUNNING and wanted and wanted.lease != job.lease:
+            kept_ids.add(job.id)
+            if pending and job.state is not JobState.RUNNING:
+                pending.work.on_unassigned()
+            if job.state is JobState.DEAD and job not in self.cached_jobs:
+                warning = f"job {job.id} for {job.key} failed {job.attempts} times: see `ecos jobs`"
+                structlog.get_logger().warning(warning)
+            elif pending and pending.lost == job.lease:
+                await self._queue.fail_without_delay(
+                    job.lease, f"the connection to {job.worker} was lost"
+                )
+            elif job.state is JobState.RUNNING and pending and pending.lease != job.lease:
                 await self._queue.release(job.lease)
-        missing = [one.job for one in self._wanted.values() if one.job.id not in kept]
+        missing = [
+            pending.job for pending in self._pending_jobs.values() if pending.job.id not in kept_ids
+        ]
         # Jobs that do not fit are added later, when there is room.
-        await self._queue.put(*missing[: MOST_JOBS - len(kept)])
-        self.listed = await self._queue.jobs()
+        await self._queue.put(*missing[: MAX_JOBS - len(kept_ids)])
+        self.cached_jobs = await self._queue.list_jobs()
 
-    def _end(self, wanted: _Wanted) -> None:
-        wanted.ended.set()
-        if self._wanted.get(wanted.job.id) is wanted:
-            del self._wanted[wanted.job.id]
+    def _finish_pending_job(self, pending: _PendingJob) -> None:
+        """Wake the coroutine that waits for a job, and forget the job."""
+        pending.ended.set()
+        if self._pending_jobs.get(pending.job.id) is pending:
+            del self._pending_jobs[pending.job.id]
             self._changed.notify_all()
 
 
-async def _kept(keeping: "asyncio.Future[Any] | None") -> GoOn:
-    """Whether it succeeded, or its text. Raises Outage while it lasts, so that the worker repeats its report."""
-    if keeping is None:
+async def _await_output_handling(handling: "asyncio.Future[Any] | None") -> ReportReply:
+    """Wait briefly for the handling of a worker's output, and return its text or whether it succeeded.
+
+    Raises Outage while the handling is still going on, so that the worker repeats its report.
+    """
+    if handling is None:
         return True
-    if not keeping.done():
-        await asyncio.wait({keeping}, timeout=REPORTS / 1000)
-    if not keeping.done():
+    if not handling.done():
+        await asyncio.wait({handling}, timeout=HEARTBEAT_INTERVAL_MS / 1000)
+    if not handling.done():
         raise Outage("the job's progress is not in the log yet, or its question is not answered")
-    return not keeping.cancelled() and keeping.exception() is None and (keeping.result() or True)
+    return not handling.cancelled() and handling.exception() is None and (handling.result() or True)

@@ -1,4 +1,4 @@
-"""Which of the workers with a free slot gets a job: one that is named for its repository, then the least busy."""
+"""Chooses which free worker gets a job: first one that is named for the job's repository, then the least busy."""
 
 from collections.abc import Iterable
 
@@ -8,22 +8,27 @@ from bot.vocabulary import ReplicaId
 
 
 @dataclass(frozen=True, slots=True)
-class Taker:
-    """A process that asks for jobs. ``remote``: it lacks the App's key. ``member``: its id, if it is in the group."""
+class WorkerInfo:
+    """Describes a process that asks for jobs."""
 
     name: str
     remote: bool = True
+    """Whether the worker lacks the App's key."""
     member: ReplicaId | None = None
+    """The worker's replica id, if it is a member of the group."""
     repositories: tuple[str, ...] = ()
+    """The repositories whose jobs the worker takes first."""
 
 
-def is_for(job: Job, taker: Taker, free: Iterable[Taker], jobs: Iterable[Job]) -> bool:
-    """Whether none of the ``free`` workers comes before ``taker``."""
+def is_best_worker(
+    job: Job, taker: WorkerInfo, free_workers: Iterable[WorkerInfo], jobs: Iterable[Job]
+) -> bool:
+    """Return whether ``taker`` should get ``job``, because none of ``free_workers`` ranks before it."""
     repository = job.key.partition("#")[0].lower()
-    names = {repository, repository.partition("/")[2]}
-    busy = [one.worker for one in jobs if one.state is JobState.RUNNING]
+    repository_names = {repository, repository.partition("/")[2]}
+    busy_names = [other_job.worker for other_job in jobs if other_job.state is JobState.RUNNING]
 
-    def rank(one: Taker) -> tuple[bool, int]:
-        return names.isdisjoint(one.repositories), busy.count(one.name)
+    def rank_worker(worker: WorkerInfo) -> tuple[bool, int]:
+        return repository_names.isdisjoint(worker.repositories), busy_names.count(worker.name)
 
-    return all(rank(taker) <= rank(one) for one in free)
+    return all(rank_worker(taker) <= rank_worker(worker) for worker in free_workers)

@@ -1,4 +1,4 @@
-"""Takes one job after another and shows signs of life while it works. The same code runs in the bot and elsewhere."""
+"""Takes one job after another, and sends heartbeats while it works. The same code runs in the bot and elsewhere."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine
@@ -11,25 +11,28 @@ from bot.errors import EcosError, Misconfigured, Outage, UserMistake
 from bot.system.notifier import Notifier
 from bot.vocabulary import Duration
 
-SLOTS = 2
-"""Jobs of one queue that a process runs at once."""
-WAIT = 3.0
-"""Seconds that one request for a job waits."""
-PAUSE = 1.0
-"""Seconds before the next try after an outage."""
+JOBS_PER_QUEUE = 2
+"""The number of jobs of one queue that a process runs at the same time."""
+CLAIM_WAIT_SECONDS = 3.0
+"""How long one request for a job waits."""
+RETRY_DELAY_SECONDS = 1.0
+"""The delay before the next try after an outage."""
 
 
 @dataclass(frozen=True, slots=True)
 class Assignment:
-    """The worker reports at least once in each ``interval``."""
+    """A job that has been leased to a worker, with its input."""
 
     job: str
     lease: str
     interval: Duration
+    """The worker reports at least once in each such interval."""
     input: Any
 
 
 class Stage(StrEnum):
+    """How far a worker is with its job, as it says in a report."""
+
     WORKING = "working"
     DONE = "done"
     FAILED = "failed"
@@ -38,101 +41,121 @@ class Stage(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """``output``: all that was found so far, so that a report may be lost or repeated."""
+    """A worker's heartbeat or final message about its job."""
 
     lease: str
     stage: Stage = Stage.WORKING
     output: Any = None
+    """Everything that the worker has found so far, so that a report may be lost or repeated."""
     reason: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class Claimed:
+    """The response to a request for a job. Its assignment is None if there was no job."""
+
     assignment: Assignment | None
 
 
 @dataclass(frozen=True, slots=True)
 class Reported:
+    """A worker's report, together with the name of the queue that the job is from."""
+
     queue: str
     report: Report
 
 
-GoOn = bool | str
-"""The answer to a report. A text means yes, and answers a question in the report's output."""
-GO_ON = cast("type[ReportReply]", GoOn)
-"""The same, for where a class is expected."""
+ReportReply = bool | str
+"""The reply to a report: whether the worker should go on. A text means yes, and answers a question in the
+report's output.
+"""
+REPORT_REPLY_TYPE = cast("type[ReportReply]", ReportReply)
+"""``ReportReply``, cast for places where a class is expected."""
 
 
-class Source(Protocol):
-    """Leads to a ``Dispatcher``, here or on another machine."""
+class JobSource(Protocol):
+    """A worker's connection to a ``JobDispatcher``, in this process or on another machine."""
 
-    def claim(self, worker: str, wait: float) -> Awaitable[Assignment | None]: ...
+    def claim(self, worker: str, wait: float) -> Awaitable[Assignment | None]:
+        """Return the next job for ``worker``, or None if there is none within ``wait`` seconds."""
 
-    def report(self, report: Report) -> Awaitable[GoOn]: ...
+    def report(self, report: Report) -> Awaitable[ReportReply]:
+        """Send a report to the dispatcher, and return its reply."""
 
 
-Progress = Callable[[Any], Awaitable[str | None]]
-"""Reports the output so far. Await its result to wait until the bot has kept that, or for its answer."""
-Perform = Callable[[Any, Progress], Coroutine[Any, Any, Any]]
-"""Gets the input, and returns the whole output."""
+ProgressCallback = Callable[[Any], Awaitable[str | None]]
+"""A function that reports a job's output so far. Await its result to wait until the bot has kept the output
+or answered.
+"""
+JobPerformer = Callable[[Any, ProgressCallback], Coroutine[Any, Any, Any]]
+"""A function that carries out a job: it gets the input and a progress callback, and returns the whole output."""
 
 
 @dataclass(slots=True)
-class Worker:
-    """``tell`` gets a line for each job and each outage."""
+class JobWorker:
+    """Claims jobs from a source and performs them, one at a time."""
 
     name: str
-    source: Source
-    perform: Perform
-    tell: Callable[[str], None] = lambda _: None
+    source: JobSource
+    perform: JobPerformer
+    log_line: Callable[[str], None] = lambda _: None
+    """Is called with a line of text for each job and each outage."""
     fault: str | None = None
 
     async def run(self) -> None:
-        """Until it is cancelled; its job is then given back. Raises Misconfigured for wrong settings."""
+        """Claim and perform jobs until cancelled, and then give the current job back.
+
+        Raises Misconfigured for wrong settings.
+        """
         while True:
             try:
-                assignment = await self.source.claim(self.name, WAIT)
+                assignment = await self.source.claim(self.name, CLAIM_WAIT_SECONDS)
             except Outage as outage:
-                await pause(outage, self.tell)
+                await wait_after_outage(outage, self.log_line)
                 continue
             self.fault = None
             if assignment is not None:
-                self.tell(f"job {assignment.job}: started")
-                outcome = await self._work(assignment)
-                self.tell(f"job {assignment.job}: {outcome}")
+                self.log_line(f"job {assignment.job}: started")
+                outcome = await self._run_job_with_heartbeats(assignment)
+                self.log_line(f"job {assignment.job}: {outcome}")
 
-    async def _work(self, assignment: Assignment) -> str:
+    async def _run_job_with_heartbeats(self, assignment: Assignment) -> str:
+        """Perform a job while sending reports about it, and return a few words on how it ended."""
         report = Report(assignment.lease)
-        news = Notifier()
-        unheard: list[asyncio.Future[str | None]] = []
+        report_changed = Notifier()
+        unsent_updates: list[asyncio.Future[str | None]] = []
 
-        def update(**changes: Any) -> Awaitable[str | None]:
+        def update_report(**changes: Any) -> Awaitable[str | None]:
             nonlocal report
             report = replace(report, **changes)
-            news.notify_all()
-            unheard.append(asyncio.get_running_loop().create_future())
-            return unheard[-1]
+            report_changed.notify_all()
+            unsent_updates.append(asyncio.get_running_loop().create_future())
+            return unsent_updates[-1]
 
-        task = asyncio.create_task(self._perform(assignment, update))
-        seen = news.notification_count
+        task = asyncio.create_task(self._perform_job(assignment, update_report))
+        seen_notifications = report_changed.notification_count
         try:
             while True:
-                await news.wait(seen, assignment.interval / 1000)
-                sent = report
-                rung = news.notification_count
-                count = len(unheard)
+                await report_changed.wait(seen_notifications, assignment.interval / 1000)
+                sent_report = report
+                notifications = report_changed.notification_count
+                update_count = len(unsent_updates)
                 try:
-                    if not (answer := await self.source.report(sent)):
-                        taken = sent.stage is Stage.WORKING
-                        return "taken back" if taken else f"{sent.stage} {sent.reason}".strip()
-                    seen = rung
-                    _heard(unheard, count, answer)
+                    if not (reply := await self.source.report(sent_report)):
+                        was_taken_back = sent_report.stage is Stage.WORKING
+                        return (
+                            "taken back"
+                            if was_taken_back
+                            else f"{sent_report.stage} {sent_report.reason}".strip()
+                        )
+                    seen_notifications = notifications
+                    _resolve_delivered_updates(unsent_updates, update_count, reply)
                 except Outage as outage:
-                    await pause(outage, self.tell)
+                    await wait_after_outage(outage, self.log_line)
                 except UserMistake as refused:
-                    if sent.output is None:
+                    if sent_report.output is None:
                         raise
-                    update(stage=Stage.FAILED, output=None, reason=str(refused))
+                    update_report(stage=Stage.FAILED, output=None, reason=str(refused))
         except asyncio.CancelledError:
             with suppress(EcosError):  # the lease then ends by itself
                 await self.source.report(replace(report, stage=Stage.STOPPED))
@@ -143,29 +166,35 @@ class Worker:
             if not task.cancelled():
                 task.result()
 
-    async def _perform(
-        self, assignment: Assignment, update: Callable[..., Awaitable[str | None]]
+    async def _perform_job(
+        self, assignment: Assignment, update_report: Callable[..., Awaitable[str | None]]
     ) -> None:
+        """Carry out the job, and put its output or its failure into the report."""
         try:
-            output = await self.perform(assignment.input, lambda part: update(output=part))
+            output = await self.perform(
+                assignment.input, lambda partial_output: update_report(output=partial_output)
+            )
         except Misconfigured:  # not the fault of the job
-            update(stage=Stage.STOPPED)
+            update_report(stage=Stage.STOPPED)
             raise
         except Exception as error:  # noqa: BLE001 one job must not end the worker; the queue keeps the reason
             reason = str(error) if isinstance(error, EcosError) else type(error).__name__
-            update(stage=Stage.FAILED, reason=reason)
+            update_report(stage=Stage.FAILED, reason=reason)
         else:
-            update(stage=Stage.DONE, output=output)
+            update_report(stage=Stage.DONE, output=output)
 
 
-def _heard(updates: list["asyncio.Future[str | None]"], count: int, answer: GoOn) -> None:
-    """The first ``count`` of them have reached the bot."""
+def _resolve_delivered_updates(
+    updates: list["asyncio.Future[str | None]"], count: int, reply: ReportReply
+) -> None:
+    """Resolve and remove the first ``count`` futures of ``updates``, whose changes have reached the bot."""
     for update in updates[:count]:
         if not update.cancelled():
-            update.set_result(answer if isinstance(answer, str) else None)
+            update.set_result(reply if isinstance(reply, str) else None)
     del updates[:count]
 
 
-async def pause(outage: Outage, tell: Callable[[str], None]) -> None:
-    tell(f"{outage} (trying again until it works)")
-    await asyncio.sleep(PAUSE)
+async def wait_after_outage(outage: Outage, log_line: Callable[[str], None]) -> None:
+    """Report ``outage``, and sleep before the next try."""
+    log_line(f"{outage} (trying again until it works)")
+    await asyncio.sleep(RETRY_DELAY_SECONDS)

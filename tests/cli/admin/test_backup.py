@@ -87,7 +87,7 @@ def test_all_that_a_restore_needs_is_saved_privately(
     ecos: Ecos, folder: Path, tmp_path: Path
 ) -> None:
     with closing(Database(get_own_writes_path(folder), SCHEMA)) as database:
-        Journal(database.run, b"the key")
+        Journal(database.execute, b"the key")
         (tmp_path / "policy.yml").write_text("owners: [gerivdb]\n")
         write_private_file(folder / "ecos.env", f"ECOS_ECOSYSTEM={tmp_path / 'policy.yml'}\n")
         write_private_file(folder / "app.pem", "a key")
@@ -100,7 +100,7 @@ def test_all_that_a_restore_needs_is_saved_privately(
     assert (told.code, "Keep the backup private" in told.out) == (0, True)
     assert saved["backup.ecosystem.yml"].read_text() == "owners: [gerivdb]\n"
     with closing(Database(saved["backup.own-writes"], SCHEMA)) as database:
-        assert Journal(database.run, b"another").key == b"the key"
+        assert Journal(database.execute, b"another").key == b"the key"
 
 
 def test_a_mistake_in_the_settings_is_told_and_does_not_cost_the_ledger(

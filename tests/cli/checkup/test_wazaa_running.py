@@ -115,7 +115,7 @@ async def test_readers(folder: Path, capfd: Capture, monkeypatch: pytest.MonkeyP
     ecos, bus = Shell({"ECOS_DATA_DIR": str(folder)}, capfd), SqliteBus(get_bus_path(folder))
     await bus.publish("topic", None, [Message("1", b"")])
     await bus.receive("topic", "gone", 0)
-    await bus.confirm("topic", "alive", await bus.receive("topic", "alive", 0))
+    await bus.acknowledge("topic", "alive", await bus.receive("topic", "alive", 0))
     await bus.close()
     assert (before := await ecos.found()) == {"unchecked:jobs", "unchecked:settings"}
     monkeypatch.setattr("bot.cli.checkup.architecture.wall_clock", lambda: wall_clock() + 7 * DAY)

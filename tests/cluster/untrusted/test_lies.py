@@ -245,11 +245,13 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
         with pytest.raises(Refused, match="run this at the executor"):
             await group["b"].calls.ports.log.append([codec.encode(Erased((), "asked"), "key")])
         with pytest.raises(UserMistake):
-            await group.service("b").mesh.ask(
+            await group.service("b").mesh.send_request(
                 group.service("executor").mesh.me.replica, "as-app", b"["
             )
 
-        group.service("b").mesh.tell(group.service("executor").mesh.me.replica, TOPIC, b"garbage")
+        group.service("b").mesh.send_message(
+            group.service("executor").mesh.me.replica, TOPIC, b"garbage"
+        )
         send, issue = group["b"].github.send, f"{reader.build_repository_path(WAZAA)}/issues/29"
         more = {"permissions": {"issues": "write"}}
         outcomes = await asyncio.gather(

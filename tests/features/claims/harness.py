@@ -23,11 +23,11 @@ from bot.features.sessions.tools.view import format_context_sessions
 from bot.features.sessions.yjs import store
 from bot.features.sessions.yjs.service import SessionService
 from bot.lab.sandbox import acts
-from bot.messaging.access import Access
-from bot.messaging.events.feed import Feed
-from bot.messaging.events.store import Store
-from bot.messaging.group import Group
-from bot.messaging.tokens import OPERATOR, Grants
+from bot.messaging.access import RepositoryAccess
+from bot.messaging.events.feed import EventFeed
+from bot.messaging.events.store import EventStore
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
 from bot.operations import OPERATIONS
 from bot.record.clients import Grant
 from bot.record.inbound import OperatorSpoke
@@ -61,21 +61,21 @@ class Services:
     def __init__(self, life: Life, edits: store.EditStore) -> None:
         replica, history, salt = life.replica, life._history, life._river.salt
         ports, self._events = replica._ports, life._events
-        access = Access(lambda: replica.state, ports.github, ports.now)
-        self.feed = Feed(history, Store(None, history), access.state)
+        access = RepositoryAccess(lambda: replica.state, ports.github, ports.now)
+        self.feed = EventFeed(history, EventStore(None, history), access.state)
         self.sessions = SessionService(edits, access.state, history.text, ports.now, salt().hex())
         ports = replace(ports, folded=self._folded, session=self.sessions.read_contents)
         with self._events.running():
             self._following = asyncio.create_task(self.sessions.documents.sync_with_log())
         self.calls = calls = Calls(replica, ports, salt)
         self.claims = ClaimTools(
-            calls, self.feed, partial(format_context_sessions, self.sessions), Grants(history)
+            calls, self.feed, partial(format_context_sessions, self.sessions), GrantIndex(history)
         )
-        self.runs = RunService(calls, self.claims, Grants(history), Group())
+        self.runs = RunService(calls, self.claims, GrantIndex(history), ReplicaGroup())
         self.staffing = Staffing(
             Roster(calls, access, self.claims.list_released_issues), TeamPlanner()
         )
-        sessions = SessionTools(calls, self.sessions, Group())
+        sessions = SessionTools(calls, self.sessions, ReplicaGroup())
         parts = HandlerParts(calls, self.claims, self.runs, self.staffing, sessions)
         self.runner = OperationRunner(
             parts, access, ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
@@ -91,8 +91,8 @@ class Services:
     async def request(
         self, grant: Grant, asked: object, operation: Operation[Any, Any] | None = None
     ) -> Any:
-        while isinstance(asked, tools.Inbox) and self.feed.behind:
-            self.feed._advance()
+        while isinstance(asked, tools.Inbox) and self.feed.entries_behind:
+            self.feed._process_next_entry()
         result = await self.runner.run(operation := operation or operation_of(asked), grant, asked)
         if isinstance(operation, Tool):
             validator(operation).validate(json.loads(dump_compact_json(to_plain(result))))
@@ -106,14 +106,14 @@ class Services:
 
     def keep_up(self) -> None:
         """A feed that was read follows the log."""
-        while self.feed._at.applied and self.feed.behind:
-            self.feed._advance()
+        while self.feed._processed_state.applied and self.feed.entries_behind:
+            self.feed._process_next_entry()
 
 
 def grant_of(who: str) -> Grant:
     """``terminal``, ``ada``, or ``ada/left`` for an instance."""
     name, _, instance = who.partition("/")
-    return OPERATOR if who == "terminal" else Grant(name, agent=True, instance=instance)
+    return OPERATOR_GRANT if who == "terminal" else Grant(name, agent=True, instance=instance)
 
 
 class AgentHarness(ReplicaHarness):
@@ -152,7 +152,7 @@ class AgentHarness(ReplicaHarness):
 
     def staff(self, asked: object) -> Any:
         """A request of `ecos team` or `ecos crewai`, after which offers follow."""
-        answer = self.run(self.request(OPERATOR, asked))
+        answer = self.run(self.request(OPERATOR_GRANT, asked))
         self.run(self.staffing.update_offers())
         return answer
 

@@ -11,7 +11,7 @@ from bot.features.awareness.ranking import list_signals, render_signal
 from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import Permission
@@ -272,7 +272,7 @@ def test_the_label_and_an_approval_are_news_for_programs() -> None:
     counts = []
     for act, by, words in steps:
         now(harness, act, by, item, words)
-        counts.append(len(became_ready(rest(harness), OPERATOR, item)))
+        counts.append(len(became_ready(rest(harness), OPERATOR_GRANT, item)))
     assert counts == [1, 2, 2, 3]
 
 

@@ -12,8 +12,8 @@ from bot.features.claims.tools.arguments import Claim, Context, Done, Inbox, Nex
 from bot.features.claims.tools.service import MAX_CLAIMS_PER_AGENT
 from bot.features.claims.tools.waiting import MAX_WAITING_CALLS_PER_AGENT
 from bot.lab.sandbox import acts
-from bot.messaging.events.reader import Reader
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.events.reader import EventReader
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import Grant
 from bot.record.payload import Received
 from bot.vocabulary import Permission
@@ -136,9 +136,9 @@ def test_an_agent_has_only_so_many_waiting_calls(harness: AgentHarness) -> None:
 
 def became_ready(harness: AgentHarness, grant: Grant, item: str) -> list[str | None]:
     """For each event, what had stood in the way."""
-    while harness.feed.behind:
-        harness.feed._advance()
-    reader = Reader(harness.feed, harness._runner.access, grant, frozenset({"ready"}))
+    while harness.feed.entries_behind:
+        harness.feed._process_next_entry()
+    reader = EventReader(harness.feed, harness._runner.access, grant, frozenset({"ready"}))
     events = []
     while page := harness.run(reader.read()):
         events += [event for event in page if str(event.item) == f"gerivdb/{item}"]
@@ -150,7 +150,7 @@ def test_ready_is_an_event_each_time_and_as_the_reader_sees_it(harness: AgentHar
     harness.says("anna", "Vault#7", f"Needed-By: gerivdb/{item}")
     harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
     assert became_ready(harness, Grant("ada", agent=True), item) == ["FLUENCE#20"]
-    assert became_ready(harness, OPERATOR, item) == []
+    assert became_ready(harness, OPERATOR_GRANT, item) == []
 
     harness.does(acts.CloseIssue, "anna", "Vault#7")
     part = harness.open("anna", "WAZAA", "A part", f"Part of {item}")
@@ -158,9 +158,9 @@ def test_ready_is_an_event_each_time_and_as_the_reader_sees_it(harness: AgentHar
     harness.call("bob", Release(item, harness.call("bob", Claim(item))["token"]))
 
     assert became_ready(harness, Grant("ada", agent=True), item) == ["FLUENCE#20", part, None]
-    assert became_ready(harness, OPERATOR, item) == ["Vault#7", part, None]
-    assert became_ready(harness, OPERATOR, part) == [None]
-    assert became_ready(harness, OPERATOR, CHORE) == []
+    assert became_ready(harness, OPERATOR_GRANT, item) == ["Vault#7", part, None]
+    assert became_ready(harness, OPERATOR_GRANT, part) == [None]
+    assert became_ready(harness, OPERATOR_GRANT, CHORE) == []
 
 
 def test_the_holder_hears_of_an_edit_and_of_nothing_else(harness: AgentHarness) -> None:

@@ -5,7 +5,7 @@ from dataclasses import replace
 from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import RepoName
@@ -72,7 +72,7 @@ class Desk(AgentHarness):
         for ref in map(place, pulls or PULLS):
             self.act(acts.SetStatus("anna", ref.repo, "ci", state, ref.number))
 
-    def ask(self, asked, grant=OPERATOR):
+    def ask(self, asked, grant=OPERATOR_GRANT):
         return self.run(self.request(grant, asked))
 
     def list_shown(self, item=None):

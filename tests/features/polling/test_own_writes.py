@@ -269,7 +269,7 @@ def test_a_reply_says_that_a_tool_wrote_it_and_mentions_no_account(
 def test_the_key_is_neither_in_the_log_nor_on_github() -> None:
     harness = busy()
     assert harness.own_writes is not None
-    ((key,),) = harness.own_writes.run("SELECT key FROM secret")
+    ((key,),) = harness.own_writes.execute("SELECT key FROM secret")
     public = repr((harness.payloads(), harness.words, harness.world.store.comments))
     assert key.hex() not in public
     assert repr(key)[2:-1] not in public
@@ -297,8 +297,8 @@ def test_after_a_backup_is_restored_nothing_is_written_twice(journal: str) -> No
     upto, kept = harness.state.applied, harness.own_writes
     assert kept is not None
     as_old = Database(None, SCHEMA)
-    as_old.run("INSERT INTO secret VALUES (?)", *kept.run("SELECT key FROM secret")[0])
-    as_old.run("INSERT INTO users VALUES (?, ?)", *kept.run("SELECT * FROM users")[0])
+    as_old.execute("INSERT INTO secret VALUES (?)", *kept.execute("SELECT key FROM secret")[0])
+    as_old.execute("INSERT INTO users VALUES (?, ?)", *kept.execute("SELECT * FROM users")[0])
     harness.say("tom", CHORE, WORK)
     harness.catch_up().catch_up()
     harness.restore(upto, {"kept": kept, "as old": as_old, "lost": None}[journal]).catch_up()

@@ -12,7 +12,7 @@ from bot.features.polling.schedule import MAX_OTHER_LISTS, limit_request_rate, p
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
 from tests.features.claims.harness import AgentHarness
@@ -212,7 +212,7 @@ def test_work_goes_on_soon_after_a_night(user, restarts, monkeypatch) -> None:
         store=replace(store, user_tokens=store.user_tokens.update(tokens)),
         course=Course(limits=Limits(polling=PollingSettings()), token=user and f"ghp_{user}"),
     )
-    harness.run(harness.request(OPERATOR, runs.Enroll("coder")))
+    harness.run(harness.request(OPERATOR_GRANT, runs.Enroll("coder")))
     harness.say("gerivdb", "r199#3", "Depends on gerivdb/r198#2")
     for name, number in (("r199", 3), ("r197", 2)):
         harness.act(acts.AddLabel("gerivdb", RepoName("gerivdb", name), number, "agent-ready"))
@@ -223,7 +223,7 @@ def test_work_goes_on_soon_after_a_night(user, restarts, monkeypatch) -> None:
     if restarts:
         harness.die()
 
-    answer = harness.run(harness.request(OPERATOR, runs.Next("coder", "laptop", wait=50)))
+    answer = harness.run(harness.request(OPERATOR_GRANT, runs.Next("coder", "laptop", wait=50)))
     started = (harness.now - woke) / 1000
     while harness.replica.freshness.find_staleness(harness.state.repositories):
         assert harness.wait(500).now < woke + 5 * MINUTE

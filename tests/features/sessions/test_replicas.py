@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.cluster.group import member
-from bot.messaging.group import CUT_OFF
+from bot.messaging.group import NO_MAJORITY_MESSAGE
 from tests.cli.living import sandbox
 from tests.cluster.group.bots import Bots, bots
 from tests.features.sessions.served import Served, serving, story
@@ -112,7 +112,7 @@ async def without_majority(ecos: Served, group: Bots, patch: pytest.MonkeyPatch)
         assert "alone" in shown
         assert "new client" not in shown
     for pair in await refusals:
-        assert all(CUT_OFF in one for one in pair), pair
+        assert all(NO_MAJORITY_MESSAGE in one for one in pair), pair
 
     patch.undo()
     await group.start("b")

@@ -19,7 +19,7 @@ from bot.features.sessions.tools.arguments import (
 )
 from bot.features.sessions.yjs import service
 from bot.features.sessions.yjs.store import EditStore
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from tests.features.claims.harness import AgentHarness
 
 PLAN = "WAZAA#29"
@@ -64,7 +64,7 @@ def test_the_next_agent_finds_what_the_last_one_left(harness: AgentHarness) -> N
 def test_the_past_is_shown_and_copied_without_what_was_erased(harness: AgentHarness) -> None:
     harness.call("ada", SessionNote(PLAN, "first"))
     secret = harness.call("ada", SessionNote(PLAN, "secret"))
-    then = timestamp(harness.now)
+    then = format_timestamp(harness.now)
     harness.settle()
     harness.call("bob", SessionJoin(PLAN))
     harness.call("bob", SessionNote(PLAN, "later", "finding"))

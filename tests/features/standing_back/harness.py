@@ -36,11 +36,11 @@ class Installation(PollingHarness):
         self.history.write(Change(vote=first.history.vote(), slots=slots, commit_to=head))
         if first.own_writes is not None:
             self.own_writes = Database(None, SCHEMA)
-            tables = first.own_writes.run("SELECT name FROM sqlite_master WHERE type = 'table'")
+            tables = first.own_writes.execute("SELECT name FROM sqlite_master WHERE type = 'table'")
             for (table,) in tables:
-                for row in first.own_writes.run(f"SELECT * FROM {table}"):
+                for row in first.own_writes.execute(f"SELECT * FROM {table}"):
                     marks = ", ".join("?" * len(row))
-                    self.own_writes.run(f"INSERT INTO {table} VALUES ({marks})", *row)
+                    self.own_writes.execute(f"INSERT INTO {table} VALUES ({marks})", *row)
 
 
 def run_together(*awake, duration=ROUND):

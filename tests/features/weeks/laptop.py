@@ -126,9 +126,11 @@ class Laptop(AgentHarness):
         slots = self.history.slots(Index(0), head)
         history.write(Change(vote=self.history.vote(), slots=slots, commit_to=head))
         journal = Database(None, SCHEMA)
-        for (table,) in self.own_writes.run("SELECT name FROM sqlite_master WHERE type = 'table'"):
-            for row in self.own_writes.run(f"SELECT * FROM {table}"):
-                journal.run(f"INSERT INTO {table} VALUES ({', '.join('?' * len(row))})", *row)
+        for (table,) in self.own_writes.execute(
+            "SELECT name FROM sqlite_master WHERE type = 'table'"
+        ):
+            for row in self.own_writes.execute(f"SELECT * FROM {table}"):
+                journal.execute(f"INSERT INTO {table} VALUES ({', '.join('?' * len(row))})", *row)
         return history, journal
 
     def shut_down(self):

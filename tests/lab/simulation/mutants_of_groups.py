@@ -158,7 +158,9 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def connect(self: Member) -> None:
         seats = (*self.roster.revoked.values(), *self.roster.seats.values())
-        self.peers.expect({one.name: one.address for one in seats}, self.roster.revoked)
+        self.peers.set_expected_members(
+            {one.name: one.address for one in seats}, self.roster.revoked
+        )
 
     patch.setattr(Member, "_connect", connect)
 
@@ -178,7 +180,9 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def connect(self: Member) -> None:
         addresses = {name: seat.address for name, seat in self.roster.seats.items()}
-        self.peers.expect(addresses, {one for one in self.roster.revoked if not self.needs(one)})
+        self.peers.set_expected_members(
+            addresses, {one for one in self.roster.revoked if not self.needs(one)}
+        )
 
     patch.setattr(Member, "_connect", connect)
 

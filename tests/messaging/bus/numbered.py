@@ -25,14 +25,14 @@ def numbers(deliveries: Sequence[Delivery]) -> list[int]:
 
 async def fill(bus: Bus, end: int) -> None:
     """Publish what the bus lacks of 1 to ``end``, as ecos does from its log."""
-    last = await bus.last(TOPIC)
+    last = await bus.get_last_id(TOPIC)
     assert await bus.publish(TOPIC, last, messages(*range(int(last or 0) + 1, end + 1)))
 
 
 async def take(bus: Bus, group: str = "g", confirmed: int | None = None) -> list[int]:
     """Receive, and confirm all or the first ``confirmed``."""
     deliveries = await bus.receive(TOPIC, group, 0)
-    await bus.confirm(TOPIC, group, deliveries[:confirmed])
+    await bus.acknowledge(TOPIC, group, deliveries[:confirmed])
     return numbers(deliveries)
 
 

@@ -8,12 +8,12 @@ import pytest
 from bot.errors import Outage
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import (
-    MOST_JOBS,
-    REASON_LIMIT,
+    MAX_JOBS,
+    MAX_REASON_CHARACTERS,
     Job,
+    JobQueue,
     JobState,
     Priority,
-    Queue,
     QueueLimits,
 )
 from bot.vocabulary import DAY, Instant
@@ -37,26 +37,26 @@ def clock() -> Clock:
 
 
 @pytest.fixture
-def queue(bus: Bus, clock: Clock) -> Queue:
-    return Queue(bus, "q", clock, TERMS)
+def queue(bus: Bus, clock: Clock) -> JobQueue:
+    return JobQueue(bus, "q", clock, TERMS)
 
 
 def several(count: int) -> list[Job]:
     return [Job(str(n), str(n)) for n in range(count)]
 
 
-async def claimed(queue: Queue) -> list[Job]:
+async def claimed(queue: JobQueue) -> list[Job]:
     jobs = []
     while job := await queue.claim("w"):
         jobs.append(job)
     return jobs
 
 
-async def ids(queue: Queue) -> list[str]:
+async def ids(queue: JobQueue) -> list[str]:
     return [job.id for job in await claimed(queue)]
 
 
-async def test_urgent_jobs_go_first_and_each_key_has_one_at_a_time(queue: Queue) -> None:
+async def test_urgent_jobs_go_first_and_each_key_has_one_at_a_time(queue: JobQueue) -> None:
     await queue.put(
         Job("a1", "a"), Job("a2", "a", Priority.HIGH), Job("b", "b"), Job("c", "c", Priority.HIGH)
     )
@@ -66,52 +66,57 @@ async def test_urgent_jobs_go_first_and_each_key_has_one_at_a_time(queue: Queue)
     assert await ids(queue) == ["a2"]
 
 
-async def test_a_lease_lasts_while_it_is_renewed(queue: Queue, clock: Clock) -> None:
+async def test_a_lease_lasts_while_it_is_renewed(queue: JobQueue, clock: Clock) -> None:
     await queue.put(*several(1))
     (first,) = await claimed(queue)
     for _ in range(3):
         clock.now += TERMS.lease - 1
-        assert await queue.renew(first.lease)
+        assert await queue.renew_lease(first.lease)
     clock.now += TERMS.lease
-    assert await queue.renew(first.lease) is None
+    assert await queue.renew_lease(first.lease) is None
     clock.now += TERMS.pause
     (second,) = await claimed(queue)
 
     assert (second.attempts, second.reason) == (2, "no sign of life for 30 s")
-    assert await queue.fail(first.lease, "late") is None
+    assert await queue.fail_attempt(first.lease, "late") is None
     assert await queue.release(first.lease) is None
-    assert await queue.jobs() == [second]
+    assert await queue.list_jobs() == [second]
 
 
-async def test_a_released_job_keeps_its_attempts_and_its_reason(queue: Queue, clock: Clock) -> None:
+async def test_a_released_job_keeps_its_attempts_and_its_reason(
+    queue: JobQueue, clock: Clock
+) -> None:
     await queue.put(*several(1))
-    await queue.fail((await claimed(queue))[0].lease, "broken")
+    await queue.fail_attempt((await claimed(queue))[0].lease, "broken")
     clock.now += TERMS.pause
     await queue.release((await claimed(queue))[0].lease)
 
     assert [(job.attempts, job.reason) for job in await claimed(queue)] == [(2, "broken")]
 
 
-async def test_pauses_are_random_and_double(queue: Queue, clock: Clock) -> None:
+async def test_pauses_are_random_and_double(queue: JobQueue, clock: Clock) -> None:
     await queue.put(*several(30))
     for longest in (TERMS.pause, 2 * TERMS.pause):
         for job in await claimed(queue):
-            await queue.fail(job.lease, "broken")
-        pauses = [job.until - clock.now for job in await queue.jobs()]
+            await queue.fail_attempt(job.lease, "broken")
+        pauses = [job.until - clock.now for job in await queue.list_jobs()]
         assert 0 <= min(pauses) < longest / 2 < max(pauses) <= longest
         clock.now += min(pauses) - 1
         assert await ids(queue) == []
         clock.now += longest + 1
 
 
-async def test_a_dead_job_delays_no_other_and_can_be_retried(queue: Queue, clock: Clock) -> None:
+async def test_a_dead_job_delays_no_other_and_can_be_retried(queue: JobQueue, clock: Clock) -> None:
     await queue.put(Job("bad", "k"), Job("good", "k"))
     for _ in range(TERMS.attempts):
         (job,) = await claimed(queue)
-        await queue.fail(job.lease, "no\n  file \udcff" + "x" * 1_000)
+        await queue.fail_attempt(job.lease, "no\n  file \udcff" + "x" * 1_000)
         clock.now += DAY
-    dead = (await queue.jobs())[0]
-    assert (dead.state, dead.reason) == (JobState.DEAD, "no file ?".ljust(REASON_LIMIT, "x"))
+    dead = (await queue.list_jobs())[0]
+    assert (dead.state, dead.reason) == (
+        JobState.DEAD,
+        "no file ?".ljust(MAX_REASON_CHARACTERS, "x"),
+    )
     assert await ids(queue) == ["good"]
     for name in ("bad", "good", "unknown"):
         await queue.retry(name)
@@ -120,7 +125,7 @@ async def test_a_dead_job_delays_no_other_and_can_be_retried(queue: Queue, clock
     assert [(job.id, job.attempts) for job in await claimed(queue)] == [("bad", 1)]
 
 
-async def test_a_clock_that_is_set_back_does_not_stop_a_job(queue: Queue, clock: Clock) -> None:
+async def test_a_clock_that_is_set_back_does_not_stop_a_job(queue: JobQueue, clock: Clock) -> None:
     await queue.put(*several(1))
     await claimed(queue)
     clock.now -= DAY
@@ -130,7 +135,7 @@ async def test_a_clock_that_is_set_back_does_not_stop_a_job(queue: Queue, clock:
 
 
 async def test_no_job_is_claimed_twice(buses: list[Bus], clock: Clock) -> None:
-    queues = [Queue(one, "q", clock) for one in buses * 2]
+    queues = [JobQueue(one, "q", clock) for one in buses * 2]
     await queues[0].put(*several(20))
     shares = await asyncio.gather(*map(ids, queues))
 
@@ -138,26 +143,26 @@ async def test_no_job_is_claimed_twice(buses: list[Bus], clock: Clock) -> None:
 
 
 async def test_a_change_of_an_outdated_queue_is_refused(buses: list[Bus]) -> None:
-    assert await buses[0].swap("q", b"", b"first")
-    assert not await buses[1].swap("q", b"", b"second")
-    assert (await buses[1].load("q"), await buses[1].load("other")) == (b"first", b"")
+    assert await buses[0].compare_and_swap_queue("q", b"", b"first")
+    assert not await buses[1].compare_and_swap_queue("q", b"", b"second")
+    assert (await buses[1].load_queue("q"), await buses[1].load_queue("other")) == (b"first", b"")
 
 
-async def test_a_full_queue_takes_what_fits(queue: Queue) -> None:
-    jobs = several(MOST_JOBS + 1)
+async def test_a_full_queue_takes_what_fits(queue: JobQueue) -> None:
+    jobs = several(MAX_JOBS + 1)
     with pytest.raises(Outage, match="is full"):
         await queue.put(*jobs)
     await queue.put(jobs[0])
     await queue.remove("0")
     await queue.put(jobs[-1])
-    assert await queue.jobs() == jobs[1:]
+    assert await queue.list_jobs() == jobs[1:]
 
 
 @pytest.mark.parametrize("stored", [b"\xff", b"[1]", b'[{"id":"x","key":"x","state":"running"}]'])
 async def test_a_queue_that_was_overwritten_works_again(
-    bus: Bus, queue: Queue, stored: bytes
+    bus: Bus, queue: JobQueue, stored: bytes
 ) -> None:
-    await bus.swap("q", b"", stored)
+    await bus.compare_and_swap_queue("q", b"", stored)
     await queue.put(*several(1))
 
     assert "0" in await ids(queue)

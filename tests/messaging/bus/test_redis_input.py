@@ -9,7 +9,7 @@ from traceback import format_exception
 import pytest
 
 from bot.errors import Misconfigured, Outage
-from bot.messaging.bus.port import MESSAGE_LIMIT
+from bot.messaging.bus.port import MAX_MESSAGE_BYTES
 from bot.messaging.bus.redis import RedisBus
 from bot.vocabulary import Instant
 from tests.messaging.bus.numbered import (
@@ -31,7 +31,10 @@ ACL = (
 
 
 async def refused(bus: RedisBus, advice: str) -> None:
-    for kind, call in ((Misconfigured, bus.check), (Outage, lambda: bus.load("q"))):
+    for kind, call in (
+        (Misconfigured, bus.check_connection),
+        (Outage, lambda: bus.load_queue("q")),
+    ):
         with pytest.raises(kind, match=f"ECOS_REDIS_URL.*{advice}") as raised:
             await call()
         assert "s3cret" not in "".join(format_exception(raised.value))
@@ -42,7 +45,7 @@ async def test_the_keys_are_those_that_others_read(
 ) -> None:
     bus = connect(redis_server.url)
     await fill(bus, 1)
-    await bus.swap("q", b"", b"[]")
+    await bus.compare_and_swap_queue("q", b"", b"[]")
 
     assert set(redis_server.call("KEYS", "*")) == {
         b"ecosystem_events",
@@ -58,7 +61,7 @@ async def test_foreign_entries_come_with_a_fault(
     bus = connect(redis_server.url)
     await fill(bus, 1)
     redis_server.call("XADD", TOPIC, "*", b"\xff", "event")
-    redis_server.call("XADD", TOPIC, "*", "event", bytes(MESSAGE_LIMIT + 1))
+    redis_server.call("XADD", TOPIC, "*", "event", bytes(MAX_MESSAGE_BYTES + 1))
     redis_server.call("XADD", TOPIC, "*", "event", bytes(5_000_000))
     await fill(bus, 2)
     redis_server.call("XDEL", TOPIC, (await bus.receive(TOPIC, "g", 0))[0].position)
@@ -71,7 +74,7 @@ async def test_foreign_entries_come_with_a_fault(
         (b"", "it has 5000000 bytes, more than 65536"),
         (b"2", None),
     ]
-    await bus.confirm(TOPIC, "g", deliveries)
+    await bus.acknowledge(TOPIC, "g", deliveries)
     assert await take(bus) == []
 
 
@@ -79,9 +82,9 @@ async def test_readers_may_delete_entries(redis_server: RedisServer, connect: Co
     bus = connect(redis_server.url)
     await fill(bus, 3)
     redis_server.call("XDEL", TOPIC, (await bus.receive(TOPIC, "g", 0))[-1].position)
-    assert await bus.last(TOPIC) == "3"
+    assert await bus.get_last_id(TOPIC) == "3"
     redis_server.call("XTRIM", TOPIC, "MAXLEN", 0)
-    assert await bus.last(TOPIC) == "3"
+    assert await bus.get_last_id(TOPIC) == "3"
 
 
 async def test_trimming_respects_the_groups_of_others(
@@ -90,10 +93,10 @@ async def test_trimming_respects_the_groups_of_others(
     bus = connect(redis_server.url)
     await fill(bus, 4)
     redis_server.call("XGROUP", "CREATE", TOPIC, "theirs", 0)
-    await bus.trim(TOPIC, NOTHING_KEPT)
+    await bus.trim_topic(TOPIC, NOTHING_KEPT)
     read = redis_server.call("XREADGROUP", "GROUP", "theirs", "x", "STREAMS", TOPIC, ">")[0][1]
     redis_server.call("XACK", TOPIC, "theirs", read[0][0], read[2][0])
-    await bus.trim(TOPIC, NOTHING_KEPT)
+    await bus.trim_topic(TOPIC, NOTHING_KEPT)
 
     assert await take(bus) == [2, 3, 4]
 
@@ -102,7 +105,7 @@ async def test_a_redis_whose_clock_is_ahead_trims_nothing_early(redis_server: Re
     """For ecos it is 1970, so by its clock no message is old."""
     bus = RedisBus(f"{redis_server.url}?socket_timeout=3600", lambda: Instant(0))
     await fill(bus, 2)
-    await bus.trim(TOPIC, NOTHING_KEPT)
+    await bus.trim_topic(TOPIC, NOTHING_KEPT)
     await bus.close()
 
     assert redis_server.call("XLEN", TOPIC) == 2
@@ -113,9 +116,9 @@ async def test_a_key_of_another_type_is_named_and_kept(
 ) -> None:
     bus = connect(redis_server.url)
     uses: dict[str, list[Awaitable[object]]] = {
-        TOPIC: [bus.last(TOPIC), take(bus), bus.trim(TOPIC)],
+        TOPIC: [bus.get_last_id(TOPIC), take(bus), bus.trim_topic(TOPIC)],
         f"{{{TOPIC}}}:last": [bus.publish(TOPIC, None, messages(1))],
-        "ecos:queue:q": [bus.load("q"), bus.swap("q", b"", b"x")],
+        "ecos:queue:q": [bus.load_queue("q"), bus.compare_and_swap_queue("q", b"", b"x")],
     }
     for key, calls in uses.items():
         redis_server.call("LPUSH", key, "theirs")
@@ -135,7 +138,7 @@ async def test_a_full_redis_can_still_be_read_and_trimmed(
         await fill(bus, 2)
 
     assert await take(bus) == [1]
-    await bus.trim(TOPIC, NOTHING_KEPT)
+    await bus.trim_topic(TOPIC, NOTHING_KEPT)
     assert redis_server.call("XLEN", TOPIC) == 0
 
 
@@ -151,16 +154,16 @@ async def test_the_permissions_that_ecos_needs(
 
     await fill(bus, 2)
     assert await take(bus, confirmed=1) == [1, 2]
-    await bus.trim(TOPIC)
-    assert await bus.last(TOPIC) == "2"
-    assert await bus.swap("q", b"", b"x")
-    await bus.delete(TOPIC)
+    await bus.trim_topic(TOPIC)
+    assert await bus.get_last_id(TOPIC) == "2"
+    assert await bus.compare_and_swap_queue("q", b"", b"x")
+    await bus.delete_topic(TOPIC)
 
 
 async def test_passwords(redis_server: RedisServer, connect: Connect) -> None:
     await refused(connect(redis_server.url.replace("//", "//:s3cret@")), "the password")
     with RedisServer(password="s3cret/@#é") as server:
-        assert (await connect(server.url).check()).startswith("Redis ")
+        assert (await connect(server.url).check_connection()).startswith("Redis ")
         for login in ("", ":s3cret@", "nobody:s3cret@"):
             await refused(connect(f"redis://{login}127.0.0.1:{server.port}"), "the password")
 
@@ -188,7 +191,7 @@ async def test_a_wrong_url(
 
 
 async def test_a_cluster_is_detected(redis_cluster: list[RedisServer], connect: Connect) -> None:
-    assert (await connect(redis_cluster[0].url).check()).endswith(", cluster")
+    assert (await connect(redis_cluster[0].url).check_connection()).endswith(", cluster")
     await refused(connect(f"{redis_cluster[0].url}/1"), "a cluster has only 0")
 
 
@@ -229,7 +232,7 @@ async def test_tls_verifies_the_server(connect: Connect, certificate: str) -> No
     with RedisServer("--tls-port", port, "--tls-auth-clients", "no", *files):
         await refused(connect(f"rediss://127.0.0.1:{port}"), "ssl_ca_certs")
         with pytest.raises(Outage, match="needs TLS"):
-            await connect(f"redis://127.0.0.1:{port}").check()
+            await connect(f"redis://127.0.0.1:{port}").check_connection()
         bus = connect(f"rediss://127.0.0.1:{port}?ssl_ca_certs={certificate}")
         await fill(bus, 1)
         assert await take(bus) == [1]

@@ -8,7 +8,7 @@ import pytest
 
 from bot.errors import Outage
 from bot.messaging.bus.port import Bus
-from bot.messaging.bus.queue import Job, Queue
+from bot.messaging.bus.queue import Job, JobQueue
 from bot.vocabulary import Instant
 from tests.messaging.bus.numbered import (
     FOR_EVER,
@@ -31,7 +31,7 @@ async def test_a_killed_redis_is_filled_again(redis_server: RedisServer, connect
     await take(bus)
     reader = await blocked(bus, redis_server)
     redis_server.kill()
-    for call in (reader, bus.check(), fill(bus, 3)):
+    for call in (reader, bus.check_connection(), fill(bus, 3)):
         with pytest.raises(Outage, match=r"ECOS_REDIS_URL.*check that Redis runs"):
             await call
     redis_server.start()
@@ -45,13 +45,13 @@ async def test_a_flush_ends_leases_and_restarts_readers(
     redis_server: RedisServer, connect: Connect
 ) -> None:
     bus = connect(redis_server.url)
-    queue = Queue(bus, "q", lambda: Instant(0))
+    queue = JobQueue(bus, "q", lambda: Instant(0))
     await queue.put(Job("a", "a"))
     job = await queue.claim("w")
     await fill(bus, 2)
     old = await bus.receive(TOPIC, "g", 0)
     redis_server.flush()
-    await bus.confirm(TOPIC, "g", old)
+    await bus.acknowledge(TOPIC, "g", old)
     reader = await blocked(bus, redis_server)
     redis_server.flush()
     await fill(bus, 3)
@@ -61,7 +61,7 @@ async def test_a_flush_ends_leases_and_restarts_readers(
     assert await take(bus) + await take(bus) == [1, 2, 3]
     assert job
     assert await queue.claim("w")
-    assert await queue.renew(job.lease) is None
+    assert await queue.renew_lease(job.lease) is None
 
 
 @pytest.mark.parametrize("foreign", [None, 0, 5])
@@ -78,7 +78,7 @@ async def test_the_loss_of_the_stream_alone_is_noticed(
             redis_server.call("XADD", TOPIC, "*", "other", "x")
 
     assert not await bus.publish(TOPIC, "2", messages(3))
-    assert await bus.last(TOPIC) is None
+    assert await bus.get_last_id(TOPIC) is None
 
 
 async def test_what_a_broken_connection_took_comes_first(
@@ -100,9 +100,9 @@ async def test_what_a_broken_connection_took_comes_first(
 async def test_a_frozen_redis_is_an_outage(redis_server: RedisServer, connect: Connect) -> None:
     bus = connect(f"{redis_server.url}?socket_timeout=0.05")
     with suppress(Outage):
-        await bus.check()
+        await bus.check_connection()
     redis_server.process.send_signal(signal.SIGSTOP)
-    for call in (bus.receive(TOPIC, "g", FOR_EVER), bus.check()):
+    for call in (bus.receive(TOPIC, "g", FOR_EVER), bus.check_connection()):
         with pytest.raises(Outage, match="no answer in time"):
             await call
 
@@ -113,7 +113,7 @@ async def test_a_connection_that_redis_closed_while_idle_is_no_outage(
     bus = connect(redis_server.url)
     await fill(bus, 1)
     redis_server.call("CLIENT", "KILL", "TYPE", "normal")
-    await connect(redis_server.url).check()
+    await connect(redis_server.url).check_connection()
 
     assert await take(bus) == [1]
 
@@ -132,7 +132,7 @@ async def fall_behind(bus: Bus, primary: RedisServer, replica: RedisServer) -> N
 
 async def catch_up(bus: Bus) -> None:
     assert not await bus.publish(TOPIC, "5", messages(6))
-    assert await bus.last(TOPIC) == "3"
+    assert await bus.get_last_id(TOPIC) == "3"
     await fill(bus, 6)
     assert await take(bus) + await take(bus) == [2, 3, 4, 5, 6]
 
@@ -143,13 +143,13 @@ async def test_a_failover_that_loses_writes_leaves_no_gap(
     address = redis_server.folder / "primary"  # it moves, as a host name would
     address.symlink_to(redis_server.socket)
     bus, reader = connect(f"unix://{address}"), connect(f"unix://{address}")
-    await reader.check()
+    await reader.check_connection()
     with RedisServer("--replicaof", "127.0.0.1", str(redis_server.port)) as replica:
         await fall_behind(bus, redis_server, replica)
         replica.call("REPLICAOF", "NO", "ONE")
         redis_server.call("CONFIG", "SET", "masterauth", "wrong")  # so it keeps its outdated data
         redis_server.call("REPLICAOF", "127.0.0.1", replica.port)
-        for call in (bus.last(TOPIC), reader.load("q"), bus.check()):
+        for call in (bus.get_last_id(TOPIC), reader.load_queue("q"), bus.check_connection()):
             with pytest.raises(Outage, match="name the primary"):
                 await call
         address.unlink()
@@ -166,7 +166,7 @@ async def test_a_cluster_survives_the_node_of_the_url(connect: Connect) -> None:
         await fall_behind(bus, primary, replica)
         primary.kill()
         with pytest.raises(Outage):
-            await bus.last(TOPIC)
+            await bus.get_last_id(TOPIC)
         replica.call("CLUSTER", "FAILOVER", "TAKEOVER")
         replica.until(
             lambda: all(
@@ -190,7 +190,7 @@ async def test_a_topic_moves_to_another_node(connect: Connect) -> None:
         for key in (TOPIC, f"{{{TOPIC}}}:last"):
             old.call("MIGRATE", "127.0.0.1", new.port, key, 0, FOR_EVER)
             with pytest.raises(Outage, match="--cluster check"):
-                await connect(old.url).last(TOPIC)
+                await connect(old.url).get_last_id(TOPIC)
         for node in (new, old):
             node.call("CLUSTER", "SETSLOT", slot, "NODE", new.call("CLUSTER", "MYID"))
 
@@ -206,7 +206,7 @@ async def test_a_reader_sees_no_gap_while_redis_fails_again_and_again(
     async def write() -> None:
         while seen[-1] < end:
             with suppress(Outage):
-                last = await bus.last(TOPIC)
+                last = await bus.get_last_id(TOPIC)
                 await bus.publish(TOPIC, last, messages(int(last or 0) + 1))
 
     writers = asyncio.gather(write(), write())
@@ -220,7 +220,7 @@ async def test_a_reader_sees_no_gap_while_redis_fails_again_and_again(
             elif number not in seen and number % 20 == 15:
                 redis_server.flush()
             seen.append(number)
-            await bus.confirm(TOPIC, "g", first)
+            await bus.acknowledge(TOPIC, "g", first)
     await writers
 
     assert seen.count(1) >= 7

@@ -24,7 +24,7 @@ async def test_a_damaged_file_says_what_to_do(tmp_path: Path, intact: int) -> No
     await bus.close()
     file.write_bytes(file.read_bytes()[:intact].ljust(file.stat().st_size, b"x"))
 
-    for call in (fill(bus, 3), take(bus), bus.swap("q", b"", b"x")):
+    for call in (fill(bus, 3), take(bus), bus.compare_and_swap_queue("q", b"", b"x")):
         with pytest.raises(Outage, match=r"is damaged .* delete it"):
             await call
     await bus.close()
@@ -53,7 +53,7 @@ async def test_trimming_leaves_no_gap_if_the_clock_was_wrong(tmp_path: Path) -> 
     other = apsw.Connection(str(tmp_path / "bus"))
     other.execute("UPDATE messages SET at = 0 WHERE position IN (1, 3)")
     other.close()
-    await bus.trim(TOPIC)
+    await bus.trim_topic(TOPIC)
 
     assert await take(bus) == [2, 3, 4]
     await bus.close()

@@ -17,7 +17,7 @@ from bot.features.claims.teams.model import ProfileChange, RosterRow
 from bot.features.claims.teams.offers import OFFERS, ProfileSet, StaffingChanged
 from bot.features.claims.teams.team_input import RosterCandidate, count_worker_loads
 from bot.frozen import replace
-from bot.messaging.access import Access
+from bot.messaging.access import RepositoryAccess
 from bot.messaging.jsonrpc import Nothing
 from bot.record.clients import Grant
 from bot.record.policy import LOGIN_PATTERN, Profile
@@ -31,7 +31,7 @@ class Roster:
     """The agents and people that work can be assigned to, and the handlers that list and change their profiles."""
 
     calls: Calls
-    access: Access
+    access: RepositoryAccess
     released: Callable[[str], Collection[IssueId]]
     """Returns the issues that the agent with this name has given back."""
     _users: dict[str, Actor] = field(default_factory=dict)
@@ -54,7 +54,7 @@ class Roster:
             return RosterCandidate(profile, trouble=str(mistake))
         repositories = state.repositories.items()
         repos = [repo for repo, repository in repositories if not state.is_inaccessible(repository)]
-        roles = await asyncio.gather(*(self.access.role(user, repo) for repo in repos))
+        roles = await asyncio.gather(*(self.access.fetch_role(user, repo) for repo in repos))
         sees, works = (
             frozenset(
                 repo
@@ -73,7 +73,7 @@ class Roster:
         a person.
         """
         if login not in self._users and LOGIN_PATTERN.fullmatch(login):
-            self._users[login] = await self.access.user(login)
+            self._users[login] = await self.access.fetch_user(login)
         if login not in self._users or self._users[login].bot:
             raise UserMistake(
                 f"{quote_for_error(login)} is no person's login; `ecos agent add` adds bots"

@@ -28,7 +28,7 @@ from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.team_input import TeamInput, list_overbooked_work
 from bot.github import reader
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.record import codec
 from bot.state.feature_tables.agents import build_roster, find_consenting_user, list_all_agents
 from bot.state.model import State
@@ -222,7 +222,7 @@ class Staffing:
                 "title": caller.get_stored_text(snapshot.title if snapshot else None),
                 "skills": sorted(skill_names[skill] for skill in tasks[task].skills),
                 "offered_to": offer and offer.worker,
-                "offered_until": offer and timestamp(offer.until),
+                "offered_until": offer and format_timestamp(offer.until),
             }
 
         return _summarise_input(caller, plan, team_input) | {

@@ -27,7 +27,7 @@ from bot.features.claims.tools.repairs import (
 )
 from bot.features.claims.tools.screening import IssueScreener, summarise_barriers
 from bot.features.claims.tools.waiting import WaitingCalls
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.runtime.freshness import Freshness
 from bot.record.payload import Decided, Payload
 from bot.record.policy import AgentRules
@@ -295,7 +295,7 @@ async def resolve_scope(
     """Return the plan, and the selection of repositories and labels, that the arguments ask for. Raises UserMistake."""
     repos = caller.works
     if params.repository:
-        repos &= {await caller.access.repository(caller.grant, params.repository)}
+        repos &= {await caller.access.resolve_repository(caller.grant, params.repository)}
     labels, excluded_labels = (
         tuple(map(hash_label, label_names)) for label_names in (params.label, params.without_label)
     )
@@ -323,7 +323,7 @@ async def describe_item_with_offer(caller: Caller, item: IssueId) -> ItemRow:
     """Return the row for ``item`` with its title, and with its offer if it has one."""
     row = await caller.describe_item(item)
     if offer := OFFERS.of(caller.state).get(item):
-        row |= {"offered_to": offer.worker, "offered_until": timestamp(offer.until)}
+        row |= {"offered_to": offer.worker, "offered_until": format_timestamp(offer.until)}
     return row
 
 

@@ -12,7 +12,7 @@ from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.github.writes.marker import build_reply_marker
 from bot.github.writes.new_issue import IssueFiled
-from bot.messaging.group import BRIEFLY
+from bot.messaging.group import OPTIONAL_CATCH_UP_SECONDS
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.record import codec
 from bot.record.action import make_action_id
@@ -61,7 +61,8 @@ class ClaimCalls:
         try:
             with suppress(Outage, TimeoutError):
                 await wait_for(
-                    self._calls.submit(cause, ClaimRefused(message.item, by), ()), BRIEFLY
+                    self._calls.submit(cause, ClaimRefused(message.item, by), ()),
+                    OPTIONAL_CATCH_UP_SECONDS,
                 )
         finally:
             self._refusals_being_logged.discard(cause)

@@ -15,7 +15,7 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.finished import describe_finished_item
 from bot.features.claims.tools.holds import list_questions_and_answers
 from bot.features.claims.tools.pull_report import add_pull_report_to_context
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.say.audience import get_other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
 from bot.vocabulary import IssueId, ItemKind
@@ -108,7 +108,7 @@ class _ContextCollector:
         )
         for comment, passage in zip(comments, passages, strict=True):
             row = passage.to_row(untrusted=self.with_untrusted)
-            entry = {**row, "at": timestamp(comment.at)}
+            entry = {**row, "at": format_timestamp(comment.at)}
             if row["text"] is None or row["text"].strip():
                 destination = readable if passage.readable else self.untrusted
                 destination.append(entry)
@@ -128,7 +128,7 @@ class _ContextCollector:
                 "by": comment.author.login,
                 "origin": "maintainer",
                 "text": text,
-                "at": timestamp(comment.at),
+                "at": format_timestamp(comment.at),
             }
             for comment, text in zip(comments, texts, strict=True)
             if text
@@ -140,7 +140,7 @@ class _ContextCollector:
         for note in reversed(NOTES.of(caller.state).get(item, ())):
             if (note_text := caller.get_stored_text(note.text)) is not None:
                 passage = await caller.attribute_text(note_text, note.by, item.repo)
-                entries.append({**passage.to_row(), "at": timestamp(note.at)})
+                entries.append({**passage.to_row(), "at": format_timestamp(note.at)})
         return entries
 
     async def _fetch_comments(self, item: IssueId, list_name: str) -> tuple[ListedComment, ...]:

@@ -46,7 +46,7 @@ async def build_placement(
     kinship = Kinship(params.relation or Kinship.RELATED)
     repo = item.repo
     if params.repository:
-        repo = await caller.access.repository(caller.grant, params.repository)
+        repo = await caller.access.resolve_repository(caller.grant, params.repository)
     _check_relation(caller, item, kinship)
     _check_repository(caller, item, repo, kinship)
     reject_hidden_repository_names(caller, f"{params.title}\n{params.body}", repo)

@@ -3,7 +3,7 @@
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.features.claims.facts import NOTES
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.vocabulary import IssueId
 from bot.work.endings import get_end_reason
@@ -27,7 +27,7 @@ async def describe_finished_item(caller: Caller, item: IssueId) -> JsonObject:
     for note in reversed(NOTES.of(state).get(item, ())):
         if (note_text := caller.get_stored_text(note.text)) is not None:
             passage = await caller.attribute_text(note_text, note.by, item.repo)
-            row: JsonObject = {**passage.to_row(), "at": timestamp(note.at)}
+            row: JsonObject = {**passage.to_row(), "at": format_timestamp(note.at)}
             if len(row["text"] or "") > MAX_NOTE_CHARS:
                 row |= {"text": row["text"][:MAX_NOTE_CHARS], "cut": True}
             return fields | {"last_note": row}

@@ -17,7 +17,7 @@ from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.calls import resolve_claim_token
 from bot.features.claims.tools.disclosure import reject_hidden_repository_names
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.text import Text
@@ -219,10 +219,10 @@ async def _filter_people_with_triage_rights(
     people = []
     for login in logins:
         with suppress(UserMistake):  # nobody has this name
-            user = await caller.access.user(login)
+            user = await caller.access.fetch_user(login)
             if user.bot:
                 continue
-            role = await caller.access.role(user, item.repo)
+            role = await caller.access.fetch_role(user, item.repo)
             if role.is_at_least(Permission.TRIAGE):
                 people.append(user.login)
     return tuple(people)
@@ -239,7 +239,9 @@ async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[Json
             caller.get_stored_text(question.text), question.by, item.repo
         )
         kind = "not-planned" if question.not_planned else "question"
-        rows.append({"kind": kind, **question_passage.to_row(), "at": timestamp(question.at)})
+        rows.append(
+            {"kind": kind, **question_passage.to_row(), "at": format_timestamp(question.at)}
+        )
         if answer := question.answer:
             person = Holder(login=answer.login)
             answer_passage = await caller.attribute_text(
@@ -251,7 +253,7 @@ async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[Json
                     "kind": kind,
                     **answer_passage.to_row(),
                     "by": answer.login,
-                    "at": timestamp(answer.at),
+                    "at": format_timestamp(answer.at),
                 }
             )
     return rows

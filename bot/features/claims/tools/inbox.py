@@ -8,14 +8,14 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import describe_item_with_offer, list_open_offers
 from bot.features.claims.tools.overlaps import list_overlaps
 from bot.features.claims.tools.pull_report import FeedbackCache, build_inbox_pull_fields
-from bot.messaging.events.feed import Feed
-from bot.messaging.events.inbox import unread
+from bot.messaging.events.feed import EventFeed
+from bot.messaging.events.inbox import read_inbox as unread
 from bot.state.feature_tables.claims import Claim
 from bot.vocabulary import IssueId
 
 
 async def read_inbox(
-    feed: Feed, feedback_cache: FeedbackCache, caller: Caller, params: tools.Inbox
+    feed: EventFeed, feedback_cache: FeedbackCache, caller: Caller, params: tools.Inbox
 ) -> tools.InboxContents:
     """Return the caller's claims, offers and unread events, and the feedback on its pull requests."""
     pull_fields = await build_inbox_pull_fields(

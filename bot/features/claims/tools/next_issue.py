@@ -14,7 +14,7 @@ from bot.features.claims.tools.backlog import Backlog, describe_ranked_issue, re
 from bot.features.claims.tools.durations import parse_claim_duration
 from bot.features.claims.tools.screening import find_capacity_barrier, summarise_barriers
 from bot.features.claims.tools.waiting import MIN_WAKE_INTERVAL_SECONDS
-from bot.messaging.tokens import Grants
+from bot.messaging.tokens import GrantIndex
 from bot.record.clients import Grant
 from bot.state.feature_tables.claims import Claim
 from bot.vocabulary import Duration, IssueId
@@ -34,7 +34,7 @@ class NextIssueTool:
     """The handler of the tool ``next``."""
 
     def __init__(
-        self, backlog: Backlog, take: IssueClaimer, renew: ClaimRenewer, tokens: Grants
+        self, backlog: Backlog, take: IssueClaimer, renew: ClaimRenewer, tokens: GrantIndex
     ) -> None:
         self._backlog = backlog
         self._claim_issue = take
@@ -43,7 +43,7 @@ class NextIssueTool:
 
     async def claim_next_issue(self, caller: Caller, params: tools.Next) -> tools.NextOutcome:
         """Claim the best ready issue for the caller, wait for one if that was asked, or say why none is ready."""
-        token = self._tokens.named(caller.grant.name)
+        token = self._tokens.find_by_name(caller.grant.name)
         (plan, selection) = await resolve_scope(caller, params)
         lasting = parse_claim_duration(params.lasting)
         if claimed := await self._claim_best_issue(caller, (plan, selection), lasting, set()):
@@ -76,7 +76,7 @@ class NextIssueTool:
                 caller = await build_caller(caller.grant, caller.access, caller.ports)
                 if (caller.sees, caller.works) != previous_rights:
                     search_scope = await resolve_scope(caller, params)
-                if self._tokens.named(caller.grant.name) is not token:
+                if self._tokens.find_by_name(caller.grant.name) is not token:
                     raise UserMistake("the token was revoked while this call waited")
                 if waiting_calls.change_count != seen_change_count or clock() >= next_recheck:
                     tried = set()

@@ -22,7 +22,7 @@ from bot.github.changes import Review
 from bot.github.evidence.failures import CiFailure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
 from bot.github.objects import GHOST, Comment, to_actor, to_instant
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.record.snapshots import RunKind
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
@@ -289,7 +289,7 @@ async def _build_review_row(
     )
     if not passage.readable:
         return None
-    written_at = timestamp(_get_submission_time(text))
+    written_at = format_timestamp(_get_submission_time(text))
     row = ReviewRow(
         pull_request=str(caller.format_item_name(pull)),
         by=passage.by,

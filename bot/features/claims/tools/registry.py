@@ -8,9 +8,9 @@ from bot.errors import UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.tools.arguments import Added, AgentRow
 from bot.frozen import dataclass
-from bot.messaging.access import Access
+from bot.messaging.access import RepositoryAccess
 from bot.messaging.jsonrpc import Nothing
-from bot.messaging.tokens import OPERATOR, Tokens
+from bot.messaging.tokens import OPERATOR_GRANT, TokenManager
 from bot.record.clients import Grant
 from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, Agent
 from bot.state.feature_tables.agents import (
@@ -26,8 +26,8 @@ class AgentRegistry:
     """The handlers of ``ecos agent``, which add, list and revoke agents."""
 
     calls: Calls
-    access: Access
-    tokens: Tokens
+    access: RepositoryAccess
+    tokens: TokenManager
 
     async def add_agent(self, _: Caller, row: AgentRow) -> Added:
         """Register an agent and create its token. An agent that already exists without a token only gets a token."""
@@ -37,7 +37,7 @@ class AgentRegistry:
             raise UserMistake(
                 f"the agent {name} exists: leave out the options for a token, or revoke it"
             )
-        if self.tokens.named(name):
+        if self.tokens.find_by_name(name):
             raise UserMistake(
                 f"{name} has a token: for a new one, first `ecos token revoke {name}`"
             )
@@ -63,19 +63,20 @@ class AgentRegistry:
             not LOGIN_PATTERN.fullmatch(row.bot) or find_agent_by_bot_login(row.bot, state)
         ):
             raise UserMistake(f"{quote_for_error(row.bot)} is no login, or that of another agent")
-        user = await self.access.user(row.user.removeprefix("@")) if row.user else None
+        user = await self.access.fetch_user(row.user.removeprefix("@")) if row.user else None
         if user and user.bot:
             raise UserMistake(
                 f"{user.login} is a bot: give --bot and --repositories instead of --as"
             )
         repos = {
-            await self.access.repository(OPERATOR, repo_name) for repo_name in row.repositories
+            await self.access.resolve_repository(OPERATOR_GRANT, repo_name)
+            for repo_name in row.repositories
         }
         names = sorted(self.access.state().repositories[repo].snapshot.name for repo in repos)
         return Agent(row.name, tuple(names), user.login if user else None, row.bot)
 
     async def list_agents(self, _: Caller, __: Nothing) -> list[AgentRow]:
-        names_with_token = {grant.name for grant in self.tokens.grants() if grant.agent}
+        names_with_token = {grant.name for grant in self.tokens.list_grants() if grant.agent}
         return [
             self._build_agent_row(agent, names_with_token)
             for agent in list_all_agents(self.access.state())
@@ -83,7 +84,7 @@ class AgentRegistry:
 
     async def revoke_agent(self, _: Caller, named: Named) -> str:
         name = named.name
-        if Grant(name, agent=True) in self.tokens.grants():
+        if Grant(name, agent=True) in self.tokens.list_grants():
             await self.tokens.revoke(name)
         elif find_agent_by_name(name, self.access.state()) is None:
             raise UserMistake(

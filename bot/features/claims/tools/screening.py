@@ -141,7 +141,7 @@ class IssueScreener:
                         rights,
                     )
             if rights.get_permission(author.id) is None:
-                rights.known[author.id] = await caller.access.role(author, repo)
+                rights.known[author.id] = await caller.access.fetch_role(author, repo)
 
     async def find_claim_refusal(self, caller: Caller, item: IssueId) -> Outcome | None:
         """Return the answer that refuses the caller's claim of ``item``, or None if no barrier applies.
@@ -195,7 +195,7 @@ async def refuse_if_unreadable(caller: Caller, item: IssueId) -> Outcome | None:
     author = state.items[item].author
     if author.login and not author.bot:
         # This raises during an outage, so that the author is not mistaken for an outsider.
-        await caller.access.role(author, item.repo)
+        await caller.access.fetch_role(author, item.repo)
     return _build_barrier_refusal(caller, item, Barrier.UNREADABLE)
 
 

@@ -48,8 +48,8 @@ from bot.features.claims.tools.repairs import (
 )
 from bot.features.claims.tools.screening import refuse_if_unreadable
 from bot.frozen import replace
-from bot.messaging.events.feed import Feed
-from bot.messaging.tokens import Grants
+from bot.messaging.events.feed import EventFeed
+from bot.messaging.tokens import GrantIndex
 from bot.state.feature_tables.claims import (
     TERMINAL_HOLDER,
     Claim,
@@ -87,7 +87,7 @@ class ClaimTools:
     """The handlers of the tools with which agents find, claim, annotate, release and finish issues."""
 
     def __init__(
-        self, calls: Calls, feed: Feed, sessions: SessionContextReader, tokens: Grants
+        self, calls: Calls, feed: EventFeed, sessions: SessionContextReader, tokens: GrantIndex
     ) -> None:
         self._calls = ClaimCalls(calls)
         self.holds = HoldTools(calls, self._answer_holder_refusal)

@@ -2,7 +2,7 @@
 
 from bot.api.caller import Caller
 from bot.features.claims.repairs.rows import ReviewRow
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.state.feature_tables.repairs import list_open_repair_requests
 from bot.vocabulary import IssueId
 
@@ -22,7 +22,7 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
             pull_request=str(caller.format_item_name(pull)),
             by=wish.by.login,
             origin=passage.origin,
-            at=timestamp(request.at),
+            at=format_timestamp(request.at),
             text=passage.get_readable_text(),
         )
         rows.append(row)

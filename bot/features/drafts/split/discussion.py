@@ -3,7 +3,7 @@
 from bot.api.comments import Send, fetch_thread
 from bot.api.passage import TextTrustChecker
 from bot.frozen import dataclass
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.text.credential_files import mask_credentials
 from bot.text.plain import truncate_line
 from bot.vocabulary import IssueId
@@ -53,7 +53,9 @@ async def fetch_discussion(
         if limit < min(len(text), _MIN_TRUNCATED_COMMENT_CHARS):
             break
         comments.append(
-            PlanComment(comment.author.login, timestamp(comment.at), truncate_line(text, limit))
+            PlanComment(
+                comment.author.login, format_timestamp(comment.at), truncate_line(text, limit)
+            )
         )
         room -= len(comments[-1].text) + _COMMENT_OVERHEAD_CHARS
     return Discussion(tuple(reversed(comments)), is_whole)

@@ -24,9 +24,9 @@ from bot.features.sessions.yjs.warnings import (
     list_limit_warnings,
 )
 from bot.frozen import replace
-from bot.messaging.events.formats import timestamp
-from bot.messaging.group import Group, commit
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.events.formats import format_timestamp
+from bot.messaging.group import ReplicaGroup, append_with_retry
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record import codec
 from bot.record.payload import Erased
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
@@ -53,7 +53,7 @@ BULK_ERASURE_TARGETS = {"all": "Everything", "pad": "The pad"}
 class SessionTools:
     """Handles the calls of the ``session.*`` tools."""
 
-    def __init__(self, calls: Calls, sessions: SessionService, group: Group) -> None:
+    def __init__(self, calls: Calls, sessions: SessionService, group: ReplicaGroup) -> None:
         self._calls = calls
         self._sessions = sessions
         self._group = group
@@ -144,9 +144,9 @@ class SessionTools:
         participant_names = [
             participant.name for participant in session.participants if participant.since <= as_of
         ]
-        message = f"Session {session_id} of {caller.format_item_name(session.item)} as of {timestamp(as_of)}."
+        message = f"Session {session_id} of {caller.format_item_name(session.item)} as of {format_timestamp(as_of)}."
         past = {
-            "as_of": timestamp(as_of),
+            "as_of": format_timestamp(as_of),
             "since": view.describe_changes_since(session, as_of, past_contents, current_contents),
         }
         body = view.format_session_contents(past_contents, participant_names, set(), request.size)
@@ -199,7 +199,7 @@ class SessionTools:
             await self._sessions.copy_edits(session_id, as_of, new_id)
 
         await asyncio.shield(copy())  # if the caller leaves, the new session must not stay empty
-        message = f"Session {new_id} is a copy of {session_id} as of {timestamp(as_of)}."
+        message = f"Session {new_id} is a copy of {session_id} as of {format_timestamp(as_of)}."
         if session.closed is None:
             message += f" {session_id} stays open; {caller.format_item_name(session.item)} now means {new_id}."
         if past_contents.unheard:
@@ -212,7 +212,7 @@ class SessionTools:
 
     async def erase(self, caller: Caller, request: tools.SessionErase) -> tools.SessionOutcome:
         """Erase one note, the pad, or everything in a session."""
-        if caller.grant == OPERATOR:  # `ecos erase` also erases what is out of reach
+        if caller.grant == OPERATOR_GRANT:  # `ecos erase` also erases what is out of reach
             repos = caller.sees | find_unreachable_repos(caller.state)
             caller = dataclasses.replace(caller, sees=repos, works=repos)
         call = _build_session_call(caller, request.session, SessionVerb.ERASE)
@@ -359,7 +359,7 @@ def _resolve_session_at_time(
         candidates, as_of := min(instant, caller.ports.now())
     ):
         return *session_at_time, as_of
-    first_opened = timestamp(min(session.opened for _, session in candidates))
+    first_opened = format_timestamp(min(session.opened for _, session in candidates))
     raise UserMistake(f"the session was opened at {first_opened}: give a later time")
 
 
@@ -441,7 +441,7 @@ async def _erase_from_sessions(
 async def _erase_texts(calls: Calls, texts: list[TextId], reason: str) -> None:
     """Log the erasure of ``texts``, and return when this replica has erased them."""
     entry = codec.encode(Erased(tuple(texts), reason), f"call:{calls.salt().hex()}")
-    index = await commit(calls.ports.log, entry)
+    index = await append_with_retry(calls.ports.log, entry)
     await calls.replica.wait_until(lambda: calls.replica.state.applied >= index)
 
 
@@ -476,7 +476,7 @@ async def _validate_erasure(
     if caller.holder != TERMINAL_HOLDER and (
         target in BULK_ERASURE_TARGETS or {note.by for note in notes} != {str(call.by)}
     ):
-        roles = await caller.access.roles(caller.grant, [call.item.repo])
+        roles = await caller.access.fetch_agent_roles(caller.grant, [call.item.repo])
         if not roles[call.item.repo].is_at_least(Permission.MAINTAIN):
             raise UserMistake(
                 "to erase what others wrote, you need maintain rights or the terminal"

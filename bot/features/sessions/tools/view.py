@@ -9,7 +9,7 @@ from bot.api.passage import AttributedText
 from bot.errors import Outage
 from bot.features.sessions.tools.arguments import SessionHead
 from bot.features.sessions.yjs.service import SessionService, is_recently_heard
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
 from bot.state.feature_tables.sessions import (
     SESSIONS,
@@ -33,8 +33,8 @@ def format_session_head(caller: Caller, session_id: SessionId, session: Session)
         "item": str(caller.format_item_name(session.item)),
         "status": "open" if session.closed is None else "closed",
         "sync_strategy": session.strategy.value,
-        "opened": timestamp(session.opened),
-        "ends": timestamp(session.ends_at),
+        "opened": format_timestamp(session.opened),
+        "ends": format_timestamp(session.ends_at),
     }
 
 
@@ -46,7 +46,7 @@ def format_note(note: Note) -> JsonObject:
     passage = AttributedText(
         note.text, note.by, "maintainer" if note.by[:1] == "@" else "agent", True
     )
-    return {"id": note.id, **passage.to_row(), "at": timestamp(note.at)}
+    return {"id": note.id, **passage.to_row(), "at": format_timestamp(note.at)}
 
 
 def format_session_contents(

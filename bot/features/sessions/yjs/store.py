@@ -48,8 +48,8 @@ class EditStore:
     def open(self) -> None:
         """Load the sessions and their counts of edits from an existing file, unless that has been done."""
         if self._needs_loading:
-            self.sessions = {row[0]: row[1:] for row in self._db.run("SELECT * FROM sessions")}
-            for session, origin, count, size in self._db.run(
+            self.sessions = {row[0]: row[1:] for row in self._db.execute("SELECT * FROM sessions")}
+            for session, origin, count, size in self._db.execute(
                 "SELECT session, origin, count(*), sum(length(edit)) FROM edits GROUP BY 1, 2"
             ):
                 self._add_to_totals(session, origin, count, size)
@@ -60,13 +60,15 @@ class EditStore:
 
     def register_session(self, session: str, opened_index: int, erasure_count: int) -> None:
         """Store the index of the log entry that opened a session, and how many of its erasures are carried out."""
-        self._db.run("REPLACE INTO sessions VALUES (?, ?, ?)", session, opened_index, erasure_count)
+        self._db.execute(
+            "REPLACE INTO sessions VALUES (?, ?, ?)", session, opened_index, erasure_count
+        )
         self.sessions[session] = opened_index, erasure_count
 
     def append_edits(self, session: str, origin: str, edits: Sequence[bytes]) -> None:
         with self._db.transaction():
             for position, edit in enumerate(edits, self.lengths[session].get(origin, 0)):
-                self._db.run(
+                self._db.execute(
                     "INSERT INTO edits VALUES (?, ?, ?, ?)", session, origin, position, edit
                 )
         self._add_to_totals(session, origin, len(edits), sum(map(len, edits)))
@@ -77,12 +79,12 @@ class EditStore:
         """
         page_query = "FROM edits WHERE session = ? AND origin = ? AND nth >= ? ORDER BY nth LIMIT ?"
         count = 0
-        for (length,) in self._db.run(
+        for (length,) in self._db.execute(
             f"SELECT length(edit) {page_query}", session, origin, start, EDITS_PER_PAGE
         ):
             size -= length
             count += size >= 0
-        rows = self._db.run(f"SELECT edit {page_query}", session, origin, start, max(count, 1))
+        rows = self._db.execute(f"SELECT edit {page_query}", session, origin, start, max(count, 1))
         return [edit for (edit,) in rows]
 
     async def read_pages(self, session: str) -> AsyncIterator[tuple[str, int, list[bytes]]]:
@@ -104,15 +106,15 @@ class EditStore:
             with self._db.transaction():
                 for position, (old, new) in enumerate(zip(edits, changed, strict=True), start):
                     if old != new:
-                        self._db.run(
+                        self._db.execute(
                             "REPLACE INTO edits VALUES (?, ?, ?, ?)", session, origin, position, new
                         )
             self.sizes[session] += sum(map(len, changed)) - sum(map(len, edits))
 
     def delete_session(self, session: str) -> None:
         with self._db.transaction():
-            self._db.run("DELETE FROM edits WHERE session = ?", session)
-            self._db.run("DELETE FROM sessions WHERE id = ?", session)
+            self._db.execute("DELETE FROM edits WHERE session = ?", session)
+            self._db.execute("DELETE FROM sessions WHERE id = ?", session)
         del self.sessions[session], self.sizes[session]
         self.lengths.pop(session, None)
         self._needs_purge = True
@@ -123,7 +125,7 @@ class EditStore:
         While a backup reads the database, this is left to the next call.
         """
         if self._needs_purge:
-            self._needs_purge = bool(self._db.run("PRAGMA wal_checkpoint(TRUNCATE)")[0][0])
+            self._needs_purge = bool(self._db.execute("PRAGMA wal_checkpoint(TRUNCATE)")[0][0])
 
     async def flush(self) -> None:
         """Write all edits to the disk, so that they would survive a power loss."""

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.state.feature_tables import sessions as limits
 from bot.state.feature_tables.sessions import Session
 from bot.vocabulary import Instant
@@ -20,7 +20,7 @@ def list_limit_warnings(session: Session, used_size_share: float, now: Instant) 
     """Yield a warning if the session ends soon, and one for each limit that an open session has nearly reached."""
     if now >= session.ends_at - limits.SESSION_WARNING_LEAD_TIME:
         end = "closes" if session.closed is None else "is deleted"
-        yield f"This session {end} on {timestamp(session.ends_at)[:10]}. To go on, restore it as a new one."
+        yield f"This session {end} on {format_timestamp(session.ends_at)[:10]}. To go on, restore it as a new one."
     editors = max((len(participant.editors) for participant in session.participants), default=0)
     shares = {
         "its size": used_size_share,

@@ -14,7 +14,7 @@ from bot.lab.simulation.timeline import SECOND, Timeline
 from bot.lab.simulation.world import World
 from bot.log.history import Change
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, Role
-from bot.messaging.peers import Identity
+from bot.messaging.peers import MemberIdentity
 from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, Term
 
@@ -36,7 +36,7 @@ class EngineProcess(Program):
     """Its coroutines may run on for a moment after it has ended. They reach no disk, network or check then."""
 
     def __init__(
-        self, host: Host[Program], world: World, me: Identity, membership: Membership
+        self, host: Host[Program], world: World, me: MemberIdentity, membership: Membership
     ) -> None:
         super().__init__(host, world)
         self.node = membership.me

@@ -11,7 +11,7 @@ from bot.lab.simulation.ecos.census import DISKS, GROUP
 from bot.lab.simulation.ecos.mesh import Packet
 from bot.lab.simulation.ecos.pipeline import Pipeline, Setup, SharedParts
 from bot.lab.simulation.host import Host, Hosts
-from bot.messaging.peers import Identity
+from bot.messaging.peers import MemberIdentity
 
 
 class Fleet(Hosts[Pipeline]):
@@ -70,7 +70,7 @@ class Fleet(Hosts[Pipeline]):
         while host.process is None:
             try:
                 host.process = Pipeline(
-                    host, self._shared, Identity(f"{name}", setup.serial, replica), setup
+                    host, self._shared, MemberIdentity(f"{name}", setup.serial, replica), setup
                 )
             except NewerLedger:
                 self._world.counts["old releases refused"] += 1

@@ -15,7 +15,7 @@ from bot.consensus.raft.messages import RequestVoteResponse
 from bot.lab.simulation.event_loop import VirtualLoop
 from bot.lab.simulation.host import HEARD, Point, Program
 from bot.lab.simulation.world import World
-from bot.messaging.peers import Hear, Identity, Serve
+from bot.messaging.peers import MemberIdentity, MessageHandler, RequestHandler
 from bot.vocabulary import ReplicaId
 
 _HELLO, _CLOSED, _REVOKED = "hello", "closed", "revoked"
@@ -36,7 +36,9 @@ class Packet:
 class Connections:
     """Those of one process. A member's address is the name of its host. ``removed``: another member said so."""
 
-    def __init__(self, me: Identity, process: Program, events: VirtualLoop, world: World) -> None:
+    def __init__(
+        self, me: MemberIdentity, process: Program, events: VirtualLoop, world: World
+    ) -> None:
         self.me = me
         self.process = process
         self.removed = asyncio.Event()
@@ -45,17 +47,17 @@ class Connections:
         self._world = world
         self._routes: dict[ReplicaId, Connections] = {}
         self._silent: dict[ReplicaId, int] = {}
-        self._hearing: dict[str, Hear] = {}
+        self._hearing: dict[str, MessageHandler] = {}
         self._lost: list[Callable[[ReplicaId], None]] = []
         self._addresses: Mapping[str, str] = {}
         self._revoked: Collection[str] = ()
         events.call_later(0, self._round)
 
     @property
-    def connected(self) -> Collection[Identity]:
+    def connected(self) -> Collection[MemberIdentity]:
         return [one.me for one in self._routes.values()]
 
-    def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
+    def send_message(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         if self.process.ended or to not in self._routes:
             return False
         self._send(self._routes[to], topic, body)
@@ -66,19 +68,19 @@ class Connections:
                 break
         return True
 
-    def hear(self, topic: str, handler: Hear) -> None:
+    def register_message_handler(self, topic: str, handler: MessageHandler) -> None:
         self._hearing[topic] = handler
 
-    async def ask(self, to: ReplicaId, topic: str, body: bytes) -> bytes:
+    async def send_request(self, to: ReplicaId, topic: str, body: bytes) -> bytes:
         raise NotImplementedError("only messaging and the terminal ask, and they are not simulated")
 
-    def serve(self, topic: str, handler: Serve) -> None:
+    def register_request_handler(self, topic: str, handler: RequestHandler) -> None:
         """Nobody asks."""
 
-    def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
+    def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self._lost.append(handler)
 
-    def expect(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
+    def set_expected_members(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
         self._addresses, self._revoked = addresses, revoked
         self.on_expect(addresses.values())
         for other in [one for one in self._routes.values() if one.me.serial in revoked]:

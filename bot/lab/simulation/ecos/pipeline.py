@@ -41,7 +41,7 @@ from bot.lab.simulation.host import Host, Program
 from bot.lab.simulation.timeline import SECOND, Micros
 from bot.lab.simulation.world import World
 from bot.log.port import Fence, Receipt
-from bot.messaging.peers import Identity
+from bot.messaging.peers import MemberIdentity
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.codec import get_kind_name
@@ -178,7 +178,7 @@ class Pipeline(EngineProcess):
     """Raises ``NewerLedger`` if its release is too old. ``diverged``: its state was damaged on purpose."""
 
     def __init__(
-        self, host: Host[Program], shared: SharedParts, me: Identity, setup: Setup
+        self, host: Host[Program], shared: SharedParts, me: MemberIdentity, setup: Setup
     ) -> None:
         self.release = setup.release
         roster, version = Roster(GROUP, host.disk), version_of(self.release)

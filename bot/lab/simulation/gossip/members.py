@@ -18,7 +18,7 @@ from bot.lab.simulation.event_loop import virtual_loop
 from bot.lab.simulation.host import Host, Hosts, Program
 from bot.lab.simulation.options import MILLI
 from bot.lab.simulation.world import World
-from bot.messaging.peers import Identity
+from bot.messaging.peers import MemberIdentity
 from bot.vocabulary import ReplicaId
 
 Written = dict[Stream, list[bytes]]
@@ -82,9 +82,9 @@ class Gossiper(Program):
         self.notified: set[bytes] = set()
         self.announced: bytes | None = None
         self.events = virtual_loop(ProcessTime(self, world.timeline))
-        me = Identity(f"{host.name}", f"{host.name}", group.disks[host.name])
+        me = MemberIdentity(f"{host.name}", f"{host.name}", group.disks[host.name])
         self.peers = Connections(me, self, self.events, world)
-        self.peers.expect({name: name for name in group.names}, ())
+        self.peers.set_expected_members({name: name for name in group.names}, ())
         seed = host.dice.bits()
         self.gossip = Gossip(self.peers, self.store, lambda: group.names, self._notified, seed)
         self._tasks: set[asyncio.Task[None]] = set()

@@ -22,7 +22,7 @@ from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.world import World
 from bot.log.history import Change
 from bot.log.outcome import NotCommitted, OutcomeUnknown
-from bot.messaging.peers import Hear, Identity, Peers
+from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
 from bot.record import codec
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Instant, ReplicaId, Term
@@ -51,7 +51,7 @@ class Process(Program):
         self.honest = self.node not in group.checker.faulty
         self.events = virtual_loop(ProcessTime(self, world.timeline))
         self._group, self._setup = group, group.setup
-        self._heard: Hear
+        self._heard: MessageHandler
         self._lost: Callable[[ReplicaId], None]
         self._last, self._view = b"", 0
         size, tick = self._setup.replicas, host.clock.period / SECOND
@@ -84,7 +84,7 @@ class Process(Program):
         if fault := self.engine.status().fault:
             self._group.checker.fail("no member stops", f"{self.name}: {fault}")
 
-    def hear(self, topic: str, handler: Hear) -> None:
+    def hear(self, topic: str, handler: MessageHandler) -> None:
         self._heard = handler
 
     def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
@@ -162,7 +162,9 @@ class Group(Hosts[Process]):
         super().__init__(world)
         self.setup, self.checker, self.calm = setup, Checker(world, setup), False
         self.nodes = {replica_of(one): one for one in map(NodeId, range(setup.replicas + 1))}
-        self.identities = {one: Identity(name, name, name) for name, one in self.nodes.items()}
+        self.identities = {
+            one: MemberIdentity(name, name, name) for name, one in self.nodes.items()
+        }
         names = (*self.identities, *(NodeId(one + TWIN) for one in setup.twins))
         self.replicas = {name: Host(name, world, self._ended) for name in names}
         self._liar = liar

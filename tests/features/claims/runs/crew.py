@@ -5,7 +5,7 @@ from typing import Any
 
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.record.clients import AttemptEnding
 from tests.features.claims.harness import MINUTE, AgentHarness
@@ -31,7 +31,7 @@ class RunHarness(AgentHarness):
         return self.open(by, repo, "A part", f"Part of gerivdb/{self.plan}\n\n{body}")
 
     def ask(self, asked: object) -> Any:
-        return self.run(self.request(OPERATOR, asked))
+        return self.run(self.request(OPERATOR_GRANT, asked))
 
     def limit(self, **limits: Any) -> None:
         self.ask(runs.Set(PROFILE, runs.Limits(**limits)))

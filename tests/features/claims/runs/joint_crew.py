@@ -6,7 +6,7 @@ from dataclasses import replace
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import PREVIEW
 from bot.lab.sandbox import acts
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.record.clients import AttemptEnding
 from bot.work.order import find_open_items, group_by_status
@@ -102,10 +102,12 @@ class JointHarness(RunHarness):
             assert board.get_items_by_status() == group_by_status(find_open_items(work), work)
 
     def preview(self, **more):
-        return self.run(self.request(OPERATOR, self.asking(**more), PREVIEW))
+        return self.run(self.request(OPERATOR_GRANT, self.asking(**more), PREVIEW))
 
     def ask_at_once(self, *requests):
         async def ask_all():
-            return await asyncio.gather(*(self.request(OPERATOR, asked) for asked in requests))
+            return await asyncio.gather(
+                *(self.request(OPERATOR_GRANT, asked) for asked in requests)
+            )
 
         return self.run(ask_all())

@@ -7,7 +7,7 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Instant
 from tests.features.claims.harness import MINUTE, grant_of
@@ -107,7 +107,7 @@ def test_a_fault_of_the_machine_keeps_its_runner_away_longer_each_time() -> None
     for minutes in (1, 2, 4, 8):
         assert not harness.end(harness.job(), AttemptEnding.CLONE_FAILED).asked
         harness.wait(minutes * MINUTE - 5_000)
-        idle, retry = harness.next(), timestamp(Instant(harness.now + 5_000))[:16]
+        idle, retry = harness.next(), format_timestamp(Instant(harness.now + 5_000))[:16]
         assert idle.reason == "backoff"
         assert f"just failed (next try at {retry}" in idle.message
         harness.wait(5_000)

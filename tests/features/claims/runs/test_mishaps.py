@@ -6,7 +6,7 @@ from bot.features.claims.runs.operations import PREVIEW
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY
 from tests.features.claims.harness import MINUTE
@@ -71,7 +71,7 @@ def test_a_pull_request_that_github_does_not_show_holds_up_no_other_work() -> No
     harness.settle()
     harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", f"/pulls/{NUMBER}$", 10_000),))
 
-    preview = harness.run(harness.request(OPERATOR, harness.asking(), PREVIEW))
+    preview = harness.run(harness.request(OPERATOR_GRANT, harness.asking(), PREVIEW))
     assert [job.item for job in preview.jobs] == [harness.job().item] != [first.item]
     idle = harness.next(2)
     assert (idle.job, idle.more) == (None, True)

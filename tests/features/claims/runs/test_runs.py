@@ -11,7 +11,7 @@ from bot.features.claims.runs.operations import PREVIEW
 from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding, Grant
 from bot.record.policy import AgentRules
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -251,7 +251,7 @@ def test_a_preview_claims_nothing_and_obeys_the_limits() -> None:
     limits = runs.Limits(slots=4, slots_per_repository=2)
     asked = runs.Next("new", "laptop", plan=harness.plan, limits=limits)
 
-    jobs = harness.run(harness.request(OPERATOR, asked, PREVIEW)).jobs
+    jobs = harness.run(harness.request(OPERATOR_GRANT, asked, PREVIEW)).jobs
 
     assert [job.item for job in jobs] == [f"gerivdb/{issue}" for issue in harness.issues[:2]]
     assert len(harness.payloads()) == logged

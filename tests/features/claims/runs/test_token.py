@@ -11,7 +11,7 @@ import pytest
 from bot.api.operation import Operation
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import END, ENROLL, NEXT
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.operations import OPERATIONS
 from bot.record.clients import AttemptEnding, Grant
 from tests.cli.living import lived_in, sandbox, settled
@@ -38,7 +38,7 @@ async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> N
     ):
 
         async def runner(operation: Operation[Any, Any], asked: object) -> Any:
-            return await replica.bot.operations.run(operation, OPERATOR, asked)
+            return await replica.bot.operations.run(operation, OPERATOR_GRANT, asked)
 
         async def call(token: str, method: str, path: str = "/rpc", /, **params: Any) -> Any:
             body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}

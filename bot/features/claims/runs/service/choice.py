@@ -25,7 +25,7 @@ from bot.features.claims.tools.backlog import Backlog
 from bot.features.claims.tools.repairs import find_repairable_pull
 from bot.features.claims.tools.screening import HIDDEN_RIGHTS_TEXT
 from bot.frozen import replace
-from bot.messaging.events.formats import timestamp
+from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import MACHINE_FAULTS, AttemptEnding
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import (
@@ -267,7 +267,7 @@ class IssueSelector:
             for backoff in own_backoffs
             if backoff.repo in repos and self.budget.now < backoff.until
         ]
-        return f"{timestamp(min(end_times))[:19]}Z" if end_times else ""
+        return f"{format_timestamp(min(end_times))[:19]}Z" if end_times else ""
 
     def explain_no_work(self) -> tuple[str, str]:
         """Return a reason code and a message that explain why no issue can start."""
@@ -352,7 +352,7 @@ def _explain_obstacle(obstacle: StartObstacle, budget: ProfileBudget, retry_time
         pause = None
     if pause and pause.cause and pause.until:
         cause = _PAUSE_MESSAGES[pause.cause].format(name=name)
-        return f"{cause} The next try is at {timestamp(pause.until)[:19]}Z; `ecos run resume {name}` tries now."
+        return f"{cause} The next try is at {format_timestamp(pause.until)[:19]}Z; `ecos run resume {name}` tries now."
     if pause and budget.account.pause != pause:
         return f"{name} has the capacity 0 in the roster: see `ecos team`."
     if pause:

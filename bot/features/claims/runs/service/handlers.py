@@ -35,8 +35,8 @@ from bot.features.claims.runs.service.units import (
 from bot.features.claims.tools.arguments import Context
 from bot.features.claims.tools.service import ClaimTools
 from bot.frozen import replace
-from bot.messaging.group import Group
-from bot.messaging.tokens import OPERATOR, Grants
+from bot.messaging.group import ReplicaGroup
+from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.runtime.freshness import Staleness
 from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding, Grant
@@ -71,14 +71,16 @@ COST_STEPS_PER_ALLOWANCE = 20
 class RunService:
     """The handlers of the ``runs.*`` operations, with which runners get work and report on their attempts."""
 
-    def __init__(self, calls: Calls, tools: ClaimTools, tokens: Grants, group: Group) -> None:
+    def __init__(
+        self, calls: Calls, tools: ClaimTools, tokens: GrantIndex, group: ReplicaGroup
+    ) -> None:
         self._calls = calls
         self._starter = AttemptStarter(calls, tools.backlog, tokens)
         self._build_issue_context = tools.get_issue_context
         self._stale_work = tools.backlog.stale_work
         self.on_entry_folded = self._starter.conflict_poller.on_entry_folded
         self.reports = ReportStore()
-        self._broadcast_report = group.at_all("runs.report", Report, self.reports.put)
+        self._broadcast_report = group.register_broadcast("runs.report", Report, self.reports.put)
         self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
 
     async def enroll_profile(self, caller: Caller, params: types.Enroll) -> str:
@@ -351,7 +353,7 @@ class RunService:
         still applies.
         """
         caller = await _build_agent_caller(caller, params.profile)
-        repo = await caller.access.repository(caller.grant, params.repository)
+        repo = await caller.access.resolve_repository(caller.grant, params.repository)
         failure = AttemptEnding(params.failure) if params.failure else None
         await self._calls.submit_and_await_decision(
             BaseCalled(caller.holder.agent, params.runner, repo, failure)
@@ -376,7 +378,7 @@ class RunService:
 
     async def set_limits(self, caller: Caller, params: types.Set) -> types.ProfileRow:
         """Change the limits of a profile, or pause or resume it, and return its updated row."""
-        by_agent = caller.grant != OPERATOR
+        by_agent = caller.grant != OPERATOR_GRANT
         profile = (
             caller.holder.agent if by_agent else _require_registered_profile(caller, params.profile)
         )
@@ -433,7 +435,7 @@ async def _build_agent_caller(caller: Caller, profile: str, slot: str = "") -> C
 
     The terminal also acts as the profile's agent, so that the rules for agents apply to it.
     """
-    is_terminal = caller.grant == OPERATOR
+    is_terminal = caller.grant == OPERATOR_GRANT
     name = _require_registered_profile(caller, profile) if is_terminal else caller.grant.name
     agent = await build_caller(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
     return replace_fields(agent, for_terminal=is_terminal)
@@ -444,7 +446,7 @@ async def _build_agent_caller_for_dry_run(caller: Caller, profile: str) -> Calle
 
     This is for the operations that a dry run calls too, since a dry run does not register its profile.
     """
-    if caller.grant == OPERATOR and find_agent_by_name(profile, caller.state) is None:
+    if caller.grant == OPERATOR_GRANT and find_agent_by_name(profile, caller.state) is None:
         return replace_fields(
             caller, holder=Holder(_validate_profile_name(profile)), for_terminal=True
         )

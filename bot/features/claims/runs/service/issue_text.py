@@ -54,7 +54,7 @@ async def is_text_trusted(caller: Caller, item: IssueId) -> bool:
     author = caller.state.items[item].author
     if author.login and not author.bot:
         # This raises during an outage, so that the author is not mistaken for an outsider.
-        await caller.access.role(author, item.repo)
+        await caller.access.fetch_role(author, item.repo)
     if item not in caller.state.items:
         return False
     body = (await caller.attribute_title_and_body(item))[1]

@@ -7,8 +7,8 @@ from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.limits import build_budget
 from bot.features.claims.runs.service.units import convert_settings_to_limits
-from bot.messaging.events.formats import timestamp
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.events.formats import format_timestamp
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -47,7 +47,7 @@ def build_listing(
     agent_runs = AGENT_RUNS.of(caller.state)
     profile_names = (
         sorted({*PROFILE_ACCOUNTS.of(state), *declared})
-        if caller.grant == OPERATOR
+        if caller.grant == OPERATOR_GRANT
         else [caller.holder.agent]
     )
     run_rows = (
@@ -86,7 +86,7 @@ def build_profile_row(
         limits=convert_settings_to_limits(budget.limits),
         running=len(running),
         paused=str(pause.cause or "paused") if pause else None,
-        paused_until=timestamp(pause.until) if pause and pause.until else None,
+        paused_until=format_timestamp(pause.until) if pause and pause.until else None,
         attempts=today.attempts + len(running),
         seconds=(today.time + sum(booking.time for booking in running)) / 1000,
         dollars=(today.cost + sum(booking.cost or 0 for booking in running)) / MICROS_PER_DOLLAR,

@@ -24,7 +24,7 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
     UserMistake.
     """
     state = caller.state
-    own_repo = await caller.access.repository(caller.grant, params.repository)
+    own_repo = await caller.access.resolve_repository(caller.grant, params.repository)
     if own_repo not in caller.works:
         raise UserMistake(f"{caller.holder} may not work in {params.repository}")
     issues = _list_workspace_issues(own_repo, params, state)
@@ -85,6 +85,6 @@ def _list_reachable_items(
 async def _find_repository(caller: Caller, name: str) -> RepoId | None:
     """Return the id of the repository called ``name``, or None if it is missing or hidden from the caller."""
     try:
-        return await caller.access.repository(caller.grant, name)
+        return await caller.access.resolve_repository(caller.grant, name)
     except UserMistake:
         return None

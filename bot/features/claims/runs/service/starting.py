@@ -39,7 +39,7 @@ from bot.features.claims.tools.next_issue import RECHECK_INTERVAL_SECONDS
 from bot.features.claims.tools.repairs import find_repairable_pull
 from bot.features.claims.tools.waiting import MIN_WAKE_INTERVAL_SECONDS
 from bot.frozen import replace
-from bot.messaging.tokens import Grants, digest_of, new_token
+from bot.messaging.tokens import GrantIndex, generate_token, hash_token
 from bot.orchestrator.runtime.freshness import Staleness
 from bot.record.clients import BASE_FAULTS
 from bot.record.kind import Fact
@@ -89,7 +89,7 @@ class AttemptStarter:
     Each caller is a slot, which is an instance of the profile's agent.
     """
 
-    def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
+    def __init__(self, calls: Calls, backlog: Backlog, tokens: GrantIndex) -> None:
         self._calls = calls
         self._backlog = backlog
         self._tokens = tokens
@@ -144,7 +144,7 @@ class AttemptStarter:
         waiting_calls = self._backlog.waiting_calls
         clock = asyncio.get_running_loop().time
         deadline = clock() + params.wait
-        token = self._tokens.named(caller.grant.name)
+        token = self._tokens.find_by_name(caller.grant.name)
         if params.limits.slots != 0:
             self.declared_limits[caller.holder.agent] = convert_limits_to_settings(params.limits)
         with waiting_calls.join_queue(caller.holder.agent) as notifier:
@@ -177,7 +177,7 @@ class AttemptStarter:
                 )
                 refreshed_caller = await build_caller(caller.grant, caller.access, caller.ports)
                 caller = replace_fields(refreshed_caller, for_terminal=caller.for_terminal)
-                if token and self._tokens.named(caller.grant.name) is not token:
+                if token and self._tokens.find_by_name(caller.grant.name) is not token:
                     raise UserMistake("the token was revoked while this call waited")
         raise Outage("ecos stops, and nothing was started: call again")
 
@@ -313,7 +313,7 @@ class AttemptStarter:
                 or pull is None
                 or is_runner_branch(job.branch or "", item, caller.state)
             ):
-                secret = new_token()
+                secret = generate_token()
                 time = estimate_time_of_lost_attempt(booking, now)
                 await self._calls.submit_and_await_decision(
                     BeatCalled(
@@ -322,7 +322,7 @@ class AttemptStarter:
                         token=booking.token,
                         time=time,
                         cost=None,
-                        digest=digest_of(secret),
+                        digest=hash_token(secret),
                     )
                 )
                 if resumed_job := self._complete_job(caller, job, secret):
@@ -373,7 +373,7 @@ class AttemptStarter:
         if not await self._is_text_trusted(caller, item):
             return None
         pull = find_repairable_pull(caller, item)
-        secret = new_token()
+        secret = generate_token()
         # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
         job = await self._prepare_job(caller, item, pull)
         if job is None or self._backlog.stale_work.is_stale(item, caller.build_work_model()):
@@ -385,7 +385,9 @@ class AttemptStarter:
         is_named = call.plan == item or is_requested_despite_failing_base(item, caller.state)
         if is_named and budget.find_backoff(params.runner, item.repo):
             job = replace_struct(job, despite_base=True)
-        await self._calls.submit_and_await_decision(replace(call, digest=digest_of(secret)), *texts)
+        await self._calls.submit_and_await_decision(
+            replace(call, digest=hash_token(secret)), *texts
+        )
         return self._complete_job(caller, job, secret)
 
     def _build_start_call(
@@ -471,7 +473,7 @@ class AttemptStarter:
         The result is None if the log refused the call that had this ``secret``.
         """
         booking = self._find_slot_booking(caller)
-        if booking is None or booking.digest != digest_of(secret):
+        if booking is None or booking.digest != hash_token(secret):
             return None
         digest = hash_stored_issue_text(caller, booking.item)
         job = replace_struct(job, issue_token=secret, takes_fingerprints=True, text_digest=digest)

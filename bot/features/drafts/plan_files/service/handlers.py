@@ -36,12 +36,16 @@ async def _load_plan_file(caller: Caller, file_named: FileNamed) -> PlanFile:
     access = caller.access
     state = caller.state
     require_not_standing_back(state)
-    target = await access.repository(caller.grant, file_named.repository or file_named.home or "")
+    target = await access.resolve_repository(
+        caller.grant, file_named.repository or file_named.home or ""
+    )
     if file_named.local is not None:
         return PlanFile(
             file_named.local, *_identify_local_file(file_named, target, state), commit=None
         )
-    source_repo = state.repositories[await access.repository(caller.grant, file_named.home or "")]
+    source_repo = state.repositories[
+        await access.resolve_repository(caller.grant, file_named.home or "")
+    ]
     return await read_plan_file(
         caller.ports.github, source_repo, file_named.path, target, has_ref=file_named.has_ref
     )

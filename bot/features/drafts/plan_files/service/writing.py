@@ -16,7 +16,7 @@ from bot.features.drafts.plan_files.service.reading import read_plan_file
 from bot.github import reader
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
 from bot.github.writes.new_issue import IssueFiled
-from bot.messaging.group import commit
+from bot.messaging.group import append_with_retry
 from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
 from bot.record import codec
 from bot.record.inbound import Actor, CommandSubmitted, ItemChange, ItemWritten, Source
@@ -158,7 +158,7 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
         marks=fetched_issue.marks,
     )
     cause = f"call:{calls.salt().hex()}"
-    await commit(calls.ports.log, codec.encode(Received(written), cause, (title, body)))
+    await append_with_retry(calls.ports.log, codec.encode(Received(written), cause, (title, body)))
     await calls.replica.wait_until(lambda: item in calls.replica.state.items)
 
 
