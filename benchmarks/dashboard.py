@@ -134,7 +134,7 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
             closing(EventStore(get_events_path(folder), log)) as events,
         ):
             events.find_resume_index()
-            events.add_records((), log.head().index)  # the bot need not publish the past year
+            events.add_records((), log.get_head().index)  # the bot need not publish the past year
         cookies = Cookies(derive_cookie_key(settings), wall_clock, secure=False)
         owner = f"{cookies.get_cookie_name('user')}={cookies.build_session_value(plans.owner_of(there), 'visit')}"
         with (

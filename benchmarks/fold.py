@@ -132,10 +132,12 @@ def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
             yield islice(entries, CHUNK)
 
     with LedgerReader(path) as ledger:
-        end = ledger.head().index
+        end = ledger.get_head().index
         start = time.process_time()
         with pause_garbage_collector():
-            state = evolve.fold_entries_up_to(chain.from_iterable(chunks(ledger.rows(), end)), end)
+            state = evolve.fold_entries_up_to(
+                chain.from_iterable(chunks(ledger.read_rows(), end)), end
+            )
         spent = time.process_time() - start
     assert state.applied == end
     return {

@@ -186,10 +186,10 @@ def _loaded(bench: Bench, server: Process, port: int, pause: float = 0.0) -> Mea
 
 def _settle(data: Path) -> None:
     with LedgerReader(data / "ledger.sqlite") as ledger:
-        last, since = ledger.head().index, time.monotonic()
+        last, since = ledger.get_head().index, time.monotonic()
         while time.monotonic() - since < QUIET:
             time.sleep(0.02)
-            head = ledger.head().index
+            head = ledger.get_head().index
             if head != last:
                 last, since = head, time.monotonic()
 

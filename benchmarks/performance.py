@@ -43,7 +43,7 @@ def run(size: Size) -> dict[str, Any]:
                     rows.add(name, {"seconds": seconds, "claims": claims})
                     del samples
                     start = process_time()
-                    fold_entries_up_to(ledger.rows(), ledger.head().index)
+                    fold_entries_up_to(ledger.read_rows(), ledger.get_head().index)
                     floor.add(f"folding {name}", {"seconds": process_time() - start})
     tables = {"ecos": rows.table(rows.samples), "floor": floor.table(floor.samples)}
     return {"name": "performance", "peers": {}, "ratios": {}, "notes": {}, **tables}

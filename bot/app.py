@@ -58,10 +58,10 @@ from bot.github.port import GitHub
 from bot.github.user_token import UserTokenGitHub
 from bot.log.history import Snapshot
 from bot.log.ledger import Ledger
-from bot.log.port import Agreement, Log, Role
-from bot.log.salts import salt
-from bot.log.schema import damage
-from bot.log.solo import Solo
+from bot.log.port import ConsensusLog, Log, ReplicaRole
+from bot.log.salts import generate_salt
+from bot.log.schema import describe_read_error
+from bot.log.solo import SoloLog
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import QueueLimits
@@ -129,7 +129,7 @@ class Adapters:
 
     now: Callable[[], Instant] = wall_clock
     ledger: Callable[[Path], Ledger] = open_ledger
-    agreement: Callable[[Agreement], Agreement] = lambda real: real
+    agreement: Callable[[ConsensusLog], ConsensusLog] = lambda real: real
     github: Callable[[GitHub], GitHub] = lambda real: real
     dashboard: socket | None = None
     """A dashboard socket that is already listening, shared by all group members on this machine."""
@@ -145,7 +145,7 @@ class Adapters:
         """
         if self.steady is None:
             return None
-        return CheckedClock(self.now, self.steady, lambda: ledger.head().recorded_at)
+        return CheckedClock(self.now, self.steady, lambda: ledger.get_head().recorded_at)
 
 
 @dataclass(frozen=True, slots=True)
@@ -193,7 +193,7 @@ def _build_loop_limits(
 
 def _build_agreement(
     settings: Settings, ledger: Ledger, timeouts: Timeouts, adapters: Adapters
-) -> "tuple[GroupService | None, PbftService | None, Agreement]":
+) -> "tuple[GroupService | None, PbftService | None, ConsensusLog]":
     """Return the group service (None for a single replica) and the engine through which log entries are agreed on."""
     if settings.pbft is not None:
         from bot.cluster.untrusted.service import PbftService
@@ -211,7 +211,7 @@ def _build_agreement(
         None,
         None,
         adapters.agreement(
-            Solo(ledger, load_or_create_replica_id(settings.data_dir), adapters.now)
+            SoloLog(ledger, load_or_create_replica_id(settings.data_dir), adapters.now)
         ),
     )
 
@@ -281,7 +281,7 @@ class Bot:
         self._ports = replace(
             self._ports, pages=settings.item_link_base_url, lookout=self._attribution.rival_detector
         )
-        self._ports = replace(self._ports, copied_upto=ledger.note_copy())
+        self._ports = replace(self._ports, copied_upto=ledger.detect_copy())
         if pbft is None:
             self._ports = replace(self._ports, attributed=self._attribution.attribute_webhook)
         if (research := settings.research) is not None:
@@ -292,7 +292,7 @@ class Bot:
         self.replica = Replica(
             App(settings.app_id, settings.item_link_base_url, settings.github_host, self.duty),
             self._ports,
-            salt,
+            generate_salt,
             Pacer(replace(timeouts.github, shared=settings.user is not None)),
             _build_loop_limits(timeouts, settings, self.clock),
         )
@@ -327,7 +327,7 @@ class Bot:
 
     def _connect_operations(self, access: RepositoryAccess) -> None:
         messaging = self.messaging
-        self.calls = calls = Calls(self.replica, self._ports, salt)
+        self.calls = calls = Calls(self.replica, self._ports, generate_salt)
         self.claims = ClaimTools(
             calls, messaging.feed, partial(format_context_sessions, self.sessions), messaging.tokens
         )
@@ -384,7 +384,9 @@ class Bot:
     def _build_sessions(self, adapters: Adapters) -> SessionService:
         store = EditStore(get_sessions_path(self.settings.data_dir))
         origin = os.urandom(8).hex()
-        sessions = SessionService(store, lambda: self.state, self.ledger.text, adapters.now, origin)
+        sessions = SessionService(
+            store, lambda: self.state, self.ledger.get_text, adapters.now, origin
+        )
         if (member := self.member) is not None:
             sessions.join_gossip(member.peers, lambda: member.roster.seats)
         return sessions
@@ -408,22 +410,24 @@ class Bot:
     def recover(self) -> None:
         """Restore the state and the waiting causes from the ledger."""
         try:
-            refuse_newer_ledger(self.ledger.newest_fold(), self.ledger.newest("decided"))
+            refuse_newer_ledger(
+                self.ledger.get_newest_fold_version(), self.ledger.find_newest_entry("decided")
+            )
             with pause_garbage_collector():
                 self.replica.recover()
             self.messaging.tokens.load_from_log()
         except apsw.Error as error:
-            raise Misconfigured(f"{self.ledger.path}: {damage(error)}") from error
+            raise Misconfigured(f"{self.ledger.path}: {describe_read_error(error)}") from error
 
     async def take_leadership(self) -> None:
         """Become the leader, as a single replica or as the executor of a PBFT group. Raises Outage."""
-        fence = await self.agreement.claim()
+        fence = await self.agreement.claim_leadership()
         if self.pbft is not None:
             await self.pbft.catch_up()
         await self.apply_policy_and_upgrade()
         await self.agreement.append(build_token_import(self.settings.data_dir, self.ledger))
         self.messaging.tokens.load_from_log()
-        self.shell.lead(fence, await self.agreement.barrier())
+        self.shell.lead(fence, await self.agreement.fetch_read_index())
 
     async def apply_policy_and_upgrade(self) -> None:
         """Append the log entries that a new policy or a new version of ecos needs."""
@@ -515,8 +519,10 @@ class Bot:
         return {"running": True, **sections, **self.replica.build_status_report()}
 
     def _check_log_health(self) -> Check:
-        status = self.agreement.status()
-        return Check(status.role is not Role.STOPPED, status.fault or f"index {status.committed}")
+        status = self.agreement.get_status()
+        return Check(
+            status.role is not ReplicaRole.STOPPED, status.fault or f"index {status.committed}"
+        )
 
     def _check_task_health(self) -> Check:
         """Return the health check of the background tasks, which fails only if one has ended for good.
@@ -533,4 +539,4 @@ class Bot:
         return Check(ok=True, detail=detail)
 
     def _check_leadership(self) -> Check:
-        return Check(self.shell.is_leading, f"term {self.agreement.status().term}")
+        return Check(self.shell.is_leading, f"term {self.agreement.get_status().term}")

@@ -138,13 +138,14 @@ class Replica:
         """Return whether the log contains the webhook or command of this ``cause``."""
         return any(
             committed.entry.kind in DEDUPLICATED_KINDS
-            for committed in self._ports.history.by_key(cause)
+            for committed in self._ports.history.find_entries_by_key(cause)
         )
 
     def is_accounted_for(self, cause: str) -> bool:
         """Return whether the log contains the webhook of this ``cause``, or says that it was read and is ignored."""
         return any(
-            committed.entry.kind in _FINAL_KINDS for committed in self._ports.history.by_key(cause)
+            committed.entry.kind in _FINAL_KINDS
+            for committed in self._ports.history.find_entries_by_key(cause)
         )
 
     def build_metrics_collector(self) -> WorkMetricsCollector:
@@ -251,7 +252,9 @@ class Replica:
         """Have all issues listed again, once, if the log began before imports read assignees, labels and relations."""
         history = self._ports.history
         key = f"upgrade:{FULL_IMPORT_RULES_VERSION}"
-        if is_log_older_than_rules(FULL_IMPORT_RULES_VERSION, history) and not history.by_key(key):
+        if is_log_older_than_rules(
+            FULL_IMPORT_RULES_VERSION, history
+        ) and not history.find_entries_by_key(key):
             reimport_request = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
             await self._ports.log.append([codec.encode(reimport_request, key)])
 

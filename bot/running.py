@@ -20,7 +20,7 @@ from bot.config.folder import (
 )
 from bot.config.settings import Settings
 from bot.feature_list import register_features
-from bot.log.snapshots import Snapshots
+from bot.log.snapshots import SnapshotSaver
 from bot.messaging.bus.choice import open_bus
 from bot.policy_changes import PolicyFileWatcher
 from bot.replica import LeaderDuty
@@ -172,7 +172,7 @@ def _start_following_log(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:
             await run_and_record_fault("snapshots", snapshots, snapshots.save)
 
     follow_task = bot.supervisor.start_essential("log", bot.shell.run(bot.state.applied))
-    snapshots = Snapshots(bot.ledger, lambda: bot.state, bot.build_snapshot)
+    snapshots = SnapshotSaver(bot.ledger, lambda: bot.state, bot.build_snapshot)
     killed = asyncio.Event()
     bot.supervisor.keep_running("snapshots", snapshots)
     stack.push_async_callback(stop_following)
@@ -210,7 +210,7 @@ async def _watch_ledger(bot: Bot) -> None:
     """Check the ledger regularly, so that Stopped is raised even while nothing is being written."""
     while True:
         await asyncio.sleep(LEDGER_CHECK_INTERVAL_SECONDS)
-        await asyncio.to_thread(bot.ledger.check)
+        await asyncio.to_thread(bot.ledger.check_usable)
 
 
 def _start_task(

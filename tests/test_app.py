@@ -28,16 +28,16 @@ pytestmark = pytest.mark.anyio
 async def test_a_log_that_grew_is_saved_while_the_bot_runs(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(snapshots, "EVERY", 3)
-    monkeypatch.setattr(snapshots, "PAUSE", 0.01)
+    monkeypatch.setattr(snapshots, "ENTRIES_PER_SNAPSHOT", 3)
+    monkeypatch.setattr(snapshots, "CHECK_INTERVAL_SECONDS", 0.01)
     async with sandbox(tmp_path) as life, lived_in(life) as replica:
         life.say("anna", "/ecos help")
         with LedgerReader(life.settings().ledger_path) as history:
-            while (kept := history.latest_snapshot(FOLD_VERSION)) is None:
+            while (kept := history.get_latest_snapshot(FOLD_VERSION)) is None:
                 assert not replica.has_ended
                 await asyncio.sleep(0.01)
             await settled(life, replica)
-            folded = recover_state(history, history.head().index)
+            folded = recover_state(history, history.get_head().index)
 
     assert kept.index >= 3
     assert compute_state_hash(folded) == compute_state_hash(replica.bot.state)
@@ -55,8 +55,8 @@ async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved
         failed.append(state)
         raise MemoryError
 
-    monkeypatch.setattr(snapshots, "EVERY", 1)
-    monkeypatch.setattr(snapshots, "PAUSE", 0.01)
+    monkeypatch.setattr(snapshots, "ENTRIES_PER_SNAPSHOT", 1)
+    monkeypatch.setattr(snapshots, "CHECK_INTERVAL_SECONDS", 0.01)
     monkeypatch.setattr("bot.system.supervisor.RESTART_DELAY_SECONDS", 0.01)
     monkeypatch.setattr(Bot, "build_snapshot", snapshot)
     async with (
@@ -74,7 +74,7 @@ async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved
         while (await web.get("/readyz")).json()["checks"]["tasks"]["detail"] != "all run":
             assert not replica.has_ended
             await asyncio.sleep(0.01)
-        assert replica.bot.ledger.latest_snapshot(FOLD_VERSION) is not None
+        assert replica.bot.ledger.get_latest_snapshot(FOLD_VERSION) is not None
 
 
 async def test_after_the_ledger_is_deleted_a_webhook_gets_503_and_the_bot_ends(
@@ -100,21 +100,21 @@ async def test_after_the_ledger_is_deleted_a_webhook_gets_503_and_the_bot_ends(
 async def test_a_costly_snapshot_delays_the_next_one_but_not_the_last(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(snapshots, "EVERY", 1)
-    monkeypatch.setattr(snapshots, "PAUSE", 0.001)
+    monkeypatch.setattr(snapshots, "ENTRIES_PER_SNAPSHOT", 1)
+    monkeypatch.setattr(snapshots, "CHECK_INTERVAL_SECONDS", 0.001)
     monkeypatch.setattr(snapshots, "thread_time", count(step=1_000_000).__next__)
     async with sandbox(tmp_path) as life:
         async with lived_in(life) as replica:
             with LedgerReader(life.settings().ledger_path) as history:
                 life.say("anna", "/ecos help")
-                while (first := history.latest_snapshot(FOLD_VERSION)) is None:
+                while (first := history.get_latest_snapshot(FOLD_VERSION)) is None:
                     assert not replica.has_ended
                     await asyncio.sleep(0.01)
                 life.say("anna", "/ecos help")
                 await settled(life, replica)
-                assert history.latest_snapshot(FOLD_VERSION) == first
+                assert history.get_latest_snapshot(FOLD_VERSION) == first
         with LedgerReader(life.settings().ledger_path) as history:
-            last = history.latest_snapshot(FOLD_VERSION)
+            last = history.get_latest_snapshot(FOLD_VERSION)
 
     assert last is not None
     assert last.index > first.index

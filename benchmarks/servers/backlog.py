@@ -18,7 +18,7 @@ from benchmarks.servers.unpaced_bot import UNPACED
 from bot.app import Bot
 from bot.config.settings import read_settings
 from bot.feature_list import register_features
-from bot.log.salts import salt
+from bot.log.salts import generate_salt
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import ItemChange, ItemWritten, Source
@@ -48,7 +48,8 @@ def _issue(home: Repository, other: Repository, number: int, change: int = 0) ->
     elif last == 6 or (last == 7 and not change % 2):
         words = f"Depends on {other.snapshot.name}#{number - 1}"
     title, body = (
-        make_salted_text(one, salt(), Place(repo.id, number)) for one in (f"Step {number}", words)
+        make_salted_text(one, generate_salt(), Place(repo.id, number))
+        for one in (f"Step {number}", words)
     )
     at, by, now = IssueId(repo.id, number), Actor(repo.owner, repo.name.owner), wall_clock()
     state = ItemState.CLOSED if last == 6 and change % 2 else ItemState.OPEN

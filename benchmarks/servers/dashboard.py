@@ -18,7 +18,7 @@ import uvloop
 from benchmarks.servers.run import until_told
 from bot.app import Bot
 from bot.config.settings import read_settings
-from bot.log.salts import salt
+from bot.log.salts import generate_salt
 from bot.record import codec
 from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
@@ -50,7 +50,7 @@ async def _retitle(bot: Bot) -> None:
     for nth in count(1):
         await asked.wait()
         asked.clear()
-        title = make_salted_text(f"Title {nth}", salt(), Place(at.repo, at.number))
+        title = make_salted_text(f"Title {nth}", generate_salt(), Place(at.repo, at.number))
         item = replace(bot.state.items[at], title=title.id)
         await _write(bot, item, ItemChange.EDITED, f"title:{nth}", title)
 

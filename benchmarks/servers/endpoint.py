@@ -15,8 +15,8 @@ from benchmarks.servers.run import serve
 from bot.api.routes import WebhookRouter
 from bot.feature_list import register_features
 from bot.log.ledger import Ledger
-from bot.log.salts import salt
-from bot.log.solo import Solo
+from bot.log.salts import generate_salt
+from bot.log.solo import SoloLog
 from bot.replica import DEDUPLICATED_KINDS
 from bot.vocabulary import Instant, ReplicaId
 from bot.webhooks.endpoint import WebhookEndpoint, WebhookSettings
@@ -27,8 +27,8 @@ from bot.webhooks.translate import Texts
 @asynccontextmanager
 async def endpoint() -> AsyncIterator[ASGIApp]:
     ledger = Ledger(Path(os.environ["ECOS_DATA_DIR"]) / "ledger.sqlite", DEDUPLICATED_KINDS)
-    solo = Solo(ledger, ReplicaId("a"), lambda: Instant(time.time_ns() // 1_000_000))
-    await solo.claim()
+    solo = SoloLog(ledger, ReplicaId("a"), lambda: Instant(time.time_ns() // 1_000_000))
+    await solo.claim_leadership()
     hook = WebhookSettings(
         int(os.environ["ECOS_APP_ID"]), (os.environ["ECOS_WEBHOOK_SECRET"].encode(),)
     )
@@ -38,7 +38,7 @@ async def endpoint() -> AsyncIterator[ASGIApp]:
             hook,
             lambda proposal: solo.append([proposal]),
             lambda inbound: True,
-            Texts(salt),
+            Texts(generate_salt),
             meters.count_webhook,
         ),
         Starlette(),

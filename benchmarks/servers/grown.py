@@ -17,7 +17,7 @@ from bot.feature_list import register_features
 from bot.features.rollup.layout import render_roll_up
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHubAnswer
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.log.port import Fence, Receipt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.leader import Leader
@@ -130,10 +130,10 @@ def lived(events: int) -> State:
     return state.to_persistent()
 
 
-class Texts(Memory):
+class Texts(MemoryHistory):
     """An empty log with two texts."""
 
-    def text(self, text_id: TextId) -> str | None:
+    def get_text(self, text_id: TextId) -> str | None:
         return {"title": "A title", "body": "Nothing that links"}.get(text_id)
 
 
@@ -163,11 +163,11 @@ class Replica:
             receipts.append(Receipt(self._index, Term(1)))
         return tuple(receipts)
 
-    async def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+    async def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         while True:
             yield await self._runs.get()
 
-    async def confirm(self, fence: Fence) -> None:
+    async def confirm_leadership(self, fence: Fence) -> None:
         """There is no other replica."""
 
     async def send(self, call: Call) -> GitHubAnswer:

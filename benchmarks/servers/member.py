@@ -30,8 +30,8 @@ from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Outage
 from bot.log.ledger import Ledger
-from bot.log.memory import Memory
-from bot.log.port import Engine, Log
+from bot.log.memory import MemoryHistory
+from bot.log.port import ConsensusEngine, Log
 from bot.record.codec import list_erased_texts
 from bot.record.entry import Proposal
 from bot.system.garbage_collector import freeze_and_tune_collector
@@ -42,11 +42,11 @@ KEYS = map(str, count(time.time_ns()))
 
 
 class Member(Proposer):
-    def __init__(self, engine: Engine) -> None:
+    def __init__(self, engine: ConsensusEngine) -> None:
         self._engine = engine
 
     async def leader(self) -> int | None:
-        leader = self._engine.status().leader
+        leader = self._engine.get_status().leader
         return None if leader is None else node_of(leader) - 1
 
     async def commit(self) -> bool:
@@ -97,7 +97,7 @@ class Client(Proposer):
 class OnEtcd(Member):
     """The leader that counts is etcd's: every replica appends by itself."""
 
-    def __init__(self, engine: Engine, node: Client) -> None:
+    def __init__(self, engine: ConsensusEngine, node: Client) -> None:
         super().__init__(engine)
         self._node = node
 
@@ -150,7 +150,7 @@ async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None
     if mode == "etcd":
         own_first = addresses[position:] + addresses[:position]
         address = EtcdAddress(tuple(f"http://{one}" for one in own_first), "bench")
-        await upload(Memory(), address)
+        await upload(MemoryHistory(), address)
         engine = Etcd(ledger, replica_of(me), address, _now)
         return await OnEtcd(engine, Client(position, ports)).serve()
     proposer: Proposer
@@ -161,7 +161,7 @@ async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None
         mesh = _mesh(replica_of(me), folder / f"m{position}.pem", addresses)
         voters = Majority(frozenset(NodeId(nth + 1) for nth in range(len(ports))))
         membership = Membership(
-            me, Configuration(Joint(voters)), fresh=ledger.vote().member is None
+            me, Configuration(Joint(voters)), fresh=ledger.get_vote().member is None
         )
         proposer = Member(Raft(ledger, membership, mesh, _now, Pace(seed=time.time_ns())))
     meshing = asyncio.create_task(mesh.run(socket.create_server(("127.0.0.1", ports[position]))))

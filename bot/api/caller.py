@@ -113,7 +113,7 @@ class Caller(TextTrustChecker):
         return Markdown(get_issue_ref(self.state, item))
 
     def get_stored_text(self, text: TextId | None) -> str | None:
-        return self.ports.history.text(text) if text else None
+        return self.ports.history.get_text(text) if text else None
 
     def list_own_claims(self) -> dict[IssueId, Claim]:
         """Return the claims of this instance of the agent.

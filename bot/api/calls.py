@@ -111,7 +111,7 @@ class Calls:
 
     def list_outcomes(self, cause: str) -> Iterator[Done | str]:
         """List how the writes of ``cause`` have ended so far: each with its receipt, or why it was given up."""
-        for committed in self.ports.history.by_key(cause):
+        for committed in self.ports.history.find_entries_by_key(cause):
             match codec.decode(committed.entry):
                 case Done() as receipt:
                     yield receipt

@@ -181,7 +181,7 @@ class OperatorHandlers:
             raise Outage(f"not decided yet; later, `ecos why {cause}` tells more") from None
         finally:
             answer.cancel()
-        words = add_terminal_line(line.words, self.ports.history.text)
+        words = add_terminal_line(line.words, self.ports.history.get_text)
         text = replies.render_reply(messages, Audience(self.replica.state, words, self.pages))
         done = not any(message.failed for message in messages)
         result: ActResult = {"text": text, "done": done, "cause": cause}

@@ -15,7 +15,7 @@ from typing import TypeVarTuple
 from bot.log.history import Change, History
 from bot.log.outcome import Stopped
 from bot.log.port import Fence
-from bot.log.tail import Tail
+from bot.log.tail import LogTail
 from bot.record.entry import CommittedEntry
 
 _Run = tuple[CommittedEntry, ...]
@@ -32,7 +32,7 @@ class HistoryWriter:
 
     async def write(self, change: Change) -> _Run:
         """See ``History.write``. Cancelling the call does not stop the write."""
-        if not self._history.durable:
+        if not self._history.is_durable:
             return self._history.write(change)
         if self._thread is None:
             self._thread = threading.Thread(target=self._run, name="log-writer", daemon=True)
@@ -75,7 +75,7 @@ class Turns(ABC):
     """``watchers`` are called when ``fence`` has changed. ``write`` replaces the call of ``History.write``."""
 
     def __init__(self, history: History, write: Write | None) -> None:
-        self.tail = Tail(history)
+        self.tail = LogTail(history)
         self.fence: Fence | None = None
         self.watchers: list[Callable[[], None]] = []
         self._loop = asyncio.get_running_loop()
@@ -173,7 +173,7 @@ class Turns(ABC):
     def _end(self, fault: Exception | None) -> None:
         if self.tail.ended.is_set():
             return
-        self.tail.end(fault)
+        self.tail.mark_ended(fault)
         for task in self._tasks:
             task.cancel()
         self._abandon(f"this member stopped: {fault or 'closed'}")

@@ -140,7 +140,7 @@ class PageCache:
 
     def _has_erased_text(self, result: _CachedResult) -> bool:
         """Tell whether a text that ``result`` used has been erased, and remove such texts from the title cache."""
-        erased = result.texts - self._parts.ledger.texts(result.texts).keys()
+        erased = result.texts - self._parts.ledger.get_texts(result.texts).keys()
         self._titles.forget(erased)
         return bool(erased)
 

@@ -11,7 +11,7 @@ from bot.errors import Outage, UserMistake
 from bot.features.awareness.open_work import UsualClosingDays
 from bot.features.claims.runs.service.reports import ReportStore
 from bot.features.sessions.yjs.service import SessionService
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.messaging.events.feed import EventFeed
 from bot.messaging.service import Messaging
 from bot.orchestrator.say.audience import Audience
@@ -63,7 +63,7 @@ class BotParts:
         return self.calls.replica.state
 
     @property
-    def ledger(self) -> Reading:
+    def ledger(self) -> HistoryReader:
         return self.calls.ports.history
 
     def now(self) -> Instant:

@@ -63,7 +63,7 @@ class PastStates:
 
         The state is not filtered for a viewer; :func:`build_past_viewer` does that.
         """
-        key = master, await run_in_thread(self._ledger.at, instant)
+        key = master, await run_in_thread(self._ledger.find_index_at_time, instant)
         if key in self._cached_states:
             return self._cached_states[key]
         if self._pending_slots.locked():

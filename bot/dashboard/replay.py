@@ -14,7 +14,7 @@ from immutables import Map
 
 from bot.feature_list import register_features
 from bot.features.rollup.data import PlanSummary
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import load_latest_snapshot
 from bot.orchestrator.say.audience import Audience, get_other_end
@@ -32,7 +32,7 @@ from bot.work.changes import WORK_MODEL_TABLES
 _LARGEST_TABLES = ("items", "since", "versions", "turned")
 
 
-def replay_plan_state(ledger: Reading, upto: Index, master: IssueId) -> State:
+def replay_plan_state(ledger: HistoryReader, upto: Index, master: IssueId) -> State:
     """Replay the log up to the entry ``upto``, and return the part of the state that concerns ``master``.
 
     That part has what is linked to ``master``, and what the status and the rank of its work depend on.
@@ -40,10 +40,10 @@ def replay_plan_state(ledger: Reading, upto: Index, master: IssueId) -> State:
     return _extract_plan_state(master, _fold_log_up_to(ledger, upto))
 
 
-def _fold_log_up_to(ledger: Reading, upto: Index) -> State:
+def _fold_log_up_to(ledger: HistoryReader, upto: Index) -> State:
     start = load_latest_snapshot(ledger, upto) or State()
     return add_missing_plan_entries(
-        fold_entries_up_to(ledger.rows(start.applied), upto, start, _LARGEST_TABLES), ledger
+        fold_entries_up_to(ledger.read_rows(start.applied), upto, start, _LARGEST_TABLES), ledger
     )
 
 

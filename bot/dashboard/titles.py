@@ -71,7 +71,7 @@ class TitleCache:
                 self._plain_titles.pop(unused_title, None)
         missing = [item.title for item in items if item.title not in self._normalized_titles]
         for start in range(0, len(missing), TITLES_PER_BATCH):
-            texts = self._parts.ledger.texts(batch := missing[start : start + TITLES_PER_BATCH])
+            texts = self._parts.ledger.get_texts(batch := missing[start : start + TITLES_PER_BATCH])
             self._plain_titles.update(texts)
             self._normalized_titles.update(
                 (text_id, normalize_for_search(texts.get(text_id, ""))) for text_id in batch

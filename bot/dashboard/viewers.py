@@ -123,7 +123,7 @@ class ViewerFactory:
                 state, sees, self._find_visible_upstream_items(state, sees), out_of_reach
             )
             sees = frozenset(state.repositories)
-        audience = Audience(state, parts.ledger.text, parts.pages, now=parts.now())
+        audience = Audience(state, parts.ledger.get_text, parts.pages, now=parts.now())
         role = partial(self._fetch_role, user)
         incomplete = None in answers.values() or bool(user and self._budget.is_limited(user.login))
         viewer = Viewer(

@@ -1,1 +1,1 @@
-"""The log on disk, and the interface through which replicas agree on what is appended to it."""
+"""Stores the log on disk, and defines the interface through which replicas agree on what is appended to it."""

@@ -1,4 +1,4 @@
-"""The hash chain over committed entries, and the values that are set at commit: time, ``first`` and hash.
+"""Computes the hash chain over committed entries, and the values that are set at commit: time, ``first`` and hash.
 
 The chain reveals corruption. It reveals forgery only if the head's hash is also kept elsewhere.
 """
@@ -7,25 +7,26 @@ from collections.abc import Iterable, Mapping, Sequence
 from hashlib import sha256
 from struct import Struct
 
-from bot.log.history import RETENTION, Head, LogCheck, Slot
+from bot.log.history import DEDUPLICATION_WINDOW_MS, Head, LogCheck, Slot
 from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant
 
-_FIXED = Struct(">QQqBIII")
-_SHA256 = sha256()
-"""Copied for each entry, since OpenSSL sets up a new one more slowly."""
+_FIXED_FIELDS = Struct(">QQqBIII")
+"""The layout of the fixed-size fields that go into the hash of an entry."""
+_EMPTY_SHA256 = sha256()
+"""An empty hash object that is copied for each entry, since OpenSSL sets up a new one more slowly."""
 
 
-def link(previous: bytes, committed: CommittedEntry) -> bytes:
-    """Hash of one entry, given its predecessor's (32 zero bytes before the first).
+def hash_entry(previous: bytes, committed: CommittedEntry) -> bytes:
+    """Return the hash of one entry, given the hash of its predecessor (32 zero bytes before the first entry).
 
-    ``sha256(previous ‖ index u64 ‖ term u64 ‖ recorded_at i64 ‖ first u8 ‖ len(kind) u32 ‖
-    len(key) u32 ‖ len(payload) u32 ‖ kind ‖ key ‖ payload)``, big-endian, kind and key as UTF-8.
+    It is ``sha256(previous ‖ index u64 ‖ term u64 ‖ recorded_at i64 ‖ first u8 ‖ len(kind) u32 ‖ len(key) u32
+    ‖ len(payload) u32 ‖ kind ‖ key ‖ payload)``, big-endian, with kind and key as UTF-8.
     """
     entry = committed.entry
     kind = entry.kind.encode()
     key = entry.key.encode()
-    fixed = _FIXED.pack(
+    fixed_fields = _FIXED_FIELDS.pack(
         entry.index,
         entry.term,
         entry.recorded_at,
@@ -34,35 +35,36 @@ def link(previous: bytes, committed: CommittedEntry) -> bytes:
         len(key),
         len(entry.payload),
     )
-    digest = _SHA256.copy()
-    digest.update(b"".join((previous, fixed, kind, key, entry.payload)))
+    digest = _EMPTY_SHA256.copy()
+    digest.update(b"".join((previous, fixed_fields, kind, key, entry.payload)))
     return digest.digest()
 
 
-def settle(
+def build_committed_entries(
     head: Head,
     slots: Sequence[Slot],
-    known: Mapping[tuple[str, str], Instant],
+    first_times: Mapping[tuple[str, str], Instant],
     once_kinds: frozenset[str],
 ) -> list[tuple[CommittedEntry, bytes]]:
-    """Commit ``slots`` after ``head``: set the recorded time, ``first`` and hash of each.
+    """Turn the ``slots`` that follow ``head`` into committed entries, and return each with its hash.
 
-    ``known`` maps (kind, key) to the time when its last ``first`` entry was recorded. It needs only
-    the keys of ``slots`` whose kind is in ``once_kinds``.
+    This sets the recorded time and ``first`` of each. ``first_times`` maps (kind, key) to the time when its
+    last ``first`` entry was recorded. It needs only the keys of those ``slots`` whose kind is in
+    ``once_kinds``.
     """
-    seen = dict(known)
+    updated_first_times = dict(first_times)
     time = head.recorded_at
     digest = head.hash
-    settled = []
+    hashed_entries = []
     for slot in slots:
         time = slot.stamped_at if time is None else max(time, slot.stamped_at)
-        first = True
+        is_first = True
         if slot.kind in once_kinds:
             cause = (slot.kind, slot.key)
-            before = seen.get(cause)
-            first = before is None or time - before >= RETENTION
-            if first:
-                seen[cause] = time
+            last_first_time = updated_first_times.get(cause)
+            is_first = last_first_time is None or time - last_first_time >= DEDUPLICATION_WINDOW_MS
+            if is_first:
+                updated_first_times[cause] = time
         entry = Entry(
             index=slot.index,
             term=slot.term,
@@ -71,27 +73,27 @@ def settle(
             payload=slot.payload,
             recorded_at=time,
         )
-        committed = CommittedEntry(entry, first)
-        digest = link(digest, committed)
-        settled.append((committed, digest))
-    return settled
+        committed = CommittedEntry(entry, is_first)
+        digest = hash_entry(digest, committed)
+        hashed_entries.append((committed, digest))
+    return hashed_entries
 
 
-def audit(rows: Iterable[tuple[CommittedEntry, bytes]]) -> LogCheck:
-    """Check a whole log from its first entry: order, times, hashes."""
+def verify_chain(rows: Iterable[tuple[CommittedEntry, bytes]]) -> LogCheck:
+    """Check the order, the times and the hashes of a whole log, from its first entry on."""
     digest = bytes(32)
     time = None
-    checked = 0
-    for committed, claimed in rows:
+    checked_count = 0
+    for committed, stored_hash in rows:
         entry = committed.entry
-        expected = Index(checked + 1)
-        if entry.index != expected:
-            return LogCheck(checked, expected, f"entry {expected} is missing")
+        expected_index = Index(checked_count + 1)
+        if entry.index != expected_index:
+            return LogCheck(checked_count, expected_index, f"entry {expected_index} is missing")
         if time is not None and entry.recorded_at < time:
-            return LogCheck(checked, expected, "recorded before its predecessor")
-        digest = link(digest, committed)
-        if digest != claimed:
-            return LogCheck(checked, expected, "hash does not match the content")
+            return LogCheck(checked_count, expected_index, "recorded before its predecessor")
+        digest = hash_entry(digest, committed)
+        if digest != stored_hash:
+            return LogCheck(checked_count, expected_index, "hash does not match the content")
         time = entry.recorded_at
-        checked += 1
-    return LogCheck(checked)
+        checked_count += 1
+    return LogCheck(checked_count)

@@ -10,90 +10,101 @@ from collections.abc import Callable
 import apsw
 
 from bot.log.file_guard import FileGuard
-from bot.log.schema import close
+from bot.log.schema import close_connection
 
 _TRUNCATE = apsw.SQLITE_CHECKPOINT_TRUNCATE
-STEP = 1_000
-"""Pages (4 KiB) of the write-ahead log after which a checkpoint is worth its syncs."""
-BOUND = 4_096
-"""Pages after which the writer itself runs a checkpoint, so that the write-ahead log starts again from the top."""
+CHECKPOINT_INTERVAL_PAGES = 1_000
+"""The growth of the write-ahead log, in pages of 4 KiB, after which a checkpoint is worth its syncs."""
+MAX_WAL_PAGES = 4_096
+"""The size at which the writer itself runs a checkpoint, so that the write-ahead log starts again from the top."""
 
 
-RETRY = 1.0
-"""Seconds until a truncation that a reader blocked is tried again."""
+TRUNCATE_RETRY_SECONDS = 1.0
+"""The delay before a truncation that a reader blocked is tried again."""
 
 
 class Checkpointer:
-    """One thread, woken by :meth:`grown`. It calls ``failed`` at most once, with the error, and then ends."""
+    """Runs SQLite checkpoints in a thread of its own, which :meth:`note_wal_size` wakes.
+
+    After an error, the thread calls ``on_failure`` once with that error and ends.
+    """
 
     def __init__(
-        self, db: apsw.Connection, guard: FileGuard, failed: Callable[[Exception], None]
+        self, db: apsw.Connection, guard: FileGuard, on_failure: Callable[[Exception], None]
     ) -> None:
-        """It closes ``db``."""
+        """Start the thread. The checkpointer takes ownership of ``db``, and closes it at the end."""
         self._db = db
         self._guard = guard
-        self._failed = failed
+        self._on_failure = on_failure
         self._lock = threading.Lock()
         self._wake = threading.Event()
         self._closing = False
-        self._emptying = False
-        self._pages = 0
-        self._wake_at = STEP
-        self._empty_at = BOUND
+        self._needs_truncation = False
+        self._wal_pages = 0
+        self._wake_at_pages = CHECKPOINT_INTERVAL_PAGES
+        self._restart_at_pages = MAX_WAL_PAGES
         self._thread = threading.Thread(target=self._run, name="ledger-checkpoint", daemon=True)
         self._thread.start()
 
-    def grown(self, pages: int) -> None:
-        """The write-ahead log has ``pages`` pages. The writer calls this after each commit."""
-        if pages < self._pages:
-            self._wake_at = STEP
-            self._empty_at = BOUND
-        self._pages = pages
-        if pages >= self._wake_at:
-            self._wake_at = pages + STEP
+    def note_wal_size(self, pages: int) -> None:
+        """Note that the write-ahead log has ``pages`` pages, and wake the thread if a checkpoint is due.
+
+        The writer calls this after each commit.
+        """
+        if pages < self._wal_pages:
+            self._wake_at_pages = CHECKPOINT_INTERVAL_PAGES
+            self._restart_at_pages = MAX_WAL_PAGES
+        self._wal_pages = pages
+        if pages >= self._wake_at_pages:
+            self._wake_at_pages = pages + CHECKPOINT_INTERVAL_PAGES
             self._wake.set()
 
-    def bound(self) -> None:
-        """Restart a write-ahead log that is larger than its bound. The writer calls this between writes.
+    def restart_wal_if_large(self) -> None:
+        """Restart the write-ahead log if it has outgrown its limit. The writer calls this between writes.
 
-        The file keeps its size, since a sync is faster when the file does not grow. If a reader blocks
-        the restart, it is tried again after another :data:`BOUND` pages.
+        The file keeps its size, since a sync is faster when the file does not grow. If a reader blocks the
+        restart, it is tried again after another :data:`MAX_WAL_PAGES` pages.
         """
-        if self._pages >= self._empty_at:
-            self._empty_at = self._pages + BOUND
-            if not self._checkpoint(apsw.SQLITE_CHECKPOINT_RESTART):
+        if self._wal_pages >= self._restart_at_pages:
+            self._restart_at_pages = self._wal_pages + MAX_WAL_PAGES
+            if not self._try_checkpoint(apsw.SQLITE_CHECKPOINT_RESTART):
                 self._wake.set()
 
-    def empty(self) -> None:
-        """Checkpoint everything and truncate the file. If a reader blocks this, it is retried until it succeeds."""
-        self._emptying = True
-        if not self._checkpoint(_TRUNCATE):
+    def truncate_wal(self) -> None:
+        """Checkpoint everything and truncate the write-ahead log.
+
+        If a reader blocks this, the thread retries until it succeeds.
+        """
+        self._needs_truncation = True
+        if not self._try_checkpoint(_TRUNCATE):
             self._wake.set()
 
-    def _checkpoint(self, mode: int) -> bool:
-        """Return False if a reader or the writer was in the way."""
-        with self._lock, self._guard.checkpointing():
+    def _try_checkpoint(self, mode: int) -> bool:
+        """Run one checkpoint in ``mode``, and return False if a reader or the writer was in the way."""
+        with self._lock, self._guard.allow_checkpoint():
             try:
                 self._db.wal_checkpoint(mode=mode)
             except apsw.BusyError:
                 return False
-            self._emptying = self._emptying and mode != _TRUNCATE
+            self._needs_truncation = self._needs_truncation and mode != _TRUNCATE
             return True
 
     def close(self) -> None:
         self._closing = True
         self._wake.set()
         self._thread.join()
-        close(self._db)
+        close_connection(self._db)
 
     def _run(self) -> None:
         while True:
-            self._wake.wait(RETRY if self._emptying else None)
+            self._wake.wait(TRUNCATE_RETRY_SECONDS if self._needs_truncation else None)
             self._wake.clear()
             if self._closing:
                 return
             try:
-                self._checkpoint(_TRUNCATE if self._emptying else apsw.SQLITE_CHECKPOINT_PASSIVE)
+                self._try_checkpoint(
+                    _TRUNCATE if self._needs_truncation else apsw.SQLITE_CHECKPOINT_PASSIVE
+                )
             except Exception as error:  # noqa: BLE001 - the thread ends here; the ledger reports the error
-                self._failed(error)
+                self._on_failure(error)
                 return

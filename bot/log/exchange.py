@@ -1,4 +1,4 @@
-"""The committed log as JSON lines, to store elsewhere and to check without ecos's database.
+"""Encodes the committed log as JSON lines, which can be stored elsewhere and checked without ecos's database.
 
 Texts are not included: an exported log refers to them by id only.
 """
@@ -8,14 +8,17 @@ from base64 import b64decode, b64encode
 from binascii import Error as Base64Error
 from collections.abc import Iterable, Iterator
 
-from bot.log.chain import audit
+from bot.log.chain import verify_chain
 from bot.log.history import LogCheck
 from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant, Term
 
 
-def line(committed: CommittedEntry, digest: bytes) -> bytes:
-    """One entry as one line: ASCII, keys in this order, payload in base64, hash in hex."""
+def encode_line(committed: CommittedEntry, digest: bytes) -> bytes:
+    """Encode one entry as one line of JSON in ASCII.
+
+    The keys have a fixed order, the payload is in base64, and the hash is in hex.
+    """
     entry = committed.entry
     fields = {
         "index": entry.index,
@@ -30,8 +33,10 @@ def line(committed: CommittedEntry, digest: bytes) -> bytes:
     return json.dumps(fields, separators=(",", ":")).encode("ascii") + b"\n"
 
 
-def parse(text: bytes) -> tuple[CommittedEntry, bytes]:
-    """The inverse of :func:`line`. Raises ``ValueError`` for anything else."""
+def parse_line(text: bytes) -> tuple[CommittedEntry, bytes]:
+    """Parse a line that :func:`encode_line` wrote into an entry and its hash. Raises ``ValueError`` for
+    anything else.
+    """
     try:
         fields = json.loads(text)
         entry = Entry(
@@ -49,21 +54,21 @@ def parse(text: bytes) -> tuple[CommittedEntry, bytes]:
 
 def verify_export(lines: Iterable[bytes]) -> LogCheck:
     """Check an exported log as the ledger checks itself. A line that cannot be parsed counts as the bad index."""
-    read = 0
-    unreadable: str | None = None
+    parsed_count = 0
+    parse_error: str | None = None
 
-    def rows() -> Iterator[tuple[CommittedEntry, bytes]]:
-        nonlocal read, unreadable
+    def parse_lines() -> Iterator[tuple[CommittedEntry, bytes]]:
+        nonlocal parsed_count, parse_error
         for text in lines:
             try:
-                row = parse(text)
+                row = parse_line(text)
             except ValueError as error:
-                unreadable = str(error)
+                parse_error = str(error)
                 return
-            read += 1
+            parsed_count += 1
             yield row
 
-    verdict = audit(rows())
-    if verdict.holds and unreadable is not None:
-        return LogCheck(read, Index(read + 1), unreadable)
+    verdict = verify_chain(parse_lines())
+    if verdict.is_valid and parse_error is not None:
+        return LogCheck(parsed_count, Index(parsed_count + 1), parse_error)
     return verdict

@@ -24,7 +24,7 @@ class Refused(NotCommitted):
 
 
 class Overloaded(NotCommitted):
-    """Too many proposals are waiting."""
+    """Too many proposals are waiting to be appended to the log."""
 
 
 class NoLeader(NotCommitted):
@@ -40,4 +40,7 @@ class OutcomeUnknown(Outage):
 
 
 class Disputed(Outage):
-    """More replicas refused the proposals than can be faulty. What they were based on is out of date, or false."""
+    """More PBFT replicas refused the proposals than can be faulty.
+
+    What the proposals were based on is out of date, or false.
+    """

@@ -1,4 +1,4 @@
-"""Saves a snapshot of the state when the log has grown by :data:`EVERY` entries, so that a start has less to fold.
+"""Saves a snapshot of the state every :data:`ENTRIES_PER_SNAPSHOT` log entries, so that a start has less to fold.
 
 Snapshots only save time: if one cannot be saved, the supervisor logs that and tries again, and nothing stops.
 """
@@ -11,15 +11,20 @@ from bot.log.history import Snapshot
 from bot.log.ledger import Ledger
 from bot.state.model import State
 
-EVERY = 10_000
-"""Entries after which the state is saved."""
-PAUSE = 10.0
-"""Seconds between two checks of how far the log has grown."""
-REST = 20
-"""Checks left out for each second of CPU that a snapshot took. It delays requests, so it gets 0.5 % of the time."""
+ENTRIES_PER_SNAPSHOT = 10_000
+"""The number of new entries after which the state is saved."""
+CHECK_INTERVAL_SECONDS = 10.0
+"""The time between two checks of how far the log has grown."""
+SKIPPED_CHECKS_PER_CPU_SECOND = 20
+"""How many checks are skipped for each second of CPU that a snapshot took.
+
+Saving a snapshot delays requests, so it gets only 0.5 % of the time.
+"""
 
 
-class Snapshots:
+class SnapshotSaver:
+    """Saves a snapshot of the state to the ledger from time to time."""
+
     def __init__(
         self,
         ledger: Ledger,
@@ -28,28 +33,31 @@ class Snapshots:
     ) -> None:
         self._ledger = ledger
         self._state = state
-        self._snapshot_of = snapshot_of
-        self._saved = state().applied
+        self._build_snapshot = snapshot_of
+        self._saved_index = state().applied
         self._cpu_seconds = 0.0
         self.fault: str | None = None
 
     async def run(self) -> None:
         while True:
-            await asyncio.sleep(PAUSE)
-            if self._state().applied - self._saved >= EVERY:
+            await asyncio.sleep(CHECK_INTERVAL_SECONDS)
+            if self._state().applied - self._saved_index >= ENTRIES_PER_SNAPSHOT:
                 await self.save()
-                await asyncio.sleep(PAUSE * REST * self._cpu_seconds)
+                await asyncio.sleep(
+                    CHECK_INTERVAL_SECONDS * SKIPPED_CHECKS_PER_CPU_SECOND * self._cpu_seconds
+                )
 
     async def save(self) -> None:
-        """Save the state if it has changed. Raises Outage."""
+        """Save a snapshot of the state if it has changed since the last one. Raises Outage."""
         state = self._state()
-        if state.applied > self._saved:
-            await asyncio.to_thread(self._save, state)
-            self._saved = state.applied
+        if state.applied > self._saved_index:
+            await asyncio.to_thread(self._write_snapshot, state)
+            self._saved_index = state.applied
             self.fault = None
 
-    def _save(self, state: State) -> None:
+    def _write_snapshot(self, state: State) -> None:
+        """Build and store a snapshot of ``state``, and note how much CPU time that took."""
         start = thread_time()
-        if (snapshot := self._snapshot_of(state)) is not None:
+        if (snapshot := self._build_snapshot(state)) is not None:
             self._ledger.save_snapshot(snapshot)
         self._cpu_seconds = thread_time() - start

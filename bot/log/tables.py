@@ -1,4 +1,7 @@
-"""The SQL that writes and reads the ledger's slots, by ``schema``. The caller holds the lock and the transaction."""
+"""Writes and reads the ledger's slots with SQL, in the tables that ``schema`` defines.
+
+The caller holds the lock and the transaction.
+"""
 
 from collections.abc import Iterator, Sequence
 from contextlib import closing
@@ -19,8 +22,8 @@ Row = tuple[Any, ...]
 """A row as SQLite returns it; its columns depend on the statement."""
 
 
-def slot_of(row: Row) -> Slot:
-    """From index, term, kind, key, payload, time, mark."""
+def parse_slot_row(row: Row) -> Slot:
+    """Build a slot from a row with its index, term, kind, key, payload, time and mark."""
     index, term, kind, key, payload, stamped_at, mark = row
     return Slot(
         index=Index(index),
@@ -33,8 +36,8 @@ def slot_of(row: Row) -> Slot:
     )
 
 
-def text_row(text: Text, index: Index) -> Row:
-    """The columns to insert: id, salt, content, entry, and place."""
+def build_text_row(text: Text, index: Index) -> Row:
+    """Return the columns to insert for ``text``: its id, salt, content, entry index and place."""
     content = text.content.encode("utf-8", "surrogatepass")
     place = text.place
     if place is None:
@@ -42,38 +45,38 @@ def text_row(text: Text, index: Index) -> Row:
     return (text.id, text.salt, content, index, place.repo, place.number, place.comment)
 
 
-def text_of(row: Row) -> Text:
-    """From id, salt, content, and place."""
-    name, salt, content, repo, number, comment = row
+def parse_text_row(row: Row) -> Text:
+    """Build a text from a row with its id, salt, content and place."""
+    stored_id, salt, content, repo, number, comment = row
     place = None if repo is None else Place(RepoId(repo), number, CommentId(comment))
-    return Text(TextId(name), salt, content.decode("utf-8", "surrogatepass"), place)
+    return Text(TextId(stored_id), salt, content.decode("utf-8", "surrogatepass"), place)
 
 
-Settled = Sequence[tuple[CommittedEntry, bytes]]
+HashedEntries = Sequence[tuple[CommittedEntry, bytes]]
 """Committed entries, each with its hash."""
 
-_ROWS = 64
-"""Rows per statement. Fewer calls into SQLite are faster, since each one releases and retakes Python's GIL."""
+_ROWS_PER_STATEMENT = 64
+"""The most rows in one statement. Fewer calls into SQLite are faster, since each releases and retakes Python's GIL."""
 
 # With the default, ABORT, SQLite would copy each page first, to undo this statement alone.
-_INSERT = """INSERT OR ROLLBACK INTO entries
+_INSERT_ENTRIES = """INSERT OR ROLLBACK INTO entries
     (idx, term, kind, key, stamped_at, recorded_at, first, hash, mark, payload) VALUES {}"""
 _INSERT_TEXTS = "INSERT OR IGNORE INTO texts VALUES {}"
-_ERASE = "DELETE FROM texts WHERE id IN ({})"
-_SETTLE = """UPDATE entries SET recorded_at = column2, first = column3, hash = column4
+_DELETE_TEXTS = "DELETE FROM texts WHERE id IN ({})"
+_COMMIT_ENTRIES = """UPDATE entries SET recorded_at = column2, first = column3, hash = column4
     FROM (VALUES {}) WHERE idx = column1"""
 # With IN, SQLite would first build a temporary table of the keys. CROSS makes them the outer loop.
-_KNOWN = """SELECT kind, key, recorded_at FROM (VALUES {}) CROSS JOIN entries ON key = column1
+_SELECT_FIRST_TIMES = """SELECT kind, key, recorded_at FROM (VALUES {}) CROSS JOIN entries ON key = column1
     WHERE first = 1"""
-_SLOTS = """SELECT e.idx, term, kind, key, payload, stamped_at, mark,
+_SELECT_SLOTS = """SELECT e.idx, term, kind, key, payload, stamped_at, mark,
     (SELECT sum(length(content)) FROM texts WHERE idx = e.idx)
     FROM entries e WHERE e.idx > ? ORDER BY e.idx LIMIT ?"""
-_TEXTS = """SELECT idx, id, salt, content, repo, number, comment FROM texts
+_SELECT_TEXTS_IN_RANGE = """SELECT idx, id, salt, content, repo, number, comment FROM texts
     WHERE idx > ? AND idx <= ? ORDER BY idx, rowid"""
-_RECORDS = """CREATE TABLE IF NOT EXISTS records
+_CREATE_RECORDS_TABLE = """CREATE TABLE IF NOT EXISTS records
     (kind TEXT NOT NULL, number INTEGER NOT NULL, value BLOB NOT NULL, PRIMARY KEY (kind, number)) STRICT"""
-"""Only a member of a PBFT group has this table, so other ledgers keep their schema."""
-_READ_RECORDS = (
+"""Creates the table of PBFT records. Only a member of a PBFT group has it, so other ledgers keep their schema."""
+_SELECT_RECORDS = (
     "SELECT number, value FROM records WHERE kind = ? AND number > ? ORDER BY number LIMIT ?"
 )
 _PUT_RECORDS = "INSERT OR REPLACE INTO records VALUES {}"
@@ -81,79 +84,102 @@ _DELETE_RECORD = "DELETE FROM records WHERE kind = ? AND number = ?"
 
 
 def read_slots(db: apsw.Connection, after: Index, limit: int) -> tuple[Slot, ...]:
-    """The slots with their texts, up to the one that brings their size to a megabyte."""
+    """Return up to ``limit`` slots after the index ``after``, with their texts.
+
+    The result ends early with the slot that brings its size to a megabyte.
+    """
     slots: dict[Index, Slot] = {}
     size = 0
-    with db, closing(db.execute(_SLOTS, (after, limit))) as rows:
+    with db, closing(db.execute(_SELECT_SLOTS, (after, limit))) as rows:
         for row in rows:
-            slots[row[0]] = slot_of(row[:-1])
+            slots[row[0]] = parse_slot_row(row[:-1])
             size += len(row[4]) + (row[-1] or 0)
             if size > MAX_BATCH_BYTES:
                 break
-        texts = db.execute(_TEXTS, (after, after + len(slots))).fetchall()
-    for index, some in groupby(texts, itemgetter(0)):
-        slots[index] = replace(slots[index], texts=tuple(text_of(row[1:]) for row in some))
+        texts = db.execute(_SELECT_TEXTS_IN_RANGE, (after, after + len(slots))).fetchall()
+    for index, text_rows in groupby(texts, itemgetter(0)):
+        slots[index] = replace(
+            slots[index], texts=tuple(parse_text_row(row[1:]) for row in text_rows)
+        )
     return tuple(slots.values())
 
 
-def known(db: apsw.Connection, keys: set[str]) -> dict[tuple[str, str], Instant]:
-    """When the last ``first`` entry of each kind was recorded under these keys."""
-    found: dict[tuple[str, str], Instant] = {}
-    for statement in _statements(_KNOWN, [(key,) for key in keys]):
+def read_first_times(db: apsw.Connection, keys: set[str]) -> dict[tuple[str, str], Instant]:
+    """Return when the last ``first`` entry was recorded for each (kind, key) whose key is in ``keys``."""
+    first_times: dict[tuple[str, str], Instant] = {}
+    for statement in _build_statements(_SELECT_FIRST_TIMES, [(key,) for key in keys]):
         for kind, key, time in db.execute(*statement):
-            found[kind, key] = max(time, found.get((kind, key), time))
-    return found
+            first_times[kind, key] = max(time, first_times.get((kind, key), time))
+    return first_times
 
 
-def cut(db: apsw.Connection, after: Index) -> None:
+def delete_slots_after(db: apsw.Connection, after: Index) -> None:
+    """Delete the slots after the index ``after``, with their texts."""
     db.execute("DELETE FROM entries WHERE idx > ?", (after,))
     db.execute("DELETE FROM texts WHERE idx > ?", (after,))
 
 
-def store(db: apsw.Connection, slots: Sequence[Slot], settled: Settled) -> None:
-    """Insert ``slots``, and commit ``settled``, whether they are among these or older."""
-    fates = {one.entry.index: (one.entry.recorded_at, one.first, digest) for one, digest in settled}
+def store_slots(db: apsw.Connection, slots: Sequence[Slot], hashed_entries: HashedEntries) -> None:
+    """Insert ``slots``, and mark ``hashed_entries`` as committed, whether they are among these slots or older."""
+    commit_columns = {
+        committed.entry.index: (committed.entry.recorded_at, committed.first, digest)
+        for committed, digest in hashed_entries
+    }
     entries: list[Row] = []
     for slot in slots:
-        head = (slot.index, slot.term, slot.kind, slot.key, slot.stamped_at)
-        entries.append(head + fates.pop(slot.index, (None, None, None)) + (slot.mark, slot.payload))
-    texts = [text_row(text, slot.index) for slot in slots for text in slot.texts]
-    _run(db, _SETTLE, [(index, *fate) for index, fate in fates.items()])
-    _run(db, _INSERT, entries)
-    _run(db, _INSERT_TEXTS, texts)
+        leading_columns = (slot.index, slot.term, slot.kind, slot.key, slot.stamped_at)
+        entries.append(
+            leading_columns
+            + commit_columns.pop(slot.index, (None, None, None))
+            + (slot.mark, slot.payload)
+        )
+    texts = [build_text_row(text, slot.index) for slot in slots for text in slot.texts]
+    _execute_for_rows(
+        db, _COMMIT_ENTRIES, [(index, *columns) for index, columns in commit_columns.items()]
+    )
+    _execute_for_rows(db, _INSERT_ENTRIES, entries)
+    _execute_for_rows(db, _INSERT_TEXTS, texts)
 
 
 def read_records(db: apsw.Connection, kind: str, after: int, limit: int) -> list[Row]:
+    """Return up to ``limit`` PBFT records of ``kind`` whose number is above ``after``, in order."""
     if not db.execute("SELECT 1 FROM sqlite_schema WHERE name = 'records'").fetchall():
         return []
-    return db.execute(_READ_RECORDS, (kind, after, limit)).fetchall()
+    return db.execute(_SELECT_RECORDS, (kind, after, limit)).fetchall()
 
 
 def store_records(db: apsw.Connection, records: Sequence[Row]) -> None:
-    db.execute(_RECORDS)
-    _run(db, _PUT_RECORDS, [one for one in records if one[2] is not None])
-    if deleted := [one[:2] for one in records if one[2] is None]:
+    """Insert or replace PBFT records, and delete those whose value is None."""
+    db.execute(_CREATE_RECORDS_TABLE)
+    _execute_for_rows(db, _PUT_RECORDS, [record for record in records if record[2] is not None])
+    if deleted := [record[:2] for record in records if record[2] is None]:
         db.executemany(_DELETE_RECORD, deleted)
 
 
-def erase(db: apsw.Connection, texts: Sequence[TextId]) -> None:
-    """Delete ``texts``; ``secure_delete`` overwrites them."""
-    _run(db, _ERASE, [(text,) for text in texts])
+def erase_texts(db: apsw.Connection, texts: Sequence[TextId]) -> None:
+    """Delete ``texts`` from the ledger. SQLite's ``secure_delete`` overwrites their bytes."""
+    _execute_for_rows(db, _DELETE_TEXTS, [(text,) for text in texts])
 
 
-def _run(db: apsw.Connection, sql: str, rows: list[Row]) -> None:
+def _execute_for_rows(db: apsw.Connection, sql: str, rows: list[Row]) -> None:
+    """Execute ``sql`` for all ``rows``, with many rows in each statement."""
     if not rows:
         return
-    for statement in _statements(sql, rows):
+    for statement in _build_statements(sql, rows):
         db.execute(*statement)
 
 
-def _statements(sql: str, rows: list[Row]) -> Iterator[tuple[str, Row]]:
-    for start in range(0, len(rows), _ROWS):
-        some = rows[start : start + _ROWS]
-        yield _marked(sql, len(some), len(some[0])), tuple(chain.from_iterable(some))
+def _build_statements(sql: str, rows: list[Row]) -> Iterator[tuple[str, Row]]:
+    """Split ``rows`` into chunks, and yield the SQL and the flat parameters for each chunk."""
+    for start in range(0, len(rows), _ROWS_PER_STATEMENT):
+        chunk = rows[start : start + _ROWS_PER_STATEMENT]
+        yield (
+            _insert_placeholders(sql, len(chunk), len(chunk[0])),
+            tuple(chain.from_iterable(chunk)),
+        )
 
 
 @cache
-def _marked(sql: str, rows: int, columns: int) -> str:
-    return sql.format(", ".join(["(" + ", ".join("?" * columns) + ")"] * rows))
+def _insert_placeholders(sql: str, row_count: int, column_count: int) -> str:
+    """Replace the ``{}`` in ``sql`` by ``?`` placeholders for this many rows and columns."""
+    return sql.format(", ".join(["(" + ", ".join("?" * column_count) + ")"] * row_count))

@@ -7,106 +7,121 @@ import asyncio
 from collections import deque
 from collections.abc import AsyncIterator
 
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.log.outcome import Stopped
 from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, Instant
 
-KEPT_BYTES = 4 * 1024 * 1024
-_ENTRY_BYTES = 512
-"""Estimated memory of an entry besides its payload."""
+MAX_CACHE_BYTES = 4 * 1024 * 1024
+_ENTRY_OVERHEAD_BYTES = 512
+"""The estimated memory that an entry takes besides its payload."""
 
 
-class Recent:
-    """Runs of consecutive entries, the newest last. ``head`` is the last index that was added."""
+class RecentEntryCache:
+    """Caches the newest committed entries in chunks of consecutive entries, the newest chunk last."""
 
     def __init__(self, head: Index) -> None:
-        self.head = head
-        self._runs: deque[tuple[int, tuple[CommittedEntry, ...]]] = deque()
-        self._bytes = 0
+        self.head_index = head
+        """The index of the last entry that was added."""
+        self._chunks: deque[tuple[int, tuple[CommittedEntry, ...]]] = deque()
+        self._cached_bytes = 0
 
-    def add(self, run: tuple[CommittedEntry, ...]) -> None:
-        """Keep ``run``, which begins right after ``head`` and is not empty."""
-        size = sum([len(one.entry.payload) for one in run]) + _ENTRY_BYTES * len(run)
-        self._runs.append((size, run))
-        self._bytes += size
-        while self._bytes > KEPT_BYTES:
-            self._bytes -= self._runs.popleft()[0]
-        self.head = run[-1].entry.index
+    def add(self, chunk: tuple[CommittedEntry, ...]) -> None:
+        """Cache ``chunk``, which must begin right after ``head_index`` and must not be empty."""
+        size = sum(
+            [len(committed.entry.payload) for committed in chunk]
+        ) + _ENTRY_OVERHEAD_BYTES * len(chunk)
+        self._chunks.append((size, chunk))
+        self._cached_bytes += size
+        while self._cached_bytes > MAX_CACHE_BYTES:
+            self._cached_bytes -= self._chunks.popleft()[0]
+        self.head_index = chunk[-1].entry.index
 
-    def forget(self, upto: Index) -> None:
-        """Drop the runs that end at ``upto`` or before. Freeing them is cheaper while they are in the CPU's cache."""
-        while self._runs and self._runs[0][1][-1].entry.index <= upto:
-            self._bytes -= self._runs.popleft()[0]
+    def evict_up_to(self, upto: Index) -> None:
+        """Drop the chunks that end at the index ``upto`` or before.
 
-    def after(self, position: Index) -> tuple[CommittedEntry, ...] | None:
-        """The entries right after ``position``, up to the end of their run; None if they are not in memory."""
-        for _, run in reversed(self._runs):
-            first = run[0].entry.index
-            if first <= position + 1:
-                return run[position + 1 - first :] or None
+        Freeing them is cheaper while they are still in the CPU's cache.
+        """
+        while self._chunks and self._chunks[0][1][-1].entry.index <= upto:
+            self._cached_bytes -= self._chunks.popleft()[0]
+
+    def get_entries_after(self, position: Index) -> tuple[CommittedEntry, ...] | None:
+        """Return the entries right after ``position``, up to the end of their chunk, or None if they are not cached."""
+        for _, chunk in reversed(self._chunks):
+            first_index = chunk[0].entry.index
+            if first_index <= position + 1:
+                return chunk[position + 1 - first_index :] or None
         return None
 
 
-class Tail:
-    """The end of one committed log. ``fault``: the error that stopped it. ``closing``: it takes no more calls."""
+class LogTail:
+    """Tracks the end of one committed log, and streams new entries to the readers that follow it."""
 
-    def __init__(self, history: Reading) -> None:
-        head = history.head()
+    def __init__(self, history: HistoryReader) -> None:
+        head = history.get_head()
         self._history = history
-        self._recent = Recent(head.index)
-        self._positions: dict[object, Index] = {}  # how far each follower has read
-        self._grown = asyncio.Event()
+        self._recent = RecentEntryCache(head.index)
+        self._reader_positions: dict[object, Index] = {}  # how far each follower has read
+        self._log_changed = asyncio.Event()
         self.last_recorded_at: Instant | None = head.recorded_at
         self.fault: Exception | None = None
+        """The error that stopped the log, or None."""
         self.closing = False
+        """Whether the log is being closed, and accepts no more calls."""
         self.ended = asyncio.Event()
 
     @property
-    def head(self) -> Index:
-        return self._recent.head
+    def head_index(self) -> Index:
+        """The index of the last committed entry."""
+        return self._recent.head_index
 
-    def add(self, run: tuple[CommittedEntry, ...]) -> None:
-        self._recent.add(run)
-        self.last_recorded_at = run[-1].entry.recorded_at
-        self._wake()
+    def add_entries(self, entries: tuple[CommittedEntry, ...]) -> None:
+        """Pass newly committed entries to the readers."""
+        self._recent.add(entries)
+        self.last_recorded_at = entries[-1].entry.recorded_at
+        self._wake_readers()
 
-    def end(self, fault: Exception | None) -> None:
+    def mark_ended(self, fault: Exception | None) -> None:
+        """Mark the log as ended, because of ``fault`` if that is given, and wake the readers."""
         self.fault = fault
         self.ended.set()
-        self._wake()
+        self._wake_readers()
 
     async def follow(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
-        """See ``Agreement.tail``."""
+        """Yield all committed entries after the index ``after`` in batches, waiting for new ones.
+
+        See ``Log.follow_entries`` for how the iterator ends.
+        """
         follower = object()
         position = after
-        self._positions[follower] = position
+        self._reader_positions[follower] = position
         try:
             while True:
-                grown = self._grown
-                run = self._recent.after(position)
-                if run is None and position < self.head:
-                    run = await asyncio.to_thread(self._history.page, position)
-                if run:
-                    position = run[-1].entry.index
-                    self._positions[follower] = position
-                    yield run
-                    self._recent.forget(min(self._positions.values()))
+                log_changed = self._log_changed
+                entries = self._recent.get_entries_after(position)
+                if entries is None and position < self.head_index:
+                    entries = await asyncio.to_thread(self._history.read_page, position)
+                if entries:
+                    position = entries[-1].entry.index
+                    self._reader_positions[follower] = position
+                    yield entries
+                    self._recent.evict_up_to(min(self._reader_positions.values()))
                 elif self.fault is not None:
-                    self.refuse_when_stopped()
+                    self.raise_if_stopped()
                 elif self.ended.is_set():
                     return
                 else:
-                    await grown.wait()
+                    await log_changed.wait()
         finally:
-            del self._positions[follower]
+            del self._reader_positions[follower]
 
-    def refuse_when_stopped(self) -> None:
+    def raise_if_stopped(self) -> None:
+        """Raise ``Stopped`` if the log has failed or is being closed."""
         if self.fault is not None:
             raise Stopped(f"the log stopped: {self.fault}") from self.fault
         if self.closing:
             raise Stopped("the log is closed")
 
-    def _wake(self) -> None:
-        self._grown.set()
-        self._grown = asyncio.Event()
+    def _wake_readers(self) -> None:
+        self._log_changed.set()
+        self._log_changed = asyncio.Event()

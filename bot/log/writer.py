@@ -1,6 +1,6 @@
-"""Group commit: one thread takes all waiting calls, writes them with one sync, and answers them together.
+"""Implements group commit: one thread takes all waiting requests, writes them with one sync, and answers them together.
 
-It reaches the asyncio loop only through ``call_soon_threadsafe``, once for each group.
+The thread reaches the asyncio loop only through ``call_soon_threadsafe``, once for each group.
 """
 
 import asyncio
@@ -16,50 +16,61 @@ from bot.log.port import Receipt
 from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
-GROUP_LIMIT = 512
-"""Maximum number of proposals in one sync."""
-QUIET = 2
-"""Rounds of the event loop without a further call, after which the group is written: the loop reads from the sockets
-in one round and handles what it read in the next. A round of an idle loop takes microseconds; in a busy one, each call
-that joins a group saves a commit.
+MAX_PROPOSALS_PER_SYNC = 512
+"""The most proposals that are written with one sync."""
+IDLE_ROUNDS_BEFORE_FLUSH = 2
+"""The number of event loop rounds without a new request after which the group is written.
+
+The loop reads from the sockets in one round, and handles what it read in the next. A round of an idle loop
+takes microseconds; in a busy loop, each request that joins a group saves a commit.
 """
-ENOUGH = 64
-"""Calls after which the group is written at once, however busy the loop is."""
+REQUESTS_BEFORE_FLUSH = 64
+"""The number of requests after which the group is written at once, however busy the loop is."""
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
-    """One call that waits for the disk. ``size`` is in bytes, texts included."""
+class AppendRequest:
+    """One call that waits for its proposals to reach the disk."""
 
     proposals: tuple[Proposal, ...]
     size: int
+    """The size of the proposals in bytes, texts included."""
     answer: "asyncio.Future[tuple[Receipt, ...]]"
     claims: bool = False
-    """It starts a term, and is written alone."""
+    """Whether the request starts a new term. Such a request is written alone."""
 
 
 @dataclass(frozen=True, slots=True)
-class Listener:
-    """Callbacks that run in the loop. ``ended`` is called once, last, with the group being written and the error."""
+class WriterCallbacks:
+    """The callbacks through which the writer's thread reports. They run in the event loop."""
 
-    answered: Callable[[Sequence[Asked], tuple[CommittedEntry, ...]], None]
-    ended: Callable[[Sequence[Asked], Exception | None], None]
+    on_group_written: Callable[[Sequence[AppendRequest], tuple[CommittedEntry, ...]], None]
+    """Is called with each group that was written, and with the entries that it committed."""
+    on_ended: Callable[[Sequence[AppendRequest], Exception | None], None]
+    """Is called once, last, with the group that was being written and the error, if any."""
 
 
-class Writer:
-    """The only writer of ``history``, until :meth:`stop` or a failed write."""
+class GroupCommitWriter:
+    """Writes append requests to ``history`` in groups, from a thread of its own.
+
+    It is the only writer of ``history`` until :meth:`stop` or a failed write.
+    """
 
     def __init__(
-        self, history: History, replica: ReplicaId, now: Callable[[], Instant], listener: Listener
+        self,
+        history: History,
+        replica: ReplicaId,
+        now: Callable[[], Instant],
+        callbacks: WriterCallbacks,
     ) -> None:
         self._history = history
         self._replica = replica
         self._now = now
-        self._listener = listener
-        self._gathered: list[Asked] = []
-        self._quiet = 0
-        self._queue: SimpleQueue[list[Asked] | None] = SimpleQueue()
-        self._waiting: deque[Asked] = deque()
+        self._callbacks = callbacks
+        self._collected_requests: list[AppendRequest] = []
+        self._idle_rounds = 0
+        self._queue: SimpleQueue[list[AppendRequest] | None] = SimpleQueue()
+        self._unwritten_requests: deque[AppendRequest] = deque()
         self._stopping = False
         self.loop = asyncio.get_running_loop()
         self._thread = threading.Thread(target=self._run, name="log-writer", daemon=True)
@@ -67,99 +78,114 @@ class Writer:
     def start(self) -> None:
         self._thread.start()
 
-    def ask(self, asked: Asked) -> None:
-        """Collect calls while more arrive, then pass them to the thread together. Call it in the loop."""
-        if not self._gathered:
-            self.loop.call_soon(self._listen)
-        self._gathered.append(asked)
-        self._quiet = 0
+    def submit(self, request: AppendRequest) -> None:
+        """Queue ``request`` for writing. Call this in the event loop.
+
+        Requests are collected while more arrive, and are then passed to the thread together.
+        """
+        if not self._collected_requests:
+            self.loop.call_soon(self._flush_when_idle)
+        self._collected_requests.append(request)
+        self._idle_rounds = 0
 
     def stop(self) -> None:
-        """Write everything that was asked before, then end."""
-        self._hand_over()
+        """Tell the thread to write everything that was submitted before, and then to end."""
+        self._flush_to_thread()
         self._queue.put(None)
 
     def join(self) -> None:
         self._thread.join()
 
-    def left(self) -> list[Asked]:
-        """The calls that were never written. Call it only after ``ended``."""
-        self._hand_over()
-        left = list(self._waiting)
+    def take_unwritten_requests(self) -> list[AppendRequest]:
+        """Return the requests that were never written. Call this only after ``on_ended``."""
+        self._flush_to_thread()
+        unwritten = list(self._unwritten_requests)
         while not self._queue.empty():
-            left += self._queue.get() or []
-        return left
+            unwritten += self._queue.get() or []
+        return unwritten
 
-    def _listen(self) -> None:
-        self._quiet += 1
-        if self._quiet >= QUIET or len(self._gathered) >= ENOUGH:
-            self._hand_over()
+    def _flush_when_idle(self) -> None:
+        """Pass the collected requests to the thread if no more arrive or there are enough; else check again
+        next round.
+        """
+        self._idle_rounds += 1
+        if (
+            self._idle_rounds >= IDLE_ROUNDS_BEFORE_FLUSH
+            or len(self._collected_requests) >= REQUESTS_BEFORE_FLUSH
+        ):
+            self._flush_to_thread()
         else:
-            self.loop.call_soon(self._listen)
+            self.loop.call_soon(self._flush_when_idle)
 
-    def _hand_over(self) -> None:
-        gathered = self._gathered
-        self._gathered = []
-        if gathered:
-            self._queue.put(gathered)
+    def _flush_to_thread(self) -> None:
+        """Pass the collected requests to the writer's thread."""
+        requests = self._collected_requests
+        self._collected_requests = []
+        if requests:
+            self._queue.put(requests)
 
     def _run(self) -> None:
-        group: list[Asked] = []
+        group: list[AppendRequest] = []
         fault: Exception | None = None
         try:
-            while group := self._take():
-                committed = self._write(group)
-                self.loop.call_soon_threadsafe(self._listener.answered, group, committed)
+            while group := self._take_next_group():
+                committed = self._write_group(group)
+                self.loop.call_soon_threadsafe(self._callbacks.on_group_written, group, committed)
         except Exception as error:  # noqa: BLE001 - the thread ends here; the loop reports the error
             fault = error
-        self.loop.call_soon_threadsafe(self._listener.ended, group, fault)
+        self.loop.call_soon_threadsafe(self._callbacks.on_ended, group, fault)
 
-    def _take(self) -> list[Asked]:
-        """The waiting calls, up to one batch; empty when the thread should end."""
-        self._fetch()
-        group: list[Asked] = []
+    def _take_next_group(self) -> list[AppendRequest]:
+        """Return the next waiting requests, as many as fit into one write. The list is empty when the thread
+        should end.
+        """
+        self._drain_queue()
+        group: list[AppendRequest] = []
         size = 0
         count = 0
-        while self._waiting:
-            asked = self._waiting[0]
-            size += asked.size
-            count += len(asked.proposals)
-            if group and (size > MAX_BATCH_BYTES or count > GROUP_LIMIT or asked.claims):
+        while self._unwritten_requests:
+            request = self._unwritten_requests[0]
+            size += request.size
+            count += len(request.proposals)
+            if group and (
+                size > MAX_BATCH_BYTES or count > MAX_PROPOSALS_PER_SYNC or request.claims
+            ):
                 break
-            group.append(self._waiting.popleft())
-            if asked.claims:
+            group.append(self._unwritten_requests.popleft())
+            if request.claims:
                 break
         return group
 
-    def _fetch(self) -> None:
-        """Take everything that was handed over; if there is nothing to write, wait for it."""
-        while not self._stopping and not (self._waiting and self._queue.empty()):
-            handed = self._queue.get()
-            if handed is None:
+    def _drain_queue(self) -> None:
+        """Take all requests that the event loop has passed on. If there is nothing to write, block until there is."""
+        while not self._stopping and not (self._unwritten_requests and self._queue.empty()):
+            requests = self._queue.get()
+            if requests is None:
                 self._stopping = True
             else:
-                self._waiting += handed
+                self._unwritten_requests += requests
 
-    def _write(self, group: Sequence[Asked]) -> tuple[CommittedEntry, ...]:
-        stamp = self._now()
-        vote = self._history.vote()
-        claims = group[0].claims
-        if claims:
+    def _write_group(self, group: Sequence[AppendRequest]) -> tuple[CommittedEntry, ...]:
+        """Append and commit the proposals of ``group`` in one write, and return the committed entries."""
+        stamped_at = self._now()
+        vote = self._history.get_vote()
+        starts_term = group[0].claims
+        if starts_term:
             vote = replace(vote, term=Term(vote.term + 1), candidate=self._replica)
-        last = self._history.tip().index
-        proposals = [proposal for asked in group for proposal in asked.proposals]
+        last_index = self._history.get_tip().index
+        proposals = [proposal for request in group for proposal in request.proposals]
         slots = [
             Slot(
-                index=Index(last + nth),
+                index=Index(last_index + offset),
                 term=vote.term,
-                kind=p.kind,
-                key=p.key,
-                payload=p.payload,
-                stamped_at=stamp,
-                texts=p.texts,
+                kind=proposal.kind,
+                key=proposal.key,
+                payload=proposal.payload,
+                stamped_at=stamped_at,
+                texts=proposal.texts,
             )
-            for nth, p in enumerate(proposals, 1)
+            for offset, proposal in enumerate(proposals, 1)
         ]
         return self._history.write(
-            Change(vote if claims else None, slots=slots, commit_to=slots[-1].index)
+            Change(vote if starts_term else None, slots=slots, commit_to=slots[-1].index)
         )

@@ -14,7 +14,7 @@ from bot.config.folder import get_events_path
 from bot.config.messaging import QUEUES
 from bot.errors import Outage
 from bot.frozen import dataclass
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.log.port import Log
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import Bus
@@ -42,7 +42,7 @@ from bot.vocabulary import Instant
 class MessagingDependencies:
     """The parts of the replica that messaging builds on."""
 
-    history: Reading
+    history: HistoryReader
     """The entries that ``log`` has committed, on this replica's disk."""
     log: Log
     now: Callable[[], Instant]

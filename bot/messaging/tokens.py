@@ -12,7 +12,7 @@ from bot.config.messaging import CLIENT_NAME_ADVICE, CLIENT_NAME_PATTERN, INSTAN
 from bot.config.values import quote_for_error
 from bot.errors import BrokenInvariant, Misconfigured, UserMistake
 from bot.frozen import replace
-from bot.log.history import START, Reading
+from bot.log.history import START_INDEX, HistoryReader
 from bot.log.port import Log
 from bot.messaging.group import ReplicaGroup, append_with_retry
 from bot.record import codec
@@ -33,17 +33,17 @@ OPERATOR_GRANT = Grant("(terminal)", everything=True)
 class GrantIndex:
     """A read-only view of which tokens exist and what each allows, built from the log."""
 
-    def __init__(self, history: Reading) -> None:
+    def __init__(self, history: HistoryReader) -> None:
         self.changed = Notifier()
         self._history = history
         self._grants_by_digest: dict[str, Grant] = {}
         self._grants_by_name: dict[str, Grant] = {}
         self._seen_digests: set[str] = set()
-        self._applied_index = START
+        self._applied_index = START_INDEX
 
     def load_from_log(self) -> None:
         """Apply the token changes in the log that have not been applied yet. The log may be ahead of the state."""
-        for committed in self._history.by_key(TOKENS_LOG_KEY):
+        for committed in self._history.find_entries_by_key(TOKENS_LOG_KEY):
             entry = committed.entry
             if entry.index <= self._applied_index:
                 continue
@@ -81,7 +81,11 @@ class TokenManager(GrantIndex):
     """Creates and revokes tokens through the log, and authenticates requests."""
 
     def __init__(
-        self, history: Reading, log: Log, group: ReplicaGroup, state: Callable[[], State] = State
+        self,
+        history: HistoryReader,
+        log: Log,
+        group: ReplicaGroup,
+        state: Callable[[], State] = State,
     ) -> None:
         super().__init__(history)
         self.group = group
@@ -159,12 +163,12 @@ class TokenManager(GrantIndex):
             await self.changed.wait(self.changed.notification_count)
 
 
-def build_token_import(folder: Path, history: Reading) -> list[Proposal]:
+def build_token_import(folder: Path, history: HistoryReader) -> list[Proposal]:
     """Return the proposals that move the tokens of ``tokens.json`` into the log, as one batch.
 
     There are none once the log has had a token. Raises Misconfigured.
     """
-    grants = {} if history.by_key(TOKENS_LOG_KEY) else read_token_file(folder)
+    grants = {} if history.find_entries_by_key(TOKENS_LOG_KEY) else read_token_file(folder)
     return [
         codec.encode(TokenChanged(*digest_and_grant), TOKENS_LOG_KEY)
         for digest_and_grant in grants.items()

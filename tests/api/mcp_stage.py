@@ -19,8 +19,8 @@ from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import OperationRunner, RpcEndpoint
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.config.messaging import McpSettings
-from bot.log.memory import Memory
-from bot.log.solo import Solo
+from bot.log.memory import MemoryHistory
+from bot.log.solo import SoloLog
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import TokenManager
 from bot.operations import TOOLS
@@ -46,9 +46,9 @@ def installed(*parts: str) -> Path:
 @asynccontextmanager
 async def serving(run: OperationRunner) -> AsyncIterator[tuple[str, str]]:
     """The address of ``/mcp`` and ``/rpc``, and an agent's token."""
-    history = Memory(frozenset())
-    log = Solo(history, ReplicaId("replica-1"), wall_clock)
-    await log.claim()
+    history = MemoryHistory(frozenset())
+    log = SoloLog(history, ReplicaId("replica-1"), wall_clock)
+    await log.claim_leadership()
     tokens = TokenManager(history, log, ReplicaGroup())
     mcp = McpEndpoint(
         TOOLS,

@@ -122,7 +122,7 @@ async def settled(life: Life, replica: Running) -> None:
 
 def is_quiet(life: Life, replica: Running) -> bool:
     state, ledger = replica.bot.state, replica.bot.ledger
-    folded = state.applied == ledger.head().index and state.term > 0 and state.installations
+    folded = state.applied == ledger.get_head().index and state.term > 0 and state.installations
     busy = state.waiting or state.outbox or state.imports or replica.bot.replica.leader.busy
     return bool(folded) and replica.bot.shell.idle and life.box.idle() and not busy
 

@@ -10,7 +10,7 @@ import pytest
 from bot import __version__
 from bot.cli import main
 from bot.cli.client.ledger import LedgerView
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.record.observed import AppSeen
 from bot.state.model import State
 from bot.vocabulary import UserId
@@ -140,4 +140,4 @@ def test_links_have_the_scheme_of_the_api_on_their_host(
 ) -> None:
     state = State(app=AppSeen("ecos", UserId(1), host))
 
-    assert LedgerView(Memory(), state, api_url).build_audience().pages == pages
+    assert LedgerView(MemoryHistory(), state, api_url).build_audience().pages == pages

@@ -13,7 +13,7 @@ from bot.cli.output.logs import configure_logs
 from bot.cli.output.redaction import Redaction, list_secret_settings
 from bot.crews.settings import SECRET_PLACEHOLDER
 from bot.github.port import GitHub
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.log.port import Log
 from bot.orchestrator.runtime.ports import Ports
 from tests.lab.sandbox.client import START, app_jwt, private_key
@@ -87,7 +87,7 @@ def test_no_secret_is_logged_wherever_it_hides(logged: Callable[[], Lines], name
 
 def test_no_secret_is_in_a_warning_of_the_loop(logged: Callable[[], Lines]) -> None:
     lines = logged()
-    ports = Ports(lambda: START, cast(Reading, None), cast(Log, None), cast(GitHub, None))
+    ports = Ports(lambda: START, cast(HistoryReader, None), cast(Log, None), cast(GitHub, None))
     ports.warn(f"GitHub said {SECRETS['installation token']}")
 
     (told,) = lines()

@@ -10,7 +10,7 @@ import pytest
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.status import _render_overview
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.action import make_action_id
@@ -140,7 +140,7 @@ def test_status_before_a_decision_does_not_know_what_it_found(
     ecos: Ecos, folder: Path, linking: Decided
 ) -> None:
     with LedgerReader(folder / "ledger.sqlite") as history:
-        received, decided, *_ = [one.entry for one in history.by_key(linking.cause)]
+        received, decided, *_ = [one.entry for one in history.find_entries_by_key(linking.cause)]
     before = ecos("status", "--json", "--at", iso(decided.recorded_at - 1))
     after = ecos("status", "--json", "--at", iso(decided.recorded_at))
 
@@ -291,7 +291,7 @@ def test_what_is_rebuilt_is_what_there_was(ecos: Ecos) -> None:
 
 def test_rebuild_notices_a_snapshot_of_another_state(ecos: Ecos, folder: Path) -> None:
     with LedgerReader(folder / "ledger.sqlite") as history:
-        kept = history.latest_snapshot(FOLD_VERSION)
+        kept = history.get_latest_snapshot(FOLD_VERSION)
     assert kept is not None, "a bot that stops cleanly saves its state"
     spoil(folder, f"UPDATE snapshots SET state_hash = '{'0' * 64}'")
 
@@ -334,7 +334,9 @@ def test_status_names_what_is_missing_and_who_is_suspended() -> None:
     log = Writer()
     log.find(InstallationObserved(InstallationId(5), UserId(1), "octo", suspended=True))
     log.write(DeliveryMissed(DeliveryId("a"), AttemptId(1), "issues", "opened", START), "7:a")
-    lines = _render_overview(build_overview(log.state), LedgerView(Memory(), log.state), None)
+    lines = _render_overview(
+        build_overview(log.state), LedgerView(MemoryHistory(), log.state), None
+    )
     told = "\n".join(line for line, _ in lines)
 
     assert "missing     1 webhook; requested again\n              7:a\n" in told

@@ -14,7 +14,7 @@ from bot.cluster.etcd.gateway import TXN, Gateway
 from bot.cluster.etcd.keys import Stored, transaction
 from bot.config.group import EtcdAddress
 from bot.log.history import History
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.record.codec import list_erased_texts
 from bot.record.entry import Proposal
 from bot.record.text import Text
@@ -23,8 +23,8 @@ from bot.vocabulary import Instant, ReplicaId
 LONG_TIMEOUTS = Pace(lease=3600, timeout=3600, fresh=3600, abandoned=3600)
 
 
-def memory() -> Memory:
-    return Memory(("received",), list_erased_texts)
+def memory() -> MemoryHistory:
+    return MemoryHistory(("received",), list_erased_texts)
 
 
 def said(key: str, *texts: Text) -> list[Proposal]:
@@ -100,7 +100,7 @@ class EtcdGroup:
     ) -> Etcd:
         history = history or memory()
         address = replace(self.address, endpoints=(relay.url,)) if relay else self.address
-        name = history.vote().member or ReplicaId(f"replica-{next(self._numbers)}")
+        name = history.get_vote().member or ReplicaId(f"replica-{next(self._numbers)}")
         replica = Etcd(history, name, address, lambda: self.now, pace)
         self._stack.push_async_callback(replica.close)
         return replica
@@ -109,7 +109,7 @@ class EtcdGroup:
         self, history: History | None = None, pace: Pace = LONG_TIMEOUTS, relay: Relay | None = None
     ) -> Etcd:
         replica = self.start(history, pace, relay)
-        await replica.claim()
+        await replica.claim_leadership()
         return replica
 
     async def relay(self) -> Relay:

@@ -49,9 +49,9 @@ async def main(path: str, number: str, life: str, group: str, *endpoints: str) -
             with suppress(NotCommitted):
                 if fence := engine.fence:
                     began = monotonic_ns()
-                    await engine.confirm(fence)
+                    await engine.confirm_leadership(fence)
                     tell("confirmed", began, fence.term, fence.replica)
-                tell("read", monotonic_ns(), await engine.barrier())
+                tell("read", monotonic_ns(), await engine.fetch_read_index())
             await asyncio.sleep(0.02)
 
     with Ledger(Path(path)) as ledger:

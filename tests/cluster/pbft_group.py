@@ -85,7 +85,7 @@ class Group:
 
     @property
     def agree(self) -> bool:
-        return len({one.head() for one in self.ledgers.values()}) == 1
+        return len({one.get_head() for one in self.ledgers.values()}) == 1
 
 
 @asynccontextmanager

@@ -11,8 +11,8 @@ from bot.cluster.raft.journal import node_of, replica_of
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.log.history import History
-from bot.log.memory import Memory
-from bot.log.port import Role
+from bot.log.memory import MemoryHistory
+from bot.log.port import ReplicaRole
 from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
 from bot.vocabulary import Index, Instant, ReplicaId
 
@@ -78,7 +78,10 @@ class Group:
     founded = Index(0)
 
     def __init__(
-        self, size: int, now: int = 7, disk: Callable[[NodeId], History] = lambda _: Memory(ONCE)
+        self,
+        size: int,
+        now: int = 7,
+        disk: Callable[[NodeId], History] = lambda _: MemoryHistory(ONCE),
     ) -> None:
         self.now = Instant(now)
         self.wire = Wire()
@@ -100,10 +103,10 @@ class Group:
         return list(self.wire.members.values())
 
     def leader(self) -> Raft:
-        return next(one for one in self.members if one.status().role is Role.LEADER)
+        return next(one for one in self.members if one.get_status().role is ReplicaRole.LEADER)
 
     def follower(self) -> Raft:
-        return next(one for one in self.members if one.status().role is Role.FOLLOWER)
+        return next(one for one in self.members if one.get_status().role is ReplicaRole.FOLLOWER)
 
     async def close(self) -> None:
         async def close(node: NodeId) -> None:

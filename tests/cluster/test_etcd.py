@@ -21,8 +21,8 @@ from bot.errors import Misconfigured
 from bot.log.history import Change, Vote
 from bot.log.ledger import Ledger
 from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
-from bot.log.port import Guarantees, Role
-from bot.log.solo import Solo
+from bot.log.port import Guarantees, ReplicaRole
+from bot.log.solo import SoloLog
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Erased
@@ -97,7 +97,7 @@ async def a_replica_far_behind_catches_up_after_a_compaction(group: EtcdGroup) -
     relay, ahead, behind = await group.relay(), memory(), memory()
     leader = await group.leader(ahead)
     follower = group.start(behind, relay=relay)
-    await follower.barrier()
+    await follower.fetch_read_index()
     relay.blocked = EVERYTHING
     late = asyncio.create_task(follower.append(said("late")))
     for n in range(PAGE + WINDOW // 4):
@@ -106,8 +106,8 @@ async def a_replica_far_behind_catches_up_after_a_compaction(group: EtcdGroup) -
     await group.gateway.call("kv/compaction", {"revision": newest})
     relay.blocked = None
     await late
-    await leader.barrier()
-    assert behind.head() == ahead.head()
+    await leader.fetch_read_index()
+    assert behind.get_head() == ahead.get_head()
     assert keys_in(ahead).count("late") == 1
 
 
@@ -115,25 +115,25 @@ async def the_lead_is_handed_over_and_given_up_at_the_end(group: EtcdGroup) -> N
     first = await group.leader()
     second, third = group.start(), group.start()
     seen = []
-    first.on_lead(lambda: seen.append((first.fence, first.status().committed)))
-    third.on_lead(lambda: seen.append((third.fence, third.status().committed)))
-    first.hand_over(third.status().replica)
+    first.on_leadership_change(lambda: seen.append((first.fence, first.get_status().committed)))
+    third.on_leadership_change(lambda: seen.append((third.fence, third.get_status().committed)))
+    first.transfer_leadership(third.get_status().replica)
     await until(lambda: third.fence)
     assert seen == [(None, 1), (third.fence, 2)]
-    await second.barrier()
-    assert second.status().leader == third.status().replica
+    await second.fetch_read_index()
+    assert second.get_status().leader == third.get_status().replica
     await third.close()
     await until(lambda: first.fence or second.fence)
-    assert [await first.barrier(), await second.barrier()] == [3, 3]
+    assert [await first.fetch_read_index(), await second.fetch_read_index()] == [3, 3]
     assert not (first.fence and second.fence)
 
 
 async def a_leader_is_told_before_it_reads_the_next_term(group: EtcdGroup) -> None:
     first = await group.leader()
     seen = []
-    first.on_lead(lambda: seen.append((first.fence, first.status().committed)))
+    first.on_leadership_change(lambda: seen.append((first.fence, first.get_status().committed)))
     await group.leader()
-    assert await first.barrier() == 2
+    assert await first.fetch_read_index() == 2
     assert seen == [(None, 1)]
 
 
@@ -152,18 +152,18 @@ async def a_restarted_leader_does_not_wait_for_its_old_lease(group: EtcdGroup) -
 async def a_replaced_leader_is_not_confirmed(group: EtcdGroup) -> None:
     relay = await group.relay()
     old = group.start(relay=relay)
-    fence = await old.claim()
-    await old.confirm(fence)
+    fence = await old.claim_leadership()
+    await old.confirm_leadership(fence)
     relay.blocked = b"min_mod_revision"  # it does not read the log any more
     await group.leader()
     with pytest.raises(NotCommitted):
-        await old.confirm(fence)
+        await old.confirm_leadership(fence)
 
 
 async def an_answer_from_before_a_freeze_confirms_nothing(group: EtcdGroup) -> None:
     relay = await group.relay()
     leader = group.start(relay=relay)
-    fence = await leader.claim()
+    fence = await leader.claim_leadership()
     answered = []
 
     def freeze_once(request: bytes) -> None:
@@ -175,7 +175,7 @@ async def an_answer_from_before_a_freeze_confirms_nothing(group: EtcdGroup) -> N
         patch.setattr(
             "bot.cluster.etcd.election.time", lambda: 2 * LONG_TIMEOUTS.fresh * bool(answered)
         )
-        await leader.confirm(fence)
+        await leader.confirm_leadership(fence)
     assert len(answered) >= 2
 
 
@@ -183,7 +183,7 @@ async def many_and_large_texts_arrive(group: EtcdGroup) -> None:
     leader, history = await group.leader(), memory()
     sent = [*texts(300), *texts(2, 2_200_000)]
     await leader.append(said("large", *sent))
-    await group.start(history).barrier()
+    await group.start(history).fetch_read_index()
     assert list(history.slots(Index(1))[0].texts) == sent
     assert await group.stored(STAGED) == []
     with pytest.raises(Refused, match="too large for etcd"):
@@ -203,9 +203,9 @@ async def the_next_leader_deletes_erased_texts(group: EtcdGroup) -> None:
     await group.leader()
     await group.emptied(ERASE)
     assert [one.key for one in await group.stored(TEXT)] == [f"text/{kept.id}/000"]
-    await group.start(second).barrier()
+    await group.start(second).fetch_read_index()
     assert list(second.read())[:4] == list(first.read())
-    assert second.texts(text.id for text in (kept, *gone)) == {kept.id: kept.content}
+    assert second.get_texts(text.id for text in (kept, *gone)) == {kept.id: kept.content}
 
 
 async def texts_without_their_batch_are_deleted_and_sent_again(group: EtcdGroup) -> None:
@@ -221,8 +221,8 @@ async def texts_without_their_batch_are_deleted_and_sent_again(group: EtcdGroup)
     await leader.close()
     relay.blocked = None
     await late
-    await group.start(history).barrier()
-    assert (len(left), len(history.texts(text.id for text in sent))) == (1, 150)
+    await group.start(history).fetch_read_index()
+    assert (len(left), len(history.get_texts(text.id for text in sent))) == (1, 150)
 
 
 async def a_replica_stops_when_etcd_loses_a_batch(group: EtcdGroup) -> None:
@@ -233,26 +233,26 @@ async def a_replica_stops_when_etcd_loses_a_batch(group: EtcdGroup) -> None:
     with pytest.raises((Stopped, OutcomeUnknown), match="lost or rolled back the log"):
         await leader.append(said("never"))
     with pytest.raises(Stopped, match="as a new group"):
-        await anext(leader.tail(Index(2)))
+        await anext(leader.follow_entries(Index(2)))
     with pytest.raises(Stopped, match="lost a part of the log"):
-        await group.start().barrier()
-    assert leader.status().role is Role.STOPPED
+        await group.start().fetch_read_index()
+    assert leader.get_status().role is ReplicaRole.STOPPED
     await until(lambda: leader.fence is None)
     assert len(await group.stored(LOG)) == 1
 
 
 async def a_ledger_of_another_log_is_refused(group: EtcdGroup) -> None:
     history = memory()
-    solo = Solo(history, ReplicaId("solo"), lambda: group.now)
-    await solo.claim()
+    solo = SoloLog(history, ReplicaId("solo"), lambda: group.now)
+    await solo.claim_leadership()
     await solo.close()
     with pytest.raises(Stopped, match="no copy of the log"):
-        await group.start(history).barrier()
+        await group.start(history).fetch_read_index()
     with pytest.raises(Misconfigured, match="another log"):
         await upload(history, group.address)
     group.address = replace(group.address, group="unknown")
     with pytest.raises(Stopped, match="has no log under /ecos/unknown/"):
-        await group.start().claim()
+        await group.start().claim_leadership()
 
 
 @pytest.mark.long
@@ -284,11 +284,11 @@ def test_a_solo_ledger_founds_a_group_whose_ledgers_run_alone(
 ) -> None:
     async def story(founder: Ledger, joiner: Ledger) -> None:
         clock = iter(range(10_000, 0, -1))
-        solo = Solo(founder, ReplicaId("solo"), lambda: Instant(next(clock)))
+        solo = SoloLog(founder, ReplicaId("solo"), lambda: Instant(next(clock)))
         gone, *kept = texts(300)
-        await solo.claim()
+        await solo.claim_leadership()
         await asyncio.gather(*(solo.append(said("again", text)) for text in (gone, *kept)))
-        await solo.claim()
+        await solo.claim_leadership()
         await solo.append([*erasure(gone), *said("many", *texts(120, 2))])
         await solo.close()
         joiner.write(Change(Vote(member=ReplicaId("replica-9"), group="ours")))
@@ -299,14 +299,16 @@ def test_a_solo_ledger_founds_a_group_whose_ledgers_run_alone(
                 follower = group.start(joiner)
                 await follower.append(said(life))
                 await follower.close()
-            await leader.barrier()
-        assert joiner.head() == founder.head()
-        assert joiner.texts(text.id for text in (gone, *kept)).keys() == {one.id for one in kept}
-        assert (joiner.vote().member, joiner.vote().group) == ("replica-9", "ours")
-        alone = Solo(joiner, ReplicaId("solo"), lambda: Instant(1))
-        assert (await alone.claim()).term == 4
+            await leader.fetch_read_index()
+        assert joiner.get_head() == founder.get_head()
+        assert joiner.get_texts(text.id for text in (gone, *kept)).keys() == {
+            one.id for one in kept
+        }
+        assert (joiner.get_vote().member, joiner.get_vote().group) == ("replica-9", "ours")
+        alone = SoloLog(joiner, ReplicaId("solo"), lambda: Instant(1))
+        assert (await alone.claim_leadership()).term == 4
         await alone.close()
-        assert joiner.verify().holds
+        assert joiner.verify().is_valid
 
     with (
         Ledger(tmp_path / "a", ["received"], erases=codec.list_erased_texts) as founder,
@@ -319,7 +321,7 @@ def test_a_leader_whose_ledger_fails_gives_up_the_lead(etcd: EtcdCluster, tmp_pa
     async def story(group: EtcdGroup) -> None:
         leader, history = await group.leader(ledger), memory()
         other = group.start(history)
-        ledger._fail(OSError("disk full"))
+        ledger._record_fault(OSError("disk full"))
         with pytest.raises(OutcomeUnknown, match="disk full"):
             await leader.append(said("in etcd only"))
         await until(lambda: other.fence)
@@ -335,7 +337,7 @@ def test_a_replica_whose_disk_hangs_neither_keeps_nor_takes_the_lead(
 ) -> None:
     async def story(group: EtcdGroup) -> None:
         leader = await group.leader(ledger, replace(LONG_TIMEOUTS, timeout=2))
-        with ledger._writing:
+        with ledger._write_lock:
             other = group.start()
             await other.append(said("not copied"))
             await until(lambda: other.fence)
@@ -404,7 +406,7 @@ def test_the_work_of_a_former_leader_is_refused_and_webhooks_are_not(etcd: EtcdC
     async def story(group: EtcdGroup) -> None:
         relay, history = await group.relay(), memory()
         old = await group.leader(history, relay=relay)
-        own = [Proposal("done", "own", b"", term=old.status().term)]
+        own = [Proposal("done", "own", b"", term=old.get_status().term)]
         await old.append(own)
         relay.blocked = group.put_of(HEAD)
         late, webhook = (asyncio.create_task(old.append(one)) for one in (own, said("webhook")))
@@ -415,6 +417,10 @@ def test_the_work_of_a_former_leader_is_refused_and_webhooks_are_not(etcd: EtcdC
         for refused in (late, old.append(own)):
             with pytest.raises(NoLeader, match="is over"):
                 await refused
-        assert len(history.by_key("own")) == len(history.by_key("webhook")) == 1
+        assert (
+            len(history.find_entries_by_key("own"))
+            == len(history.find_entries_by_key("webhook"))
+            == 1
+        )
 
     play(etcd, story)

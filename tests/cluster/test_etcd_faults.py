@@ -137,11 +137,11 @@ def history_of(told: list[list[Any]], logs: list[list[Entry]]) -> History:
 async def whole_log(path: Path, address: EtcdAddress) -> list[Entry]:
     with Ledger(path) as ledger:
         async with founded(address) as group:
-            await group.start(ledger).barrier()
+            await group.start(ledger).fetch_read_index()
         log = [one.entry for one in ledger.read()]
         keys = [one.key for one in log if one.kind != TERM_STARTED]
-        assert [ledger.text(make_salted_text(key, bytes(16)).id) for key in keys] == keys
-        assert ledger.verify().holds
+        assert [ledger.get_text(make_salted_text(key, bytes(16)).id) for key in keys] == keys
+        assert ledger.verify().is_valid
         return log
 
 

@@ -69,7 +69,7 @@ def test_tls_works_and_each_mistake_is_explained(
         async with founded(good) as group:
             await check(good)
             await (await group.leader()).append(said("secret"))
-            assert await group.start().barrier() == 2
+            assert await group.start().fetch_read_index() == 2
         plain = (url.replace("https", "http"),)
         for address, advice in (
             (replace(good, ca=None), "name etcd's CA"),
@@ -177,7 +177,7 @@ def test_a_full_quota_is_an_outage_that_loses_nothing() -> None:
             node.kill()
             node.options.pop()
             node.start()
-            await leader.barrier()
+            await leader.fetch_read_index()
             async with httpx.AsyncClient(base_url=f"{node.url}/v3", trust_env=False) as http:
                 for alarm in (await http.post("maintenance/alarm", json={})).json()["alarms"]:
                     await http.post("maintenance/alarm", json=alarm | {"action": "DEACTIVATE"})
@@ -207,7 +207,7 @@ def test_a_replica_stops_if_etcd_was_rolled_back_and_has_grown_again(tmp_path: P
             for key in "abc":
                 await other.append(said(key))
             with pytest.raises(Stopped, match="lost or rolled back the log"):
-                await group.start(history).barrier()
+                await group.start(history).fetch_read_index()
         assert keys_in(history) == ["rolled back"]
 
     with EtcdCluster(1) as etcd:
@@ -223,7 +223,7 @@ def test_a_leader_that_is_cut_off_steps_down_and_another_leads() -> None:
             other = group.start()
             relay.blocked = b"POST"
             await until(lambda: other.fence and not old.fence)
-            assert old.status().leader != old.status().replica
+            assert old.get_status().leader != old.get_status().replica
 
     with EtcdCluster(1) as etcd:
         asyncio.run(story())

@@ -6,21 +6,21 @@ from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.ready import Persist
-from bot.log.history import PAGE, Slot
-from bot.log.memory import Memory
+from bot.log.history import ENTRIES_PER_PAGE, Slot
+from bot.log.memory import MemoryHistory
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Term
 
 ME = NodeId(1)
 FOUNDERS = Configuration(Joint(Majority(frozenset({ME}))))
-LONG = PAGE * 2
+LONG = ENTRIES_PER_PAGE * 2
 
 
-class Counting(Memory):
+class Counting(MemoryHistory):
     pages = 0
 
-    def slots(self, after: Index, limit: int = PAGE) -> tuple[Slot, ...]:
-        self.pages += limit == PAGE
+    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[Slot, ...]:
+        self.pages += limit == ENTRIES_PER_PAGE
         return super().slots(after, limit)
 
 
@@ -37,11 +37,11 @@ def test_who_starts_again_reads_each_page_once_however_little_it_takes_at_a_time
     found = [again.entries(Index(at), Index(LONG), 1) for at in range(LONG)]
 
     assert [one for run in found for one in run] == list(entries)
-    assert history.pages == LONG // PAGE
+    assert history.pages == LONG // ENTRIES_PER_PAGE
 
 
 def test_what_was_cut_is_not_read_again() -> None:
-    history = Memory()
+    history = MemoryHistory()
     Journal(history, FOUNDERS).write(Persist(entries=tuple(entry(i, 1) for i in range(1, 6))))
     journal = Journal(history, FOUNDERS)
     journal.entries(Index(0), Index(5), 1)

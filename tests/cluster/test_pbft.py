@@ -51,7 +51,7 @@ async def test_the_next_primary_goes_on_and_the_old_one_catches_up(tmp_path: Pat
         old = group.start(1)
         await until(lambda: group.agree and old.member.view == 1)
 
-        assert (old.fence, old.status().leader) == (None, "replica-2")
+        assert (old.fence, old.get_status().leader) == (None, "replica-2")
         assert group.engines[2].fence is not None
 
 
@@ -72,7 +72,7 @@ async def test_what_an_honest_replica_must_have_refused_is_disputed(tmp_path: Pa
 
         with pytest.raises(Disputed, match="it is false"):
             await group.engines[1].append(note())
-        assert {one.head().index for one in group.ledgers.values()} == {0}
+        assert {one.get_head().index for one in group.ledgers.values()} == {0}
 
 
 async def test_one_replica_that_refuses_changes_nothing(tmp_path: Path) -> None:
@@ -94,7 +94,7 @@ async def test_a_primary_with_a_wrong_clock_is_replaced(tmp_path: Path) -> None:
 
         await group.engines[0].append(note())
 
-        assert group.ledgers[0].head().recorded_at == 1_000
+        assert group.ledgers[0].get_head().recorded_at == 1_000
 
 
 async def test_an_erased_text_is_in_no_file_and_a_late_replica_does_without(tmp_path: Path) -> None:
@@ -111,7 +111,7 @@ async def test_an_erased_text_is_in_no_file_and_a_late_replica_does_without(tmp_
         group.start(4)
         await until(lambda: group.agree)
 
-        assert group.ledgers[4].texts([secret.id, kept.id]) == {kept.id: "kept"}
+        assert group.ledgers[4].get_texts([secret.id, kept.id]) == {kept.id: "kept"}
         assert [one for one in tmp_path.iterdir() if b"pasted" in one.read_bytes()] == []  # noqa: ASYNC240
 
 
@@ -125,36 +125,39 @@ async def test_a_copy_of_a_webhook_brings_back_no_erased_text(tmp_path: Path) ->
         again = await group.engines[2].append(webhook)
 
         assert [again, again] == first
-        assert (group.ledgers[2].head().index, group.ledgers[2].text(secret.id)) == (2, None)
+        assert (group.ledgers[2].get_head().index, group.ledgers[2].get_text(secret.id)) == (
+            2,
+            None,
+        )
 
 
 async def test_a_new_executor_ends_the_term_of_the_one_before(tmp_path: Path) -> None:
     async with pbft_group(tmp_path) as group:
         executor = group.engines[0]
-        old, new = await executor.claim(), await executor.claim()
+        old, new = await executor.claim_leadership(), await executor.claim_leadership()
 
-        await executor.confirm(new)
+        await executor.confirm_leadership(new)
         with pytest.raises(NotCommitted):
-            await executor.confirm(old)
+            await executor.confirm_leadership(old)
         with pytest.raises(NotCommitted):
             await executor.append([Proposal("note", "late", b"{}", term=old.term)])
         with pytest.raises(NotCommitted, match="only the executor"):
-            await group.engines[1].claim()
-        assert group.ledgers[0].by_key("late") == ()
+            await group.engines[1].claim_leadership()
+        assert group.ledgers[0].find_entries_by_key("late") == ()
 
 
 async def test_an_executor_with_a_new_disk_gets_the_log_and_a_new_term(tmp_path: Path) -> None:
     pace = replace(CALM, options=Options(timeout=NEVER, checkpoint=2, lifetime=4))
     async with pbft_group(tmp_path, pace=pace) as group:
-        first = await group.engines[0].claim()
+        first = await group.engines[0].claim_leadership()
         for nth in range(10):
             await group.engines[1].append(note(nth))
         await group.stop(0)
         (tmp_path / "0.sqlite").unlink()
 
-        second = await group.start(0, now=2_000).claim()
+        second = await group.start(0, now=2_000).claim_leadership()
 
-        assert (second.term, group.ledgers[0].head().index) == (first.term + 1, 12)
+        assert (second.term, group.ledgers[0].get_head().index) == (first.term + 1, 12)
 
 
 async def test_without_a_quorum_the_outcome_is_unknown(tmp_path: Path) -> None:
@@ -164,7 +167,7 @@ async def test_without_a_quorum_the_outcome_is_unknown(tmp_path: Path) -> None:
         with pytest.raises(OutcomeUnknown):
             await group.engines[1].append(note())
         with pytest.raises(NotCommitted):
-            await group.engines[1].barrier()
+            await group.engines[1].fetch_read_index()
 
 
 async def test_a_request_beyond_the_limit_is_refused(tmp_path: Path) -> None:

@@ -61,7 +61,7 @@ def played(story: Callable[[Group, Fence], Awaitable[None]]) -> Callable[[], Non
 
     async def whole() -> None:
         group = Calm(3)
-        await story(group, await group.members[0].claim())
+        await story(group, await group.members[0].claim_leadership())
         await group.close()
 
     def run() -> None:
@@ -82,7 +82,7 @@ def test_a_sole_voter_leads_without_a_timeout() -> None:
     async def story() -> None:
         group, seen = Calm(1), []
         (raft,) = group.members
-        raft.on_lead(lambda: seen.append((raft.fence, raft.status().committed)))
+        raft.on_leadership_change(lambda: seen.append((raft.fence, raft.get_status().committed)))
         await raft.append(SOME)
         await group.close()
         assert [fence for fence, _ in seen] == [Fence(Term(1), ReplicaId("replica-1")), None]
@@ -96,7 +96,7 @@ async def test_waiting_calls_go_to_the_successor_of_a_lost_leader(
     group: Group, fence: Fence
 ) -> None:
     group.wire.cut.add(ONE)
-    calls = asyncio.gather(group.members[2].append(SOME), group.members[2].barrier())
+    calls = asyncio.gather(group.members[2].append(SOME), group.members[2].fetch_read_index())
     await asyncio.sleep(0.01)
     group.wire.lose(ONE)
     (receipt,), _index = await calls
@@ -129,7 +129,7 @@ async def test_voters_that_wake_together_after_a_stall_elect_a_successor(
 async def test_one_lost_connection_does_not_end_the_term(group: Group, fence: Fence) -> None:
     group.wire.ends[TWO].lost(fence.replica)
     await group.members[1].append(SOME)
-    await group.members[0].confirm(fence)
+    await group.members[0].confirm_leadership(fence)
 
 
 @played
@@ -143,8 +143,8 @@ async def test_the_fence_is_gone_before_the_next_term_is_in_the_tail(
     group: Group, fence: Fence
 ) -> None:
     old, seen = group.members[0], []
-    old.on_lead(lambda: seen.append((old.fence, old.status().committed)))
-    old.hand_over(ReplicaId("replica-3"))
+    old.on_leadership_change(lambda: seen.append((old.fence, old.get_status().committed)))
+    old.transfer_leadership(ReplicaId("replica-3"))
     await old.append(SOME)
     assert seen == [(None, 1)]
     assert group.leader() is group.members[2]
@@ -154,7 +154,7 @@ async def test_the_fence_is_gone_before_the_next_term_is_in_the_tail(
 async def test_answers_from_before_a_freeze_confirm_nothing(group: Group, fence: Fence) -> None:
     end, unread = group.wire.ends[ONE], []
     heard, end.heard = end.heard, lambda *message: unread.append(message)
-    confirming = asyncio.create_task(group.members[0].confirm(fence))
+    confirming = asyncio.create_task(group.members[0].confirm_leadership(fence))
     await until(lambda: any(getattr(m, "read", 0) for _, body in unread for m in wire.decode(body)))
     group.wire.lose(ONE)
     await group.members[1].append(SOME)
@@ -202,8 +202,8 @@ async def test_large_texts_are_copied_and_too_large_ones_refused(
     with pytest.raises(Refused, match="with its texts"):
         await group.members[1].append([large] * 5)
     await group.members[1].append([large])
-    await group.members[2].barrier()
-    assert group.histories[THREE].text(text.id) == text.content
+    await group.members[2].fetch_read_index()
+    assert group.histories[THREE].get_text(text.id) == text.content
 
 
 @played
@@ -218,13 +218,13 @@ async def test_what_is_unreadable_or_not_the_senders_is_dropped(group: Group, fe
 @played
 async def test_an_error_in_the_core_stops_the_member(group: Group, fence: Fence) -> None:
     raft, ends = group.members[0], group.wire.ends
-    calls = asyncio.gather(raft.append(SOME), raft.barrier(), return_exceptions=True)
+    calls = asyncio.gather(raft.append(SOME), raft.fetch_read_index(), return_exceptions=True)
     await asyncio.sleep(0)
     ends[ONE].heard(ends[TWO].me, wire.encode([Heartbeat(TWO, ONE, fence.term, Index(0))]))
-    assert (raft.fence, raft.status().fault) == (None, "2 and 1 lead term 1")
+    assert (raft.fence, raft.get_status().fault) == (None, "2 and 1 lead term 1")
     assert list(map(type, await calls)) == [OutcomeUnknown, Stopped]
     with pytest.raises(Stopped):
-        await anext(raft.tail(Index(1)))
+        await anext(raft.follow_entries(Index(1)))
 
 
 def test_a_commit_index_waits_for_the_next_entries_unless_it_is_awaited() -> None:
@@ -234,11 +234,11 @@ def test_a_commit_index_waits_for_the_next_entries_unless_it_is_awaited() -> Non
     async def story() -> None:
         group = Still(3)
         leader, follower, other = group.members
-        await leader.claim()
+        await leader.claim_leadership()
         (receipt,) = await follower.append(SOME)
         await asyncio.sleep(0.01)
-        assert other.status().committed < receipt.index
-        assert await other.barrier() == receipt.index
+        assert other.get_status().committed < receipt.index
+        assert await other.fetch_read_index() == receipt.index
         await group.close()
 
     asyncio.run(story())
@@ -248,7 +248,7 @@ def test_a_failed_write_stops_the_member(tmp_path: Path) -> None:
     async def story() -> None:
         with Ledger(tmp_path / "ledger") as ledger:
             (raft,) = Calm(1, disk=lambda _: ledger).members
-            await raft.claim()
+            await raft.claim_leadership()
         with pytest.raises(OutcomeUnknown, match="ledger: closed"):
             await raft.append(SOME)
         assert raft.fence is None
@@ -260,7 +260,7 @@ def test_a_failed_write_stops_the_member(tmp_path: Path) -> None:
 @played
 async def test_a_successor_that_is_gone_holds_up_nothing(group: Group, fence: Fence) -> None:
     for _ in range(2):
-        group.members[0].hand_over(ReplicaId("replica-3"))
+        group.members[0].transfer_leadership(ReplicaId("replica-3"))
         if THREE not in group.wire.cut:
             group.wire.lose(THREE)
         await group.members[0].append(SOME)
@@ -289,7 +289,7 @@ def test_a_member_whose_disk_hangs_stops(monkeypatch: pytest.MonkeyPatch) -> Non
     async def story() -> None:
         group = Hanging(1)
         with pytest.raises(Stopped, match="the disk has not answered"):
-            await group.members[0].barrier()
+            await group.members[0].fetch_read_index()
         await group.close()
 
     monkeypatch.setattr("bot.cluster.turns.STUCK", 0.05)
@@ -301,9 +301,9 @@ async def test_a_leader_does_not_pass_its_own_work_to_its_successor(
     group: Group, fence: Fence
 ) -> None:
     old = group.members[0]
-    old.hand_over(ReplicaId("replica-3"))
+    old.transfer_leadership(ReplicaId("replica-3"))
     late = asyncio.create_task(old.append([Proposal("done", "late", b"", term=fence.term)]))
     await old.append(SOME)
     await old.append(SOME)
-    assert not group.histories[ONE].by_key("late")
+    assert not group.histories[ONE].find_entries_by_key("late")
     late.cancel()

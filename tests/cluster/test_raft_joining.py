@@ -11,9 +11,9 @@ from bot.cluster.raft.journal import replica_of
 from bot.cluster.raft.settings import MIB, OPTIONS, Membership
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
-from bot.log.history import PAGE, Change, History, Slot, Vote
+from bot.log.history import ENTRIES_PER_PAGE, Change, History, Slot, Vote
 from bot.log.ledger import Ledger
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.log.port import TERM_STARTED, Electorate
 from bot.record.entry import Proposal
 from bot.record.text import make_salted_text
@@ -28,7 +28,7 @@ SOME = [Proposal("received", "k", b"")]
 class Counting(Ledger):
     read_slots = 0
 
-    def slots(self, after: Index, limit: int = PAGE) -> tuple[Slot, ...]:
+    def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[Slot, ...]:
         found = super().slots(after, limit)
         self.read_slots += len(found)
         return found
@@ -46,14 +46,14 @@ def solo(history: History, entries: int) -> History:
 
 def found(history: History, founder: int) -> Group:
     group, name = Group(0), replica_of(NodeId(founder))
-    group.founded = history.head().index
+    group.founded = history.get_head().index
     group.founders = Membership.of(name, name, group.founded).founders
     join(group, founder, history)
     return group
 
 
 def join(group: Group, node: int, history: History) -> Raft:
-    history.write(Change(replace(history.vote(), member=replica_of(NodeId(node)))))
+    history.write(Change(replace(history.get_vote(), member=replica_of(NodeId(node)))))
     group.histories[NodeId(node)] = history
     return group.start(NodeId(node))
 
@@ -62,29 +62,29 @@ async def steer(group: Group, *nodes: int) -> None:
     wanted = Electorate(frozenset(replica_of(NodeId(node)) for node in nodes))
     while any(group.wire.members[NodeId(node)].electorate != wanted for node in nodes):
         for member in group.members:
-            assert member.status().fault is None
-            member.steer(wanted.voters)
+            assert member.get_status().fault is None
+            member.step_towards_voters(wanted.voters)
         await asyncio.sleep(0.005)
 
 
 def test_the_log_of_a_solo_and_of_an_earlier_group_is_copied_and_has_no_effect() -> None:
     async def story() -> None:
-        history = solo(Memory(ONCE), 5)
+        history = solo(MemoryHistory(ONCE), 5)
         earlier = found(history, 1)
-        join(earlier, 2, Memory(ONCE))
+        join(earlier, 2, MemoryHistory(ONCE))
         await steer(earlier, 1, 2)
         await earlier.members[1].append(SOME * 1_000)
         await earlier.members[0].append(SOME)
         await earlier.close()
-        history.write(Change(cut_after=history.head().index))
-        assert history.vote().checkpoint
+        history.write(Change(cut_after=history.get_head().index))
+        assert history.get_vote().checkpoint
 
-        group, copy = found(history, 7), Memory(ONCE)
+        group, copy = found(history, 7), MemoryHistory(ONCE)
         joiner = join(group, 2, copy)  # the same id: old marks would hide its proposals
         await steer(group, 7, 2)
         await joiner.append(SOME)
-        await until(lambda: copy.head() == history.head())
-        assert copy.text(WORDS.id) == WORDS.content
+        await until(lambda: copy.get_head() == history.get_head())
+        assert copy.get_text(WORDS.id) == WORDS.content
 
         await steer(group, 2)
         await joiner.append(SOME)
@@ -97,7 +97,7 @@ def test_a_start_reads_only_the_end_of_the_log_and_knows_the_same(tmp_path: Path
     async def story() -> None:
         with Ledger(tmp_path / "1") as ledger:
             group = found(solo(ledger, 1), 1)
-            other = join(group, 2, Memory())
+            other = join(group, 2, MemoryHistory())
             await steer(group, 1, 2)
             await other.append(SOME)
             for _ in range(10):
@@ -120,19 +120,19 @@ def test_a_learner_catches_up_in_pieces_and_resumes(tmp_path: Path, entries: int
     async def story(source: Counting) -> None:
         group = found(source, 1)
         leader = group.members[0]
-        await leader.claim()
+        await leader.claim_leadership()
         with Ledger(tmp_path / "2", ONCE) as copy:
             learner = join(group, 2, copy)
-            leader.steer(frozenset(one.status().replica for one in group.members))
+            leader.step_towards_voters(frozenset(one.get_status().replica for one in group.members))
             await leader.append(SOME)
-            await anext(learner.tail(Index(entries // 2)))
+            await anext(learner.follow_entries(Index(entries // 2)))
             await learner.close()
-            assert copy.head().index < entries
+            assert copy.get_head().index < entries
         source.read_slots = 0
         with Ledger(tmp_path / "2", ONCE) as copy:
             join(group, 2, copy)
             await steer(group, 1, 2)
-            await until(lambda: copy.head() == source.head())
+            await until(lambda: copy.get_head() == source.get_head())
             await group.close()
         assert source.read_slots < entries
         assert group.wire.largest < 4 * OPTIONS.window.size

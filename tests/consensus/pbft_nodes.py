@@ -12,7 +12,7 @@ from bot.consensus.pbft.node import Node
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.pbft.forgery import HashKeys
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.record.entry import Proposal
 
 SIZE = 4
@@ -37,7 +37,7 @@ class Nodes:
     def __init__(self, options: Options, liar: int | None = None) -> None:
         self.passes: Passes = lambda *_: True
         self.sent: list[tuple[int, int, m.Message]] = []
-        self.disks = {one: Memory() for one in range(SIZE + 1) if one != liar}
+        self.disks = {one: MemoryHistory() for one in range(SIZE + 1) if one != liar}
         self.nodes: dict[int, Node] = {}
         self._options, self._nonces = options, count()
         for one in self.disks:

@@ -145,5 +145,5 @@ def test_no_message_raises_or_stops_the_group(bodies: list[bytes]) -> None:
     nodes.submit(0)
     nodes.tick(3 * TICKS)
 
-    assert {one.head().index for one in nodes.disks.values()} == {1}
+    assert {one.get_head().index for one in nodes.disks.values()} == {1}
     assert all(set(nodes[one].proofs) <= {1} for one in nodes.nodes)

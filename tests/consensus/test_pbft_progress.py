@@ -94,7 +94,7 @@ def test_a_primary_that_lets_a_request_expire_is_replaced() -> None:
         nodes.tell_all(1, m.PrePrepare(proposal, empty.batch))
         nodes.tick()
 
-    assert (nodes[0].view, nodes.disks[0].head().index) == (1, 1)
+    assert (nodes[0].view, nodes.disks[0].get_head().index) == (1, 1)
 
 
 def test_a_request_is_not_proposed_after_its_lifetime() -> None:

@@ -162,7 +162,7 @@ def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
     harness.act(acts.CloseIssue("anna", place("FLUENCE#1").repo, 1, completed=False))
     harness.rewrite("anna", "WAZAA#29", "- [ ] Announce it")
     harness.flow()
-    master, audience = harness.id("WAZAA#29"), Audience(harness.state, harness.history.text, "")
+    master, audience = harness.id("WAZAA#29"), Audience(harness.state, harness.history.get_text, "")
 
     said = forecast_completion(master, audience)
     assert said.p85 is not None
@@ -331,7 +331,7 @@ def test_unticked_boxes_of_an_inner_plan_count_in_the_outer_forecast() -> None:
     harness.flow()
 
     said = forecast_completion(
-        harness.id("WAZAA#29"), Audience(harness.state, harness.history.text, "")
+        harness.id("WAZAA#29"), Audience(harness.state, harness.history.get_text, "")
     )
 
     assert said.details[:2] == ("Open items: 2.", "Tasks without an issue: 2.")

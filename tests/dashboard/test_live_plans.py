@@ -37,7 +37,7 @@ def harness() -> AgentHarness:
 
 
 def report_plans(harness: AgentHarness) -> list[Data]:
-    audience = Audience(harness.state, harness.history.text, "")
+    audience = Audience(harness.state, harness.history.get_text, "")
     return PlanReport(audience, harness.state.repositories).list_plans()
 
 

@@ -24,7 +24,7 @@ def test_a_process_gives_the_same_state(tmp_path: Path, monkeypatch: pytest.Monk
     earlier = past.PastStates(parts_of(AgentHarness()))
 
     async def ask(ledger: LedgerReader) -> None:
-        earlier._ledger, head = ledger, ledger.head()
+        earlier._ledger, head = ledger, ledger.get_head()
         assert head.recorded_at is not None
         await earlier.start_spare_process()
         asked = [

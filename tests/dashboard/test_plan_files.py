@@ -123,10 +123,10 @@ def test_paths_are_only_in_texts_that_are_erased_with_their_repository():
     harness = start()
     write(harness, VAULT, "PRD/Geheimnis.md")
     history, place = harness.history, Place(harness.id("Vault#7").repo)
-    texts = history.texts_at(place, history.head().index, 1_000)
+    texts = history.find_texts_at_place(place, history.get_head().index, 1_000)
 
     assert "Geheimnis" not in repr([*history.read()]) + repr(FILE_LISTS.of(harness.state))
-    assert any("Geheimnis" in history.text(text) for text in texts)
+    assert any("Geheimnis" in history.get_text(text) for text in texts)
 
 
 def test_a_new_master_issue_is_known_at_once_without_its_webhook():

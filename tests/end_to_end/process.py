@@ -160,7 +160,7 @@ async def until(done: Callable[[], bool], *at_work: asyncio.subprocess.Process) 
 
 def folded(life: Life) -> State:
     with LedgerReader(life.settings().ledger_path) as history:
-        return evolve.fold_entries_up_to(history.rows(), history.head().index)
+        return evolve.fold_entries_up_to(history.read_rows(), history.get_head().index)
 
 
 @dataclass(slots=True)

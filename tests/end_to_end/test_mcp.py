@@ -20,8 +20,8 @@ from bot.api.operator import OperatorEndpoint
 from bot.config.messaging import McpSettings, read_mcp_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
-from bot.log.memory import Memory
-from bot.log.solo import Solo
+from bot.log.memory import MemoryHistory
+from bot.log.solo import SoloLog
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import TokenManager
 from bot.operations import TOOLS
@@ -230,9 +230,9 @@ async def test_a_refused_request_gets_the_reason_and_changes_nothing(tmp_path: P
 
 @pytest.fixture
 async def tokens() -> AsyncIterator[TokenManager]:
-    history = Memory(frozenset())
-    log = Solo(history, ReplicaId("replica-1"), wall_clock)
-    await log.claim()
+    history = MemoryHistory(frozenset())
+    log = SoloLog(history, ReplicaId("replica-1"), wall_clock)
+    await log.claim_leadership()
     yield TokenManager(history, log, ReplicaGroup())
     await log.close()
 

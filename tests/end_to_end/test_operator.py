@@ -10,8 +10,8 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.wire import Observer
 from bot.log.ledger import Ledger
-from bot.log.port import Role
-from bot.log.solo import Solo
+from bot.log.port import ReplicaRole
+from bot.log.solo import SoloLog
 from bot.record import codec
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Parked, Received
@@ -90,14 +90,14 @@ async def test_a_dry_run_asks_github_and_writes_nothing(
         payload = tmp_path / "payload.json"
         payload.write_bytes(unheard(life))
         words = ("receive", "--event", "issue_comment", "--payload", str(payload), "--dry-run")
-        head, heard = replica.bot.ledger.head(), len(life.world.journal)
+        head, heard = replica.bot.ledger.get_head(), len(life.world.journal)
 
         known = await ecos(life.environment, *words)
         elsewhere = {"ECOS_DATA_DIR": str(tmp_path / "none")}
         strange = await ecos(life.environment | elsewhere, *words)
 
         asked = [as_json(entry) for entry in life.world.journal[heard:]]
-        assert replica.bot.ledger.head() == head
+        assert replica.bot.ledger.get_head() == head
         assert not (tmp_path / "none").exists()
 
     for code, out, err in (known, strange):
@@ -242,8 +242,8 @@ async def park(life: Life, *causes: str) -> None:
     settings = life.settings()
     await asyncio.to_thread(settings.data_dir.mkdir, parents=True)
     ledger = Ledger(settings.ledger_path, DEDUPLICATED_KINDS)
-    agreement = Solo(ledger, ReplicaId("past"), wall_clock)
-    await agreement.claim()
+    agreement = SoloLog(ledger, ReplicaId("past"), wall_clock)
+    await agreement.claim_leadership()
     for cause in causes:
         asked = Received(OperatorSpoke("anna", ("help",)))
         for payload in (asked, Parked(cause, "a rule broke")):
@@ -256,7 +256,7 @@ async def test_whoever_is_told_the_address_finds_a_bot_that_can_commit(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        assert replica.bot.agreement.status().role is Role.LEADER
+        assert replica.bot.agreement.get_status().role is ReplicaRole.LEADER
         life.say("anna", "/ecos help")
         await settled(life, replica)
 

@@ -176,9 +176,9 @@ async def test_what_it_saved_at_its_end_is_where_it_starts(
             async with serving(life.environment):
                 continue
         with LedgerReader(life.settings().ledger_path) as history:
-            kept = history.latest_snapshot(FOLD_VERSION)
+            kept = history.get_latest_snapshot(FOLD_VERSION)
             assert kept is not None
-            assert kept.index == history.head().index
+            assert kept.index == history.get_head().index
         assert main(["rebuild", "--check"], life.environment) == 0
 
 

@@ -90,7 +90,7 @@ async def test_a_start_with_a_clock_a_year_ahead_loses_nothing_with_or_without_g
 
 async def test_the_first_entry_of_a_log_is_not_dated_by_a_wrong_clock(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life, bot(life, Clock(YEAR)) as run:
-        assert (run.bot.ledger.head().recorded_at or 0) < wall_clock() + HOUR
+        assert (run.bot.ledger.get_head().recorded_at or 0) < wall_clock() + HOUR
 
 
 @pytest.mark.long

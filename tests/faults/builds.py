@@ -63,7 +63,7 @@ async def _skipped(*_: object) -> None:
 
 
 async def _own_index(_: Real, engine: Raft) -> int:
-    return engine.status().committed
+    return engine.get_status().committed
 
 
 async def _finds_nothing(real: Real, task: object) -> object:

@@ -19,7 +19,7 @@ from tests.lab.sandbox.client import APP_ID
 
 def log_of(group: Group, name: str) -> list[Entry]:
     with LedgerReader(get_ledger_path(group.data(name))) as ledger:
-        assert ledger.verify().holds, f"the chain of hashes of {name} is broken"
+        assert ledger.verify().is_valid, f"the chain of hashes of {name} is broken"
         return [one.entry for one in ledger.read()]
 
 

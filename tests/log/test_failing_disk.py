@@ -11,8 +11,8 @@ from bot.lab.demo.power import Disk, plugged_in
 from bot.log.history import Change, Slot
 from bot.log.ledger import Ledger
 from bot.log.outcome import NotCommitted, OutcomeUnknown, Stopped
-from bot.log.port import Role
-from bot.log.solo import Solo
+from bot.log.port import ReplicaRole
+from bot.log.solo import SoloLog
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
@@ -52,7 +52,7 @@ def test_a_failed_write_says_whether_the_outcome_is_known_and_is_the_last(
         with pytest.raises(error) as failure:
             ledger.write(Change(slots=[slot(2)], commit_to=Index(2)))
         assert type(failure.value) is error
-        assert ledger.head().index == 1
+        assert ledger.get_head().index == 1
         disk.trouble = healthy
         operations = disk.operations
         with pytest.raises(Stopped):
@@ -60,10 +60,10 @@ def test_a_failed_write_says_whether_the_outcome_is_known_and_is_the_last(
         ledger.close()
         assert disk.operations == operations, "a disk that failed was written to again"
         again = Ledger(tmp_path / "ledger", vfs=vfs)
-        assert again.verify().holds
-        assert again.entry(Index(1)) is not None
+        assert again.verify().is_valid
+        assert again.get_entry(Index(1)) is not None
         if error is NotCommitted:
-            assert again.tip().index == 1
+            assert again.get_tip().index == 1
         again.close()
 
 
@@ -74,7 +74,7 @@ def test_a_failed_checkpoint_stops_the_writer(tmp_path: Path) -> None:
         ledger.write(Change(slots=[slot(1)], commit_to=Index(1)))
         disk.trouble = broken_checkpoint
         with pytest.raises(OutcomeUnknown):
-            ledger.checkpoint()
+            ledger.truncate_wal()
         with pytest.raises(Stopped):
             ledger.write(Change(slots=[slot(2)], commit_to=Index(2)))
         ledger.close()
@@ -83,13 +83,13 @@ def test_a_failed_checkpoint_stops_the_writer(tmp_path: Path) -> None:
 def test_a_checkpoint_that_fails_behind_the_writers_back_stops_it(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.log.checkpoint.STEP", 1)
+    monkeypatch.setattr("bot.log.checkpoint.CHECKPOINT_INTERVAL_PAGES", 1)
     disk = Disk(0)
     with plugged_in(disk) as vfs:
         ledger = Ledger(tmp_path / "ledger", vfs=vfs)
         disk.trouble = broken_checkpoint
         ledger.write(Change(slots=[slot(1)], commit_to=Index(1)))
-        ledger._checkpoints._thread.join()
+        ledger._checkpointer._thread.join()
         with pytest.raises(Stopped):
             ledger.write(Change(slots=[slot(2)], commit_to=Index(2)))
         ledger.close()
@@ -102,23 +102,23 @@ def test_everybody_who_waits_on_a_failing_disk_is_told_and_the_replica_stops(
     tmp_path: Path, trouble: Trouble, error: type[Exception]
 ) -> None:
     async def story(ledger: Ledger) -> None:
-        solo = Solo(ledger, ReplicaId("a"), lambda: Instant(0))
-        await solo.claim()
+        solo = SoloLog(ledger, ReplicaId("a"), lambda: Instant(0))
+        await solo.claim_leadership()
         disk.trouble = trouble
         waiting = [solo.append([Proposal("received", str(n), b"")]) for n in range(20)]
         outcomes = await asyncio.gather(*waiting, return_exceptions=True)
         assert {type(outcome) for outcome in outcomes} <= {error, Stopped}
         assert error in {type(outcome) for outcome in outcomes}
-        assert solo.status().role is Role.STOPPED
-        assert solo.status().waiting == 0
-        assert solo.status().fault is not None
+        assert solo.get_status().role is ReplicaRole.STOPPED
+        assert solo.get_status().waiting == 0
+        assert solo.get_status().fault is not None
         with pytest.raises(Stopped):
             await solo.append([Proposal("received", "x", b"")])
         with pytest.raises(Stopped):
-            await solo.barrier()
+            await solo.fetch_read_index()
         with pytest.raises(Stopped):
-            await solo.claim()
-        following = solo.tail(Index(0))
+            await solo.claim_leadership()
+        following = solo.follow_entries(Index(0))
         assert len(await anext(following)) == 1
         with pytest.raises(Stopped):
             await anext(following)

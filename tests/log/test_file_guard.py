@@ -26,15 +26,15 @@ def ledger(tmp_path: Path) -> Iterator[Ledger]:
     shutil.copy(path, tmp_path / "backup")
     with closing(Ledger(path, synchronous="OFF")) as opened:
         fill(opened, 3, 39)
-        opened.checkpoint()
+        opened.truncate_wal()
         fill(opened, 40, 40)
         yield opened
 
 
 def entries(path: Path) -> int:
     with LedgerReader(path) as reader:
-        assert reader.verify().holds
-        return reader.head().index
+        assert reader.verify().is_valid
+        return reader.get_head().index
 
 
 def backup(path: Path) -> Path:
@@ -67,7 +67,7 @@ def test_it_is_noticed_without_a_write_and_no_start_goes_on_unasked(
 ) -> None:
     HARMS[harm](ledger.path)
     with pytest.raises(Stopped, match="while ecos ran"):
-        ledger.check()
+        ledger.check_usable()
     ledger.close()
     with pytest.raises(Misconfigured, match=r"while ecos ran.*remove \S+ledger\.lost and start"):
         Ledger(ledger.path)
@@ -107,8 +107,8 @@ def test_a_touch_or_a_checkpoint_by_another_program_stops_nothing(ledger: Ledger
 def test_a_ledger_knows_which_entries_it_has_from_a_copy(tmp_path: Path) -> None:
     def start(path: Path) -> int:
         with closing(Ledger(path, synchronous="OFF")) as started:
-            copied_upto = started.note_copy()
-            fill(started, started.head().index + 1, started.head().index + 2)
+            copied_upto = started.detect_copy()
+            fill(started, started.get_head().index + 1, started.get_head().index + 2)
             return copied_upto
 
     path, saved, copy = tmp_path / "ledger", tmp_path / "backup", tmp_path / "copy"

@@ -10,7 +10,7 @@ from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, 
 
 from bot.log.history import Change, History, Slot
 from bot.log.ledger import Ledger
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.record.text import make_salted_text
 from bot.vocabulary import Index, Instant, Term
 
@@ -36,7 +36,7 @@ class HistoryModel(RuleBasedStateMachine):
         self.history = self.fresh()
 
     def fresh(self) -> History:
-        return Memory(ONCE)
+        return MemoryHistory(ONCE)
 
     @rule(writes=WRITES, keep=st.integers(0, 9), commit=st.integers(0, 9))
     def change(self, writes: list[tuple[str, str, bytes, int]], keep: int, commit: int) -> None:
@@ -66,9 +66,9 @@ class HistoryModel(RuleBasedStateMachine):
         ]
         assert read == self.expected()
         assert self.history.slots(Index(0)) == tuple(self.slots)
-        assert self.history.tip().index == len(self.slots)
-        assert self.history.head().index == self.committed
-        assert self.history.verify().holds
+        assert self.history.get_tip().index == len(self.slots)
+        assert self.history.get_head().index == self.committed
+        assert self.history.verify().is_valid
 
     def expected(self) -> list[tuple[str, str, bytes, int, bool]]:
         time, seen, out = 0, set(), []
@@ -96,10 +96,10 @@ class LedgerModel(HistoryModel):
     @precondition(lambda self: self.slots)
     @rule()
     def restart(self) -> None:
-        head = self.history.head()
+        head = self.history.get_head()
         self.history.close()
         self.history = self.open()
-        assert self.history.head() == head
+        assert self.history.get_head() == head
 
     def teardown(self) -> None:
         super().teardown()

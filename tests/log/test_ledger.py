@@ -49,11 +49,11 @@ def test_what_was_written_is_there_after_a_restart(tmp_path: Path) -> None:
     ledger = Ledger(tmp_path / "ledger")
     fill(ledger, 1, 3, SECRET)
     ledger.write(Change(vote=Vote(Term(7), ReplicaId("b")), slots=slots(4, 5)))
-    head, tip, kept = ledger.head(), ledger.tip(), ledger.slots(Index(0))
+    head, tip, kept = ledger.get_head(), ledger.get_tip(), ledger.slots(Index(0))
     ledger.close()
     ledger = Ledger(tmp_path / "ledger")
-    assert (ledger.head(), ledger.tip(), ledger.slots(Index(0))) == (head, tip, kept)
-    assert ledger.vote() == Vote(Term(7), ReplicaId("b"))
+    assert (ledger.get_head(), ledger.get_tip(), ledger.slots(Index(0))) == (head, tip, kept)
+    assert ledger.get_vote() == Vote(Term(7), ReplicaId("b"))
     ledger.close()
 
 
@@ -61,12 +61,12 @@ def test_a_reader_reads_while_the_writer_writes(tmp_path: Path) -> None:
     ledger = Ledger(tmp_path / "ledger")
     fill(ledger, 1, 3)
     with LedgerReader(tmp_path / "ledger") as reader:
-        assert reader.head() == ledger.head()
+        assert reader.get_head() == ledger.get_head()
         reading = reader.read()
         next(reading)
         fill(ledger, 4, 9)
-        assert reader.head().index == 9
-        assert reader.verify().holds
+        assert reader.get_head().index == 9
+        assert reader.verify().is_valid
         assert len(list(reading)) == 8
     ledger.close()
 
@@ -77,7 +77,7 @@ def test_a_reader_reads_a_ledger_that_nobody_writes(tmp_path: Path) -> None:
     ledger.close()
     with LedgerReader(tmp_path / "ledger") as reader:
         assert reader.verify().checked == 3
-        assert reader.text(SECRET.id) == SECRET.content
+        assert reader.get_text(SECRET.id) == SECRET.content
 
 
 @pytest.mark.parametrize("open_it", [Ledger, LedgerReader])
@@ -95,7 +95,7 @@ def test_a_ledger_of_the_first_schema_is_read_and_goes_on(tmp_path: Path) -> Non
     path = tmp_path / "ledger"
     ledger = Ledger(path)
     fill(ledger, 1, 3, SECRET)
-    before = ledger.head(), ledger.slots(Index(0))
+    before = ledger.get_head(), ledger.slots(Index(0))
     ledger.close()
     with apsw.Connection(str(path)) as db:
         db.execute("ALTER TABLE entries DROP COLUMN mark")
@@ -105,7 +105,7 @@ def test_a_ledger_of_the_first_schema_is_read_and_goes_on(tmp_path: Path) -> Non
         assert reader.verify().checked == 3
 
     ledger = Ledger(path)
-    assert (ledger.head(), ledger.slots(Index(0))) == before
+    assert (ledger.get_head(), ledger.slots(Index(0))) == before
     fill(ledger, 4, 5)
     assert ledger.verify().checked == 5
     ledger.close()
@@ -223,18 +223,18 @@ def test_an_erased_text_is_in_no_file(tmp_path: Path) -> None:
     ledger = erasing(path)
     fill(ledger, 1, 3, SECRET)
     assert secret_is_on_disk(path)
-    ledger.checkpoint()
+    ledger.truncate_wal()
     assert secret_is_on_disk(path)
     ledger.write(erased(4))
     assert not secret_is_on_disk(path)
-    assert ledger.verify().holds
+    assert ledger.verify().is_valid
     ledger.close()
 
 
 def test_an_erased_text_leaves_the_write_ahead_log_once_a_reader_lets_go(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.log.checkpoint.RETRY", 0.01)
+    monkeypatch.setattr("bot.log.checkpoint.TRUNCATE_RETRY_SECONDS", 0.01)
     path = tmp_path / "ledger"
     ledger = erasing(path)
     fill(ledger, 1, 3, SECRET)
@@ -254,7 +254,7 @@ def test_what_was_erased_when_the_power_went_is_gone_after_the_next_start(tmp_pa
     with plugged_in(disk) as vfs:
         ledger = erasing(path, vfs)
         fill(ledger, 1, 3, SECRET)
-        ledger.checkpoint()
+        ledger.truncate_wal()
         disk.trouble = dark_before(disk, "ledger")
         with pytest.raises(OutcomeUnknown):
             ledger.write(erased(4))
@@ -264,7 +264,7 @@ def test_what_was_erased_when_the_power_went_is_gone_after_the_next_start(tmp_pa
     again = Disk.after(disk.survivors)
     with plugged_in(again) as vfs:
         ledger = erasing(path, vfs)
-        assert ledger.head().index == 4
+        assert ledger.get_head().index == 4
         held = b"".join(bytes(content.live) for content in again.files.values())
         assert SECRET.content.encode() not in held
         assert SECRET.salt not in held
@@ -285,8 +285,8 @@ def dark_before(disk: Disk, name: str) -> Callable[[str, str], None]:
 def test_the_write_ahead_log_is_bounded_although_nobody_asks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.log.checkpoint.BOUND", 1_000)
-    monkeypatch.setattr("bot.log.checkpoint.STEP", 10**9)
+    monkeypatch.setattr("bot.log.checkpoint.MAX_WAL_PAGES", 1_000)
+    monkeypatch.setattr("bot.log.checkpoint.CHECKPOINT_INTERVAL_PAGES", 10**9)
     ledger = Ledger(tmp_path / "ledger", synchronous="OFF")
     wal = tmp_path / "ledger-wal"
     largest = 0
@@ -302,7 +302,7 @@ def test_the_write_ahead_log_is_bounded_although_nobody_asks(
 def test_a_reader_that_holds_on_does_not_stop_the_writer(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.log.checkpoint.BOUND", 20)
+    monkeypatch.setattr("bot.log.checkpoint.MAX_WAL_PAGES", 20)
     ledger = Ledger(tmp_path / "ledger", synchronous="OFF")
     fill(ledger, 1, 1)
     holder = apsw.Connection(str(tmp_path / "ledger"), flags=apsw.SQLITE_OPEN_READONLY)
@@ -330,4 +330,4 @@ def test_reading_goes_on_after_a_long_gap_so_that_a_replay_notices_it(tmp_path: 
     db.execute("DELETE FROM entries WHERE idx BETWEEN 2 AND 298")
     db.close()
     with LedgerReader(path) as reader:
-        assert [row[0] for row in reader.rows()] == [1, 299, 300]
+        assert [row[0] for row in reader.read_rows()] == [1, 299, 300]

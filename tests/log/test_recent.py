@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.log.memory import Memory
-from bot.log.tail import KEPT_BYTES, Recent, Tail
+from bot.log.memory import MemoryHistory
+from bot.log.tail import MAX_CACHE_BYTES, LogTail, RecentEntryCache
 from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant, Term
 
@@ -16,37 +16,37 @@ def run(first: int, last: int, size: int = 0) -> tuple[CommittedEntry, ...]:
 
 
 def test_the_run_after_a_position_is_found_or_none() -> None:
-    recent = Recent(Index(4))
+    recent = RecentEntryCache(Index(4))
     recent.add(run(5, 7))
     recent.add(run(8, 9))
-    assert recent.head == 9
-    assert recent.after(Index(3)) is None
-    assert recent.after(Index(4)) == run(5, 7)
-    assert recent.after(Index(6)) == run(7, 7)
-    assert recent.after(Index(7)) == run(8, 9)
-    assert recent.after(Index(9)) is None
+    assert recent.head_index == 9
+    assert recent.get_entries_after(Index(3)) is None
+    assert recent.get_entries_after(Index(4)) == run(5, 7)
+    assert recent.get_entries_after(Index(6)) == run(7, 7)
+    assert recent.get_entries_after(Index(7)) == run(8, 9)
+    assert recent.get_entries_after(Index(9)) is None
 
 
 def test_the_oldest_runs_are_let_go() -> None:
-    recent = Recent(Index(0))
+    recent = RecentEntryCache(Index(0))
     for index in range(1, 10):
-        recent.add(run(index, index, KEPT_BYTES // 4))
-    assert recent.after(Index(5)) is None
-    assert recent.after(Index(6)) == run(7, 7, KEPT_BYTES // 4)
+        recent.add(run(index, index, MAX_CACHE_BYTES // 4))
+    assert recent.get_entries_after(Index(5)) is None
+    assert recent.get_entries_after(Index(6)) == run(7, 7, MAX_CACHE_BYTES // 4)
 
 
 @pytest.mark.anyio
 async def test_a_run_is_kept_until_every_follower_has_read_it() -> None:
     """The history is empty, so what a follower gets comes from memory."""
-    tail = Tail(Memory())
-    tail.add(run(1, 2))
-    tail.add(run(3, 3))
-    tail.add(run(4, 4))
+    tail = LogTail(MemoryHistory())
+    tail.add_entries(run(1, 2))
+    tail.add_entries(run(3, 3))
+    tail.add_entries(run(4, 4))
     fast, slow = tail.follow(Index(0)), tail.follow(Index(0))
     kept = tail._recent
 
     assert await anext(slow) == run(1, 2)
     assert [await anext(fast) for _ in range(3)] == [run(1, 2), run(3, 3), run(4, 4)]
-    assert (kept.after(Index(0)), kept.after(Index(2))) == (None, run(3, 3))
+    assert (kept.get_entries_after(Index(0)), kept.get_entries_after(Index(2))) == (None, run(3, 3))
     assert [await anext(slow) for _ in range(2)] == [run(3, 3), run(4, 4)]
-    assert (kept.after(Index(2)), kept.after(Index(3))) == (None, run(4, 4))
+    assert (kept.get_entries_after(Index(2)), kept.get_entries_after(Index(3))) == (None, run(4, 4))

@@ -1,22 +1,22 @@
 import subprocess
 import sys
 
-from bot.log.salts import salt
+from bot.log.salts import generate_salt
 from bot.record.text import SALT_BYTES, TIME_PREFIX_BYTES
 
 FORKS = """
 import os
-from bot.log.salts import salt
-salt()
+from bot.log.salts import generate_salt
+generate_salt()
 child = os.fork()
-os.write(1, salt().hex().encode() + b" ")
+os.write(1, generate_salt().hex().encode() + b" ")
 if child:
     os.wait()
 """
 
 
 def test_each_salt_has_its_own_random_bytes() -> None:
-    salts = [salt() for _ in range(2_000)]
+    salts = [generate_salt() for _ in range(2_000)]
 
     assert {len(one) for one in salts} == {SALT_BYTES}
     assert len({one[TIME_PREFIX_BYTES:] for one in salts}) == len(salts)

@@ -32,8 +32,8 @@ def test_a_power_loss_undoes_at_most_a_plain_commit(
             disk.go_dark()
         assert disk.survivors is not None
         with plugged_in(Disk.after(disk.survivors)) as vfs, Ledger(path, vfs=vfs) as ledger:
-            found.add(ledger.head().index)
+            found.add(ledger.get_head().index)
             ledger.write(Change(commit_to=Index(3)))
-            assert (ledger.verify().holds, ledger.head().index) == (True, 3)
+            assert (ledger.verify().is_valid, ledger.get_head().index) == (True, 3)
 
     assert found == heads

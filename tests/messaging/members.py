@@ -69,7 +69,7 @@ async def events(to: BotAddress, after: str = "0") -> list[str]:
 async def make_leader(group: Bots, name: str) -> None:
     def leads() -> bool:
         for one in group.up:
-            group.group(one).engine.hand_over(group.group(name).mesh.me.replica)
+            group.group(one).engine.transfer_leadership(group.group(name).mesh.me.replica)
         return group.group(name).engine.fence is not None
 
     await group.until(leads)

@@ -4,13 +4,13 @@ import apsw
 import pytest
 
 from bot.errors import Outage
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.messaging.events.store import EventStore
 from bot.vocabulary import Index
 
 
-class Unreadable(Memory):
-    def entry(self, index: Index) -> None:
+class Unreadable(MemoryHistory):
+    def get_entry(self, index: Index) -> None:
         raise apsw.IOError("the power is off")
 
 

@@ -51,7 +51,7 @@ async def test_a_file_of_tokens_is_imported_once(tmp_path: Path) -> None:
             await run.bot.messaging.tokens.add(Grant("new"))
         async with lived_in(life) as run:
             assert run.bot.messaging.tokens.list_grants() == [Grant("new")]
-            assert len(run.bot.ledger.by_key("tokens")) == 3
+            assert len(run.bot.ledger.find_entries_by_key("tokens")) == 3
 
 
 async def test_a_token_counts_at_all_members_that_reach_a_majority(

@@ -15,7 +15,7 @@ from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHubAnswer
 from bot.lab.simulation.event_loop import virtual_loop
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.log.port import Fence, Receipt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.leader import Leader
@@ -79,7 +79,7 @@ class Replica:
         self._events = virtual_loop(self)
         with self._events.running():
             self._runs: asyncio.Queue[tuple[CommittedEntry, ...]] = asyncio.Queue()
-            ports = Ports(lambda: self._now, Memory(), self, self, warn=lambda _: None)
+            ports = Ports(lambda: self._now, MemoryHistory(), self, self, warn=lambda _: None)
             context = Context(ports, Pacer(), "https://github.com", Limits())
             around = GatherDependencies(lambda: context.state, lambda: b"salt", "github.com")
             inbox = WebhookInbox(
@@ -129,11 +129,11 @@ class Replica:
         )
         return (Receipt(self._index, Term(1)),)
 
-    async def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+    async def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         while True:
             yield await self._runs.get()
 
-    async def confirm(self, fence: Fence) -> None:
+    async def confirm_leadership(self, fence: Fence) -> None:
         """It is alone."""
 
     async def send(self, call: Call) -> GitHubAnswer:

@@ -12,13 +12,13 @@ from bot.cluster.etcd.engine import Etcd
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Misconfigured
-from bot.log.admission import KEY_LIMIT, WAITING_LIMIT
+from bot.log.admission import MAX_KEY_CHARACTERS, MAX_WAITING_PROPOSALS
 from bot.log.ledger import Ledger
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.log.outcome import NotCommitted, Overloaded, Refused, Stopped
-from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, Agreement, Guarantees, Role
-from bot.log.solo import Solo
-from bot.log.tail import KEPT_BYTES
+from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, ConsensusLog, Guarantees, ReplicaRole
+from bot.log.solo import SoloLog
+from bot.log.tail import MAX_CACHE_BYTES
 from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, CommittedEntry, Proposal
 from bot.record.text import make_salted_text
 from bot.vocabulary import Index, Instant, ReplicaId
@@ -27,51 +27,51 @@ from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd
 from tests.cluster.raft_group import ONCE, Group
 
-Story = Callable[[Agreement], Awaitable[Any]]
+Story = Callable[[ConsensusLog], Awaitable[Any]]
 NOW = Instant(7)
 WORDS = make_salted_text("words \ud83d", b"s" * 16)
 
 
 @asynccontextmanager
-async def solo() -> AsyncIterator[Agreement]:
-    agreement = Solo(Memory(ONCE), ReplicaId("a"), lambda: NOW)
-    await agreement.claim()
+async def solo() -> AsyncIterator[ConsensusLog]:
+    agreement = SoloLog(MemoryHistory(ONCE), ReplicaId("a"), lambda: NOW)
+    await agreement.claim_leadership()
     yield agreement
     await agreement.close()
 
 
 @asynccontextmanager
-async def alone() -> AsyncIterator[Agreement]:
+async def alone() -> AsyncIterator[ConsensusLog]:
     group = Group(1)
-    await group.members[0].claim()
+    await group.members[0].claim_leadership()
     yield group.members[0]
     await group.close()
 
 
 @asynccontextmanager
-async def leading() -> AsyncIterator[Agreement]:
+async def leading() -> AsyncIterator[ConsensusLog]:
     group = Group(3)
-    await group.members[0].claim()
+    await group.members[0].claim_leadership()
     yield group.members[0]
     await group.close()
 
 
 @asynccontextmanager
-async def following() -> AsyncIterator[Agreement]:
+async def following() -> AsyncIterator[ConsensusLog]:
     group = Group(3)
-    await group.members[0].claim()
+    await group.members[0].claim_leadership()
     yield group.members[1]
     await group.close()
 
 
 @asynccontextmanager
-async def etcd_leading(cluster: EtcdCluster) -> AsyncIterator[Agreement]:
+async def etcd_leading(cluster: EtcdCluster) -> AsyncIterator[ConsensusLog]:
     async with founded(cluster.address()) as group:
         yield await group.leader()
 
 
 @asynccontextmanager
-async def etcd_following(cluster: EtcdCluster) -> AsyncIterator[Agreement]:
+async def etcd_following(cluster: EtcdCluster) -> AsyncIterator[ConsensusLog]:
     async with founded(cluster.address()) as group:
         await group.leader()
         yield group.start()
@@ -99,10 +99,10 @@ def proposal(key: str, payload: bytes = b"") -> Proposal:
     return Proposal("received", key, payload)
 
 
-async def follow(agreement: Agreement, after: int, key: str) -> list[CommittedEntry]:
+async def follow(agreement: ConsensusLog, after: int, key: str) -> list[CommittedEntry]:
     """What stands in the log after ``after``, up to the entry under ``key``."""
     found: list[CommittedEntry] = []
-    async for run in agreement.tail(Index(after)):
+    async for run in agreement.follow_entries(Index(after)):
         found += run
         if any(one.entry.key == key for one in run):
             break
@@ -110,7 +110,7 @@ async def follow(agreement: Agreement, after: int, key: str) -> list[CommittedEn
 
 
 def test_receipts_say_where_each_proposal_stands(play: Callable[[Story], Any]) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         batches = [[proposal(f"{n}.{m}") for m in range(n)] for n in range(5)]
         receipts = await asyncio.gather(*(agreement.append(batch) for batch in batches))
         await agreement.append([proposal("last")])
@@ -126,7 +126,7 @@ def test_receipts_say_where_each_proposal_stands(play: Callable[[Story], Any]) -
 
 
 def test_what_was_proposed_comes_out_as_it_was(play: Callable[[Story], Any]) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         wanted = Proposal("received", "ключ", b"\x00\xff", (WORDS,))
         (receipt,) = await agreement.append([wanted])
         found = (await follow(agreement, 0, wanted.key))[-1]
@@ -139,7 +139,7 @@ def test_what_was_proposed_comes_out_as_it_was(play: Callable[[Story], Any]) -> 
 
 
 def test_the_second_of_a_key_is_in_the_log_and_not_the_first(play: Callable[[Story], Any]) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         for key in ("k", "k", "end"):
             await agreement.append([proposal(key)])
         log = await follow(agreement, 0, "end")
@@ -153,7 +153,7 @@ def test_the_second_of_a_key_is_in_the_log_and_not_the_first(play: Callable[[Sto
     [
         [proposal("k", bytes(MAX_ENTRY_BYTES + 1))],
         [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES + 1),
-        [proposal("k" * (KEY_LIMIT + 1))],
+        [proposal("k" * (MAX_KEY_CHARACTERS + 1))],
         [proposal("\ud800")],
         [Proposal("\udfff", "k", b"")],
         [Proposal(TERM_STARTED, "k", b"")],
@@ -164,7 +164,7 @@ def test_the_second_of_a_key_is_in_the_log_and_not_the_first(play: Callable[[Sto
 def test_what_the_log_never_takes_is_refused_whole(
     play: Callable[[Story], Any], batch: list[Proposal]
 ) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         with pytest.raises(Refused):
             await agreement.append([proposal("good"), *batch])
         await agreement.append([proposal("next")])
@@ -175,7 +175,7 @@ def test_what_the_log_never_takes_is_refused_whole(
 
 
 def test_the_largest_entry_and_the_largest_batch_are_taken(play: Callable[[Story], Any]) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         batch = [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES)
         assert len(await agreement.append(batch)) == 4
 
@@ -183,13 +183,13 @@ def test_the_largest_entry_and_the_largest_batch_are_taken(play: Callable[[Story
 
 
 def test_too_many_who_wait_are_told_to_ask_again(play: Callable[[Story], Any]) -> None:
-    async def story(agreement: Agreement) -> None:
-        batch = [proposal("k")] * (WAITING_LIMIT // 10)
+    async def story(agreement: ConsensusLog) -> None:
+        batch = [proposal("k")] * (MAX_WAITING_PROPOSALS // 10)
         asked = [asyncio.ensure_future(agreement.append(batch)) for _ in range(11)]
         done, _ = await asyncio.wait(asked)
         assert [type(one.exception()) for one in done if one.exception()] == [Overloaded]
         await agreement.append([proposal("k")])
-        assert agreement.status().waiting == 0
+        assert agreement.get_status().waiting == 0
 
     play(story)
 
@@ -197,7 +197,7 @@ def test_too_many_who_wait_are_told_to_ask_again(play: Callable[[Story], Any]) -
 def test_who_follows_gets_every_entry_once_in_order_from_where_he_asks(
     play: Callable[[Story], Any],
 ) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         early = asyncio.create_task(follow(agreement, 0, "end"))
         for n in range(50):
             await asyncio.gather(*(agreement.append([proposal(f"{n} {m}")]) for m in range(3)))
@@ -212,9 +212,9 @@ def test_who_follows_gets_every_entry_once_in_order_from_where_he_asks(
 def test_who_falls_behind_what_is_kept_in_memory_reads_the_disk(
     play: Callable[[Story], Any],
 ) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         payload = bytes(MAX_ENTRY_BYTES // 2)
-        for n in range(2 * KEPT_BYTES // len(payload)):
+        for n in range(2 * MAX_CACHE_BYTES // len(payload)):
             await agreement.append([proposal(str(n), payload)])
         await agreement.append([proposal("end")])
         indexes = [one.entry.index for one in await follow(agreement, 0, "end")]
@@ -224,9 +224,9 @@ def test_who_falls_behind_what_is_kept_in_memory_reads_the_disk(
 
 
 def test_a_barrier_covers_what_was_answered(play: Callable[[Story], Any]) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         (receipt,) = await agreement.append([proposal("k")])
-        assert await agreement.barrier() >= receipt.index
+        assert await agreement.fetch_read_index() >= receipt.index
 
     play(story)
 
@@ -234,7 +234,7 @@ def test_a_barrier_covers_what_was_answered(play: Callable[[Story], Any]) -> Non
 def test_close_commits_what_waits_lets_followers_go_and_takes_nothing_more(
     play: Callable[[Story], Any],
 ) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         following = asyncio.create_task(follow(agreement, 0, "never"))
         asked = [asyncio.ensure_future(agreement.append([proposal(str(n))])) for n in range(9)]
         await asyncio.sleep(0)
@@ -246,14 +246,14 @@ def test_close_commits_what_waits_lets_followers_go_and_takes_nothing_more(
         await closing
         assert {str(n) for n in range(9)} <= {one.entry.key for one in await following}
         with pytest.raises(Stopped):
-            await agreement.barrier()
-        assert agreement.status().role is Role.STOPPED
+            await agreement.fetch_read_index()
+        assert agreement.get_status().role is ReplicaRole.STOPPED
 
     play(story)
 
 
 def test_guarantees_are_what_the_histories_keep(play: Callable[[Story], Any]) -> None:
-    async def story(agreement: Agreement) -> None:
+    async def story(agreement: ConsensusLog) -> None:
         guarantees = agreement.guarantees
         assert guarantees.durable == isinstance(agreement, Etcd), "these histories are in memory"
         assert guarantees.replicas > guarantees.tolerated_crashes
@@ -264,12 +264,12 @@ def test_guarantees_are_what_the_histories_keep(play: Callable[[Story], Any]) ->
 def test_a_group_of_three_goes_on_without_one_and_stops_without_two() -> None:
     async def story() -> None:
         group = Group(3)
-        await group.members[0].claim()
+        await group.members[0].claim_leadership()
         group.wire.cut.add(NodeId(3))
         await group.members[0].append([proposal("two agree")])
         group.wire.cut.add(NodeId(2))
         alone = asyncio.ensure_future(group.members[0].append([proposal("alone")]))
-        barrier = asyncio.ensure_future(group.members[0].barrier())
+        barrier = asyncio.ensure_future(group.members[0].fetch_read_index())
         for _ in range(40):
             await asyncio.sleep(0.005)
         assert not alone.done()
@@ -285,12 +285,12 @@ def test_a_group_of_three_goes_on_without_one_and_stops_without_two() -> None:
 def test_a_claim_moves_the_lead_and_makes_the_former_one_worthless() -> None:
     async def story() -> None:
         group = Group(3)
-        first = await group.members[0].claim()
-        await group.members[0].confirm(first)
-        second = await group.members[2].claim()
-        await group.members[2].confirm(second)
+        first = await group.members[0].claim_leadership()
+        await group.members[0].confirm_leadership(first)
+        second = await group.members[2].claim_leadership()
+        await group.members[2].confirm_leadership(second)
         with pytest.raises(NotCommitted):
-            await group.members[0].confirm(first)
+            await group.members[0].confirm_leadership(first)
         assert second.term > first.term
         assert group.leader() is group.members[2]
         await group.members[0].append([proposal("through the other")])
@@ -302,7 +302,7 @@ def test_a_claim_moves_the_lead_and_makes_the_former_one_worthless() -> None:
 def test_a_member_that_starts_again_has_what_it_promised_and_catches_up() -> None:
     async def story() -> None:
         group = Group(3)
-        await group.members[0].claim()
+        await group.members[0].claim_leadership()
         await group.members[0].append([proposal("before")])
         lost = group.wire.members.pop(NodeId(3))
         await lost.close()
@@ -321,7 +321,7 @@ def test_a_group_on_real_disks_has_one_log_that_holds(tmp_path: Path) -> None:
 
     async def first_life() -> None:
         group = Group(3, disk=disk)
-        await group.members[0].claim()
+        await group.members[0].claim_leadership()
         assert group.members[0].guarantees == Guarantees(
             durable=True, replicas=2, tolerated_crashes=1, byzantine=False
         )
@@ -339,7 +339,7 @@ def test_a_group_on_real_disks_has_one_log_that_holds(tmp_path: Path) -> None:
         for node in map(NodeId, (1, 2, 3)):
             group.histories[node] = disk(node)
             group.start(node)
-        await group.members[2].claim()
+        await group.members[2].claim_leadership()
         await group.members[2].append([proposal("end")])
         logs = [await follow(member, 0, "end") for member in group.members]
         assert logs[0] == logs[1] == logs[2]
@@ -349,8 +349,8 @@ def test_a_group_on_real_disks_has_one_log_that_holds(tmp_path: Path) -> None:
         ]
         await group.close()
         for history in group.histories.values():
-            assert history.verify().holds
-            assert history.text(WORDS.id) == WORDS.content
+            assert history.verify().is_valid
+            assert history.get_text(WORDS.id) == WORDS.content
             history.close()
 
     asyncio.run(second_life())
@@ -359,10 +359,10 @@ def test_a_group_on_real_disks_has_one_log_that_holds(tmp_path: Path) -> None:
 def test_who_lost_his_disk_is_not_let_in_under_his_old_name() -> None:
     async def story() -> None:
         group = Group(3)
-        await group.members[0].claim()
+        await group.members[0].claim_leadership()
         lost = group.wire.members.pop(NodeId(3))
         await lost.close()
-        group.histories[NodeId(3)] = Memory(ONCE)
+        group.histories[NodeId(3)] = MemoryHistory(ONCE)
         with pytest.raises(Misconfigured, match="join as a new one"):
             group.start(NodeId(3))
         await group.close()

@@ -10,9 +10,18 @@ import pytest
 
 from bot.errors import BrokenInvariant
 from bot.log.exchange import verify_export
-from bot.log.history import RETENTION, Change, History, LogCheck, Slot, Snapshot, Tip, Vote
+from bot.log.history import (
+    DEDUPLICATION_WINDOW_MS,
+    Change,
+    History,
+    LogCheck,
+    Slot,
+    Snapshot,
+    Tip,
+    Vote,
+)
 from bot.log.ledger import Ledger
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.record.entry import CommittedEntry, Entry
 from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import (
@@ -41,7 +50,7 @@ def erases(entry: Entry) -> list[TextId]:
 def history(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[History]:
     once = {"received"}
     opened: History = (
-        Memory(once, erases)
+        MemoryHistory(once, erases)
         if request.param == "memory"
         else Ledger(tmp_path / "l", once, erases=erases)
     )
@@ -67,10 +76,10 @@ def test_what_is_committed_is_read_back_in_order(history: History) -> None:
     written = commit(history, *(slot(index) for index in range(1, 600)))
     assert tuple(history.read()) == written
     assert tuple(history.read(Index(100), 300)) == written[100:400]
-    assert history.page(Index(598)) == written[598:]
-    assert history.page(Index(599)) == ()
-    assert history.entry(Index(7)) == written[6]
-    assert history.entry(Index(0)) is history.entry(Index(600)) is None
+    assert history.read_page(Index(598)) == written[598:]
+    assert history.read_page(Index(599)) == ()
+    assert history.get_entry(Index(7)) == written[6]
+    assert history.get_entry(Index(0)) is history.get_entry(Index(600)) is None
 
 
 def test_an_uncommitted_suffix_is_not_read_and_can_be_cut_and_written_anew(
@@ -78,16 +87,16 @@ def test_an_uncommitted_suffix_is_not_read_and_can_be_cut_and_written_anew(
 ) -> None:
     commit(history, slot(1))
     history.write(Change(slots=[slot(2, 0, HELLO), slot(3)]))
-    assert history.tip() == Tip(Index(3), Term(1))
+    assert history.get_tip() == Tip(Index(3), Term(1))
     assert [done.entry.index for done in history.read()] == [1]
-    assert history.entry(Index(2)) is None
-    assert history.by_key("key 2") == ()
+    assert history.get_entry(Index(2)) is None
+    assert history.find_entries_by_key("key 2") == ()
     history.write(Change(cut_after=Index(1)))
-    assert history.tip() == Tip(Index(1), Term(1))
-    assert history.text(HELLO.id) is None
+    assert history.get_tip() == Tip(Index(1), Term(1))
+    assert history.get_text(HELLO.id) is None
     (anew,) = commit(history, slot(2, key="other"))
     assert anew.entry.key == "other"
-    assert history.verify().holds
+    assert history.verify().is_valid
 
 
 def test_cut_append_and_commit_are_one_step(history: History) -> None:
@@ -95,9 +104,9 @@ def test_cut_append_and_commit_are_one_step(history: History) -> None:
     history.write(Change(slots=[slot(2), slot(3)]))
     step = Change(cut_after=Index(2), slots=[slot(3, key="b"), slot(4)], commit_to=Index(3))
     assert [done.entry.key for done in history.write(step)] == ["key 2", "b"]
-    assert history.head().index == 3
-    assert history.tip().index == 4
-    assert history.verify().holds
+    assert history.get_head().index == 3
+    assert history.get_tip().index == 4
+    assert history.verify().is_valid
 
 
 @pytest.mark.parametrize(
@@ -118,10 +127,15 @@ def test_a_change_that_breaks_the_log_is_refused_and_changes_nothing(
 ) -> None:
     commit(history, slot(1), slot(2))
     history.write(Change(vote=Vote(Term(7), ReplicaId("a")), slots=[slot(3)]))
-    before = history.head(), history.tip(), history.vote(), tuple(history.read())
+    before = history.get_head(), history.get_tip(), history.get_vote(), tuple(history.read())
     with pytest.raises(BrokenInvariant):
         history.write(change)
-    assert (history.head(), history.tip(), history.vote(), tuple(history.read())) == before
+    assert (
+        history.get_head(),
+        history.get_tip(),
+        history.get_vote(),
+        tuple(history.read()),
+    ) == before
 
 
 def test_recorded_time_never_falls(history: History) -> None:
@@ -133,11 +147,23 @@ def test_recorded_time_never_falls(history: History) -> None:
 
 def test_the_log_says_what_was_its_end_at_a_time(history: History) -> None:
     commit(history, slot(1, 10), slot(2, 10), slot(3, 30))
-    assert [history.at(Instant(time)) for time in (9, 10, 29, 30, 99)] == [0, 2, 2, 3, 3]
+    assert [history.find_index_at_time(Instant(time)) for time in (9, 10, 29, 30, 99)] == [
+        0,
+        2,
+        2,
+        3,
+        3,
+    ]
 
 
 def test_a_key_is_first_once_within_its_retention_on_the_logs_own_clock(history: History) -> None:
-    times = [5, 6, RETENTION + 4, RETENTION + 5, RETENTION + 6]
+    times = [
+        5,
+        6,
+        DEDUPLICATION_WINDOW_MS + 4,
+        DEDUPLICATION_WINDOW_MS + 5,
+        DEDUPLICATION_WINDOW_MS + 6,
+    ]
     slots = [slot(nth, time, key="k") for nth, time in enumerate(times, 1)]
     alone = [commit(history, one)[0].first for one in slots]
     assert alone == [True, False, False, True, False]
@@ -165,45 +191,45 @@ def test_a_cut_slot_does_not_make_its_key_known(history: History) -> None:
 
 def test_one_causes_life_is_read_by_its_key(history: History) -> None:
     commit(history, slot(1, key="k"), slot(2), slot(3, kind="decided", key="k"))
-    assert [done.entry.index for done in history.by_key("k")] == [1, 3]
+    assert [done.entry.index for done in history.find_entries_by_key("k")] == [1, 3]
 
 
 def test_the_chain_is_the_documented_one(history: History) -> None:
     (done,) = commit(history, slot(1, 1234, kind="é", key="clé"))
     fixed = pack(">QQqBIII", 1, 1, 1234, True, 2, 4, len(done.entry.payload))
     text = bytes(32) + fixed + "éclé".encode() + done.entry.payload
-    assert history.head().hash == sha256(text).digest()
+    assert history.get_head().hash == sha256(text).digest()
 
 
 def test_the_vote_is_kept(history: History) -> None:
-    assert history.vote() == Vote(Term(0), None)
+    assert history.get_vote() == Vote(Term(0), None)
     history.write(Change(vote=Vote(Term(3), ReplicaId("b"))))
-    assert history.vote() == Vote(Term(3), ReplicaId("b"))
+    assert history.get_vote() == Vote(Term(3), ReplicaId("b"))
 
 
 def test_texts_come_with_their_entry_and_go_without_breaking_the_chain(history: History) -> None:
     other = make_salted_text("other", b"t" * 16)
     commit(history, slot(1, 0, HELLO, other))
-    assert history.text(HELLO.id) == HELLO.content
+    assert history.get_text(HELLO.id) == HELLO.content
     history.write(Change(slots=[erased(2, HELLO, HELLO)]))
-    assert history.text(HELLO.id) == HELLO.content, "nothing is agreed yet"
+    assert history.get_text(HELLO.id) == HELLO.content, "nothing is agreed yet"
     history.write(Change(commit_to=Index(2)))
-    assert history.texts([HELLO.id, other.id]) == {other.id: "other"}
+    assert history.get_texts([HELLO.id, other.id]) == {other.id: "other"}
     assert history.verify() == LogCheck(2)
     assert history.slots(Index(0)) == (slot(1, 0, other), erased(2, HELLO, HELLO))
 
 
 def test_a_text_that_comes_in_the_same_step_is_erased_all_the_same(history: History) -> None:
     commit(history, slot(1, 0, HELLO), erased(2, HELLO))
-    assert history.text(HELLO.id) is None
-    assert history.verify().holds
+    assert history.get_text(HELLO.id) is None
+    assert history.verify().is_valid
 
 
 def test_an_erasure_that_is_cut_off_erases_nothing(history: History) -> None:
     commit(history, slot(1, 0, HELLO))
     history.write(Change(slots=[erased(2, HELLO)]))
     history.write(Change(cut_after=Index(1), slots=[slot(2)], commit_to=Index(2)))
-    assert history.text(HELLO.id) == HELLO.content
+    assert history.get_text(HELLO.id) == HELLO.content
 
 
 def test_texts_are_found_by_where_they_stand(history: History) -> None:
@@ -222,7 +248,7 @@ def test_texts_are_found_by_where_they_stand(history: History) -> None:
     )
 
     def at(place: Place, upto: int = 3, limit: int = 9) -> set[TextId]:
-        return set(history.texts_at(place, Index(upto), limit))
+        return set(history.find_texts_at_place(place, Index(upto), limit))
 
     repo = RepoId(1)
     assert at(Place(repo, 29, CommentId(5))) == {one.id}
@@ -231,7 +257,7 @@ def test_texts_are_found_by_where_they_stand(history: History) -> None:
     assert at(Place(repo, 29), upto=2) == {title.id, one.id}
     assert len(at(Place(repo), limit=2)) == 2
     assert at(Place(repo, 31)) == set()
-    assert history.comments_at(IssueId(repo, 29)) == {5, 6}
+    assert history.find_stored_comments(IssueId(repo, 29)) == {5, 6}
     assert history.slots(Index(1), 1) == (slot(2, 0, next_door, elsewhere),)
 
 
@@ -243,9 +269,9 @@ def test_texts_are_found_by_words(history: History) -> None:
     commit(history, slot(1, 0, named), slot(2, 0, other), slot(3, 0, odd))
 
     def holding(*words: str, after: int = 0, upto: int = 3) -> list[TextId]:
-        return [text for text, _ in history.texts_with(words, Index(after), Index(upto))]
+        return [text for text, _ in history.search_texts(words, Index(after), Index(upto))]
 
-    assert history.texts_with(["a_b"], Index(0), Index(3)) == ((named.id, 1), (odd.id, 3))
+    assert history.search_texts(["a_b"], Index(0), Index(3)) == ((named.id, 1), (odd.id, 3))
     assert holding("a_b", "100%") == [named.id, other.id, odd.id]
     assert holding("uses", after=1) == [other.id]
     assert holding("a_b", upto=2) == [named.id]
@@ -270,11 +296,11 @@ def test_a_text_that_does_not_match_its_digest_is_found(history: History) -> Non
 def test_the_last_three_snapshots_are_kept(history: History) -> None:
     for index, version in [(1, 1), (2, 2), (3, 1), (4, 2)]:
         history.save_snapshot(Snapshot(Index(index), version, StateHash(f"h{index}"), b"state"))
-    assert history.latest_snapshot(1) == Snapshot(Index(3), 1, StateHash("h3"), b"state")
-    assert history.latest_snapshot(2) == Snapshot(Index(4), 2, StateHash("h4"), b"state")
+    assert history.get_latest_snapshot(1) == Snapshot(Index(3), 1, StateHash("h3"), b"state")
+    assert history.get_latest_snapshot(2) == Snapshot(Index(4), 2, StateHash("h4"), b"state")
     history.save_snapshot(Snapshot(Index(5), 2, StateHash("h5"), b"state"))
     history.save_snapshot(Snapshot(Index(6), 2, StateHash("h6"), b"state"))
-    assert history.latest_snapshot(1) is None
+    assert history.get_latest_snapshot(1) is None
 
 
 def test_an_export_is_the_same_bytes_each_time_and_verifies(history: History) -> None:

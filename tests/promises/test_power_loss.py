@@ -13,9 +13,9 @@ from bot.errors import Misconfigured
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.history import Change
 from bot.log.ledger import Ledger
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.log.outcome import NotCommitted, OutcomeUnknown
-from bot.log.solo import Solo
+from bot.log.solo import SoloLog
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
 from tests.conftest import LONG
@@ -35,7 +35,7 @@ class Hasty:
 
     def __init__(self, ledger: Ledger) -> None:
         self._ledger = ledger
-        self._twin = Memory(ONCE)
+        self._twin = MemoryHistory(ONCE)
         self._late: Change | None = None
 
     def write(self, change: Change) -> tuple[CommittedEntry, ...]:
@@ -52,7 +52,7 @@ async def use_until_dark(disk: Disk, ledger: Ledger, history: Any, seed: int) ->
     """Clients append, a checkpoint comes by now and then; returns what was answered."""
     answered: Answers = {}
     ticks = iter(range(10**9))
-    solo = Solo(history, ReplicaId("a"), lambda: Instant(next(ticks)))
+    solo = SoloLog(history, ReplicaId("a"), lambda: Instant(next(ticks)))
 
     async def client(number: int) -> None:
         dice = Random(seed * CLIENTS + number)
@@ -63,10 +63,10 @@ async def use_until_dark(disk: Disk, ledger: Ledger, history: Any, seed: int) ->
             (receipt,) = await solo.append([proposal])
             answered[receipt.index] = proposal
             if dice.random() < 0.05:
-                await asyncio.to_thread(ledger.checkpoint)
+                await asyncio.to_thread(ledger.truncate_wal)
 
     try:
-        await solo.claim()
+        await solo.claim_leadership()
         await asyncio.gather(*(client(number) for number in range(CLIENTS)), return_exceptions=True)
     finally:
         await solo.close()
@@ -97,10 +97,10 @@ def missing(folder: Path, survivors: dict[str, bytes], answered: Answers) -> str
             return str(error)
         try:
             verdict = ledger.verify()
-            if not verdict.holds:
+            if not verdict.is_valid:
                 return verdict.reason
             for index, proposal in answered.items():
-                found = ledger.entry(index)
+                found = ledger.get_entry(index)
                 if found is None or found.entry.payload != proposal.payload:
                     return f"entry {index} was answered and is gone"
             asyncio.run(goes_on(ledger))
@@ -110,13 +110,13 @@ def missing(folder: Path, survivors: dict[str, bytes], answered: Answers) -> str
 
 
 async def goes_on(ledger: Ledger) -> None:
-    before = ledger.head()
-    solo = Solo(ledger, ReplicaId("a"), lambda: Instant(0))
-    await solo.claim()
+    before = ledger.get_head()
+    solo = SoloLog(ledger, ReplicaId("a"), lambda: Instant(0))
+    await solo.claim_leadership()
     (receipt,) = await solo.append([Proposal("received", "new", b"")])
     assert receipt.index == before.index + 2
     await solo.close()
-    assert ledger.verify().holds
+    assert ledger.verify().is_valid
 
 
 def folders(tmp_path: Path) -> Iterator[tuple[int, Path]]:

@@ -146,7 +146,7 @@ def event(line: str) -> bool:
 def format_(line: str) -> bool:
     """``ledger schema 2, fold 7``. Stored formats may be newer; members of two releases need the same protocol."""
     today = {
-        "ledger schema": schema.VERSION,
+        "ledger schema": schema.SCHEMA_VERSION,
         "fold": FOLD_VERSION,
         "rules": RULES_VERSION,
         "events store": store.RECORD_FORMAT_VERSION,

@@ -27,7 +27,7 @@ def told(ledger: Path) -> str:
                 f"\nsection of {get_issue_ref(state, item)}, draft {section.draft}, by {section.engine}",
                 f"asked by {_who(section.asked)}, approved by {_who(section.approved)}",
                 f"kept true for {_who(section.auto)}\n",
-                history.text(section.body) or "(erased)",
+                history.get_text(section.body) or "(erased)",
             ]
     return "\n".join(lines) + "\n"
 

@@ -59,7 +59,7 @@ def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
     state = harness.state
     here = (item for item in state.items if item.repo == harness.id("WAZAA#29").repo)
     assert links == {link for link, record in state.links.items() if record.is_confirmed}
-    work = Audience(state, harness.history.text, "").work
+    work = Audience(state, harness.history.get_text, "").work
     assert blocked == {
         item
         for item in here

@@ -27,7 +27,9 @@ GOSSIP = "Depends on FLUENCE#20, as a little bird told me"
 
 def kept(harness: ReplicaHarness) -> list[str]:
     """The words that still stand in the side table."""
-    return [words for text in harness.words if (words := harness.history.text(text)) is not None]
+    return [
+        words for text in harness.words if (words := harness.history.get_text(text)) is not None
+    ]
 
 
 def erased(harness: ReplicaHarness) -> list[Erased]:
@@ -64,15 +66,15 @@ def test_the_words_of_a_deleted_comment_are_erased_and_those_around_it_stay() ->
 
 def test_the_log_holds_and_tells_the_same_state_after_an_erasure() -> None:
     harness = with_gossip(ReplicaHarness())
-    refolded = fold_entries_up_to(harness.history.rows(), harness.history.head().index)
+    refolded = fold_entries_up_to(harness.history.read_rows(), harness.history.get_head().index)
 
-    assert harness.history.verify().holds
+    assert harness.history.verify().is_valid
     assert compute_state_hash(refolded) == compute_state_hash(harness.state)
     assert not any(
         words.encode() in serialize_state(harness.state) for words in harness.words.values()
     )
     outcomes = {
-        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.get_text)
     }
     assert ReplayOutcome.TEXT_ERASED in outcomes
     assert ReplayOutcome.DIFFERS not in outcomes

@@ -129,7 +129,7 @@ def promised(harness: ReplicaHarness) -> list[str]:
     """The replies of all decisions that hold, but those that were taken back."""
     held = {
         one.index
-        for one in replay_decisions(harness.history.read(), harness.history.text)
+        for one in replay_decisions(harness.history.read(), harness.history.get_text)
         if one.outcome is not ReplayOutcome.VOID
     }
     entries = (codec.decode(one.entry) for one in harness.history.read() if one.entry.index in held)

@@ -30,9 +30,9 @@ from bot.lab.sandbox.world import World
 from bot.lab.simulation.ecos.pipeline import delivered
 from bot.lab.simulation.event_loop import virtual_loop
 from bot.log.history import Change, Slot, Vote
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.log.port import TERM_STARTED, Fence, Receipt
-from bot.log.tail import Tail
+from bot.log.tail import LogTail
 from bot.messaging.database import Database
 from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
 from bot.orchestrator.runtime.library import PaperLibrary
@@ -106,7 +106,7 @@ class VirtualReplica:
         self.policy = policy
         self.now = now
         self.ahead = 0
-        self.history = Memory(DEDUPLICATED_KINDS, codec.list_erased_texts)
+        self.history = MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts)
         self.own_writes: Database | None = None
         self.words: dict[TextId, str] = {}
         self.told: dict[str, tuple[Message, ...]] = {}
@@ -135,9 +135,9 @@ class VirtualReplica:
         self.crashes += 1
         self._life.end()
         if chance(self.course.seed, "kept", next(self.dice)) < self.course.kept:
-            self.history.write(Change(commit_to=self.history.tip().index))
+            self.history.write(Change(commit_to=self.history.get_tip().index))
         else:
-            self.history.write(Change(cut_after=self.history.head().index))
+            self.history.write(Change(cut_after=self.history.get_head().index))
         self._doorstep += self._life.unanswered
         self.now = Instant(self.now + RESTART)
         self._live()
@@ -207,7 +207,7 @@ class VirtualReplica:
         return next(self.dice).to_bytes(16, "big")
 
     def inbound(self, cause: str) -> Inbound:
-        for committed in self.history.by_key(cause):
+        for committed in self.history.find_entries_by_key(cause):
             payload = codec.decode(committed.entry) if committed.first else None
             if isinstance(payload, Received):
                 return payload.inbound
@@ -241,7 +241,7 @@ class Life:
         self._events = virtual_loop(self)
         self._committing = 0
         with self._events.running():
-            self._tail = Tail(harness.history)
+            self._tail = LogTail(harness.history)
             app = harness.world.store.app
             github, attribution = self._github()
             ports = Ports(self._clock, harness.history, self, github, self, harness.warnings.append)
@@ -279,7 +279,7 @@ class Life:
 
     def lead(self) -> None:
         """Begin a new term, follow the log, and act once the policy holds."""
-        after, term = self.replica.state.applied, Term(self._history.vote().term + 1)
+        after, term = self.replica.state.applied, Term(self._history.get_vote().term + 1)
         self._history.write(Change(vote=Vote(term)))
         self._commit(self._write(Proposal(TERM_STARTED, REPLICA, b"")))
         with self._events.running():
@@ -315,10 +315,10 @@ class Life:
             await self._effect(proposal)
         return tuple([await self._committed(index) for index in map(self._write, batch)])
 
-    async def confirm(self, fence: Fence) -> None:
+    async def confirm_leadership(self, fence: Fence) -> None:
         """It is alone."""
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+    def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
 
     async def send(self, call: Call) -> Outcome:
@@ -347,7 +347,7 @@ class Life:
     async def _adopt(self, fence: Fence) -> None:
         await self.replica.adopt_policy(self._river.policy)
         await self.replica.reimport_if_outdated()
-        self.replica.shell.lead(fence, self._tail.head)
+        self.replica.shell.lead(fence, self._tail.head_index)
 
     async def _hear(self, cause: str) -> None:
         self._river.told[cause] = await self.replica.shell.wait_for_answer(cause)
@@ -369,19 +369,19 @@ class Life:
         await asyncio.sleep(self._river.course.commit / 1_000)
         self._commit(index)
         self._committing -= 1
-        return Receipt(index, self._history.vote().term)
+        return Receipt(index, self._history.get_vote().term)
 
     def _write(self, proposal: Proposal) -> Index:
-        index = Index(self._history.tip().index + 1)
+        index = Index(self._history.get_tip().index + 1)
         said = (proposal.kind, proposal.key, proposal.payload)
         self._river.words |= {text.id: text.content for text in proposal.texts}
-        slot = Slot(index, self._history.vote().term, *said, self._clock(), proposal.texts)
+        slot = Slot(index, self._history.get_vote().term, *said, self._clock(), proposal.texts)
         self._history.write(Change(slots=(slot,)))
         return index
 
     def _commit(self, index: Index) -> None:
-        if index > self._history.head().index:
-            self._tail.add(self._history.write(Change(commit_to=index)))
+        if index > self._history.get_head().index:
+            self._tail.add_entries(self._history.write(Change(commit_to=index)))
 
     def _arrive(self, call: Call, heard: "asyncio.Future[Outcome]") -> None:
         harness = self._river

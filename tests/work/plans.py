@@ -29,7 +29,7 @@ class PlanHarness(Gate):
     def explain(self, issue):
         """Return the status of ``issue`` and its reasons, as the terminal shows them."""
         self.settle()
-        audience = Audience(self.state, self.history.text, "", now=self.now)
+        audience = Audience(self.state, self.history.get_text, "", now=self.now)
         standing = audience.work.explain_status(self.id(issue))
         data = serialize_status(standing, audience.render_short_name, words=audience.words)
         return "; ".join((data["status"], *data["reasons"]))

@@ -153,7 +153,7 @@ def test_discussions_and_lists_are_no_work():
 
 def test_plan_with_an_unresolved_blocker_has_no_forecast():
     harness = PlanHarness("- [ ] #32 (requires #999)")
-    audience = Audience(harness.state, harness.history.text, "", now=harness.now)
+    audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
     assert forecast_completion(harness.id(PLAN), audience).obstacle == "waits for an unknown item"
 
 
@@ -195,7 +195,7 @@ def test_status_of_a_plan_lists_the_entries_that_name_nothing():
     assert "- line 2" in harness.said(PLAN)[-1]
     assert "Coupons" not in harness.said(PLAN)[-1]  # The thread is public.
 
-    terminal = Audience(harness.state, harness.history.text, "", now=harness.now)
+    terminal = Audience(harness.state, harness.history.get_text, "", now=harness.now)
     assert "- line 2: `#244 Coupons`" in render_reply((StatusShown(harness.id(PLAN)),), terminal)
 
 

@@ -23,7 +23,7 @@ def harness_with(**settings: object) -> AgentHarness:
 
 def standing(harness: AgentHarness, where: str) -> str:
     harness.settle()
-    audience = Audience(harness.state, harness.history.text, "", now=harness.now)
+    audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
     data = serialize_status(
         audience.work.explain_status(harness.id(where)), audience.render_short_name
     )
@@ -31,7 +31,7 @@ def standing(harness: AgentHarness, where: str) -> str:
 
 
 def brief(harness: AgentHarness) -> str:
-    audience = Audience(harness.state, harness.history.text, "", now=harness.now)
+    audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
     return "\n".join(render_signal(one, audience) for one in list_signals(audience))
 
 
@@ -99,7 +99,7 @@ def test_only_a_persons_label_is_a_hold() -> None:
     harness.act(acts.CloseIssue("anna", place(FLUENCE).repo, 20))
     while "blocked" in harness.labels(CHORE) or harness.state.outbox:
         harness.step()
-        work = Audience(harness.state, harness.history.text, "").work
+        work = Audience(harness.state, harness.history.get_text, "").work
         assert work.get_status(harness.id(CHORE)) != "on hold"
     assert standing(harness, CHORE) == "ready"
 

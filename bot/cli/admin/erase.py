@@ -14,7 +14,7 @@ from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import confirm_erasure, json_option, pass_environment
 from bot.errors import Outage, UserMistake
 from bot.features.sessions import operations
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.orchestrator.why.cause_history import find_cause, read_cause_events
@@ -136,22 +136,24 @@ def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: b
     show_result(result)
 
 
-def list_texts_to_erase(place: Place, state: State, history: Reading) -> tuple[TextId, ...]:
+def list_texts_to_erase(place: Place, state: State, history: HistoryReader) -> tuple[TextId, ...]:
     """Return the ids of the texts at ``place``, and of what crews were given to read of them."""
-    last_index = history.head().index
+    last_index = history.get_head().index
     places = (place, *list_dependent_crew_places(state, place))
     return tuple(
         {
             text
             for affected_place in places
-            for text in history.texts_at(affected_place, last_index, sys.maxsize)
+            for text in history.find_texts_at_place(affected_place, last_index, sys.maxsize)
         }
     )
 
 
-def _render_text_preview(selection: ErasureSelection, history: Reading) -> Iterator[str]:
+def _render_text_preview(selection: ErasureSelection, history: HistoryReader) -> Iterator[str]:
     """Yield the lines that show how many texts would be erased, and the first few. Equal texts are shown once."""
-    excerpts = dict.fromkeys(quote_as_code(history.text(text) or "") for text in selection.texts)
+    excerpts = dict.fromkeys(
+        quote_as_code(history.get_text(text) or "") for text in selection.texts
+    )
     distinct_note = (
         f", {len(excerpts)} of them different" if len(excerpts) < len(selection.texts) else ""
     )
@@ -221,5 +223,7 @@ def _select_texts_of_cause(
         for record in records
         if isinstance(record.payload, Received)
     )
-    texts = sorted(text for record in records for text in history.texts_from(record.entry.index))
+    texts = sorted(
+        text for record in records for text in history.find_texts_of_entry(record.entry.index)
+    )
     return ErasureSelection(f"{cause} ({next(descriptions, 'nothing received')})", tuple(texts))

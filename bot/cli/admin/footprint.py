@@ -16,7 +16,7 @@ from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, is_section_edited_by_person
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.writes.new_issue import IssueFiled
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.record import codec
 from bot.record.action import (
     BLOCKED_LABEL,
@@ -72,12 +72,12 @@ class Footprint:
     """The objects found in the log, each under the value that identifies it on GitHub."""
     _comment_by_action: dict[ActionId, CommentId] = field(default_factory=dict)
 
-    def list_objects(self, history: Reading, state: State) -> list[CreatedObject]:
+    def list_objects(self, history: HistoryReader, state: State) -> list[CreatedObject]:
         """Return all objects of ecos that are on GitHub as of ``state``.
 
         Objects that were deleted together with their issue are left out.
         """
-        rows = history.rows(self._last_read_index, state.applied - self._last_read_index)
+        rows = history.read_rows(self._last_read_index, state.applied - self._last_read_index)
         for index, term, kind, key, payload, recorded_at, first in rows:
             if first and kind in _TRACKED_ENTRY_KINDS:
                 self._apply_log_payload(

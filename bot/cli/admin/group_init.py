@@ -36,7 +36,7 @@ from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
-from bot.log.schema import damage
+from bot.log.schema import describe_read_error
 from bot.messaging.tokens import build_token_import
 from bot.orchestrator.runtime.recovery import refuse_newer_ledger
 from bot.record.group import Seat
@@ -156,7 +156,7 @@ def init_group(
     if etcd is not None:
         asyncio.run(check(etcd))
     with _open_ledger_for_new_group(data_folder, files, backup) as ledger:
-        entries = ledger.tip().index
+        entries = ledger.get_tip().index
         asyncio.run(found(ledger, files, seats, etcd, build_token_import(data_folder, ledger)))
     return entries
 
@@ -172,7 +172,7 @@ def init_pbft_group(
     check_seats(seats, etcd=True)  # for names and addresses; seven replicas make eight members
     with _open_ledger_for_new_group(data_folder, files, backup) as ledger:
         untrusted.found(ledger, files, seats, partial(copy_ledger, ledger))
-        return ledger.tip().index
+        return ledger.get_tip().index
 
 
 @contextmanager
@@ -194,8 +194,10 @@ def _open_ledger_for_new_group(
         if backup is not None:
             _restore_backup(backup, path, undo)
         with closing(open_ledger(path)) as ledger:
-            refuse_newer_ledger(ledger.newest_fold(), ledger.newest("decided"))
-            if (owner := ledger.vote().group) is not None:
+            refuse_newer_ledger(
+                ledger.get_newest_fold_version(), ledger.find_newest_entry("decided")
+            )
+            if (owner := ledger.get_vote().group) is not None:
                 add_advice = "" if extract_pbft_member_name(owner) else "use `ecos group add`; or, "
                 raise Misconfigured(
                     f"{path} belongs to {owner}: {add_advice}for a new group, "
@@ -206,7 +208,7 @@ def _open_ledger_for_new_group(
     except OSError as error:
         raise build_unwritable_folder_error(files, error) from None
     except apsw.Error as error:
-        raise Misconfigured(f"{backup or path}: {damage(error)}") from None
+        raise Misconfigured(f"{backup or path}: {describe_read_error(error)}") from None
     finally:
         undo.close()
 
@@ -295,8 +297,8 @@ def _restore_backup(backup: Path, path: Path, undo: ExitStack) -> None:
     if _has_database_files(path):
         raise Misconfigured(f"{path.parent} has a ledger: move it away, or change ECOS_DATA_DIR")
     with LedgerReader(backup) as source:
-        refuse_newer_ledger(source.newest_fold(), source.newest("decided"))
-        if not (log_check := source.verify()).holds:
+        refuse_newer_ledger(source.get_newest_fold_version(), source.find_newest_entry("decided"))
+        if not (log_check := source.verify()).is_valid:
             raise Misconfigured(f"{backup}: entry {log_check.bad} is damaged: use another backup")
         copy_ledger(source, path)
     undo.callback(path.unlink)

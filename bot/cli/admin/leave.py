@@ -68,7 +68,7 @@ class RemovalMonitor:
     def refresh(self) -> None:
         """Read the state and the objects from the ledger again, if the log has changed."""
         with open_ledger_reader(self.environment) as history:
-            if history.head().index != self.state.applied:
+            if history.get_head().index != self.state.applied:
                 self.state = recover_state(history)
                 objects = self.footprint.list_objects(history, self.state)
                 self.things = sorted(

@@ -58,7 +58,7 @@ def verify_command(environment: Mapping[str, str], export: str | None) -> int:
         with open_ledger_reader(environment) as history:
             check = history.verify()
     show_result(_describe_check_as_json(check), [_format_log_check(check)])
-    return 0 if check.holds else 1
+    return 0 if check.is_valid else 1
 
 
 @log_command.command("export")
@@ -91,14 +91,14 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
     with open_ledger_reader(environment) as history:
         for path in filter(os.path.lexists, _list_protected_paths(companions, target)):
             raise Misconfigured(f"{path} exists already: name a new file")
-        owner = history.meta("group")
+        owner = history.get_meta("group")
         member = extract_pbft_member_name(owner)
-        if owner is not None and not member and not has_joined(history.meta("member"), history):
+        if owner is not None and not member and not has_joined(history.get_meta("member"), history):
             raise Outage(f"{owner} has not copied the log yet: back up another member")
         _make_parent_folder(target)
         saved, failures = _copy_ledger_and_companions(history, companions, target)
     with LedgerReader(target) as copy:
-        tip = copy.tip()
+        tip = copy.get_tip()
         check = copy.verify()
     if owner is not None:
         print_safe_text(f"The log of {owner} ends in term {tip.term} with entry {tip.index}.")
@@ -119,7 +119,7 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
         "beside": [str(path) for path in companion_paths.values()],
     }
     show_result(files | {"term": tip.term, "index": tip.index} | _describe_check_as_json(check))
-    return 0 if check.holds else 1
+    return 0 if check.is_valid else 1
 
 
 def _read_settings(environment: Mapping[str, str]) -> Mapping[str, str]:
@@ -202,7 +202,7 @@ def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
         print_safe_text(_format_log_check(integrity))
         same_state = _matches_latest_snapshot(history)
         counts = Counter(replayed.outcome for replayed in _replay_decisions(history))
-        stored = history.newest_fold() or counts.total()
+        stored = history.get_newest_fold_version() or counts.total()
     print_safe_text(", ".join(f"{outcome.value} {counts[outcome]}" for outcome in ReplayOutcome))
     if not stored:
         raise UserMistake(NOTHING_COMPARED)
@@ -214,7 +214,7 @@ def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
         print_safe_text(
             f"not compared: {format_count(earlier, 'decision')} by the rules of an earlier version"
         )
-    passed = integrity.holds and same_state is not False and not counts[ReplayOutcome.DIFFERS]
+    passed = integrity.is_valid and same_state is not False and not counts[ReplayOutcome.DIFFERS]
     decisions = {outcome.name.lower(): counts[outcome] for outcome in ReplayOutcome}
     compared = {"passed": passed, "same_state": same_state, "decisions": decisions}
     show_result(compared | _describe_check_as_json(integrity))
@@ -227,9 +227,9 @@ def _matches_latest_snapshot(history: LedgerReader) -> bool | None:
     The states are compared both at the snapshot's entry and at the end of the log. The result is None if
     there is no snapshot of this version.
     """
-    snapshot = history.latest_snapshot(FOLD_VERSION)
+    snapshot = history.get_latest_snapshot(FOLD_VERSION)
     state = State()
-    end = history.head().index
+    end = history.get_head().index
     hash_at_snapshot = None
     for committed in history.read(limit=end):
         state = fold_entry(state, committed)
@@ -250,7 +250,7 @@ def _matches_latest_snapshot(history: LedgerReader) -> bool | None:
 
 def _replay_decisions(history: LedgerReader) -> Iterator[ReplayResult]:
     """Replay each decision in the log and yield the result. Print a line for each one that would differ today."""
-    for replayed in replay_decisions(history.read(), history.text):
+    for replayed in replay_decisions(history.read(), history.get_text):
         if replayed.outcome is ReplayOutcome.DIFFERS:
             print_safe_text(
                 f"entry {replayed.index}: {replayed.cause} would be decided differently today"
@@ -259,13 +259,13 @@ def _replay_decisions(history: LedgerReader) -> Iterator[ReplayResult]:
 
 
 def _describe_check_as_json(check: LogCheck) -> dict[str, Any]:
-    damage = None if check.holds else {"entry": check.bad, "reason": check.reason}
+    damage = None if check.is_valid else {"entry": check.bad, "reason": check.reason}
     return {"intact": check.checked, "damage": damage}
 
 
 def _format_log_check(check: LogCheck) -> str:
     """Return one sentence that says whether the log is intact, or which entry is damaged."""
-    if check.holds:
+    if check.is_valid:
         return f"{check.checked} entries, all intact"
     return f"entry {check.bad} is damaged: {check.reason} ({check.checked} before it are intact)"
 

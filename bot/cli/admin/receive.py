@@ -205,7 +205,7 @@ def _build_dry_run(ledger_view: LedgerView, settings: Settings, ask: SendCall) -
     app = get_app_or_default(state) if isinstance(ask, OfflineGitHub) else state.app
     return DryRun(
         state=state,
-        words=ledger_view.history.text,
+        words=ledger_view.history.get_text,
         outcome=ask,
         now=wall_clock(),
         host=settings.github_host,
@@ -217,7 +217,7 @@ def _list_reasons_to_ignore(
     ledger_view: LedgerView, state: State, cause: str, translated: Translated
 ) -> Iterator[str]:
     """Yield a note for each reason why the real bot would do nothing with this delivery."""
-    if ledger_view.history.by_key(cause):
+    if ledger_view.history.find_entries_by_key(cause):
         yield "This delivery is in the log already: nothing would happen."
     if not is_admitted(translated.inbound, state):
         yield "Its owner is not in the policy: ecos would answer 204, and nothing would happen."

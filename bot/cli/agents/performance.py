@@ -55,7 +55,7 @@ def report_performance(
     figures = parse_metric_names(metrics)
     start = Instant(0) if since is None else parse_since_option(since)
     with open_ledger_reader(environment) as history, pause_garbage_collector():
-        samples = SampleCollector(history.read(limit=history.head().index), start)
+        samples = SampleCollector(history.read(limit=history.get_head().index), start)
         plan = None if issue is None else _resolve_plan(issue, LedgerView(history, samples.state))
     state = samples.state
     performance = build_performance_report(samples, figures, plan)

@@ -37,7 +37,7 @@ from bot.config.settings import find_misspelt_variables
 from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.sessions import operations
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.log.reader import LedgerReader
 from bot.messaging.bus.queue import JobState
 from bot.messaging.bus.sqlite import read_consumer_lag
@@ -86,7 +86,7 @@ def describe_setup(
         state = ledger_view.state
         ledger = ledger_view.state.applied > 0
         owner = (
-            ledger_view.history.meta("group")
+            ledger_view.history.get_meta("group")
             if isinstance(ledger_view.history, LedgerReader)
             else None
         )
@@ -161,13 +161,13 @@ def _count_jobs_in_idle_queues(environment: Mapping[str, str]) -> dict[str, int]
     )
 
 
-def _read_token_grants(history: Reading, data_folder: Path) -> tuple[Grant, ...]:
+def _read_token_grants(history: HistoryReader, data_folder: Path) -> tuple[Grant, ...]:
     """Return the grants of all tokens: from the log if it has them, and otherwise from the data folder's token file."""
     logged = GrantIndex(history)
     logged.load_from_log()
     return tuple(
         logged.list_grants()
-        if history.by_key(TOKENS_LOG_KEY)
+        if history.find_entries_by_key(TOKENS_LOG_KEY)
         else read_token_file(data_folder).values()
     )
 

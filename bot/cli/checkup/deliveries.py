@@ -10,7 +10,7 @@ from bot.errors import Outage
 from bot.github.port import GitHubAnswer
 from bot.github.reconcile import IGNORED_DELIVERY_STATUS, DeliveryAttempt, read_delivery_attempts
 from bot.github.registration import DELIVERIES_PATH
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.log_text import format_timestamp
@@ -42,7 +42,7 @@ def check_known_missing_deliveries(state: State, report: Mapping[str, Any]) -> I
 
 
 def compare_deliveries_with_log(
-    ask: AskViaBot, app: int, history: Reading, state: State
+    ask: AskViaBot, app: int, history: HistoryReader, state: State
 ) -> Iterator[Finding]:
     """Compare the newest page of GitHub's list of webhook deliveries with the log, and report those that are
     missing.
@@ -54,7 +54,7 @@ def compare_deliveries_with_log(
         yield report_warning(SUBJECT, f"cannot be checked, so some may be missing: {outage}")
         return
     now = answer["at"]
-    log_start = get_entry_time(history, Index(1)) if history.head().index else now
+    log_start = get_entry_time(history, Index(1)) if history.get_head().index else now
     # GitHub gives whole seconds, and what was sent before the log began is not expected in it.
     since = max(log_start - log_start % 1000, now - get_redelivery_window(state))
     ignored = {
@@ -101,11 +101,11 @@ def _report_newly_missing(
         yield report_warning(SUBJECT, f"{message}; {_REMEDY}")
 
 
-def _has_arrived(cause: str, history: Reading) -> bool:
+def _has_arrived(cause: str, history: HistoryReader) -> bool:
     """Return whether the log has an entry for the delivery ``cause`` other than the note that it is missing."""
     return any(
         committed.entry.kind != codec.get_kind_name(DeliveryMissed)
-        for committed in history.by_key(cause)
+        for committed in history.find_entries_by_key(cause)
     )
 
 

@@ -43,7 +43,7 @@ from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import describe_missing_feature
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.orchestrator.why.waits import (
@@ -177,7 +177,7 @@ def _run_checks(
     try:
         with open_ledger_reader(environment) as history:
             state = recover_state(history)
-            grouped = history.meta("group") is not None and not member
+            grouped = history.get_meta("group") is not None and not member
             yield from machine.check_ledger(history, state)
             yield from _check_served_accounts(state, report, app)
             yield from _check_bot_report(state, history, report, running=running)
@@ -312,7 +312,7 @@ def _check_served_accounts(
 
 
 def _check_bot_report(
-    state: State, history: Reading, report: Mapping[str, Any], *, running: bool
+    state: State, history: HistoryReader, report: Mapping[str, Any], *, running: bool
 ) -> Iterator[Finding]:
     """Check what the running bot says in its ``report``: deliveries, signatures, its group, messaging and
     waiting work.

@@ -47,7 +47,7 @@ def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Find
         head = Head()
         if ledger.exists():
             with LedgerReader(ledger) as history:
-                head = history.head()
+                head = history.get_head()
         check_start(file, head, ledger)
     except (Misconfigured, apsw.Error) as error:
         yield report_wrong("group", str(error))

@@ -125,9 +125,9 @@ def check_replica(environment: Mapping[str, str]) -> Iterator[Finding]:
 
 def check_ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
     """Check that the log is intact and that no event is parked."""
-    head = history.head()
+    head = history.get_head()
     log_check = history.verify()
-    if not log_check.holds:
+    if not log_check.is_valid:
         yield report_wrong(
             "log",
             f"entry {log_check.bad} is damaged: {log_check.reason}; restore the ledger from a backup",

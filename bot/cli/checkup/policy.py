@@ -15,7 +15,7 @@ from bot.config.policy import (
     refuse_emptied_policy,
 )
 from bot.errors import Misconfigured
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.state.imports import is_token_installation
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef
@@ -86,14 +86,14 @@ def check_policy(
         yield report_warning(subject, problem)
 
 
-def check_privacy(state: State, history: Reading, file: str) -> Iterator[Finding]:
+def check_privacy(state: State, history: HistoryReader, file: str) -> Iterator[Finding]:
     """Warn of hidden links and of public trust under the policy in ``file``, or else the one in force."""
     file_policy = None
     with suppress(Misconfigured):  # `check_policy` reports an invalid file.
         file_policy = read_policy(Path(file)) if file else None
     if file_policy is not None and compute_policy_hash(file_policy) == state.policy_hash:
         file_policy = None  # Use the policy in force, which has followed renamed repositories.
-    for warning in list_privacy_warnings(state, history.text, file_policy):
+    for warning in list_privacy_warnings(state, history.get_text, file_policy):
         yield report_warning("privacy", warning)
 
 

@@ -77,7 +77,7 @@ def detect_run_mode(environment: Mapping[str, str], report: Mapping[str, Any]) -
             return RunMode(polls=True, token=not has_app)
         with open_ledger_reader(environment) as history:
             state = recover_state(history)
-            marks = history.by_key(POLLING_PROGRESS_KEY)
+            marks = history.find_entries_by_key(POLLING_PROGRESS_KEY)
             if marks and marks[-1].entry.term == state.term:
                 return RunMode(
                     polls=True,

@@ -13,8 +13,8 @@ from bot.config.messaging import parse_redis_url
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage
-from bot.log.file_guard import LedgerLost, refuse_lost
-from bot.log.history import Reading
+from bot.log.file_guard import LedgerLost, raise_if_ledger_lost
+from bot.log.history import HistoryReader
 from bot.messaging.bus.choice import open_bus
 from bot.messaging.tokens import read_token_file
 from bot.orchestrator.say.log_text import format_timestamp
@@ -36,7 +36,7 @@ def check_runtime(environment: Mapping[str, str]) -> Iterator[Finding]:
     with suppress(Misconfigured, Outage):  # the check of the ledger says why it cannot be read
         refuse_git_tracked_folder(get_data_dir(environment))
         try:
-            refuse_lost(find_ledger_to_read(get_data_dir(environment)))
+            raise_if_ledger_lost(find_ledger_to_read(get_data_dir(environment)))
         except LedgerLost as lost:
             if find_ledger_to_read(
                 get_data_dir(environment)
@@ -72,12 +72,12 @@ def check_clock_jump(full_report: Mapping[str, Any]) -> Iterator[Finding]:
         )
 
 
-def check_future_entries(history: Reading, now: Instant) -> Iterator[Finding]:
+def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[Finding]:
     """Warn if the log ends with entries that are dated after ``now``."""
-    last_recorded_at = history.head().recorded_at
+    last_recorded_at = history.get_head().recorded_at
     if last_recorded_at is None or not is_beyond_clock_skew(last_recorded_at, now):
         return
-    first_future_index = history.at(Instant(now + MAX_CLOCK_SKEW)) + 1
+    first_future_index = history.find_index_at_time(Instant(now + MAX_CLOCK_SKEW)) + 1
     yield report_warning(
         "log",
         f"from entry {first_future_index} on it is dated in the future, up to {format_timestamp(last_recorded_at)}. If it is not {format_timestamp(now)} now, set "

@@ -16,11 +16,11 @@ from bot.config.settings import build_github_web_url
 from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.drafts.plan_files.scanned import add_filed_issues
-from bot.log.file_guard import refuse_lost
-from bot.log.history import Reading
-from bot.log.memory import Memory
+from bot.log.file_guard import raise_if_ledger_lost
+from bot.log.history import HistoryReader
+from bot.log.memory import MemoryHistory
 from bot.log.reader import LedgerReader
-from bot.log.schema import damage
+from bot.log.schema import describe_read_error
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover_state, refuse_newer_ledger
 from bot.orchestrator.say.audience import Audience
@@ -41,7 +41,7 @@ from bot.vocabulary import Index, Instant, IssueId, UserId
 class LedgerView:
     """A readable log, together with the state at one of its entries."""
 
-    history: Reading
+    history: HistoryReader
     state: State
     api_url: str = ""
 
@@ -52,7 +52,7 @@ class LedgerView:
 
     def build_audience(self) -> Audience:
         """Return the audience for output on the terminal, whose users may read everything."""
-        return Audience(self.state, self.history.text, self.pages_base_url)
+        return Audience(self.state, self.history.get_text, self.pages_base_url)
 
     def resolve_item(self, reference: str) -> IssueId:
         """Return the item that ``reference`` names: ``REPO#12``, ``ALIAS#12``, ``owner/repo#12`` or a URL.
@@ -82,7 +82,7 @@ def open_ledger_reader(environment: Mapping[str, str]) -> Iterator[LedgerReader]
     """Open the ledger in the data folder for reading. Raises Misconfigured if there is none."""
     path = find_ledger_to_read(get_data_dir(environment))
     if not _has_ledger_file(path):
-        refuse_lost(path)
+        raise_if_ledger_lost(path)
         raise Misconfigured(
             f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder. If you have none, {FIRST_STEPS_HINT}"
             if environment.get("ECOS_DATA_DIR")
@@ -91,10 +91,12 @@ def open_ledger_reader(environment: Mapping[str, str]) -> Iterator[LedgerReader]
     refuse_git_tracked_folder(get_data_dir(environment))
     with LedgerReader(path) as history:
         try:
-            refuse_newer_ledger(history.newest_fold(), history.newest("decided"))
+            refuse_newer_ledger(
+                history.get_newest_fold_version(), history.find_newest_entry("decided")
+            )
             yield history
         except apsw.Error as error:
-            raise Misconfigured(f"{path}: {damage(error)}") from error
+            raise Misconfigured(f"{path}: {describe_read_error(error)}") from error
 
 
 def find_pbft_member_name(environment: Mapping[str, str]) -> str | None:
@@ -103,7 +105,7 @@ def find_pbft_member_name(environment: Mapping[str, str]) -> str | None:
     with suppress(Misconfigured, Outage, apsw.Error):
         if _has_ledger_file(path):
             with LedgerReader(path) as history:
-                return extract_pbft_member_name(history.meta("group"))
+                return extract_pbft_member_name(history.get_meta("group"))
     return None
 
 
@@ -122,7 +124,7 @@ def _read_last_app_account(environment: Mapping[str, str]) -> AppSeen | None:
     if not _has_ledger_file(find_ledger_to_read(get_data_dir(environment))):
         return None
     with open_ledger_reader(environment) as history:
-        newest = history.newest("decided")
+        newest = history.find_newest_entry("decided")
     decided = codec.decode(newest.entry) if newest else None
     return decided.observed.app if isinstance(decided, Decided) else None
 
@@ -137,7 +139,7 @@ def open_ledger_view(
     has read only a part of a repository.
     """
     with open_ledger_reader(environment) as history:
-        index = None if at is None else history.at(at)
+        index = None if at is None else history.find_index_at_time(at)
         if index == 0:
             raise UserMistake(
                 f"ecos had no data at that time: {_describe_log_start(history)}. Give a later time"
@@ -152,12 +154,12 @@ def open_ledger_view(
                 err=True,
             )
         api_url = environment.get("ECOS_GITHUB_API_URL", "").strip()
-        state = add_filed_issues(add_missing_plan_entries(state, history), history.text)
+        state = add_filed_issues(add_missing_plan_entries(state, history), history.get_text)
         yield LedgerView(history, build_scan_view(state), api_url)
 
 
-def _describe_log_start(history: Reading) -> str:
-    first = next(iter(history.page(Index(0), 1)), None)
+def _describe_log_start(history: HistoryReader) -> str:
+    first = next(iter(history.read_page(Index(0), 1)), None)
     return (
         f"its log starts at {format_timestamp(first.entry.recorded_at)}"
         if first
@@ -172,7 +174,7 @@ def open_ledger_view_or_empty(environment: Mapping[str, str]) -> Iterator[Ledger
         with open_ledger_view(environment) as ledger_view:
             yield ledger_view
     else:
-        yield LedgerView(Memory(), State())
+        yield LedgerView(MemoryHistory(), State())
 
 
 def _has_ledger_file(ledger: Path) -> bool:

@@ -58,7 +58,7 @@ def build_write_preview(
     """
     state = trust_unknown_writers(session.state)
     state.policy = replace(answers, adopted=False).build_policy()
-    audience = Audience(state, ledger.history.text, ledger.pages_base_url, now=wall_clock())
+    audience = Audience(state, ledger.history.get_text, ledger.pages_base_url, now=wall_clock())
     installations = {state.repositories[repo].installation for repo in session.repos}
     adopted = tuple(
         strip_github_markup(line) for line in render_adoption_previews(installations, audience)

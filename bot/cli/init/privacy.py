@@ -39,6 +39,6 @@ def explain_privacy(
             f"them, add `{answers.format_trust_line()}` to the policy."
         )
     for warning in list_privacy_warnings(
-        session.state, ledger.history.text, answers.build_policy()
+        session.state, ledger.history.get_text, answers.build_policy()
     ):
         yield f"Warning: {warning}."

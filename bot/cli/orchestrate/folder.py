@@ -176,7 +176,7 @@ def create_group(
         if ledger.exists():
             history = stack.enter_context(closing(open_ledger(ledger)))  # keeps `ecos serve` out
             refuse_alone(history, ledger)
-            entry_count = history.head().index
+            entry_count = history.get_head().index
         shutil.rmtree(new_group.path, ignore_errors=True)
         stack.callback(shutil.rmtree, new_group.path, ignore_errors=True)
         for path in (new_group.path, *map(new_group.folder, names)):

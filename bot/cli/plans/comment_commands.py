@@ -215,7 +215,7 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
             message = execute_command(parsed, speaker, situation).message
         assert message is not None, "what only answers says something"
         audience = replace(
-            ledger.build_audience(), words=add_terminal_line(words, ledger.history.text)
+            ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text)
         )
         reply: CommandReply = {
             "ok": not message.failed,

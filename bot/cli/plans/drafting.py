@@ -265,7 +265,7 @@ def _list_masters_citing_papers(environment: Mapping[str, str]) -> Iterator[str]
         for item in dict.fromkeys(list_masters_in_order(ledger.state)):
             snapshot = ledger.state.items.get(item)
             text = (
-                strip_sections(ledger.history.text(snapshot.body))
+                strip_sections(ledger.history.get_text(snapshot.body))
                 if snapshot and snapshot.body
                 else ""
             )
@@ -289,7 +289,7 @@ def _check_references(environment: Mapping[str, str], words: list[str], issue: s
     if not isinstance(report, PapersChecked):
         raise Outage(f"draft {draft} has no result: `ecos why {draft}` tells more")
     with open_ledger_reader(environment) as history:
-        text = (report.body and history.text(report.body)) or ""
+        text = (report.body and history.get_text(report.body)) or ""
     message = _describe_outcome(report.outcome, draft)
     reply |= {"ok": report.complete, "message": message, "draft": draft, "text": text}
     if not wants_json():

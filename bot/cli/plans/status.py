@@ -117,7 +117,7 @@ def _build_overview_json(ledger: LedgerView, report: Mapping[str, Any] | None) -
         ),
         "polling": (report or {}).get("polling"),
         "stale": find_staleness(report, ledger.state),
-        "privacy": list_privacy_warnings(ledger.state, ledger.history.text),
+        "privacy": list_privacy_warnings(ledger.state, ledger.history.get_text),
         "mistakes": dict(list_invalid_config_files(ledger.state)),
     }
     return _add_referenced_texts(
@@ -192,7 +192,7 @@ def _render_overview(
     )
     for source, problem in mistakes:
         yield f"              {source}: {problem}", True
-    for warning in list_privacy_warnings(ledger.state, ledger.history.text):
+    for warning in list_privacy_warnings(ledger.state, ledger.history.get_text):
         yield f"  privacy     {warning}", True
     stopped = report is None or report is STOPPED_BOT_REPORT
     yield (
@@ -310,17 +310,17 @@ def _add_referenced_texts(document: Any, ledger: LedgerView) -> Any:
             item = IssueId(RepoId(repo), number)
             snapshot = ledger.state.items.get(item)
             ref = get_issue_ref(ledger.state, item)
-            title = None if snapshot is None else ledger.history.text(snapshot.title)
+            title = None if snapshot is None else ledger.history.get_text(snapshot.title)
             return {**document, "ref": to_json_value(ref), "title_words": title}
         case {"text": str(text), "start": int(start), "end": int(end)}:
-            words = ledger.history.text(text)  # type: ignore[arg-type]
+            words = ledger.history.get_text(text)  # type: ignore[arg-type]
             return {**document, "quote": None if words is None else words[start:end]}
         case dict():
             expanded = {
                 name: _add_referenced_texts(value, ledger) for name, value in document.items()
             }
             if isinstance(title := document.get("title"), str):
-                expanded["title_words"] = ledger.history.text(title)  # type: ignore[arg-type]
+                expanded["title_words"] = ledger.history.get_text(title)  # type: ignore[arg-type]
             return expanded
         case list():
             return [_add_referenced_texts(value, ledger) for value in document]

@@ -157,7 +157,9 @@ def _show_scan_results(
 ) -> None:
     folder = reader.settings.data_dir
     is_saved = session.settings.data_dir == folder
-    audience = Audience(ledger.state, ledger.history.text, ledger.pages_base_url, now=wall_clock())
+    audience = Audience(
+        ledger.state, ledger.history.get_text, ledger.pages_base_url, now=wall_clock()
+    )
     report = PlanReport(audience, session.repos or ledger.state.repositories)
     with _open_bot_ledger(session, reader, environment) as bot_ledger:
         data = report.build_summary(bot_ledger.build_audience() if bot_ledger else None)

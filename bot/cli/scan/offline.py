@@ -8,8 +8,8 @@ from bot.cli.scan.report import is_trusted_author
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, list_ready_issues
 from bot.github.port import Call, NoAnswer
-from bot.log.memory import Memory
-from bot.log.solo import Solo
+from bot.log.memory import MemoryHistory
+from bot.log.solo import SoloLog
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.ports import Ports
@@ -38,7 +38,7 @@ def list_ready_offline(ledger: LedgerView, request: tools.Ready) -> tools.ReadyL
     """Return the issues that are ready to start, using only the scan in ``ledger``. Raises UserMistake."""
 
     async def list_ready() -> tools.ReadyList:
-        unused_log = Solo(Memory(), ReplicaId("none"), wall_clock)
+        unused_log = SoloLog(MemoryHistory(), ReplicaId("none"), wall_clock)
         ports = Ports(
             wall_clock, ledger.history, unused_log, _OfflineGitHub(), pages=ledger.pages_base_url
         )

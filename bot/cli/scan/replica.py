@@ -22,8 +22,8 @@ from bot.github.limits import RateLimits as Allowance
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
 from bot.log.ledger import Ledger
-from bot.log.salts import salt
-from bot.log.solo import Solo
+from bot.log.salts import generate_salt
+from bot.log.solo import SoloLog
 from bot.orchestrator.decide.decision_worker import DecisionWorker
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
@@ -125,10 +125,10 @@ async def run_scan_replica(
     async with AsyncExitStack() as stack:
         ledger = _open_scan_ledger(folder)
         stack.callback(ledger.close)
-        refuse_newer_ledger(ledger.newest_fold(), ledger.newest("decided"))
+        refuse_newer_ledger(ledger.get_newest_fold_version(), ledger.find_newest_entry("decided"))
         with pause_garbage_collector():
             state = recover_state(ledger)
-        if ledger.meta("group") is not None or (
+        if ledger.get_meta("group") is not None or (
             state.app is not None and not state.app.is_scanning
         ):
             raise _build_app_folder_error(folder)
@@ -136,9 +136,9 @@ async def run_scan_replica(
             raise Misconfigured(
                 f"{folder} has a scan of {state.app.host}: name another folder in ECOS_DATA_DIR"
             )
-        clock = CheckedClock(wall_clock, monotonic_clock_ms, lambda: ledger.head().recorded_at)
+        clock = CheckedClock(wall_clock, monotonic_clock_ms, lambda: ledger.get_head().recorded_at)
         clock.observe_date_header(github.last_date_header)
-        log = Solo(ledger, load_or_create_replica_id(folder), clock)
+        log = SoloLog(ledger, load_or_create_replica_id(folder), clock)
         stack.push_async_callback(log.close)
         ports = Ports(
             clock, ledger, log, _FailFastGitHub(github, lambda: context), warn=lambda _: None
@@ -146,11 +146,11 @@ async def run_scan_replica(
         context: Context = Context(ports, Pacer(UNLIMITED_ALLOWANCE), "", SCAN_LIMITS)
         context.resume(state, load_waiting_inbounds(ledger, state))
         dependencies = GatherDependencies(
-            lambda: context.state, salt, host, AppSeen("ecos", SCANNER_USER_ID, host)
+            lambda: context.state, generate_salt, host, AppSeen("ecos", SCANNER_USER_ID, host)
         )
         leader = _ScanLeader(context, dependencies)
         shell = Shell(context, leader, logs=False)
-        shell.lead(await log.claim(), await log.barrier())
+        shell.lead(await log.claim_leadership(), await log.fetch_read_index())
         replica_task = asyncio.create_task(shell.run(state.applied))
         try:
             await leader.begun.wait()
@@ -158,7 +158,7 @@ async def run_scan_replica(
         finally:
             shell.halt()
             await asyncio.wait({replica_task})
-            snapshot = ledger.latest_snapshot(FOLD_VERSION)
+            snapshot = ledger.get_latest_snapshot(FOLD_VERSION)
             if (
                 context.state.applied - (snapshot.index if snapshot else 0)
                 >= MIN_ENTRIES_FOR_SNAPSHOT

@@ -16,7 +16,7 @@ from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.objects import GHOST
 from bot.github.port import Call, Outcome
 from bot.github.reader import FetchedInstallation, NotOffered
-from bot.log.salts import salt
+from bot.log.salts import generate_salt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.recovery import get_entry_time
@@ -113,7 +113,7 @@ class Scanner:
 
     async def submit_inbound(self, inbound: Inbound) -> None:
         """Append ``inbound`` to the log, and wait until it is decided."""
-        cause = f"scan:{salt().hex()}"
+        cause = f"scan:{generate_salt().hex()}"
         await self.context.propose(Received(inbound), cause)
         await self.context.wait_for_decision(cause)
 
@@ -249,7 +249,7 @@ class Scanner:
         if is_file_list_current(repo, pushed_at, self.context):
             return
         async with self._repository_slots:
-            await update_file_list(repo, pushed_at, self.context, self.send, salt())
+            await update_file_list(repo, pushed_at, self.context, self.send, generate_salt())
 
     async def record_scan_end(
         self, entries: ImportEntryWriter, complete: Instant, plans: Iterable[int] = ()

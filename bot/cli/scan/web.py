@@ -28,7 +28,7 @@ from bot.dashboard.pages import (
 )
 from bot.dashboard.review import page as review
 from bot.dashboard.web import Dashboard
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.state.model import State
 from bot.system.clock import wall_clock
 from bot.vocabulary import Instant, RepoId
@@ -50,7 +50,7 @@ class _LedgerOnlyParts(BotParts):
         return self.found.state
 
     @property
-    def ledger(self) -> Reading:
+    def ledger(self) -> HistoryReader:
         return self.found.history
 
     def now(self) -> Instant:

@@ -45,7 +45,9 @@ class NeedsPrinter:
             state = bot.state
             started_at = time.monotonic()
             ports = bot.calls.ports
-            audience = Audience(state, ports.history.text, bot.settings.github_url, now=ports.now())
+            audience = Audience(
+                state, ports.history.get_text, bot.settings.github_url, now=ports.now()
+            )
             self._synced_repos |= self._find_up_to_date_repos()
             self._known_keys, lines = await asyncio.to_thread(
                 describe_new_needs, audience, self._known_keys, self._synced_repos

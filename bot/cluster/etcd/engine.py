@@ -12,10 +12,10 @@ from bot.cluster.etcd.mirror import Mirror
 from bot.cluster.etcd.sender import Sender
 from bot.cluster.etcd.sweeper import Sweeper
 from bot.config.group import EtcdAddress
-from bot.log.admission import admit, term_of
+from bot.log.admission import find_required_term, validate_batch
 from bot.log.history import History
 from bot.log.outcome import NoLeader, Stopped
-from bot.log.port import Electorate, Fence, Guarantees, Receipt, Role, Status
+from bot.log.port import Electorate, Fence, Guarantees, Receipt, ReplicaRole, Status
 from bot.record.entry import CommittedEntry, Proposal
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Index, Instant, ReplicaId
@@ -61,47 +61,47 @@ class Etcd:
     def electorate(self) -> Electorate | None:
         return None
 
-    def on_lead(self, changed: Callable[[], None]) -> None:
+    def on_leadership_change(self, changed: Callable[[], None]) -> None:
         self._election.listeners.append(changed)
 
-    def hand_over(self, to: ReplicaId) -> None:
+    def transfer_leadership(self, to: ReplicaId) -> None:
         self._election.hand_over(to)
 
-    def steer(self, wanted: frozenset[ReplicaId]) -> None:
+    def step_towards_voters(self, target_voters: frozenset[ReplicaId]) -> None:
         """The replicas do not vote."""
 
-    async def claim(self) -> Fence:
-        self._tail.refuse_when_stopped()
+    async def claim_leadership(self) -> Fence:
+        self._tail.raise_if_stopped()
         return await self._while_running(self._election.claim(), None)
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
-        self._tail.refuse_when_stopped()
-        admit(batch)
+        self._tail.raise_if_stopped()
+        validate_batch(batch)
         if not batch:
             return ()
-        return await self._sender.append(Batch.of(batch, self._now()), term_of(batch))
+        return await self._sender.append(Batch.of(batch, self._now()), find_required_term(batch))
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+    def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
 
-    async def barrier(self) -> Index:
-        self._tail.refuse_when_stopped()
+    async def fetch_read_index(self) -> Index:
+        self._tail.raise_if_stopped()
         await self._while_running(self._mirror.catch_up(), self._pace.timeout)
-        return self._tail.head
+        return self._tail.head_index
 
-    async def confirm(self, fence: Fence) -> None:
-        self._tail.refuse_when_stopped()
+    async def confirm_leadership(self, fence: Fence) -> None:
+        self._tail.raise_if_stopped()
         await self._election.confirm(fence)
 
-    def status(self) -> Status:
+    def get_status(self) -> Status:
         fault = self._tail.fault
-        role = Role.FOLLOWER if self.fence is None else Role.LEADER
+        role = ReplicaRole.FOLLOWER if self.fence is None else ReplicaRole.LEADER
         return Status(
             replica=self._replica,
-            role=Role.STOPPED if self._tail.closing else role,
+            role=ReplicaRole.STOPPED if self._tail.closing else role,
             term=self._mirror.term,
             leader=None if self._tail.closing else self._election.leader,
-            committed=self._tail.head,
+            committed=self._tail.head_index,
             last_recorded_at=self._tail.last_recorded_at,
             waiting=self._sender.waiting,
             fault=None if fault is None else str(fault),
@@ -139,7 +139,7 @@ class Etcd:
             await self._election.resign()
             await self._gateway.close()
             await self._mirror.close()
-            self._tail.end(fault)
+            self._tail.mark_ended(fault)
 
     async def _copy(self) -> None:
         members = (await self._gateway.call("cluster/member/list", {}))["members"]
@@ -157,5 +157,5 @@ class Etcd:
                 return task.result()
         finally:
             task.cancel()
-        self._tail.refuse_when_stopped()
+        self._tail.raise_if_stopped()
         raise NoLeader(self._gateway.trouble)

@@ -11,7 +11,7 @@ from bot.cluster.etcd.keys import ABSENT, Json, only, transaction
 from bot.cluster.etcd.layout import FOUNDED, HEAD, Founded, Position
 from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
-from bot.log.history import PAGE, History
+from bot.log.history import ENTRIES_PER_PAGE, History
 from bot.vocabulary import Index
 
 CHECK_TIMEOUT = 5.0
@@ -39,7 +39,7 @@ async def upload(history: History, address: EtcdAddress) -> None:
 
     Raises Misconfigured if the group has another log in etcd.
     """
-    gateway, head, position = Gateway(address), history.head(), Position()
+    gateway, head, position = Gateway(address), history.get_head(), Position()
     keys = gateway.keys
     taken = Misconfigured(f"etcd has another log under {address.key_prefix}: found a new group")
     try:
@@ -70,9 +70,9 @@ async def upload(history: History, address: EtcdAddress) -> None:
 
 
 def _batches(history: History, name: str) -> Iterator[Batch]:
-    batch, end = Batch(name), history.head().index
-    for after in range(0, end, PAGE):
-        for slot in history.slots(Index(after), min(PAGE, end - after)):
+    batch, end = Batch(name), history.get_head().index
+    for after in range(0, end, ENTRIES_PER_PAGE):
+        for slot in history.slots(Index(after), min(ENTRIES_PER_PAGE, end - after)):
             one = Batch.of([slot], slot.stamped_at)
             while not batch.add(one, BATCH_BYTES):
                 yield batch

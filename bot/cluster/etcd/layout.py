@@ -23,7 +23,7 @@ import msgspec
 
 from bot.cluster import frame
 from bot.errors import BrokenInvariant
-from bot.log.history import NO_TERM, START
+from bot.log.history import NO_TERM, START_INDEX
 from bot.record.codec import list_erased_texts
 from bot.record.entry import Entry, Proposal
 from bot.record.text import Text
@@ -61,7 +61,7 @@ class Row(msgspec.Struct, array_like=True, frozen=True):
     @property
     def erases(self) -> tuple[TextId, ...]:
         return list_erased_texts(
-            Entry(START, NO_TERM, self.kind, self.key, self.payload, self.stamped_at)
+            Entry(START_INDEX, NO_TERM, self.kind, self.key, self.payload, self.stamped_at)
         )
 
 

@@ -16,7 +16,7 @@ from bot.cluster.etcd.layout import FOUNDED, HEAD, LEADER, LOG, WINDOW, Founded,
 from bot.errors import BrokenInvariant, Misconfigured
 from bot.log.history import NO_TERM, Change, History, Slot
 from bot.log.port import TERM_STARTED
-from bot.log.tail import Tail
+from bot.log.tail import LogTail
 from bot.record.text import Text
 from bot.vocabulary import Index, Term, TextId
 
@@ -35,8 +35,8 @@ class Mirror:
     """
 
     def __init__(self, history: History, gateway: Gateway) -> None:
-        last = history.entry(history.head().index)
-        self.tail = Tail(history)
+        last = history.get_entry(history.get_head().index)
+        self.tail = LogTail(history)
         self.term = last.entry.term if last else NO_TERM
         self.opened = 0
         self.leader = ABSENT
@@ -102,7 +102,7 @@ class Mirror:
         await asyncio.to_thread(self._disk.shutdown)
 
     async def _resume(self) -> None:
-        keys, head = self._keys, self._history.head()
+        keys, head = self._keys, self._history.get_head()
         reads = [keys.get(LOG, count_only=True), keys.get(FOUNDED), keys.get(HEAD)]
         answer = await self._gateway.call(TXN, transaction(reads))
         _, founded, newest = map(only, keys.found(answer))
@@ -156,7 +156,7 @@ class Mirror:
     async def _copy(self, batches: Sequence[Stored]) -> None:
         rows = [layout.decode(one.value, list[Row]) for one in batches]
         texts = await self._texts({text for some in rows for row in some for text in row.texts})
-        index, term, opened = self.tail.head, self.term, self.opened
+        index, term, opened = self.tail.head_index, self.term, self.opened
         slots: list[Slot] = []
         places: dict[str, slice] = {}
         for batch, some in zip(batches, rows, strict=True):
@@ -174,14 +174,14 @@ class Mirror:
         last = batches[-1]
         position = Position(self.position.batches + len(batches), last.key, last.revision)
         slots[-1] = replace(slots[-1], mark=layout.encode(position))
-        vote = self._history.vote()
+        vote = self._history.get_vote()
         raised = replace(vote, term=term, candidate=None) if term > vote.term else None
         committed = await asyncio.get_running_loop().run_in_executor(
             self._disk, self._history.write, Change(raised, slots=slots, commit_to=index)
         )
         self._check_founding()
         self.position, self.term, self.opened = position, term, opened
-        self.tail.add(committed)
+        self.tail.add_entries(committed)
         self.changed()
         for name in places.keys() & self._own.keys():
             _, landed = self._own.pop(name)
@@ -206,7 +206,7 @@ class Mirror:
         return texts
 
     def _check_founding(self) -> None:
-        head = self._history.head()
+        head = self._history.get_head()
         if head.index == self._founded.index and head.hash != self._founded.digest:
             raise self._foreign()
 
@@ -218,7 +218,7 @@ class Mirror:
 
     def _lost(self, what: str) -> Misconfigured:
         return Misconfigured(
-            f"etcd {what} under {self._gateway.prefix} (this ledger has {self.tail.head} entries). "
+            f"etcd {what} under {self._gateway.prefix} (this ledger has {self.tail.head_index} entries). "
             "If the endpoints are right, stop all members, run `ecos backup FILE` on the longest "
             "ledger, and restore that as a new group (docs/machines.md)"
         )

@@ -14,7 +14,7 @@ from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import Gateway
 from bot.cluster.etcd.layout import LEADER, WINDOW
 from bot.cluster.etcd.mirror import PAGE, Mirror
-from bot.log.admission import WAITING_LIMIT
+from bot.log.admission import MAX_WAITING_PROPOSALS
 from bot.log.history import Slot
 from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.log.port import Receipt
@@ -41,7 +41,7 @@ class Sender:
         self._due = asyncio.Event()
 
     async def append(self, batch: Batch, term: Term | None) -> tuple[Receipt, ...]:
-        if self.waiting + len(batch.rows) > WAITING_LIMIT:
+        if self.waiting + len(batch.rows) > MAX_WAITING_PROPOSALS:
             raise Overloaded(f"{self.waiting} proposals wait for etcd; ask again")
         loop = asyncio.get_running_loop()
         call = _Call(batch, term, loop.create_future())

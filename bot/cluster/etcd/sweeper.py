@@ -11,7 +11,7 @@ from bot.cluster.etcd.gateway import TXN, Gateway
 from bot.cluster.etcd.keys import Stored, only, transaction
 from bot.cluster.etcd.layout import ERASE, LOG, OPERATIONS, STAGED, Row
 from bot.cluster.etcd.mirror import Mirror
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.vocabulary import TextId
 
 EVERY = 1.0
@@ -19,7 +19,9 @@ EVERY = 1.0
 
 
 class Sweeper:
-    def __init__(self, gateway: Gateway, mirror: Mirror, ledger: Reading, abandoned: float) -> None:
+    def __init__(
+        self, gateway: Gateway, mirror: Mirror, ledger: HistoryReader, abandoned: float
+    ) -> None:
         self._gateway = gateway
         self._keys = gateway.keys
         self._mirror = mirror
@@ -54,7 +56,7 @@ class Sweeper:
         deletes = [
             {"request_txn": transaction([keys.delete(name)], [keys.written_at(name, at)])}
             for name in layout.decode(listing.value, list[str])
-            if self._ledger.text(TextId(name.split("/")[1])) is None
+            if self._ledger.get_text(TextId(name.split("/")[1])) is None
         ]
         unchanged = keys.written_at(listing.key, at)
         await self._gateway.call(

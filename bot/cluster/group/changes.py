@@ -69,7 +69,7 @@ class Changes:
 
         def leads() -> bool:
             if member.leader is not None and member.leader != to:
-                member.engine.hand_over(to)
+                member.engine.transfer_leadership(to)
                 member.peers.send_message(member.leader, _TRANSFER, to.encode())
             return member.leader == to
 
@@ -77,7 +77,7 @@ class Changes:
             raise Outage(f"{name} did not take the lead: see `ecos group status`")
 
     def _asked_to_transfer(self, _: MemberIdentity, to: bytes) -> None:
-        self._member.engine.hand_over(ReplicaId(to.decode()))
+        self._member.engine.transfer_leadership(ReplicaId(to.decode()))
 
     async def _seat(self, name: str) -> Seat:
         await self._member.catch_up()

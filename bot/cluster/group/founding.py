@@ -81,8 +81,8 @@ async def found(
     """
     founder = new_replica()
     try:
-        first = folder.fill(seats, founder, history.tip().index + len(tokens) + 2, etcd)
-        at = history.head().recorded_at or wall_clock()  # GitHub is not asked for the time here
+        first = folder.fill(seats, founder, history.get_tip().index + len(tokens) + 2, etcd)
+        at = history.get_head().recorded_at or wall_clock()  # GitHub is not asked for the time here
         history.write(opening(history, first, str(uuid.uuid4()), at, tokens))
         if address := read_group_file(folder.file(seats[0].name)).etcd:
             await upload(history, address)
@@ -97,15 +97,15 @@ def opening(
 ) -> Change:
     """A new term, ``tokens`` and ``first``. This commits all before: an earlier group may have acknowledged them."""
     tip, proposals = (
-        history.tip(),
+        history.get_tip(),
         (Proposal(TERM_STARTED, key, b""), *tokens, codec.encode(first, KEY)),
     )
-    term = Term(max(history.vote().term, tip.term) + 1)
+    term = Term(max(history.get_vote().term, tip.term) + 1)
     slots = tuple(
         Slot(Index(index), term, one.kind, one.key, one.payload, now)
         for index, one in enumerate(proposals, tip.index + 1)
     )
-    return Change(replace(history.vote(), term=term), slots=slots, commit_to=slots[-1].index)
+    return Change(replace(history.get_vote(), term=term), slots=slots, commit_to=slots[-1].index)
 
 
 def _keys(etcd: EtcdAddress | None) -> dict[str, Any]:

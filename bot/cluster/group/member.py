@@ -15,7 +15,7 @@ from bot.cluster.group.reports import Report, Reports, Setup
 from bot.cluster.group.roster import KEY, Roster
 from bot.cluster.group.versions import AgreedLog, oldest
 from bot.errors import Misconfigured, NewerLedger, Outage
-from bot.log.port import Engine, Fence
+from bot.log.port import ConsensusEngine, Fence
 from bot.messaging.peers import Peers, Removed
 from bot.record import codec
 from bot.record.group import GroupChanged, ReleaseVersion
@@ -40,7 +40,7 @@ class Member:
 
     def __init__(
         self,
-        engine: Engine,
+        engine: ConsensusEngine,
         peers: Peers,
         roster: Roster,
         version: ReleaseVersion,
@@ -61,7 +61,7 @@ class Member:
 
     @property
     def leader(self) -> ReplicaId | None:
-        return self.engine.status().leader
+        return self.engine.get_status().leader
 
     @property
     def able(self) -> bool:
@@ -88,7 +88,7 @@ class Member:
         try:
             async with asyncio.timeout(TIMEOUT):
                 await self._until(lambda: not self.starting)
-                await self._reach(await self.engine.barrier())
+                await self._reach(await self.engine.fetch_read_index())
         except TimeoutError:
             raise Outage(
                 "this member is behind its group, or no majority answers: try again, or ask another one"
@@ -110,7 +110,7 @@ class Member:
     async def run(self, replica: Replica, prepare: Callable[[], Awaitable[None]]) -> None:
         """Until it is cancelled. ``prepare`` runs once the member has caught up, before it takes requests or acts."""
         self._state = replica.state
-        self.engine.on_lead(lambda: self._act(replica))
+        self.engine.on_leadership_change(lambda: self._act(replica))
         try:
             async with asyncio.TaskGroup() as tasks:
                 tasks.create_task(self._start(prepare))
@@ -129,7 +129,7 @@ class Member:
         warned = ""
         while self.starting:
             try:
-                await self._reach(await self.engine.barrier())
+                await self._reach(await self.engine.fetch_read_index())
                 await prepare()
                 self.starting = False
             except Outage as outage:
@@ -147,7 +147,7 @@ class Member:
             self._acting = fence
             replica.shell.step_down()
             if fence is not None:
-                replica.shell.lead(fence, self.engine.status().committed)
+                replica.shell.lead(fence, self.engine.get_status().committed)
 
     def _connect(self) -> None:
         """Removed members that are needed must reach each other too: they may be a majority of the voters."""
@@ -187,9 +187,9 @@ class Member:
         elif version := self._next_version():
             await self.change(GroupChanged(roster.group, agreed=version))
         elif not self.able and (others := self.successors()):
-            self.engine.hand_over(others[0])
+            self.engine.transfer_leadership(others[0])
         else:
-            self.engine.steer(frozenset(roster.joined))
+            self.engine.step_towards_voters(frozenset(roster.joined))
 
     def successors(self) -> list[ReplicaId]:
         """The members that can lead and act, the most advanced first."""

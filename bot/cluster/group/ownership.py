@@ -16,7 +16,7 @@ def new_replica() -> ReplicaId:
 
 
 def assign(history: History, group: str, name: str, replica: ReplicaId) -> None:
-    owned = replace(history.vote(), candidate=None, member=replica, group=f"{name} of {group}")
+    owned = replace(history.get_vote(), candidate=None, member=replica, group=f"{name} of {group}")
     history.write(Change(vote=owned))
 
 
@@ -24,9 +24,9 @@ def enrolled(
     history: History, group: str, name: str, path: Path, new: Callable[[], ReplicaId] = new_replica
 ) -> ReplicaId:
     """The id of this member; a new one if its ledger at ``path`` is empty. Raises Misconfigured."""
-    if history.vote().group is None and not history.tip().index:
+    if history.get_vote().group is None and not history.get_tip().index:
         assign(history, group, name, new())
-    vote = history.vote()
+    vote = history.get_vote()
     if vote.member is None or vote.group != f"{name} of {group}":
         whose = f"belongs to {vote.group}" if vote.group else "is not from this group"
         raise Misconfigured(
@@ -36,8 +36,8 @@ def enrolled(
 
 
 def refuse_alone(history: History, path: Path) -> None:
-    if (owner := history.vote().group) is not None:
-        command = "executor" if history.vote().member == "executor" else "serve"
+    if (owner := history.get_vote().group) is not None:
+        command = "executor" if history.get_vote().member == "executor" else "serve"
         raise Misconfigured(
             f"{path} belongs to {owner}: start it with `ecos {command} --group FILE`; "
             "to run alone, stop all members and restore a backup"

@@ -1,6 +1,6 @@
 """The members of a group and its version, folded from the log. Every version of ecos must get the same result."""
 
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.record import codec
 from bot.record.group import GroupChanged, ReleaseVersion, Seat
 from bot.vocabulary import ReplicaId
@@ -12,13 +12,13 @@ KEY = "group"
 class Roster:
     """``seats``: by name. ``replicas``: by serial, of removed members too. ``revoked``: those, by serial."""
 
-    def __init__(self, group: str, history: Reading) -> None:
+    def __init__(self, group: str, history: HistoryReader) -> None:
         self.group = group
         self.seats: dict[str, Seat] = {}
         self.replicas: dict[str, ReplicaId] = {}
         self.revoked: dict[str, Seat] = {}
         self.version: ReleaseVersion | None = None
-        for one in history.by_key(KEY):
+        for one in history.find_entries_by_key(KEY):
             change = codec.decode(one.entry)
             if isinstance(change, GroupChanged):
                 self.apply(change)
@@ -45,9 +45,9 @@ class Roster:
         return {self.replicas[one.serial]: one for one in seats if one.serial in self.replicas}
 
 
-def has_joined(replica: str | None, history: Reading) -> bool:
+def has_joined(replica: str | None, history: HistoryReader) -> bool:
     """Whether ``history`` reaches the entry that admitted ``replica``."""
-    changes = (codec.decode(one.entry) for one in history.by_key(KEY))
+    changes = (codec.decode(one.entry) for one in history.find_entries_by_key(KEY))
     return any(
         replica in dict(one.joined).values() for one in changes if isinstance(one, GroupChanged)
     )

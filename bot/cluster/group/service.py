@@ -25,7 +25,7 @@ from bot.config.group import GroupFile
 from bot.config.settings import Settings
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.history import History
-from bot.log.port import Engine
+from bot.log.port import ConsensusEngine
 from bot.messaging.peers import MemberIdentity
 from bot.record.group import Seat
 from bot.record.plain import from_plain, to_plain
@@ -54,7 +54,9 @@ class GroupService:
         self.mesh = Mesh(file.group, me, credentials)
         if file.etcd is None:
             membership = Membership.of(me, file.founder, file.founded)
-            self.engine: Engine = Raft(history, membership, self.mesh, now, Pace(seed=node_of(me)))
+            self.engine: ConsensusEngine = Raft(
+                history, membership, self.mesh, now, Pace(seed=node_of(me))
+            )
         else:
             self.engine = Etcd(history, me, file.etcd, now)
         self.member = Member(self.engine, self.mesh, roster, version)

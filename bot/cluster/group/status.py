@@ -90,7 +90,7 @@ def status_of(member: Member, problems: Mapping[str, str]) -> GroupStatus:
         engine="etcd" if electorate is None else "raft",
         asked=member.peers.me.name,
         leader=leader.name if leader else None,
-        term=member.engine.status().term,
+        term=member.engine.get_status().term,
         acting=acting,
         spare=max(0, sum(row.role in UP for row in rows) - needed),
         healthy=acting and all(row.healthy for row in rows),

@@ -45,11 +45,11 @@ class AgreedLog:
                     raise NotCommitted(f"{kind} needs the newer ecos on all members")
         return await self.log.append(batch)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
-        return self.log.tail(after)
+    def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+        return self.log.follow_entries(after)
 
-    async def confirm(self, fence: Fence) -> None:
-        await self.log.confirm(fence)
+    async def confirm_leadership(self, fence: Fence) -> None:
+        await self.log.confirm_leadership(fence)
 
 
 def kinds_in(proposal: Proposal) -> Iterator[tuple[str, int]]:

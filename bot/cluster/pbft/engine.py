@@ -5,10 +5,10 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from bot.cluster.pbft.requests import replica_of
 from bot.cluster.pbft.runner import Check, Pace, Runner
 from bot.consensus.pbft.committee import Committee
-from bot.log.admission import admit, term_of
+from bot.log.admission import find_required_term, validate_batch
 from bot.log.history import History
 from bot.log.outcome import NotCommitted, OutcomeUnknown
-from bot.log.port import Fence, Guarantees, Receipt, Role, Status
+from bot.log.port import Fence, Guarantees, Receipt, ReplicaRole, Status
 from bot.messaging.peers import Peers
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant
@@ -41,7 +41,9 @@ class Pbft:
     @property
     def guarantees(self) -> Guarantees:
         committee = self.member.committee
-        return Guarantees(self._history.durable, committee.quorum, committee.faulty, byzantine=True)
+        return Guarantees(
+            self._history.is_durable, committee.quorum, committee.faulty, byzantine=True
+        )
 
     @property
     def fence(self) -> Fence | None:
@@ -59,9 +61,9 @@ class Pbft:
         """Ask for another primary. It comes when f + 1 replicas ask."""
         self._runner.step(self._runner.node.suspect)
 
-    async def claim(self) -> Fence:
+    async def claim_leadership(self) -> Fence:
         """Waits until a quorum answers."""
-        self._tail.refuse_when_stopped()
+        self._tail.raise_if_stopped()
         if self.member.votes:
             raise NotCommitted("only the executor acts")
         (receipt,) = await self._runner.claim()
@@ -69,39 +71,43 @@ class Pbft:
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         """Proposals that are bound to a term wait without limit: whoever made them is cancelled when it ends."""
-        self._tail.refuse_when_stopped()
-        admit(batch)
+        self._tail.raise_if_stopped()
+        validate_batch(batch)
         if not batch:
             return ()
-        return await self._runner.ask(batch, no_deadline=term_of(batch) is not None)
+        return await self._runner.ask(batch, no_deadline=find_required_term(batch) is not None)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+    def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
 
-    async def barrier(self) -> Index:
+    async def fetch_read_index(self) -> Index:
         """An empty request is ordered after all that were answered before."""
-        self._tail.refuse_when_stopped()
+        self._tail.raise_if_stopped()
         try:
             await self._runner.ask((), no_deadline=False)
         except OutcomeUnknown as error:
             raise NotCommitted(str(error)) from error
-        return self._tail.head
+        return self._tail.head_index
 
-    async def confirm(self, fence: Fence) -> None:
+    async def confirm_leadership(self, fence: Fence) -> None:
         """It asks nobody: an action begins with an entry that is bound to its term."""
-        self._tail.refuse_when_stopped()
-        if self.member.votes or fence.term != self._history.tip().term:
+        self._tail.raise_if_stopped()
+        if self.member.votes or fence.term != self._history.get_tip().term:
             raise NotCommitted("only the newest executor acts")
 
-    def status(self) -> Status:
+    def get_status(self) -> Status:
         member, fault = self.member, self._tail.fault
         stopped = self._tail.closing or fault is not None
         return Status(
             replica=replica_of(member.me),
-            role=Role.STOPPED if stopped else Role.LEADER if member.leads else Role.FOLLOWER,
-            term=self._history.tip().term,
+            role=ReplicaRole.STOPPED
+            if stopped
+            else ReplicaRole.LEADER
+            if member.leads
+            else ReplicaRole.FOLLOWER,
+            term=self._history.get_tip().term,
             leader=None if member.changing or stopped else replica_of(member.primary),
-            committed=self._tail.head,
+            committed=self._tail.head_index,
             last_recorded_at=self._tail.last_recorded_at,
             waiting=len(self._runner.asked),
             fault=None if fault is None else str(fault),

@@ -13,7 +13,7 @@ from bot.consensus.pbft.messages import Batch, Digest, decode, encode, hash_of
 from bot.consensus.pbft.storage import Executed, Kind, Ready
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
-from bot.log.admission import term_of
+from bot.log.admission import find_required_term
 from bot.log.history import Change, History, Slot
 from bot.log.port import TERM_STARTED, Receipt
 from bot.record import codec
@@ -36,12 +36,12 @@ class Journal:
 
     def start(self) -> int:
         """Record a start on this disk, which also syncs what an earlier one left. Returns its number."""
-        vote = self._history.vote()
+        vote = self._history.get_vote()
         self._history.write(Change(replace(vote, starts=vote.starts + 1)))
         return vote.starts + 1
 
     def records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
-        return self._history.records(kind, after, limit)
+        return self._history.read_records(kind, after, limit)
 
     def batch(self, seq: int) -> Batch:
         ((_, data),) = self.records(Kind.BATCH.value, seq - 1, 1)
@@ -65,7 +65,7 @@ class Journal:
         placed: Placed = {}
         received: dict[str, Receipt] = {}
         records = [(*key, value) for key, value in ready.records.items()]
-        start = self._history.tip().index
+        start = self._history.get_tip().index
         for one in ready.executed:
             after = start + len(slots)
             self._add(one, slots, placed, received)
@@ -79,11 +79,11 @@ class Journal:
         self, executed: Executed, slots: list[Slot], placed: Placed, received: dict[str, Receipt]
     ) -> None:
         """``received``: the keys of that kind among ``slots``."""
-        last, stamp = slots[-1] if slots else self._history.tip(), Instant(executed.batch.stamp)
+        last, stamp = slots[-1] if slots else self._history.get_tip(), Instant(executed.batch.stamp)
         index, term = last.index, last.term
         for digest, request in executed.requests.items():
             proposals, first = proposals_in(request), len(slots)
-            ended = request.origin == EXECUTOR and term_of(proposals) not in (None, term)
+            ended = request.origin == EXECUTOR and find_required_term(proposals) not in (None, term)
             if request.origin != EXECUTOR and (earlier := self._earlier(proposals, received)):
                 placed[digest] = (earlier,)
                 continue
@@ -102,6 +102,6 @@ class Journal:
         """Where this webhook is already. A liar could hold back an approved copy, to bring back erased texts later."""
         if len(proposals) != 1 or proposals[0].kind != _RECEIVED:
             return None
-        entries = (one.entry for one in self._history.by_key(proposals[0].key))
+        entries = (one.entry for one in self._history.find_entries_by_key(proposals[0].key))
         known = (Receipt(one.index, one.term) for one in entries if one.kind == _RECEIVED)
         return next(known, None) or received.get(proposals[0].key)

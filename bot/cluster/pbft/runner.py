@@ -16,7 +16,7 @@ from bot.consensus.pbft.options import Options
 from bot.consensus.pbft.storage import Outgoing
 from bot.consensus.quorum import NodeId
 from bot.frozen import dataclass, field
-from bot.log.admission import admit
+from bot.log.admission import validate_batch
 from bot.log.history import History
 from bot.log.outcome import Disputed, NotCommitted, OutcomeUnknown, Overloaded, Refused
 from bot.log.port import TERM_STARTED, Fence, Receipt
@@ -136,7 +136,7 @@ class Runner(Turns):
         if ready.records:
             change, placed = self._journal.change(ready)
             if run := await self._write(change):
-                self.tail.add(run)
+                self.tail.add_entries(run)
             for digest, receipts in placed.items():
                 self._answer(digest, receipts)
         self._send(ready.late)
@@ -161,7 +161,7 @@ class Runner(Turns):
             if not all(is_sound(text) for one in batch for text in one.texts):
                 raise Malformed("a text has a wrong id or place")
             if request.origin != EXECUTOR or batch != self._claim:
-                admit(batch)
+                validate_batch(batch)
         except (Malformed, Refused) as error:
             refusal = f"the log cannot store it: {error}"
         else:

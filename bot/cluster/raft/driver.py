@@ -15,7 +15,7 @@ from bot.consensus.raft.node import Node
 from bot.consensus.raft.ready import Dropped, Persist, ReadReady, Ready
 from bot.errors import Outage
 from bot.frozen import dataclass, field
-from bot.log.admission import term_of
+from bot.log.admission import find_required_term
 from bot.log.outcome import NoLeader, OutcomeUnknown, Refused
 from bot.log.port import Receipt
 from bot.record.entry import CommittedEntry, Proposal
@@ -127,7 +127,7 @@ class Driver:
             command_id = CommandId(member.me, self._incarnation, number)
             commands[number] = Command(command_id, settled, data)
             self._waits[command_id] = ticket
-        self._appends[ticket] = _Append(commands, size, term_of(batch), since=self._now)
+        self._appends[ticket] = _Append(commands, size, find_required_term(batch), since=self._now)
         self._unsent[ticket], member.clock = None, now
         return ticket
 

@@ -30,7 +30,7 @@ from bot.consensus.raft.membership import (
 from bot.consensus.raft.ready import Persist
 from bot.errors import BrokenInvariant, Misconfigured
 from bot.frozen import replace
-from bot.log.history import START, History, Slot, Vote
+from bot.log.history import START_INDEX, History, Slot, Vote
 from bot.log.history import Change as Write
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
@@ -62,13 +62,15 @@ class Journal:
     The entries up to ``founded`` are older than the group. They are copied, and mean nothing to the protocol.
     """
 
-    def __init__(self, history: History, founders: Configuration, founded: Index = START) -> None:
+    def __init__(
+        self, history: History, founders: Configuration, founded: Index = START_INDEX
+    ) -> None:
         self._history = history
         self._founders = founders
         self._founded = founded
         self._cache: list[Entry] = []  # consecutive entries, up to the last
         self._cached = 0  # the bytes of the cached entries, or more
-        self._checkpoint = history.vote().checkpoint
+        self._checkpoint = history.get_vote().checkpoint
         self._covered = founded  # the index of the last checkpoint since this start
         self._uncovered = 0
         self._page: list[Entry] = []  # consecutive entries, last read from the disk
@@ -81,7 +83,7 @@ class Journal:
         ``fresh``, is not empty with it, or belongs to another member: a member that lost its votes must not vote again
         under the same name.
         """
-        before, name = self._history.vote(), replica_of(me)
+        before, name = self._history.get_vote(), replica_of(me)
         if before.member is None and not fresh:
             raise Misconfigured(f"{name}: its disk is empty; remove {name}, and join as a new one")
         if before.member is not None and (fresh or before.member != name):
@@ -91,13 +93,13 @@ class Journal:
         return after.starts
 
     def hard(self) -> HardState:
-        vote, head = self._history.vote(), self._history.head()
+        vote, head = self._history.get_vote(), self._history.get_head()
         candidate = None if vote.candidate is None else node_of(vote.candidate)
         return HardState(vote.term, candidate, head.index)
 
     def snapshot(self) -> Snapshot:
         """Where a start begins: at the checkpoint, unless it is an earlier group's. It is never sent."""
-        head = self._history.head().index
+        head = self._history.get_head().index
         if self._checkpoint:
             try:
                 kept = msgpack.decode(self._checkpoint, type=Snapshot)
@@ -122,7 +124,7 @@ class Journal:
         return Index(1)
 
     def last(self) -> Index:
-        return self._history.tip().index
+        return self._history.get_tip().index
 
     def term(self, index: Index) -> Term | None:
         if index == 0:
@@ -161,7 +163,7 @@ class Journal:
         first = wanted.entries[0].index if wanted.entries else Index(last + 1)
         vote = self._vote(wanted.hard or self.hard())
         return Write(
-            vote=None if vote == self._history.vote() else vote,
+            vote=None if vote == self._history.get_vote() else vote,
             cut_after=Index(first - 1) if first <= last else None,
             slots=[slot_of(entry) for entry in wanted.entries],
             commit_to=wanted.hard.commit if wanted.hard and wanted.hard.commit else None,
@@ -193,7 +195,7 @@ class Journal:
 
     def _vote(self, hard: HardState) -> Vote:
         candidate = None if hard.vote is None else replica_of(hard.vote)
-        before = self._history.vote()
+        before = self._history.get_vote()
         return replace(before, term=hard.term, candidate=candidate, checkpoint=self._checkpoint)
 
     def _some(self, after: Index, upto: Index) -> list[Entry]:

@@ -123,7 +123,7 @@ class Runner(Turns):
         settled = self.driver.written(committed)
         self._send(settled.late)
         if settled.run:
-            self.tail.add(settled.run)
+            self.tail.add_entries(settled.run)
         self._look()
         for answer in settled.answers:
             self._give(answer)

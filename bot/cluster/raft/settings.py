@@ -12,7 +12,7 @@ from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.progress import Window
 from bot.errors import Misconfigured
-from bot.log.history import START
+from bot.log.history import START_INDEX
 from bot.vocabulary import Index, ReplicaId
 
 KIB, MIB = 2**10, 2**20
@@ -39,7 +39,7 @@ class Membership:
     me: NodeId
     founders: Configuration
     fresh: bool = False
-    founded: Index = START
+    founded: Index = START_INDEX
 
     @classmethod
     def of(cls, me: ReplicaId, founder: ReplicaId, founded: Index) -> "Membership":

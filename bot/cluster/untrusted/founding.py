@@ -47,10 +47,10 @@ def found(
     All of them are committed: an earlier group may have acknowledged them. If this fails, ``folder`` is empty again.
     """
     try:
-        if last := history.tip().index:
+        if last := history.get_tip().index:
             history.write(Change(commit_to=last))
             copy_to(get_ledger_path(folder.path))
-        write_files(folder, seats, history.head())
+        write_files(folder, seats, history.get_head())
         group = read_member_file(folder.file(EXECUTOR_NAME)).group
         assign(history, group, EXECUTOR_NAME, replica_of(EXECUTOR))
     except BaseException:
@@ -114,7 +114,7 @@ def check_start(file: PbftFile, head: Head, path: Path) -> None:
 
 def enrol(history: History, file: PbftFile, path: Path) -> None:
     """Tie the ledger at ``path`` to this member, unless it is. Raises Misconfigured."""
-    if history.vote().group is None:
-        check_start(file, Head(history.tip().index, history.head().hash), path)
+    if history.get_vote().group is None:
+        check_start(file, Head(history.get_tip().index, history.get_head().hash), path)
         assign(history, file.group, file.name, replica_of(file.me))
     enrolled(history, file.group, file.name, path)

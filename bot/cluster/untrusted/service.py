@@ -62,11 +62,11 @@ class _DecisionsOnly:
             raise Refused("a replica of a PBFT group takes no commands: run this at the executor")
         return await self.log.append(batch)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
-        return self.log.tail(after)
+    def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+        return self.log.follow_entries(after)
 
-    async def confirm(self, fence: Fence) -> None:
-        await self.log.confirm(fence)
+    async def confirm_leadership(self, fence: Fence) -> None:
+        await self.log.confirm_leadership(fence)
 
 
 class PbftService:
@@ -128,7 +128,7 @@ class PbftService:
 
     async def catch_up(self) -> None:
         """Raises Outage."""
-        await self._progress.reach(await self.engine.barrier())
+        await self._progress.reach(await self.engine.fetch_read_index())
 
     async def run(self, claim: Callable[[], Awaitable[None]]) -> None:
         """Until it is cancelled. The executor calls ``claim`` to begin its term."""
@@ -204,14 +204,14 @@ class PbftService:
         shell, fence = self._replica.shell, self.engine.fence
         shell.step_down()
         if fence is not None:
-            shell.lead(fence, self.engine.status().committed)
+            shell.lead(fence, self.engine.get_status().committed)
 
     async def _check(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
         """A replica approves its own decisions unchecked. It checks its own webhooks, which may be forged."""
         if origin == self._file.me and all(one.term is not None for one in batch):
             return None
         await self._connected.wait()
-        await self._progress.reach(self.engine.status().committed)
+        await self._progress.reach(self.engine.get_status().committed)
         return await self._review.check(origin, batch)
 
     def _report(self) -> None:

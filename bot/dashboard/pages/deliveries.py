@@ -60,7 +60,7 @@ def _refers_only_to(value: Any, repos: Container[RepoId]) -> bool:
 
 
 def _create_log_describer(parts: BotParts) -> LogDescriber:
-    return LogDescriber(Audience(parts.state, parts.ledger.text, ""))
+    return LogDescriber(Audience(parts.state, parts.ledger.get_text, ""))
 
 
 def _build_delivery_list(viewer: Viewer, request: Request) -> PageData:
@@ -72,11 +72,11 @@ def _build_delivery_list(viewer: Viewer, request: Request) -> PageData:
     end = max(1, index - MAX_SCANNED_ENTRIES)
     deliveries = []
     if guid := request.query.get("guid", "").strip():
-        deliveries = [*parts.ledger.by_key(_resolve_cause(guid, parts))[:1]]
+        deliveries = [*parts.ledger.find_entries_by_key(_resolve_cause(guid, parts))[:1]]
         index = 1
     while index > end and len(deliveries) < ROWS_PER_PAGE:
         index -= 1
-        committed = parts.ledger.entry(Index(index))
+        committed = parts.ledger.get_entry(Index(index))
         if (
             committed is not None
             and committed.first

@@ -56,7 +56,7 @@ def _describe_newest_issues(parts: BotParts, viewer: Viewer) -> PageData:
         and state.repositories[snapshot.id.repo].installation is not None
     )
     # The cache checks at each request that the texts which were read still exist. Only those that are shown need that.
-    search = SuggestionSearch(replace(viewer.audience, words=parts.ledger.text))
+    search = SuggestionSearch(replace(viewer.audience, words=parts.ledger.get_text))
     newest = heapq.nlargest(MAX_LISTED_ISSUES, issues, key=get_creation_sort_key)
     return {"issues": [_build_issue_row(snapshot.id, search, viewer) for snapshot in newest]}
 

@@ -25,7 +25,7 @@ from bot.features.drafts.sentences import SECTION_OUTCOME_DESCRIPTIONS
 from bot.features.drafts.sentences import describe_draft_fact as spoken
 from bot.features.drafts.writers.draft_runner import CostBooked
 from bot.frozen import dataclass
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.orchestrator.say.log_text import (
     HistoryTracer,
     LogFormatter,
@@ -61,7 +61,7 @@ class DraftEvent:
     """The fact or the receipt."""
 
 
-def list_draft_events(draft: DraftId, history: Reading) -> tuple[DraftEvent, ...]:
+def list_draft_events(draft: DraftId, history: HistoryReader) -> tuple[DraftEvent, ...]:
     """List the events of ``draft`` in log order, including the request for its replacement.
 
     The result is empty for an unknown draft.
@@ -91,7 +91,7 @@ def _is_superseded_booking(event: DraftEvent, next_event: DraftEvent | None) -> 
     return isinstance(event.what, CostBooked) and (led_to_step or isinstance(next_fact, CostBooked))
 
 
-def list_item_draft_events(item: IssueId, history: Reading) -> tuple[DraftEvent, ...]:
+def list_item_draft_events(item: IssueId, history: HistoryReader) -> tuple[DraftEvent, ...]:
     """List everything that happened to the drafts of ``item`` and to its section, in log order."""
     return tuple(event for event in _read_draft_events(history) if event.item == item)
 
@@ -106,7 +106,7 @@ def _requests_update_of(event: DraftEvent, draft: DraftId) -> bool:
     )
 
 
-def _read_draft_events(history: Reading) -> Iterator[DraftEvent]:
+def _read_draft_events(history: HistoryReader) -> Iterator[DraftEvent]:
     """Read the whole log, and yield each fact about a draft and each receipt for a write of a section."""
     sections: dict[DraftId, Refresh] = {}
     approvals: list[tuple[Index, Refresh, DraftId]] = []
@@ -147,7 +147,7 @@ def _read_draft_events(history: Reading) -> Iterator[DraftEvent]:
 
 
 def _list_decision_events(
-    event: CauseEvent, decided: Decided, sections: Mapping[DraftId, Refresh], history: Reading
+    event: CauseEvent, decided: Decided, sections: Mapping[DraftId, Refresh], history: HistoryReader
 ) -> Iterator[DraftEvent]:
     """Yield a ``DraftEvent`` for each fact about drafts in ``decided``, if that decision took effect."""
     facts = [fact for fact in decided.facts if isinstance(fact, DraftFact | CostBooked)]
@@ -176,7 +176,7 @@ _DRAFT_ID_PATTERN = re.compile("[0-9a-f]{8}")
 """Matches the id of a draft."""
 
 
-def _trace_draft(subject: str, history: Reading, log: LogFormatter) -> TracedHistory | None:
+def _trace_draft(subject: str, history: HistoryReader, log: LogFormatter) -> TracedHistory | None:
     """Return the history of the draft whose id is ``subject``, or None if there is no such draft."""
     events = (
         list_draft_events(DraftId(subject), history) if _DRAFT_ID_PATTERN.fullmatch(subject) else ()
@@ -190,7 +190,9 @@ def _trace_draft(subject: str, history: Reading, log: LogFormatter) -> TracedHis
     )
 
 
-def _describe_item_drafts(item: IssueId, history: Reading, log: LogFormatter) -> Iterator[str]:
+def _describe_item_drafts(
+    item: IssueId, history: HistoryReader, log: LogFormatter
+) -> Iterator[str]:
     """Yield the lines of `ecos why` that summarize the drafts and the section of ``item``."""
     events = [
         event

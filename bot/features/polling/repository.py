@@ -358,5 +358,5 @@ def _build_cause(repo_import: RepositoryImport, name: str) -> str:
 
 def _is_change_logged(repo_import: RepositoryImport, name: str | None) -> bool:
     return name is not None and bool(
-        repo_import.context.history.by_key(_build_cause(repo_import, name))
+        repo_import.context.history.find_entries_by_key(_build_cause(repo_import, name))
     )

@@ -139,7 +139,7 @@ def drop_known_changes(repo_import: RepositoryImport, thread: ChangedThread) -> 
     """
     state = repo_import.state
     item = IssueId(repo_import.repo, thread.read.number)
-    stored_comments = repo_import.context.history.comments_at(item)
+    stored_comments = repo_import.context.history.find_stored_comments(item)
 
     def is_known(comment: PolledComment) -> bool:
         statement = state.statements.get(Origin(item, comment.id))

@@ -140,11 +140,11 @@ class Poller(FeatureWorker):
         """
         context = self._context
         pace = self._pace
-        if not context.history.by_key(POLLING_BEGAN_KEY):
+        if not context.history.find_entries_by_key(POLLING_BEGAN_KEY):
             scanned = SCANS.of(context.state) and not pace.is_beside_webhooks
             upto = context.now if scanned else context.state.reconciled
             await context.propose(Reconciled(upto), POLLING_BEGAN_KEY)
-        began = context.history.by_key(POLLING_BEGAN_KEY)[0].entry.recorded_at
+        began = context.history.find_entries_by_key(POLLING_BEGAN_KEY)[0].entry.recorded_at
         began = min(began, context.now)
         self._polling_began_at = Instant(began - began % 1_000)  # GitHub's times are whole seconds
         logged_until = context.state.reconciled

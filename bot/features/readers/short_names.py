@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 
 from bot.frozen import replace
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.orchestrator.inputs.name_lookup import build_name_resolver
 from bot.orchestrator.inputs.texts_to_reread import (
     ENTRIES_PER_SEARCH,
@@ -44,7 +44,7 @@ def find_short_name_references(text: str, written_in: RepoId, state: State) -> s
 
 
 def find_revealed_texts(
-    before: State, state: State, history: Reading
+    before: State, state: State, history: HistoryReader
 ) -> Iterator[tuple[str, TextDue] | None]:
     """Yield the texts whose short names resolve in ``state`` and did not in ``before``, each with a cause for the log.
 
@@ -54,9 +54,9 @@ def find_revealed_texts(
     known_words.update(row.alias.casefold() for row in list_all_aliases(state))
     for after in range(0, state.applied, ENTRIES_PER_SEARCH):
         upto = Index(min(after + ENTRIES_PER_SEARCH, state.applied))
-        for text_id, index in history.texts_with(["#"], Index(after), upto):
+        for text_id, index in history.search_texts(["#"], Index(after), upto):
             yield None
-            text = history.text(text_id) or ""
+            text = history.get_text(text_id) or ""
             if known_words.isdisjoint(word.casefold() for word, _ in _SHORT_NAME.findall(text)):
                 continue
             text_due = build_reread_from_entry(text_id, index, state, history)
@@ -78,11 +78,11 @@ def find_revealed_texts(
                 )
 
 
-def is_policy_inherited(state: State, history: Reading) -> bool:
+def is_policy_inherited(state: State, history: HistoryReader) -> bool:
     """Return whether an earlier release of ecos already followed this policy. An upgrade alone must make no
     new links.
     """
-    adoptions = history.by_key(state.policy_hash)
+    adoptions = history.find_entries_by_key(state.policy_hash)
     later_entries = history.read(adoptions[-1].entry.index) if adoptions else ()
     for committed in later_entries:
         if isinstance(payload := codec.decode(committed.entry), Decided):

@@ -215,7 +215,7 @@ class ReaderWatcher(FeatureWorker):
         causes = []
         for revealed in find_revealed_texts(before, state, context.history):
             await context.scheduler.yield_control()
-            if revealed is not None and not context.history.by_key(revealed[0]):
+            if revealed is not None and not context.history.find_entries_by_key(revealed[0]):
                 cause, text_due = revealed
                 causes.append(cause)
                 await context.propose(Received(text_due), cause)

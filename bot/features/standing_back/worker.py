@@ -69,7 +69,7 @@ class RivalWatcher(FeatureWorker):
     def _make_identity(self) -> WriterIdentity:
         """Return this installation's identity, which the lookout compares with the marks in comments."""
         context = self._context
-        first_entry = context.history.entry(Index(1))
+        first_entry = context.history.get_entry(Index(1))
         return WriterIdentity(
             took_over=lambda: find_take_over(context.state).at,
             displaced=lambda: find_take_over(context.state).displaced,
@@ -85,7 +85,7 @@ class RivalWatcher(FeatureWorker):
         Only the ledgers that contain that start can recognise the number, since copies of a ledger differ
         from their first start on.
         """
-        committed = self._context.history.entry(index) if index else None
+        committed = self._context.history.get_entry(index) if index else None
         if committed is None:
             return None
         return index * LOTS_PER_ENTRY + committed.entry.recorded_at % LOTS_PER_ENTRY

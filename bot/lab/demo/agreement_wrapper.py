@@ -2,36 +2,36 @@
 
 from collections.abc import AsyncIterator, Sequence
 
-from bot.log.port import Agreement, Fence, Guarantees, Receipt, Status
+from bot.log.port import ConsensusLog, Fence, Guarantees, Receipt, Status
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index
 
 
 class AgreementWrapper:
-    def __init__(self, real: Agreement) -> None:
+    def __init__(self, real: ConsensusLog) -> None:
         self._real = real
 
     @property
     def guarantees(self) -> Guarantees:
         return self._real.guarantees
 
-    async def claim(self) -> Fence:
-        return await self._real.claim()
+    async def claim_leadership(self) -> Fence:
+        return await self._real.claim_leadership()
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         return await self._real.append(batch)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
-        return self._real.tail(after)
+    def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+        return self._real.follow_entries(after)
 
-    async def barrier(self) -> Index:
-        return await self._real.barrier()
+    async def fetch_read_index(self) -> Index:
+        return await self._real.fetch_read_index()
 
-    async def confirm(self, fence: Fence) -> None:
-        await self._real.confirm(fence)
+    async def confirm_leadership(self, fence: Fence) -> None:
+        await self._real.confirm_leadership(fence)
 
-    def status(self) -> Status:
-        return self._real.status()
+    def get_status(self) -> Status:
+        return self._real.get_status()
 
     async def close(self) -> None:
         await self._real.close()

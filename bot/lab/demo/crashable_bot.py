@@ -18,7 +18,7 @@ from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.lab.demo.machine import Machine
 from bot.log.outcome import Stopped
-from bot.log.port import Agreement, Receipt
+from bot.log.port import ConsensusLog, Receipt
 from bot.record.entry import Proposal
 from bot.running import Running, run_replica
 
@@ -163,7 +163,7 @@ class _Life:
 
 
 class _CrashableLog(AgreementWrapper):
-    def __init__(self, real: Agreement, life: _Life) -> None:
+    def __init__(self, real: ConsensusLog, life: _Life) -> None:
         super().__init__(real)
         self._life = life
 

@@ -164,7 +164,9 @@ def _aftermath(stage: DemoRun, different: tuple[str, ...]) -> ChaosResult | None
 
 def _folded(folder: Path) -> StateHash:
     with LedgerReader(ledger_of(folder)) as history:
-        return compute_state_hash(evolve.fold_entries_up_to(history.rows(), history.head().index))
+        return compute_state_hash(
+            evolve.fold_entries_up_to(history.read_rows(), history.get_head().index)
+        )
 
 
 def projection_of(stage: DemoRun, folder: Path) -> Projection:

@@ -21,7 +21,7 @@ from bot.consensus.pbft.messages import (
 from bot.errors import Outage
 from bot.frozen import replace
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
-from bot.log.port import Agreement, Receipt
+from bot.log.port import ConsensusLog, Receipt
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.record import codec
 from bot.record.action import Reply
@@ -42,7 +42,7 @@ COMMAND = "/ecos mute"
 class Liar(AgreementWrapper):
     """The log of that replica. It drops each webhook that it has answered, and proposes forgeries in its place."""
 
-    def __init__(self, real: Agreement) -> None:
+    def __init__(self, real: ConsensusLog) -> None:
         super().__init__(real)
         self._forged = 0
         self._trying: set[asyncio.Task[None]] = set()

@@ -204,7 +204,9 @@ class PbftGroup:
         bot = self.run.bot
         for guid, one in self._box.world.store.deliveries.items():
             if guid not in self._logged and any(tried.status == 202 for tried in one.attempts):
-                entries = bot.ledger.by_key(make_webhook_cause(self.settings.app_id, guid))
+                entries = bot.ledger.find_entries_by_key(
+                    make_webhook_cause(self.settings.app_id, guid)
+                )
                 if not entries or entries[0].entry.index > bot.state.applied:
                     return True
                 self._logged.add(guid)

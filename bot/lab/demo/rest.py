@@ -34,7 +34,7 @@ def asleep(bot: Bots, box: shell.Sandbox) -> bool:
     """Whether nothing is running: the remaining work waits for its time."""
     if not bot.up or box.flying:
         return False
-    run, status = bot.run.bot, bot.run.bot.agreement.status()
+    run, status = bot.run.bot, bot.run.bot.agreement.get_status()
     followed = status.waiting == 0 and status.committed == run.state.applied
     return run.shell.is_leading and run.shell.idle and followed
 

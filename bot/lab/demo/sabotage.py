@@ -11,7 +11,7 @@ from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.lab.demo.machine import Machine
-from bot.log.port import Agreement, Receipt
+from bot.log.port import ConsensusLog, Receipt
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.entry import Entry, Proposal
@@ -47,7 +47,7 @@ class Sabotage:
             self.victim = one
         return self.victim == one
 
-    def agreement(self, real: Agreement) -> Agreement:
+    def agreement(self, real: ConsensusLog) -> ConsensusLog:
         match self.name:
             case "lose-delivery":
                 return _LostDelivery(real, self)
@@ -110,7 +110,7 @@ class _RememberedReplies:
 
 
 class _Sabotaged(AgreementWrapper):
-    def __init__(self, real: Agreement, sabotage: Sabotage) -> None:
+    def __init__(self, real: ConsensusLog, sabotage: Sabotage) -> None:
         super().__init__(real)
         self._sabotage = sabotage
 
@@ -141,7 +141,7 @@ class _LostDelivery(_Sabotaged):
         comments = [one.key for one in batch if _is_comment(_payload(one))]
         if not comments or not self._sabotage.strikes(comments[0]):
             return await super().append(batch)
-        status = self.status()
+        status = self.get_status()
         return tuple(Receipt(status.committed, status.term) for _ in batch)
 
 

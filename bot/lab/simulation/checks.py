@@ -18,7 +18,7 @@ from bot.consensus.raft.entry import Command, Content, Entry
 from bot.consensus.raft.member import Member
 from bot.consensus.raft.membership import Configuration, MembershipChange
 from bot.consensus.raft.messages import AppendEntriesResponse, Peer, RequestVoteResponse
-from bot.log.chain import link
+from bot.log.chain import hash_entry
 from bot.log.history import Head, Vote
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record import codec
@@ -219,7 +219,7 @@ class Checks:
 
     def _agree(self, committed: CommittedEntry) -> None:
         self.agreed.append(committed)
-        self._hashes.append(link(self._hashes[-1] if self._hashes else bytes(32), committed))
+        self._hashes.append(hash_entry(self._hashes[-1] if self._hashes else bytes(32), committed))
         self.on_agreed(committed)
 
     def _begins(self, member: Member) -> None:

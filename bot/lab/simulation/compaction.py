@@ -54,7 +54,7 @@ class Compacting(Journal):
         snapshot = wanted.snapshot
         if snapshot is None:
             return super().change(wanted)
-        head = self._disk.head().index
+        head = self._disk.get_head().index
         rest = super().change(replace(wanted, snapshot=None))
         last = snapshot.last.index
         slots = [slot for slot in unpacked(snapshot.data) if slot.index > head]

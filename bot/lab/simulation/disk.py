@@ -8,7 +8,7 @@ from enum import StrEnum
 from bot.consensus.raft.entry import Snapshot
 from bot.frozen import dataclass, replace
 from bot.log.history import Change, Slot, Vote
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.record import codec
 from bot.record.entry import CommittedEntry
@@ -56,7 +56,7 @@ class _Undo:
     records: dict[tuple[str, int], bytes | None]
 
 
-class Disk(Memory):
+class Disk(MemoryHistory):
     """Reads return what was written, synced or not, as with an operating system.
 
     ``failure``: what fails next. After a failure nothing is written until the next start.
@@ -95,7 +95,7 @@ class Disk(Memory):
         kept = len(self._slots) if change.cut_after is None else change.cut_after
         cut = tuple(self._slots[kept:])
         records = {(kind, number): self._record(kind, number) for kind, number, _ in change.records}
-        before = _Undo(self._vote, kept, cut, len(self._settled), self.kept, records)
+        before = _Undo(self._vote, kept, cut, len(self._hashed_entries), self.kept, records)
         committed = super().write(change)
         if isinstance(change, Keeping):
             self.kept = change.kept
@@ -112,9 +112,9 @@ class Disk(Memory):
         for before in reversed(self._unsynced[kept:]):
             self._vote, self.kept = before.vote, before.kept_snapshot
             self._slots[before.kept :] = before.cut
-            del self._settled[before.settled :]
+            del self._hashed_entries[before.settled :]
             for (kind, number), value in before.records.items():
-                self._keep(kind, number, value)
+                self._store_record(kind, number, value)
         if self._unsynced[kept:]:
             self._derive()
         self._unsynced.clear()
@@ -128,19 +128,19 @@ class Disk(Memory):
 
     def _derive(self) -> None:
         """Rebuild the indexes from the slots."""
-        self._known, self._texts = {}, {}
+        self._first_times, self._texts = {}, {}
         for slot in self._slots:
             for text in slot.texts:
                 self._texts.setdefault(text.id, (text, slot.index))
-        for committed, _ in self._settled:
+        for committed, _ in self._hashed_entries:
             if committed.first:
                 entry = committed.entry
-                self._known[entry.kind, entry.key] = entry.recorded_at
+                self._first_times[entry.kind, entry.key] = entry.recorded_at
             for name in codec.list_erased_texts(committed.entry):
                 self._texts.pop(name, None)
 
     def rot(self, index: Index) -> None:
         """Damage a committed entry, so that its hash does not match."""
-        committed, digest = self._settled[index - 1]
+        committed, digest = self._hashed_entries[index - 1]
         entry = replace(committed.entry, payload=committed.entry.payload + b"?")
-        self._settled[index - 1] = replace(committed, entry=entry), digest
+        self._hashed_entries[index - 1] = replace(committed, entry=entry), digest

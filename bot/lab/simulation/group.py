@@ -20,7 +20,7 @@ class Replica(Host[Process]):
         """Raises ``Misconfigured`` if the disk is another member's, or damaged."""
         self.disk.failure = None
         verdict = self.disk.verify()
-        if not verdict.holds:
+        if not verdict.is_valid:
             raise Misconfigured(f"{replica_of(self.name)}: {verdict.bad}: {verdict.reason}")
         self.process = process = Process(self, self._world, fresh=fresh, seed=self.dice.bits())
         self.started()

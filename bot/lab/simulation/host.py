@@ -152,7 +152,9 @@ class Host(Generic[Runs_co]):
         return stall * self.dice.between(disks.latency // 2, disks.latency * 2)
 
     def started(self, more: str = "") -> None:
-        self._world.trace.note(f"{self.name} starts for the {self.disk.vote().starts}. time{more}")
+        self._world.trace.note(
+            f"{self.name} starts for the {self.disk.get_vote().starts}. time{more}"
+        )
         self._world.counts["starts"] += 1
 
     def ended(self, why: str) -> None:
@@ -169,9 +171,9 @@ class Host(Generic[Runs_co]):
 
     def rot(self) -> None:
         """Damage a committed entry, if there is one."""
-        if self.disk.head().index:
+        if self.disk.get_head().index:
             self._world.counts["disks that rot"] += 1
-            self.disk.rot(Index(self.dice.between(1, self.disk.head().index)))
+            self.disk.rot(Index(self.dice.between(1, self.disk.get_head().index)))
 
     def wipe(self) -> None:
         """Replace the disk with an empty one."""

@@ -89,7 +89,7 @@ class Operator:
             return
         replica.damaged = True
         replica.ended("with its disk")
-        if replica.disk.head().index and self._dice.chance(0.5):
+        if replica.disk.get_head().index and self._dice.chance(0.5):
             replica.rot()
         else:
             replica.wipe()

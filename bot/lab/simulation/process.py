@@ -211,7 +211,7 @@ class Process(Program):
 
     def _apply(self, run: Sequence[CommittedEntry]) -> None:
         host = self.host
-        self._world.checks.applied(host.name, self.applied, run, host.disk.head().hash)
+        self._world.checks.applied(host.name, self.applied, run, host.disk.get_head().hash)
         self.applied = run[-1].entry.index
         self._seen += map(slot_of, run)
         self._world.witness.applied(run, self._world.timeline.steps)
@@ -220,7 +220,7 @@ class Process(Program):
     def _begin(self) -> Index:
         """Give the machine what is on the disk. Entries that no replica has applied yet are applied here first."""
         disk, checks = self.host.disk, self._world.checks
-        head = disk.head()
+        head = disk.get_head()
         known = min(head.index, len(checks.agreed))
         rest = tuple(disk.read(Index(known)))
         checks.started(self.driver.node.member, head, rest)

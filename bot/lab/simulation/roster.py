@@ -44,7 +44,7 @@ class Roster:
     def believed(self, replicas: Iterable[Replica]) -> list[Configuration]:
         """The configurations that members use when they start. These may be old, but members elect by them."""
         members = self.now.members
-        heads = [one.disk.head().index for one in replicas if one.name in members]
+        heads = [one.disk.get_head().index for one in replicas if one.name in members]
         known = (bisect_right(self._since, head, key=lambda one: one[0]) for head in heads)
         return [self._since[at - 1][1] for at in sorted(set(known))]
 

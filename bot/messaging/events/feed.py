@@ -6,7 +6,7 @@ from collections.abc import Callable
 from time import monotonic
 
 from bot.errors import Outage
-from bot.log.history import START, Reading
+from bot.log.history import START_INDEX, HistoryReader
 from bot.messaging.events.record import build_records
 from bot.messaging.events.store import EventStore
 from bot.orchestrator.runtime.recovery import recover_state
@@ -30,7 +30,9 @@ TIME_SLICE_SECONDS = 0.005
 class EventFeed:
     """Follows the log, derives the events of each entry, and saves them in the store."""
 
-    def __init__(self, history: Reading, store: EventStore, state: Callable[[], State]) -> None:
+    def __init__(
+        self, history: HistoryReader, store: EventStore, state: Callable[[], State]
+    ) -> None:
         self.store = store
         self.state = state
         """Returns the current state of the replica."""
@@ -45,7 +47,7 @@ class EventFeed:
         self._progress_made = Notifier()
         self._processed_state = State()
         """The state after the last entry that the feed has processed."""
-        self._saved_index = START
+        self._saved_index = START_INDEX
         self._saved_at = 0.0
 
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
@@ -135,7 +137,7 @@ class EventFeed:
         )
         if step and changes:
             # The first entry has the random id of a replica, which readers never see.
-            secret_key = self._history.page(START, 1)[0].entry.key.encode()
+            secret_key = self._history.read_page(START_INDEX, 1)[0].entry.key.encode()
             new_records = build_records(
                 step, changes, self._get_cause_time(step), secret_key, self._is_event_id_taken
             )
@@ -156,7 +158,7 @@ class EventFeed:
             buffered.popleft()
         if buffered and buffered[0][0].applied == state.applied:
             return buffered.popleft()
-        (committed,) = self._history.page(state.applied, 1)
+        (committed,) = self._history.read_page(state.applied, 1)
         payload = codec.decode(committed.entry) if committed.first else None
         return state, evolve.fold_decoded_entry(state, committed, payload), payload
 
@@ -168,4 +170,4 @@ class EventFeed:
 
         The time of the entry itself would reveal how busy ecos is with hidden repositories.
         """
-        return self._history.by_key(step.payload.cause)[0].entry.recorded_at
+        return self._history.find_entries_by_key(step.payload.cause)[0].entry.recorded_at

@@ -7,7 +7,7 @@ from sys import maxsize
 
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
-from bot.log.history import START
+from bot.log.history import START_INDEX
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.events.event import Event
 from bot.messaging.events.feed import EventFeed
@@ -46,7 +46,7 @@ class EventReader:
     """The repositories whose events to read. An empty set means all."""
     holder: str | None = None
     """If set, only the events in this holder's inbox are read."""
-    position: EventPosition = (START, 0)
+    position: EventPosition = (START_INDEX, 0)
 
     async def seek(self, cursor: str) -> str:
         """Move the reader so that it continues after ``cursor``. Raises UserMistake.

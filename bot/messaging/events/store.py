@@ -9,7 +9,7 @@ from pathlib import Path
 import apsw
 
 from bot.errors import Outage
-from bot.log.history import START, Reading
+from bot.log.history import START_INDEX, HistoryReader
 from bot.messaging.bus.port import MAX_BATCH_MESSAGES
 from bot.messaging.database import Database
 from bot.messaging.events.record import EventPosition, EventRecord
@@ -49,7 +49,7 @@ _SELECT_BY_REPO_AND_TYPE = f"""SELECT record FROM events WHERE (idx, nth) IN (
 class EventStore:
     """The SQLite database of event records, and of how far each inbox has been read. Its methods raise Outage."""
 
-    def __init__(self, path: Path | None, history: Reading) -> None:
+    def __init__(self, path: Path | None, history: HistoryReader) -> None:
         self._db = Database(path, _SCHEMA)
         self._history = history
         self._read_page_cached = lru_cache(8)(
@@ -67,7 +67,7 @@ class EventStore:
         with self._db.transaction():
             self._db.execute("DELETE FROM events; DELETE FROM progress; DELETE FROM inboxes")
         self._read_page_cached.cache_clear()
-        return START
+        return START_INDEX
 
     def add_records(self, records: Iterable[EventRecord], upto: Index) -> None:
         """Store ``records`` in one transaction, and note that the log is processed up to ``upto``.
@@ -123,7 +123,7 @@ class EventStore:
     def get_inbox_position(self, holder: str) -> EventPosition:
         """Return how far ``holder`` has read its inbox."""
         rows = self._db.execute("SELECT idx, nth FROM inboxes WHERE holder = ?", holder)
-        return rows[0] if rows else (START, 0)
+        return rows[0] if rows else (START_INDEX, 0)
 
     def set_inbox_position(self, holder: str, position: EventPosition) -> None:
         """Record that ``holder`` has read its inbox up to ``position``."""
@@ -144,7 +144,7 @@ class EventStore:
         """
         try:
             return sha256(
-                codec.dump((RECORD_FORMAT_VERSION, self._history.entry(index)))
+                codec.dump((RECORD_FORMAT_VERSION, self._history.get_entry(index)))
             ).hexdigest()
         except apsw.Error as error:
             raise Outage(f"the ledger cannot be read: {error}") from error

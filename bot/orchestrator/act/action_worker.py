@@ -210,7 +210,7 @@ class ActionWorker:
                     context.warn(f"a reply shows only a part of a session: {error}")
             repository = context.state.repositories.get(action.item.repo)
             if renderer.search and repository and message not in inputs:
-                read_text = context.history.text  # the cache of texts is not thread-safe
+                read_text = context.history.get_text  # the cache of texts is not thread-safe
                 audience = Audience(
                     context.state, read_text, context.pages, repository.snapshot, context.now
                 )

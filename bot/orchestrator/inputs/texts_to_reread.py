@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from bot.github.objects import NOBODY
 from bot.github.port import Call
 from bot.github.standing import build_related_items_call
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.orchestrator.inputs.incoming_text import find_text_in_inbound, get_repository_written_in
 from bot.record import codec
 from bot.record.inbound import Actor, RelationChanged, Source, SweepDue, TextDue
@@ -32,7 +32,7 @@ REVEALED_DELIVERY = DeliveryId("revealed")
 
 
 def find_texts_naming_repo(
-    repo: RepoId, since: Index, state: State, history: Reading
+    repo: RepoId, since: Index, state: State, history: HistoryReader
 ) -> Iterator[TextDue | None]:
     """Yield an inbound for each text up to the log entry ``since`` that may name an item of ``repo``.
 
@@ -45,8 +45,8 @@ def find_texts_naming_repo(
     )
     for after in range(0, since, ENTRIES_PER_SEARCH):
         upto = Index(min(after + ENTRIES_PER_SEARCH, since))
-        for text, index in history.texts_with(short_names, Index(after), upto):
-            if reference_pattern.search(history.text(text) or ""):
+        for text, index in history.search_texts(short_names, Index(after), upto):
+            if reference_pattern.search(history.get_text(text) or ""):
                 due = build_reread_from_entry(text, index, state, history)
                 if due is not None and due.origin.item.repo != repo:
                     yield due
@@ -154,13 +154,13 @@ def _list_short_names(repo: RepoId, state: State) -> set[str]:
 
 
 def build_reread_from_entry(
-    text: TextId, index: Index, state: State, history: Reading
+    text: TextId, index: Index, state: State, history: HistoryReader
 ) -> TextDue | None:
     """Return the inbound that reads ``text`` of the log entry ``index`` again.
 
     Return None unless the text may state a link and its writer's rights can be fetched.
     """
-    entry = history.entry(index)
+    entry = history.get_entry(index)
     payload = codec.decode(entry.entry) if entry is not None else None
     if not isinstance(payload, Received):
         return None

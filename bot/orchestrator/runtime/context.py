@@ -92,7 +92,7 @@ class Context:
     def __init__(self, ports: Ports, pacer: Pacer, pages: str, limits: Limits) -> None:
         self.state = State()
         self.history = ports.history
-        self.words = TextCache(ports.history.text)
+        self.words = TextCache(ports.history.get_text)
         """Returns the content of a text of the side table, through a cache."""
         self.payload_cache = PayloadCache()
         self.pages = pages
@@ -448,7 +448,7 @@ class Context:
         """Return an iterator over the batches of entries committed after the index ``after``, which waits for
         new ones.
         """
-        return self._ports.log.tail(after)
+        return self._ports.log.follow_entries(after)
 
     async def _find_write_objection(self) -> str | None:
         """Return why this replica must not write to GitHub now, or None if it may.
@@ -458,7 +458,7 @@ class Context:
         """
         assert self.fence is not None, "only a leader writes"
         try:
-            await self._ports.log.confirm(self.fence)
+            await self._ports.log.confirm_leadership(self.fence)
         except NotCommitted as refusal:
             return str(refusal)
         if self.lookout.unchecked or is_standing_back(self.state):
@@ -481,7 +481,7 @@ class Context:
         Waiting is safe, since a leader's entry is lost only together with its lead or its disk.
         """
         identity = (proposal.kind, proposal.key, proposal.payload)
-        for committed in self.history.by_key(proposal.key):
+        for committed in self.history.find_entries_by_key(proposal.key):
             if (committed.entry.kind, committed.entry.key, committed.entry.payload) == identity:
                 return committed.entry.index
         signal = Signal(self.scheduler)

@@ -10,7 +10,7 @@ from bot.crews.port import Crews
 from bot.frozen import dataclass, field
 from bot.github.own.lookout import RivalDetector
 from bot.github.port import GitHub
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.log.port import Log
 from bot.orchestrator.runtime.library import PaperLibrary
 from bot.record.payload import Payload
@@ -40,7 +40,7 @@ class Ports:
     """Everything outside of itself that a replica uses: the clock, the log, GitHub, the crews and other services."""
 
     now: Callable[[], Instant]
-    history: Reading
+    history: HistoryReader
     """The entries that ``log`` has committed, on this replica's disk."""
     log: Log
     github: GitHub

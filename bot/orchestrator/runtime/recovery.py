@@ -7,7 +7,7 @@ folded.
 from hashlib import sha256
 
 from bot.errors import BrokenInvariant, NewerLedger
-from bot.log.history import Reading, Snapshot
+from bot.log.history import HistoryReader, Snapshot
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.entry import CommittedEntry
@@ -40,16 +40,16 @@ def refuse_newer_ledger(fold_version: int, decision: CommittedEntry | None) -> N
         raise NewerLedger("the ledger was", versions)
 
 
-def recover_state(history: Reading, upto: Index | None = None) -> State:
+def recover_state(history: HistoryReader, upto: Index | None = None) -> State:
     """Return the state at the end of ``history``, or at the entry ``upto``."""
-    end = history.head().index if upto is None else upto
+    end = history.get_head().index if upto is None else upto
     start = load_latest_snapshot(history, end) or State()
-    return evolve.fold_entries_up_to(history.rows(start.applied), end, start)
+    return evolve.fold_entries_up_to(history.read_rows(start.applied), end, start)
 
 
-def load_latest_snapshot(history: Reading, end: Index) -> State | None:
+def load_latest_snapshot(history: HistoryReader, end: Index) -> State | None:
     """Return the state of the newest snapshot, or None if there is none, it is damaged, or it is past ``end``."""
-    stored = history.latest_snapshot(evolve.FOLD_VERSION)
+    stored = history.get_latest_snapshot(evolve.FOLD_VERSION)
     if stored is None or stored.index > end or sha256(stored.blob).hexdigest() != stored.state_hash:
         return None
     try:
@@ -59,29 +59,29 @@ def load_latest_snapshot(history: Reading, end: Index) -> State | None:
     return state if state.applied == stored.index else None
 
 
-def load_inbound(history: Reading, cause: str) -> Inbound:
+def load_inbound(history: HistoryReader, cause: str) -> Inbound:
     """Return the inbound that was received for ``cause``. Raise BrokenInvariant if the log does not contain it."""
-    for committed in history.by_key(cause):
+    for committed in history.find_entries_by_key(cause):
         payload = codec.decode(committed.entry) if committed.first else None
         if isinstance(payload, Received):
             return payload.inbound
     raise BrokenInvariant(f"{cause} waits, yet the log does not hold what it received")
 
 
-def load_waiting_inbounds(history: Reading, state: State) -> dict[str, Inbound]:
+def load_waiting_inbounds(history: HistoryReader, state: State) -> dict[str, Inbound]:
     """Return the inbound of each cause that waits for its decision, oldest first."""
     causes = sorted(state.waiting, key=lambda cause: state.waiting[cause].received)
     return {cause: load_inbound(history, cause) for cause in causes}
 
 
 def find_time_if_before_term(
-    history: Reading, cause: str, term: Term, term_began: Instant
+    history: HistoryReader, cause: str, term: Term, term_began: Instant
 ) -> Instant | None:
     """Return when ``cause`` happened if that may be before ``term``, which started at ``term_began``; otherwise None.
 
     The log may be a restored backup, so such a cause may have been answered although no entry says so.
     """
-    entries = [committed.entry for committed in history.by_key(cause)]
+    entries = [committed.entry for committed in history.find_entries_by_key(cause)]
     arrival = next((entry for entry in entries if entry.kind == _RECEIVED_KIND), None)
     if arrival is None:
         return None
@@ -97,9 +97,9 @@ def find_time_if_before_term(
     return min(happened_at, term_began) if may_be_earlier else None
 
 
-def get_entry_time(history: Reading, index: Index) -> Instant:
+def get_entry_time(history: HistoryReader, index: Index) -> Instant:
     """Return when the entry at ``index`` was recorded. The log must contain that entry."""
-    committed = history.entry(index)
+    committed = history.get_entry(index)
     assert committed is not None, f"entry {index} is not in the log"
     return committed.entry.recorded_at
 
@@ -110,14 +110,14 @@ def build_snapshot(state: State) -> Snapshot:
     return Snapshot(state.applied, evolve.FOLD_VERSION, digest, blob)
 
 
-def find_last_active_time(history: Reading, now: Instant) -> Instant:
+def find_last_active_time(history: HistoryReader, now: Instant) -> Instant:
     """Return the time of the last entry that was not written by a start of ecos, or ``now`` if ecos never ran.
 
     ecos was stopped at that time or later.
     """
     startup_kinds = (codec.get_kind_name(TermStarted), codec.get_kind_name(PolicyAdopted))
-    for index in range(history.head().index, 0, -1):
-        committed = history.entry(Index(index))
+    for index in range(history.get_head().index, 0, -1):
+        committed = history.get_entry(Index(index))
         if committed is not None and committed.entry.kind not in startup_kinds:
             return committed.entry.recorded_at
     return now

@@ -6,7 +6,7 @@ from typing import Generic, TypeVar
 
 from bot.frozen import dataclass
 from bot.github.objects import GHOST
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.orchestrator.say.audience import Audience
 from bot.record.comment import describe_comment
 from bot.record.detail import WriteDetail
@@ -108,9 +108,9 @@ class TracedHistory:
 class HistoryTracer:
     """Lets ``ecos why`` find the history of a feature's things that have a name of their own."""
 
-    named: Callable[[str, Reading, LogFormatter], TracedHistory | None]
+    named: Callable[[str, HistoryReader, LogFormatter], TracedHistory | None]
     """Finds the history of a thing by its name."""
-    at: Callable[[IssueId, Reading, LogFormatter], Iterable[str]]
+    at: Callable[[IssueId, HistoryReader, LogFormatter], Iterable[str]]
     """Describes all such things at an item."""
 
 

@@ -8,7 +8,7 @@ requests have no entries.
 from collections.abc import Iterable, Iterator
 
 from bot.frozen import replace
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.entries import resolve_outline
 from bot.orchestrator.inputs.text_parsing import parse_content
@@ -35,7 +35,7 @@ UPGRADE_MARKER_CAUSE = f"entries-{ENTRIES_RULES_VERSION}:all"
 """The cause that marks an older log as upgraded."""
 
 
-def is_log_older_than_rules(rules_version: int, history: Reading) -> bool:
+def is_log_older_than_rules(rules_version: int, history: HistoryReader) -> bool:
     """Return whether the first decision in ``history`` was made by rules older than ``rules_version``."""
     decisions = (
         committed
@@ -46,15 +46,15 @@ def is_log_older_than_rules(rules_version: int, history: Reading) -> bool:
     return isinstance(first, Decided) and first.rules < rules_version
 
 
-def lacks_plan_entries(history: Reading, state: State) -> bool:
+def lacks_plan_entries(history: HistoryReader, state: State) -> bool:
     """Return whether ``state`` comes from an older log and from before its upgrade, so that it lacks plan entries."""
-    markers = history.by_key(UPGRADE_MARKER_CAUSE)
+    markers = history.find_entries_by_key(UPGRADE_MARKER_CAUSE)
     return not (markers and markers[0].entry.index <= state.applied) and is_log_older_than_rules(
         ENTRIES_RULES_VERSION, history
     )
 
 
-def add_missing_plan_entries(state: State, history: Reading) -> State:
+def add_missing_plan_entries(state: State, history: HistoryReader) -> State:
     """Return ``state`` with the plan entries that an upgrade would add.
 
     This is for reading a log, or a prefix of it, that no server has upgraded.
@@ -62,13 +62,13 @@ def add_missing_plan_entries(state: State, history: Reading) -> State:
     if not lacks_plan_entries(history, state):
         return state
     view = state.create_branch()
-    for fact in filter(None, _reread_plan_entries(state.items, state, history.text)):
+    for fact in filter(None, _reread_plan_entries(state.items, state, history.get_text)):
         if (entries := convert_to_plan_entries(fact)) is not None:
             PLAN_ENTRIES.put(view, fact.item, entries, None)
         else:
             PLAN_ENTRIES.discard(view, fact.item)
     for plan in PLAN_ENTRIES.of(view):
-        if matches := match_parts_to_entries(plan, view, history.text):
+        if matches := match_parts_to_entries(plan, view, history.get_text):
             MATCHED_PARTS.put(view, plan, matches, None)
     return view
 

@@ -36,7 +36,7 @@ class EraseWorker:
     async def _erase_place(self, place: Place) -> None:
         context = self._context
         while (erasure := context.state.erasing.get(place)) is not None:
-            texts = context.history.texts_at(place, erasure.upto, MAX_TEXTS_PER_ENTRY)
+            texts = context.history.find_texts_at_place(place, erasure.upto, MAX_TEXTS_PER_ENTRY)
             await context.propose(build_erasure_batch(place, texts, erasure.why), erasure.cause)
         self._places_in_progress.remove(place)
         self._wake_signal.set()

@@ -29,7 +29,7 @@ async def log_comment_with_commands(
         repo_import, Origin(item.id, fetched_comment.id), fetched_comment
     ):
         return False
-    if fetched_comment.id in repo_import.context.history.comments_at(item.id):
+    if fetched_comment.id in repo_import.context.history.find_stored_comments(item.id):
         return False
     texts = repo_import.create_text_collector(
         Place(repo_import.repo, fetched_comment.number, fetched_comment.id)
@@ -84,7 +84,7 @@ def _has_unanswered_commands(
 ) -> bool:
     """Return whether the text has commands, and was written while ecos served its repository but got no webhooks."""
     state = repo_import.state
-    first_entry = repo_import.context.history.entry(Index(1))
+    first_entry = repo_import.context.history.get_entry(Index(1))
     if repo_import.changed is None or repo_import.is_scan or repo_import.repo in SCANS.of(state):
         return False
     if state.app is None or first_entry is None or fetched.author.bot:

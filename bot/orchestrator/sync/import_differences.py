@@ -179,7 +179,7 @@ def list_comments_to_check(repo_import: RepositoryImport, item: IssueId) -> set[
     comments = {origin.comment for origin in origins if state.statements[origin].text is not None}
     if not repo_import.is_scan:
         comments |= {
-            *repo_import.context.history.comments_at(item),
+            *repo_import.context.history.find_stored_comments(item),
             find_maintained_comment(item, state) or CommentId(0),
         }
         comments |= {question.comment} if (question := find_open_question(item, state)) else set()

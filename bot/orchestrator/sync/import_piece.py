@@ -201,7 +201,7 @@ class RepositoryImport:
         proposals = [
             context.payload_cache.encode(Received(imported.inbound), cause, imported.texts)
             for cause, imported in by_cause.items()
-            if not context.history.by_key(cause)
+            if not context.history.find_entries_by_key(cause)
         ]
         if proposals:
             await context.commit(*proposals)

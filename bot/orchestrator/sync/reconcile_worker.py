@@ -166,7 +166,7 @@ class ReconcileWorker:
         """Return when the log began, or 0 if its clock was ahead. What GitHub sent before that does not count
         as missing.
         """
-        first = self._context.history.entry(Index(1))
+        first = self._context.history.get_entry(Index(1))
         recorded_at = first.entry.recorded_at if first is not None else Instant(0)
         return Instant(0) if is_beyond_clock_skew(recorded_at, self._context.now) else recorded_at
 
@@ -180,7 +180,7 @@ class ReconcileWorker:
         not_yet_logged = {
             cause: attempt
             for cause, attempt in missing.items()
-            if not context.history.by_key(cause)
+            if not context.history.find_entries_by_key(cause)
         }
         with self._catch_up.pause_fetching():
             await context.scheduler.run_concurrently(

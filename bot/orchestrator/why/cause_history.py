@@ -6,7 +6,7 @@ from dataclasses import fields, is_dataclass
 from typing import Any
 
 from bot.frozen import dataclass
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.log.port import TERM_STARTED
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record import codec
@@ -30,14 +30,14 @@ class CauseEvent:
     """The decoded entry, or None if the entry is a duplicate, which had no effect."""
 
 
-def read_cause_events(cause: str, history: Reading) -> tuple[CauseEvent, ...]:
+def read_cause_events(cause: str, history: HistoryReader) -> tuple[CauseEvent, ...]:
     """Return all log entries of ``cause`` with their payloads, oldest first."""
-    return tuple(_decode_event(committed) for committed in history.by_key(cause))
+    return tuple(_decode_event(committed) for committed in history.find_entries_by_key(cause))
 
 
-def find_cause(subject: str, history: Reading) -> str | None:
+def find_cause(subject: str, history: HistoryReader) -> str | None:
     """Return the cause whose own id, delivery GUID or action id is ``subject``, or None if there is none."""
-    if history.by_key(subject):
+    if history.find_entries_by_key(subject):
         return subject
     for committed in history.read():
         entry = committed.entry
@@ -49,7 +49,7 @@ def find_cause(subject: str, history: Reading) -> str | None:
 
 
 def find_decisions_about_item(
-    item: IssueId, history: Reading
+    item: IssueId, history: HistoryReader
 ) -> Iterator[tuple[str, Received | None, Decided]]:
     """Yield the decisions that have a fact or an action about ``item``, each with its cause and its inbound."""
     for committed in history.read():
@@ -74,7 +74,7 @@ def contains_item(value: Any, item: IssueId) -> bool:
 
 
 def did_decision_take_effect(
-    event: CauseEvent, cause_events: tuple[CauseEvent, ...], history: Reading
+    event: CauseEvent, cause_events: tuple[CauseEvent, ...], history: HistoryReader
 ) -> bool:
     """Return whether the decision in ``event`` had an effect.
 
@@ -89,24 +89,26 @@ def did_decision_take_effect(
     )
 
 
-def find_term_leader(term: Term, history: Reading) -> str | None:
+def find_term_leader(term: Term, history: HistoryReader) -> str | None:
     """Return the replica that led ``term``, or None if the log does not say.
 
     This is a binary search, since terms never decrease along the log.
     """
     index_before_term = bisect_left(
-        range(history.head().index),
+        range(history.get_head().index),
         term,
-        key=lambda index: history.page(Index(index), 1)[0].entry.term,
+        key=lambda index: history.read_page(Index(index), 1)[0].entry.term,
     )
-    first_entries = (committed.entry for committed in history.page(Index(index_before_term), 8))
+    first_entries = (
+        committed.entry for committed in history.read_page(Index(index_before_term), 8)
+    )
     return next(
         (entry.key for entry in first_entries if (entry.kind, entry.term) == (TERM_STARTED, term)),
         None,
     )
 
 
-def _find_received_payload(cause: str, history: Reading) -> Received | None:
+def _find_received_payload(cause: str, history: HistoryReader) -> Received | None:
     for event in read_cause_events(cause, history):
         if isinstance(event.payload, Received):
             return event.payload

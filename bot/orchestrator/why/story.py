@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 
 from bot.frozen import dataclass
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.cause_history import (
     CauseEvent,
@@ -43,7 +43,7 @@ class CauseNarrator:
 
     say: LogDescriber
     """Puts single inbounds, facts and actions into words."""
-    history: Reading
+    history: HistoryReader
     replay: bool = True
     """Whether to find out which of several decisions had an effect. Doing so reads the whole log."""
 

@@ -5,7 +5,7 @@ from functools import partial
 from typing import Any
 
 from bot.frozen import dataclass
-from bot.log.history import Reading
+from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.record import codec
@@ -46,7 +46,7 @@ class Wait:
 
 
 def list_pending_work(
-    state: State, history: Reading, report: Mapping[str, Any] | None
+    state: State, history: HistoryReader, report: Mapping[str, Any] | None
 ) -> Iterator[Wait]:
     """Yield the pending work, grouped by kind and installation.
 
@@ -58,7 +58,7 @@ def list_pending_work(
 
 
 def _explain_wait(
-    group: Backlog, state: State, history: Reading, report: Mapping[str, Any] | None
+    group: Backlog, state: State, history: HistoryReader, report: Mapping[str, Any] | None
 ) -> str:
     """Return the reason why a group of pending work is waiting."""
     if group.what is BacklogKind.PARKED:
@@ -87,12 +87,12 @@ def _explain_wait(
     return IN_PROGRESS_REASON
 
 
-def _find_failure_reason(group: Backlog, state: State, history: Reading) -> str | None:
+def _find_failure_reason(group: Backlog, state: State, history: HistoryReader) -> str | None:
     """Return why the oldest postponed action of ``group`` failed according to the log, or None if there is none."""
     for action in map(ActionId, group.works):
         pending = state.outbox[action]
         if pending.postponed and pending.retry_at is not None:
-            for committed in reversed([*history.by_key(pending.cause)]):
+            for committed in reversed([*history.find_entries_by_key(pending.cause)]):
                 payload = (
                     codec.decode(committed.entry)
                     if committed.entry.index <= state.applied

@@ -62,7 +62,7 @@ def start(file: PbftFile, data: Path) -> None:
 def append(data: Path, *, commit: bool) -> None:
     data.mkdir(exist_ok=True)
     with closing(open_ledger(get_ledger_path(data))) as ledger:
-        index, term = Index(ledger.tip().index + 1), Term(ledger.tip().term + 1)
+        index, term = Index(ledger.get_tip().index + 1), Term(ledger.get_tip().term + 1)
         slot = Slot(index, term, TERM_STARTED, "a", b"", Instant(1))
         ledger.write(Change(slots=[slot], commit_to=index if commit else None))
 
@@ -185,7 +185,7 @@ def test_orchestrate_gives_the_ledger_to_all_and_the_rest_to_the_executor() -> N
     assert [*data.rglob("sessions.db")] == [get_sessions_path(local.folder("executor"))]
     assert sorted(one.parent.name for one in data.rglob("ledger.sqlite")) == local.names()
     with LedgerReader(find_ledger_to_read(data)) as ledger:
-        assert str(ledger.meta("group")).startswith("executor of ")
+        assert str(ledger.get_meta("group")).startswith("executor of ")
     for name in local.names():
         start(member(local.files.file(name)), local.folder(name))
 

@@ -67,7 +67,7 @@ def test_a_fault_of_messaging_is_not_named_twice() -> None:
 async def test_doctor_names_the_wrong_clock_and_the_failing_task_of_a_running_bot(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(snapshots, "PAUSE", None)  # a bug
+    monkeypatch.setattr(snapshots, "CHECK_INTERVAL_SECONDS", None)  # a bug
     async with sandbox(tmp_path) as life, bot(life, Clock(YEAR)) as run:
         while not run.bot.supervisor.faults:
             assert not run.has_ended

@@ -52,7 +52,7 @@ def test_a_clock_that_is_ahead_does_not_date_the_log(
     run.scan("octo/lib")
 
     with LedgerReader(Path(".ecos/ledger.sqlite")) as history:
-        assert history.at(Instant(wall_clock() + DAY)) == history.head().index
+        assert history.find_index_at_time(Instant(wall_clock() + DAY)) == history.get_head().index
 
 
 def test_the_folder_of_an_app_is_refused(folder: Path, run: Shell, hub: Hub) -> None:

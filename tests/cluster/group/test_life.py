@@ -26,7 +26,7 @@ async def answered_once(group: Bots, at: str) -> None:
     await group.until(lambda: len(group.life.comments()) > before)
     await group.settled()
     assert len(group.life.comments()) == before + 1
-    assert len({run.bot.ledger.head() for run in group.up.values()}) == 1
+    assert len({run.bot.ledger.get_head() for run in group.up.values()}) == 1
 
 
 def test_a_solo_ledger_becomes_a_group_that_survives_its_leader_and_a_lost_disk(

@@ -92,7 +92,7 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
             1,
         ):
             assert await post(group, delivery, body) == 202
-            await group.until(lambda: not group.service("c").engine.status().waiting)
+            await group.until(lambda: not group.service("c").engine.get_status().waiting)
             assert not group["c"].replica.has_received(
                 make_webhook_cause(APP_ID, DeliveryId(delivery))
             )
@@ -232,7 +232,7 @@ async def test_what_a_survey_has_found_is_decided_before_later_commands(tmp_path
 
 async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) -> None:
     async with parties(tmp_path) as group:
-        head, (home,) = group["executor"].ledger.head(), group["b"].state.installations
+        head, (home,) = group["executor"].ledger.get_head(), group["b"].state.installations
         for payload in (
             Received(OperatorSpoke("root", ("adopt",))),
             TokenChanged("0" * 64, Grant("liar", everything=True)),
@@ -272,4 +272,4 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
             metrics = await client.get(f"{group.up['executor'].url}/metrics")
         # the calls above were sent after the garbage, on the same connection
         assert 'ecos_pbft_dropped_total{reason="bytes that are no message"} 1.0' in metrics.text
-        assert (group["executor"].ledger.head(), group.life.comments()) == (head, [])
+        assert (group["executor"].ledger.get_head(), group.life.comments()) == (head, [])

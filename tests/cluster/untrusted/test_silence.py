@@ -72,4 +72,4 @@ async def test_an_executor_that_dies_after_a_write_does_not_repeat_it(tmp_path: 
         await group.settled(replies=2)
 
         assert len(group.life.comments()) == 2
-        assert len({run.bot.ledger.head() for run in group.up.values()}) == 1
+        assert len({run.bot.ledger.get_head() for run in group.up.values()}) == 1

@@ -22,7 +22,7 @@ async def test_a_bot_goes_on_from_the_backup_of_a_running_one(
         async with lived_in(life) as replica:
             await settled(life, replica)
             told = await ecos(life.environment, "log", "backup", str(copy))
-            intact = f"{replica.bot.ledger.head().index} entries, all intact"
+            intact = f"{replica.bot.ledger.get_head().index} entries, all intact"
             assert told == (0, f"{intact}\n{KEEP_PRIVATE_WARNING}\n", "")
             assert (copy.stat().st_mode & 0o777, len(list(copy.parent.iterdir()))) == (0o600, 1)
 

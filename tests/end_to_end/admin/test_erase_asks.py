@@ -58,11 +58,11 @@ async def test_without_a_terminal_nothing_is_erased_unasked(
 ) -> None:
     async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
         await talked(life, replica)
-        head = replica.bot.ledger.head()
+        head = replica.bot.ledger.get_head()
         item = await ecos(life.environment, "erase", "WAZAA#29")
         whole = await ecos(life.environment, "erase", "WAZAA")
 
-        assert replica.bot.ledger.head() == head
+        assert replica.bot.ledger.get_head() == head
 
     assert (item[0], whole[0]) == (1, 1)
     assert item[1].startswith("WAZAA#29 `The plan` with its comments: ")

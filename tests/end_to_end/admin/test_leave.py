@@ -96,9 +96,9 @@ async def test_without_a_terminal_it_shows_all_and_removes_nothing(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     async with adopted(tmp_path, observer) as (life, replica):
-        head = replica.bot.ledger.head()
+        head = replica.bot.ledger.get_head()
         code, out, err = await ecos(life.environment, "leave", "--json")
-        assert replica.bot.ledger.head() == head
+        assert replica.bot.ledger.get_head() == head
 
     assert (code, json.loads(out)["done"]) == (1, False)
     assert [tuple(one.values()) for one in json.loads(out)["found"]] == [

@@ -35,7 +35,7 @@ class Team(ReplicaHarness):
 
     def audience(self, days: float = 0) -> Audience:
         return Audience(
-            self.state, self.history.text, "", None, Instant(self.now + int(days * DAY))
+            self.state, self.history.get_text, "", None, Instant(self.now + int(days * DAY))
         )
 
     def hears(self, rule: str, days: float = 0) -> list[str]:

@@ -17,7 +17,9 @@ from tests.features.claims.runs.test_faults import report_base
 
 
 def view(harness):
-    return Audience(harness.state, harness.history.text, "https://github.com", None, harness.now)
+    return Audience(
+        harness.state, harness.history.get_text, "https://github.com", None, harness.now
+    )
 
 
 def list_rules(harness):

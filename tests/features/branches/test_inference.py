@@ -64,7 +64,7 @@ def test_import_finds_the_issues_of_open_and_merged_pull_requests() -> None:
 
     replica = import_anew(earlier)
 
-    replayed = replay_decisions(replica.history.read(), replica.history.text)
+    replayed = replay_decisions(replica.history.read(), replica.history.get_text)
     assert ReplayOutcome.DIFFERS not in {decision.outcome for decision in replayed}
     assert replica.links() >= {(pull, "implements", ISSUE) for pull in (titled, branched, merged)}
 

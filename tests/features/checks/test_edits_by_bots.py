@@ -70,11 +70,11 @@ def test_a_dependency_outlasts_the_comment_that_a_bot_deletes_but_its_words_do_n
     harness = open_pull(ReplicaHarness(), "")
     comment = harness.say("anna", PULL, f"{WAITS}\n\nPart of WAZAA#29")
     text = settle(harness).state.statements[Origin(harness.id(PULL), comment)].text
-    assert harness.history.text(text)
+    assert harness.history.get_text(text)
 
     harness.act(acts.DeleteComment("renobot", comment))
     assert settle(harness).wait(HOUR).links() == {DEPENDENCY}
-    assert harness.history.text(text) is None
+    assert harness.history.get_text(text) is None
 
     harness.say("anna", PULL, "/ecos status")
     assert "**blocked**" in settle(harness).said(PULL)[-1]

@@ -58,7 +58,7 @@ def list_flaws(shift):
 
 
 def read_brief(shift, language=None):
-    audience = Audience(shift.state, shift.history.text, PAGES, None, shift.now)
+    audience = Audience(shift.state, shift.history.get_text, PAGES, None, shift.now)
     found = (signal for signal in list_signals(audience) if signal.rule in RULES)
     return [str(render_signal(signal, audience, language=language)) for signal in found]
 

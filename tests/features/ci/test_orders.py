@@ -28,7 +28,7 @@ def open_pull(harness, body="Part of #29", *, fork=False):
 
 def list_failures(harness, number):
     runs = list_failed_head_runs(harness.id(f"WAZAA#{number}"), harness.state)
-    return {harness.history.text(run.name) for run in runs}
+    return {harness.history.get_text(run.name) for run in runs}
 
 
 def press_rerun(harness, run):

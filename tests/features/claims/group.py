@@ -34,7 +34,7 @@ class Member(Life):
 
     def lead(self) -> None:
         self.replica.freshness.listeners.append(self._relay_freshness)
-        term = Term(self._history.vote().term + 1)
+        term = Term(self._history.get_vote().term + 1)
         self._history.write(Change(vote=Vote(term)))
         self._commit(self._write(Proposal(TERM_STARTED, REPLICA, b"")))
         with self._events.running():
@@ -43,7 +43,7 @@ class Member(Life):
 
     async def request(self, grant: Grant, asked: Arguments) -> Any:
         """As the routes do, it first catches up with what was committed when the call came."""
-        committed = self._history.head().index
+        committed = self._history.get_head().index
         while self.replica.state.applied < committed:  # noqa: ASYNC110
             await asyncio.sleep(0.005)
         return await self.services.request(grant, asked)
@@ -54,17 +54,17 @@ class Member(Life):
         return await super().append(batch)
 
     async def _committed(self, index: Index) -> Receipt:
-        term = self._history.vote().term
+        term = self._history.get_vote().term
         self._committing += 1
         await asyncio.sleep(self._river.course.commit / 1_000)
         self._committing -= 1
-        if self._history.vote().term != term:
+        if self._history.get_vote().term != term:
             raise OutcomeUnknown("the leader has changed")
         self._commit(index)
         return Receipt(index, term)
 
     def _commit(self, index: Index) -> None:
-        if index > self._history.head().index:
+        if index > self._history.get_head().index:
             self._history.write(Change(commit_to=index))
         self._copy(index)
         for member in self._group.members:
@@ -85,8 +85,10 @@ class Member(Life):
             self._events.turn()
 
     def _copy(self, upto: Index) -> None:
-        if upto > self._tail.head:
-            self._tail.add(self._history.page(self._tail.head, upto - self._tail.head))
+        if upto > self._tail.head_index:
+            self._tail.add_entries(
+                self._history.read_page(self._tail.head_index, upto - self._tail.head_index)
+            )
 
 
 class GroupHarness(AgentHarness):

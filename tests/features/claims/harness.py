@@ -63,7 +63,9 @@ class Services:
         ports, self._events = replica._ports, life._events
         access = RepositoryAccess(lambda: replica.state, ports.github, ports.now)
         self.feed = EventFeed(history, EventStore(None, history), access.state)
-        self.sessions = SessionService(edits, access.state, history.text, ports.now, salt().hex())
+        self.sessions = SessionService(
+            edits, access.state, history.get_text, ports.now, salt().hex()
+        )
         ports = replace(ports, folded=self._folded, session=self.sessions.read_contents)
         with self._events.running():
             self._following = asyncio.create_task(self.sessions.documents.sync_with_log())

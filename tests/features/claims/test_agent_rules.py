@@ -161,7 +161,7 @@ def test_what_an_agent_files_waits_for_a_person(polls: bool) -> None:
     filed = harness.call("ada", tools.Discovered("A find", item=CHORE))["item"]
 
     def asked() -> list[str]:
-        audience = Audience(harness.state, harness.history.text, "", now=harness.now)
+        audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
         return [
             render_signal(one, audience)
             for one in list_signals(audience)
@@ -184,7 +184,7 @@ def test_nobody_is_told_to_set_a_label_that_is_there() -> None:
     filed = harness.call("ada", tools.Discovered("A find", item=CHORE))["item"]
 
     def advice() -> str:
-        audience = Audience(rest(harness).state, harness.history.text, "", now=harness.now)
+        audience = Audience(rest(harness).state, harness.history.get_text, "", now=harness.now)
         (signal,) = (signal for signal in list_signals(audience) if signal.rule == "unapproved")
         return render_signal(signal, audience)
 

@@ -36,7 +36,7 @@ def test_of_many_who_ask_at_once_one_gets_it(harness: AgentHarness) -> None:
     won, *lost = sorted(map(harness.result, tasks), key=lambda one: not one["ok"])
     harness.settle()
 
-    entry = harness.history.entry(won["token"])
+    entry = harness.history.get_entry(won["token"])
     assert entry is not None
     assert b"item-claimed" in entry.entry.payload
     assert {(one["ok"], one["holder"], one["next"]["item"]) for one in lost} == {

@@ -47,7 +47,7 @@ def asked(question: str = "UUID or token?") -> AgentHarness:
 
 
 def brief(harness: AgentHarness) -> list[str]:
-    audience = Audience(harness.state, harness.history.text, "https://github.com")
+    audience = Audience(harness.state, harness.history.get_text, "https://github.com")
     return [
         ranking.render_signal(line.signal, audience)
         for line in ranking.select_brief_lines(ranking.list_signals(audience))

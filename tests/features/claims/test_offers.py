@@ -94,7 +94,7 @@ def test_offers_are_shown_and_block_nobody(harness: AgentHarness) -> None:
         ["made", "taken"],
     )
     outcomes = {
-        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.get_text)
     }
     assert ReplayOutcome.DIFFERS not in outcomes
 

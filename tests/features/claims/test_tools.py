@@ -167,7 +167,7 @@ def test_notes_are_erased_with_their_issue() -> None:
     (text,) = (name for name, words in harness.words.items() if words == "a secret")
     harness.does(acts.DeleteIssue, "anna", CHORE)
 
-    assert harness.history.text(text) is None
+    assert harness.history.get_text(text) is None
 
 
 def test_a_discovered_issue_is_marked_linked_ready_and_counted() -> None:
@@ -206,7 +206,7 @@ def test_it_is_filed_once_whenever_ecos_dies(step: int) -> None:
 def test_the_late_decision_of_a_former_leader_is_not_the_token() -> None:
     harness = AgentHarness()
     token = harness.call("ada", Claim(CHORE))["token"]
-    decided = codec.decode(harness.history.page(token - 1, 1)[0].entry)
+    decided = codec.decode(harness.history.read_page(token - 1, 1)[0].entry)
     assert isinstance(decided, Decided)
     harness.propose(decided, decided.cause)
     harness.flow()

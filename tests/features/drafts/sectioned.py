@@ -20,7 +20,7 @@ class Sectioned(ReplicaHarness):
 
     def approve(self, words: str, *names: str, by_hand: bool = True) -> None:
         """As a decision would: the text is in the side table, and what is to stand is in the state."""
-        item, number = self.id(PLAN), self.history.tip().index
+        item, number = self.id(PLAN), self.history.get_tip().index
         text = make_salted_text(words, self.salt(), Place(item.repo, item.number))
         self.propose(Received(SweepDue(())), f"text {number}", (text,))
         self.flow()
@@ -34,7 +34,7 @@ class Sectioned(ReplicaHarness):
 
     def sweep(self) -> None:
         """Whatever ecos keeps at the plan is to be looked at."""
-        self.propose(Received(SweepDue((self.id(PLAN),))), f"sweep {self.history.tip().index}")
+        self.propose(Received(SweepDue((self.id(PLAN),))), f"sweep {self.history.get_tip().index}")
 
     def forget(self) -> None:
         """Nothing of ours is to stand there any more."""

@@ -322,6 +322,6 @@ def test_what_was_seen_stands_in_the_log() -> None:
     approve(harness)
 
     outcomes = {
-        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.get_text)
     }
     assert outcomes == {ReplayOutcome.SAME}

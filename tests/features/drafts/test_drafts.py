@@ -562,7 +562,7 @@ def test_the_terminal_has_drafts_made_lists_and_judges_them() -> None:
     def operator(cause: str, *words: str) -> str:
         harness.propose(Received(OperatorSpoke("root", words)), cause)
         harness.flow()
-        audience = Audience(harness.state, harness.history.text, "https://github.com")
+        audience = Audience(harness.state, harness.history.get_text, "https://github.com")
         return told_as(harness.told[cause], audience)
 
     assert "--issue <item>" in operator("t:0", "docs", "--link-theory")

@@ -62,7 +62,7 @@ def findings(harness: ReplicaHarness) -> str:
 
 
 def stored(harness: ReplicaHarness, words: str) -> bool:
-    return any(words in text for text in harness.history.texts(harness.words).values())
+    return any(words in text for text in harness.history.get_texts(harness.words).values())
 
 
 def edit(harness: ReplicaHarness, old: str, new: str) -> None:

@@ -67,7 +67,7 @@ class Plan:
 
     def known(self) -> str | None:
         body = self.harness.state.items[self.harness.id(HERE)].body
-        return self.harness.history.text(body) if body else None
+        return self.harness.history.get_text(body) if body else None
 
 
 def ticked(text: str, *words: str) -> str:

@@ -41,7 +41,9 @@ def complaints(harness: ReplicaHarness, words: str = UNWRITTEN) -> int:
 
 
 def sweep(harness: ReplicaHarness) -> None:
-    harness.propose(Received(SweepDue((harness.id(PLAN),))), f"sweep {harness.history.tip().index}")
+    harness.propose(
+        Received(SweepDue((harness.id(PLAN),))), f"sweep {harness.history.get_tip().index}"
+    )
     harness.flow()
 
 

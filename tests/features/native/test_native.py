@@ -84,7 +84,7 @@ def link(harness: ReplicaHarness, first: str, relation: str, second: str) -> Lin
 
 def why(harness: ReplicaHarness, where: str) -> str:
     """What the terminal is told."""
-    audience = Audience(harness.state, harness.history.text, "")
+    audience = Audience(harness.state, harness.history.get_text, "")
     return replies.render_reply((WhyShown(harness.id(where)),), audience)
 
 

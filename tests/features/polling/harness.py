@@ -8,7 +8,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.model.store import Store
 from bot.log.history import Change
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.messaging.database import Database
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
@@ -56,8 +56,8 @@ class PollingHarness(ReplicaHarness):
         self._life.end()
         slots = self.history.slots(Index(0), upto) if upto else ()
         vote, self.history = (
-            self.history.vote(),
-            Memory(DEDUPLICATED_KINDS, codec.list_erased_texts),
+            self.history.get_vote(),
+            MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts),
         )
         self.history.write(Change(vote=vote, slots=slots, commit_to=upto))
         self.own_writes = journal

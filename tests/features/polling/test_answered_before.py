@@ -222,7 +222,7 @@ def test_the_terminal_asks_for_a_name_if_two_drafts_are_open():
     facts = (fact for decision in decisions for fact in decision.facts)
     (answer,) = (fact for fact in facts if isinstance(fact, OperatorAnswered))
 
-    audience = Audience(laptop.state, laptop.history.text, "", now=laptop.now)
+    audience = Audience(laptop.state, laptop.history.get_text, "", now=laptop.now)
     (message,) = answer.messages
     assert "Several drafts are open" in replies._render_mistake(message, audience)
 

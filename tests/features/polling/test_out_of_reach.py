@@ -185,7 +185,7 @@ def test_the_operator_is_told_the_cause(monkeypatch):
     laptop.say("tom", CHORE, "/ecos status")
     laptop.catch_up()
 
-    audience = Audience(laptop.state, laptop.history.text, "")
+    audience = Audience(laptop.state, laptop.history.get_text, "")
     (need,) = (entry for entry in list_needs(audience) if entry.rule is Wait.OUT_OF_REACH)
     assert "does not reach `gerivdb/Vault`" in describe_entry(need, audience)
     assert "does not reach" not in Visitor(laptop).html("/")
@@ -227,10 +227,10 @@ def test_it_is_erased_after_30_days_only_if_github_confirms_it(monkeypatch):
 
     laptop.start_with(narrow).start_with(narrow, after=UNREACHABLE_RETENTION - HOUR // 6)
     title = laptop.state.items[laptop.id(KEYS)].title
-    assert laptop.history.text(title) == "Secret keys"
+    assert laptop.history.get_text(title) == "Secret keys"
     laptop.wait(HOUR // 6).flow()
     assert not laptop.has_vault()
-    assert laptop.history.text(title) is None
+    assert laptop.history.get_text(title) is None
     assert laptop.status(CHORE) is Status.READY
 
 

@@ -65,4 +65,4 @@ def names_piece(harness: ReplicaHarness) -> bool:
 
 
 def list_warnings(harness: ReplicaHarness) -> list[str]:
-    return list_privacy_warnings(harness.state, harness.history.text)
+    return list_privacy_warnings(harness.state, harness.history.get_text)

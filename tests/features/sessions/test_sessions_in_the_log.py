@@ -54,7 +54,7 @@ class Team(AgentHarness):
         return SESSIONS.of(self.state)[name]
 
     def notes(self, session: Session) -> list[str]:
-        return [one.text for one in load_logged_notes(session.logged, self.history.text)]
+        return [one.text for one in load_logged_notes(session.logged, self.history.get_text)]
 
     def asks(self, words: str, where: str = CHORE) -> str:
         self.says("anna", where, f"/ecos session {words}")

@@ -31,9 +31,9 @@ class Installation(PollingHarness):
         super()._live()
 
     def _copy_folder(self, first):
-        head = first.history.head().index
+        head = first.history.get_head().index
         slots = first.history.slots(Index(0), head)
-        self.history.write(Change(vote=first.history.vote(), slots=slots, commit_to=head))
+        self.history.write(Change(vote=first.history.get_vote(), slots=slots, commit_to=head))
         if first.own_writes is not None:
             self.own_writes = Database(None, SCHEMA)
             tables = first.own_writes.execute("SELECT name FROM sqlite_master WHERE type = 'table'")

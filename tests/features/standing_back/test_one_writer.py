@@ -72,7 +72,7 @@ def test_one_goes_on_until_the_other_takes_over(user, copied):
     first, second = start_two(user, copied)
     assert list_writers(first, second) == [second]
     assert STANDING_BACK_MESSAGE in first.warnings
-    audience = Audience(first.state, first.history.text, "")
+    audience = Audience(first.state, first.history.get_text, "")
     assert "`ecos takeover`" in describe_entry(list_needs(audience)[0], audience)
 
     first.die()
@@ -167,7 +167,7 @@ def test_a_command_that_the_other_never_answered_is_answered_if_it_is_read_after
 @long
 def test_a_restore_from_before_its_own_take_over_is_no_conflict():
     first = PollingHarness("anna")
-    backup = first.history.head().index
+    backup = first.history.get_head().index
     second = Installation(first)
     run_together(first, second)
     count_answers(first, second)
@@ -183,7 +183,7 @@ def test_a_restore_from_before_its_own_take_over_is_no_conflict():
 @pytest.mark.parametrize("copied", [False, True], ids=["new folder", "copy"])
 def test_a_restore_from_before_several_take_overs_goes_on_as_the_last_one_says(copied):
     first, second = start_two("anna", copied)
-    backup = first.history.head().index
+    backup = first.history.get_head().index
     for installation in (first, second, first):
         take_over(installation)
         run_together(first, second)

@@ -11,7 +11,7 @@ from bot.github.own.journal import SCHEMA
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox.world import World
 from bot.log.history import Change
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.messaging.database import Database
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.record import codec
@@ -120,11 +120,11 @@ class Laptop(AgentHarness):
     def copy_folder(self):
         """Copy the ledger and the journal of own writes."""
         head, history = (
-            self.history.head().index,
-            Memory(DEDUPLICATED_KINDS, codec.list_erased_texts),
+            self.history.get_head().index,
+            MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts),
         )
         slots = self.history.slots(Index(0), head)
-        history.write(Change(vote=self.history.vote(), slots=slots, commit_to=head))
+        history.write(Change(vote=self.history.get_vote(), slots=slots, commit_to=head))
         journal = Database(None, SCHEMA)
         for (table,) in self.own_writes.execute(
             "SELECT name FROM sqlite_master WHERE type = 'table'"

@@ -43,7 +43,7 @@ def _(patch: Patch) -> None:
     async def append(self: Raft, batch: Any) -> tuple[Receipt, ...]:
         self._runner.answer(self._driver.append(batch, self._now()))
         await asyncio.sleep(0.01)
-        return tuple(Receipt(self.status().committed, Term(0)) for _ in batch)
+        return tuple(Receipt(self.get_status().committed, Term(0)) for _ in batch)
 
     patch.setattr(Raft, "append", append)
 

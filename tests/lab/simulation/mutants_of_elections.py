@@ -90,7 +90,7 @@ def _(patch: Patch) -> None:
 )
 def _(patch: Patch) -> None:
     def start(self: Journal, me: NodeId, *, fresh: bool) -> int:
-        return before(self, me, fresh=self._history.vote().member is None)
+        return before(self, me, fresh=self._history.get_vote().member is None)
 
     before = Journal.start
     patch.setattr(Journal, "start", start)

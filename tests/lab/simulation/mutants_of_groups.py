@@ -115,7 +115,7 @@ def _(patch: Patch) -> None:
 @mutant("the founding drops what is not known to be committed", SOME, "P1", tune=small)
 def _(patch: Patch) -> None:
     def opening(history: History, *rest: Any) -> Change:
-        history.write(Change(cut_after=history.head().index))
+        history.write(Change(cut_after=history.get_head().index))
         return before(history, *rest)
 
     before = founding.opening
@@ -204,7 +204,7 @@ def _(patch: Patch) -> None:
 
 @mutant("the lead is confirmed without asking", SOME, "P4", tune=pausing)
 def _(patch: Patch) -> None:
-    patch.setattr(Raft, "confirm", _true)
+    patch.setattr(Raft, "confirm_leadership", _true)
 
 
 @mutant("a newer member acts before the agreed entry", FEW, "upgrade", tune=upgrading)

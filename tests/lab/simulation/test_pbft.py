@@ -95,4 +95,4 @@ def test_a_crash_undoes_records(kept: int, left: list[tuple[int, bytes]]) -> Non
 
     disk.crash(kept)
 
-    assert disk.records("kind", 0, 9) == left
+    assert disk.read_records("kind", 0, 9) == left

@@ -138,7 +138,7 @@ def test_a_list_that_stays_missing_is_asked_for_ever_more_rarely_and_nothing_els
     None
 ):
     harness = without("/pulls/comments$")
-    before, at = harness.history.head().index, len(harness.world.journal)
+    before, at = harness.history.get_head().index, len(harness.world.journal)
     harness.wait(48 * HOUR)
 
     added = list(harness.history.read(before))

@@ -32,7 +32,7 @@ def most_in_flight(harness: ReplicaHarness) -> int:
 def void(harness: ReplicaHarness) -> int:
     """Decisions that were made in vain."""
     outcomes = [
-        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.get_text)
     ]
     return outcomes.count(ReplayOutcome.VOID)
 

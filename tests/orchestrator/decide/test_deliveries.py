@@ -153,7 +153,7 @@ def test_a_decision_whose_grounds_moved_is_made_again() -> None:
     harness.flow()
 
     outcomes = [
-        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.get_text)
     ]
     assert ReplayOutcome.VOID in outcomes
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()

@@ -51,7 +51,7 @@ def test_a_late_webhook_does_not_bring_back_what_left(act: acts.Act, where: str)
     assert known(harness) == before
     assert not harness.state.waiting
     (text,) = (one for one, words in harness.words.items() if words.startswith("Late words"))
-    assert harness.history.text(text) is None
+    assert harness.history.get_text(text) is None
 
 
 def test_a_late_webhook_of_an_installation_does_not_bring_it_back() -> None:
@@ -155,7 +155,7 @@ def test_after_a_restore_a_command_is_not_answered_again(backed_up: str) -> None
     """``backed_up``: the last entry of the command that the backup has."""
     harness = settled()
     harness.wait(MINUTE)
-    before = harness.history.head().index
+    before = harness.history.get_head().index
     harness.say("anna", "WAZAA#31", "/ecos status")
 
     def kinds() -> set[str]:
@@ -164,7 +164,7 @@ def test_after_a_restore_a_command_is_not_answered_again(backed_up: str) -> None
     while backed_up not in kinds():
         harness.step()
     backup = deepcopy(harness.history)
-    backup.write(Change(cut_after=backup.head().index))
+    backup.write(Change(cut_after=backup.get_head().index))
     harness.wait(HOUR)
     answered = harness.said("WAZAA#31")
     harness.history = backup
@@ -181,7 +181,7 @@ def test_a_reply_that_is_found_after_a_restore_goes_when_what_it_names_is_hidden
     harness.say("anna", "WAZAA#31", "Uses FLUENCE#20")
     harness.wait(MINUTE)
     backup = deepcopy(harness.history)
-    backup.write(Change(cut_after=backup.head().index))
+    backup.write(Change(cut_after=backup.get_head().index))
     harness.say("anna", "WAZAA#31", "/ecos status")
     harness.wait(HOUR)
     harness.history = backup

@@ -7,7 +7,7 @@ import pytest
 
 from bot.errors import BrokenInvariant
 from bot.log.history import Change, Slot, Snapshot
-from bot.log.memory import Memory
+from bot.log.memory import MemoryHistory
 from bot.orchestrator.runtime.recovery import (
     build_snapshot,
     load_inbound,
@@ -29,9 +29,9 @@ def decider() -> Decider:
 
 
 @pytest.fixture
-def history(decider: Decider) -> Memory:
+def history(decider: Decider) -> MemoryHistory:
     """The decider's log, all of it committed."""
-    memory = Memory(ONCE)
+    memory = MemoryHistory(ONCE)
     for one in (committed.entry for committed in decider.entries):
         slot = Slot(one.index, one.term, one.kind, one.key, one.payload, one.recorded_at)
         memory.write(Change(slots=(slot,), commit_to=one.index))
@@ -45,12 +45,16 @@ def kept(state: State, blob: bytes | None = None) -> Snapshot:
     return replace(whole, blob=blob, state_hash=StateHash(sha256(blob).hexdigest()))
 
 
-def test_the_log_alone_tells_the_state_and_what_it_was(decider: Decider, history: Memory) -> None:
+def test_the_log_alone_tells_the_state_and_what_it_was(
+    decider: Decider, history: MemoryHistory
+) -> None:
     assert recover_state(history) == decider.state
     assert recover_state(history, Index(9)) == decider.states[9]
 
 
-def test_a_snapshot_is_the_start_of_what_comes_after_it(decider: Decider, history: Memory) -> None:
+def test_a_snapshot_is_the_start_of_what_comes_after_it(
+    decider: Decider, history: MemoryHistory
+) -> None:
     history.save_snapshot(kept(decider.states[9]))
 
     assert load_latest_snapshot(history, decider.state.applied) == decider.states[9]
@@ -58,7 +62,9 @@ def test_a_snapshot_is_the_start_of_what_comes_after_it(decider: Decider, histor
     assert recover_state(history, Index(5)) == decider.states[5], "one that is too late is no start"
 
 
-def test_a_snapshot_that_is_not_sound_is_left_aside(decider: Decider, history: Memory) -> None:
+def test_a_snapshot_that_is_not_sound_is_left_aside(
+    decider: Decider, history: MemoryHistory
+) -> None:
     whole = kept(decider.states[9])
     unsound = {
         "other bytes than were named": replace(whole, blob=whole.blob + b" "),
@@ -71,7 +77,9 @@ def test_a_snapshot_that_is_not_sound_is_left_aside(decider: Decider, history: M
         assert recover_state(history) == decider.state
 
 
-def test_what_a_cause_received_is_found_in_the_log(history: Memory, decider: Decider) -> None:
+def test_what_a_cause_received_is_found_in_the_log(
+    history: MemoryHistory, decider: Decider
+) -> None:
     for committed in decider.entries:
         payload = codec.decode(committed.entry)
         if isinstance(payload, Received):

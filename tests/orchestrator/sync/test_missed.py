@@ -64,7 +64,7 @@ def asked(harness: ReplicaHarness) -> int:
 
 
 def life(harness: ReplicaHarness, cause: str) -> list[str]:
-    return [one.entry.kind for one in harness.history.by_key(cause)]
+    return [one.entry.kind for one in harness.history.find_entries_by_key(cause)]
 
 
 def test_a_lost_webhook_is_found_noted_asked_for_and_done_as_any_other() -> None:

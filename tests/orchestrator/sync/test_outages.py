@@ -211,7 +211,7 @@ def test_a_comment_without_links_that_was_deleted_meanwhile_is_erased(comments: 
     harness.die()
     harness.wait(HOUR)
 
-    kept = {harness.history.text(one) for one in harness.words}
+    kept = {harness.history.get_text(one) for one in harness.words}
     assert [f"Remark {nth}" in kept for nth in range(comments)] == [False, *[True] * (comments - 1)]
 
 

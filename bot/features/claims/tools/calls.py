@@ -55,7 +55,7 @@ class ClaimCalls:
             codec.dump((message.item, by.agent, claim.token if claim else message.taken))
         )
         cause = f"call:{key_hash.hexdigest()[:32]}"
-        if cause in self._refusals_being_logged or self.ports.history.by_key(cause):
+        if cause in self._refusals_being_logged or self.ports.history.find_entries_by_key(cause):
             return
         self._refusals_being_logged.add(cause)
         try:
@@ -72,7 +72,7 @@ class ClaimCalls:
 
         After a change of leader, a second decision without effect may follow that one.
         """
-        entries = (record.entry for record in self.ports.history.by_key(cause))
+        entries = (record.entry for record in self.ports.history.find_entries_by_key(cause))
         decision_indexes = [
             entry.index for entry in entries if entry.kind == codec.get_kind_name(Decided)
         ]
@@ -99,7 +99,7 @@ class ClaimCalls:
             key_hash = sha256(codec.dump((call.by.agent, call.item, filing_number))).hexdigest()
             cause = f"call:{key_hash[:32]}"
             filing_number = filing_number + 1
-            if is_new := not history.by_key(cause):
+            if is_new := not history.find_entries_by_key(cause):
                 if build_reply_marker(make_action_id(cause, 0)) in used_markers:
                     continue
                 if refused:
@@ -108,7 +108,9 @@ class ClaimCalls:
             first_call = load_inbound(history, cause)
             assert isinstance(first_call, WorkCalled)
             stored_texts = [
-                history.text(text_id) for text_id in (first_call.text, first_call.title) if text_id
+                history.get_text(text_id)
+                for text_id in (first_call.text, first_call.title)
+                if text_id
             ]
             if stored_texts != [text.content for text in texts] or _get_placement_key(
                 first_call
@@ -121,7 +123,7 @@ class ClaimCalls:
     async def _wait_for_refusal(self, cause: str) -> WorkRefused | None:
         """Wait until ``cause`` is decided, and return its refusal, or None if it was not refused."""
         await self.replica.wait_until(lambda: self._is_decided(cause))
-        records = self.ports.history.by_key(cause)
+        records = self.ports.history.find_entries_by_key(cause)
         payloads = (codec.decode(record.entry) for record in reversed(records))
         match next((payload.facts for payload in payloads if isinstance(payload, Decided)), ()):
             case (OperatorAnswered((WorkRefused() as refused,)), *_):
@@ -131,7 +133,7 @@ class ClaimCalls:
 
     def _is_decided(self, cause: str) -> bool:
         state = self.replica.state
-        records = self.ports.history.by_key(cause)
+        records = self.ports.history.find_entries_by_key(cause)
         return (
             bool(records) and records[0].entry.index <= state.applied and cause not in state.waiting
         )

@@ -177,7 +177,7 @@ class SplitLookups(TextTrustChecker):
         return self._context.state
 
     def get_stored_text(self, text: TextId | None) -> str | None:
-        return self._context.history.text(text) if text else None
+        return self._context.history.get_text(text) if text else None
 
     def serialize_file_readings(self) -> str:
         """Return as JSON which files the crew has read, for :meth:`restore_file_readings`."""
@@ -509,7 +509,7 @@ class SplitLookups(TextTrustChecker):
     def _build_audience(self) -> Audience:
         """Build the audience of the plan's readers. It reads texts without the cache, which is not thread-safe."""
         repository = self.state.repositories[self._plan.repo].snapshot
-        return Audience(self.state, self._context.history.text, self._context.pages, repository)
+        return Audience(self.state, self._context.history.get_text, self._context.pages, repository)
 
 
 def _render_repository_names(repos: Iterable[RepoId], audience: Audience) -> Markdown:

@@ -174,7 +174,7 @@ async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:
 
 def _make_audience(caller: Caller) -> Audience:
     ports = caller.ports
-    return Audience(caller.state, ports.history.text, ports.pages, None, ports.now())
+    return Audience(caller.state, ports.history.get_text, ports.pages, None, ports.now())
 
 
 def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str = "") -> Row:

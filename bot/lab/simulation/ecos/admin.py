@@ -47,7 +47,7 @@ class Admin:
         """Whether all members vote and know it, and no other one votes or is about to leave."""
         census, disks = self._census, self._world.checks.disks
         voters = census.electorate.incoming
-        heads = (self._fleet.replicas[name].disk.head().index for name in self.members)
+        heads = (self._fleet.replicas[name].disk.get_head().index for name in self.members)
         return (
             not (self.leaving or census.electorate.learners)
             and voters == census.joined

@@ -13,7 +13,7 @@ from bot.lab.simulation.host import Host, Point, Program
 from bot.lab.simulation.timeline import SECOND, Timeline
 from bot.lab.simulation.world import World
 from bot.log.history import Change
-from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, Role
+from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, ReplicaRole
 from bot.messaging.peers import MemberIdentity
 from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, Term
@@ -60,12 +60,12 @@ class EngineProcess(Program):
 
     @property
     def leads(self) -> Term | None:
-        status = self.engine.status()
-        return status.term if status.role is Role.LEADER else None
+        status = self.engine.get_status()
+        return status.term if status.role is ReplicaRole.LEADER else None
 
     def hurry(self) -> None:
         """Its connection to the leader breaks."""
-        if (leader := self.engine.status().leader) is not None:
+        if (leader := self.engine.get_status().leader) is not None:
             self.events.call_soon(self.peers.drop, leader)
 
     def end(self) -> None:
@@ -76,8 +76,8 @@ class EngineProcess(Program):
         checks, disk = self._world.checks, self.host.disk
         if not self._begun:
             self._begun = True
-            checks.started(member, disk.head(), tuple(disk.read(Index(len(checks.agreed)))))
-            self._world.counts["starts from a checkpoint"] += bool(disk.vote().checkpoint)
+            checks.started(member, disk.get_head(), tuple(disk.read(Index(len(checks.agreed)))))
+            self._world.counts["starts from a checkpoint"] += bool(disk.get_vote().checkpoint)
         elif not self.ended:
             checks.looked(member)
 
@@ -110,4 +110,4 @@ class EngineProcess(Program):
             (before,) = disk.slots(Index(entries[0].index - 2), 1)
             checks.wrote(self.node, entries, before.term)
         if run:
-            checks.applied(self.node, Index(run[0].entry.index - 1), run, disk.head().hash)
+            checks.applied(self.node, Index(run[0].entry.index - 1), run, disk.get_head().hash)

@@ -48,7 +48,7 @@ class Fleet(Hosts[Pipeline]):
     def lose_disk(self, name: NodeId) -> None:
         host = self.replicas[name]
         host.ended("and loses its disk")
-        if (replica := host.disk.vote().member) is not None:
+        if (replica := host.disk.get_vote().member) is not None:
             self._world.checks.disks[node_of(replica)] = None
         self._world.counts["lost disks"] += 1
         self._losses[name] += 1

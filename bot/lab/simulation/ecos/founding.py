@@ -27,7 +27,7 @@ from bot.webhooks.translate import Ignored, Texts, translate
 def ran_alone(host: Host[Program], policy: Policy) -> None:
     adopted = PolicyAdopted(compute_policy_hash(policy), policy)
     _write(host, Proposal(TERM_STARTED, "alone", b""), codec.encode(adopted, adopted.hash))
-    host.disk.write(Change(commit_to=host.disk.tip().index))
+    host.disk.write(Change(commit_to=host.disk.get_tip().index))
 
 
 def was_in_a_group(host: Host[Program]) -> None:
@@ -62,7 +62,7 @@ def found(host: Host[Program], seats: Sequence[Seat]) -> None:
 
 def _write(host: Host[Program], *proposals: Proposal) -> None:
     for one in proposals:
-        tip = host.disk.tip()
+        tip = host.disk.get_tip()
         index, term = Index(tip.index + 1), Term(tip.term + (one.kind == TERM_STARTED))
         slot = Slot(index, term, one.kind, one.key, one.payload, host.now, one.texts)
         host.disk.write(Change(Vote(term), slots=[slot]))

@@ -143,16 +143,16 @@ class _Watched:
             await asyncio.sleep(1 / SECOND)
         return receipts
 
-    async def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+    async def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         dice, stalls = self._process.dice, self._shared.world.options.disks.stalls
-        async for run in self._log.tail(after):
+        async for run in self._log.follow_entries(after):
             if self._strikes(5 * stalls) and any(one.entry.key == KEY for one in run):
                 await asyncio.sleep(dice.between(1, _LATE))
             yield run
 
-    async def confirm(self, fence: Fence) -> None:
+    async def confirm_leadership(self, fence: Fence) -> None:
         reigning = self._shared.reigning
-        await self._log.confirm(fence)
+        await self._log.confirm_leadership(fence)
         self._asked.set((fence.term, reigning))
 
     async def send(self, call: Call) -> Outcome:
@@ -245,12 +245,12 @@ class Pipeline(EngineProcess):
         heard = not self.ended and self._shared.github.delivered(webhook, status)
         if heard and status == COMMITTED.status:
             self._shared.watch.accepted.append(webhook.guid)
-            if not self.host.disk.by_key(make_webhook_cause(APP_ID, webhook.guid)):
+            if not self.host.disk.find_entries_by_key(make_webhook_cause(APP_ID, webhook.guid)):
                 raise Violated("P1", f"{webhook.guid} is answered 202, and is not committed")
 
     async def _supervise(self) -> None:
         """Raise the error that stops the engine at once, even if the state is behind."""
-        async for _ in self.engine.tail(self.state.applied):
+        async for _ in self.engine.follow_entries(self.state.applied):
             pass
 
     async def _leave(self) -> None:
@@ -304,7 +304,9 @@ class Pipeline(EngineProcess):
             if not self.diverged:
                 raise Violated("P5", f"{self.name} stops: {error}")
             how = "with another state"
-        elif isinstance(error, Outage) and (failure := self.engine.status().fault) in [*Failure]:
+        elif isinstance(error, Outage) and (failure := self.engine.get_status().fault) in [
+            *Failure
+        ]:
             how = "with a full disk" if failure == Failure.FULL else "with a failed sync"
         else:
             raise error.__cause__ or error

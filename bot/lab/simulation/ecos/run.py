@@ -123,7 +123,7 @@ class EcosSimulation(Simulation):
         founding.found(host, [*map(self._admin.issue, names)])
         world.checks.inherit(tuple(host.disk.read()))
         for guid in self._watch.accepted:
-            if not host.disk.by_key(make_webhook_cause(APP_ID, guid)):
+            if not host.disk.find_entries_by_key(make_webhook_cause(APP_ID, guid)):
                 raise Violated("P1", f"{guid} was answered 202, and the group begins without it")
 
     def _bring(self) -> None:
@@ -232,7 +232,7 @@ class EcosSimulation(Simulation):
     def _words(self, name: TextId) -> str | None:
         """From any disk that still has it."""
         for process in self._fleet.running:
-            content = process.host.disk.text(name)
+            content = process.host.disk.get_text(name)
             if content is not None:
                 return content
         return None

@@ -52,7 +52,7 @@ class Checker:
                     self.fail("no false accusation", f"{host.name} accuses {number}")
         for one in run:
             self._logged(host.name, one)
-        head = host.disk.head()
+        head = host.disk.get_head()
         if run and self._hashes.setdefault(head.index, head.hash) != head.hash:
             self.fail("same log", f"{host.name} has another hash at {head.index}")
 

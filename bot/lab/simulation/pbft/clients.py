@@ -72,11 +72,13 @@ class Clients:
         }
         self._world.counts["erased texts"] = len(erased)
         for host in self._group.honest:
-            head = host.disk.head().index
-            records = b"".join(one for kind in Kind for _, one in host.disk.records(kind, -1, _ALL))
+            head = host.disk.get_head().index
+            records = b"".join(
+                one for kind in Kind for _, one in host.disk.read_records(kind, -1, _ALL)
+            )
             for key, texts in self._texts.items():
                 for text in texts if places.get(key, _ALL) <= head else ():
-                    here = host.disk.text(text.id)
+                    here = host.disk.get_text(text.id)
                     if text.id not in erased and here != text.content:
                         yield Violation("texts are kept", f"{host.name} lacks a text of {key}")
                     if erased.get(text.id, _ALL) <= head and (here or text.salt in records):
@@ -133,7 +135,7 @@ class Clients:
     async def _read(self, process: Process) -> None:
         before = self._answered
         try:
-            index = await process.engine.barrier()
+            index = await process.engine.fetch_read_index()
         except NotCommitted:
             return
         self._world.counts["barriers"] += 1
@@ -141,7 +143,7 @@ class Clients:
             self._checker.fail("answers", f"a barrier of {process.name} is {index}, not {before}")
 
     async def _claim(self, process: Process) -> None:
-        term = (await process.engine.claim()).term
+        term = (await process.engine.claim_leadership()).term
         self._world.counts["terms"] += 1
         starts = (one.entry.term for one in self._checker.log if one.entry.kind == TERM_STARTED)
         if term in self._terms or term not in starts:

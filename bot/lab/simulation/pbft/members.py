@@ -81,7 +81,7 @@ class Process(Program):
 
     def act(self) -> None:
         """Called at each step of the run."""
-        if fault := self.engine.status().fault:
+        if fault := self.engine.get_status().fault:
             self._group.checker.fail("no member stops", f"{self.name}: {fault}")
 
     def hear(self, topic: str, handler: MessageHandler) -> None:

@@ -76,7 +76,7 @@ class PbftRun(Simulation):
         last = len(self._group.checker.log)
 
         def behind() -> list[int]:
-            return [one.name for one in honest if one.disk.head().index < last]
+            return [one.name for one in honest if one.disk.get_head().index < last]
 
         if not self._until(lambda: not behind(), _CATCHING_UP * self._setup.timeout):
             yield Violation("catching up", f"{behind()} lack entries up to {last}")

@@ -300,9 +300,9 @@ def test_what_was_delivered_is_erased_with_its_issue():
     crew.join(crew.job())
     (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.id(crew.issue)]
     texts = (delivery.summary, delivery.tests)
-    assert all(map(crew.history.text, texts))
+    assert all(map(crew.history.get_text, texts))
     crew.does(acts.DeleteIssue, "anna", crew.issue)
-    assert not any(map(crew.history.text, texts))
+    assert not any(map(crew.history.get_text, texts))
 
 
 @both_ways

@@ -45,7 +45,7 @@ class World:
     def audience(self, place: str = "WAZAA#29") -> Audience:
         state = self.harness.state
         where = state.repositories[self.harness.id(place).repo].snapshot
-        return Audience(state, self.harness.history.text, "https://github.com", where)
+        return Audience(state, self.harness.history.get_text, "https://github.com", where)
 
     def verify(
         self, proposal: Proposal, place: str = "WAZAA#29", **options: bool

@@ -48,7 +48,7 @@ async def split_file(
         )
     state = calls.replica.state
     file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
-    issue = find_master_issue(file, state, calls.ports.history.text)
+    issue = find_master_issue(file, state, calls.ports.history.get_text)
     if issue is not None and issue.item.repo != repo:
         raise FileRefused(
             path,
@@ -90,7 +90,7 @@ async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
     """Open or update the file's master issue, track it, and link the items that its lines newly name."""
 
     def find_issue() -> MasterIssue | None:
-        return find_master_issue(file, calls.replica.state, calls.ports.history.text)
+        return find_master_issue(file, calls.replica.state, calls.ports.history.get_text)
 
     existing_issue = find_issue()
     listed_before = (
