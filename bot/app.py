@@ -25,7 +25,7 @@ from bot.api.mcp_route import McpEndpoint
 from bot.api.operation import HandlerParts
 from bot.api.operator import OperatorEndpoint, dispatch_operator_request
 from bot.api.routes import WebhookRouter, build_messaging_routes, build_operator_routes
-from bot.cluster.group.ownership import refuse_alone
+from bot.cluster.group.ownership import require_standalone_ledger
 from bot.config.folder import get_own_writes_path, get_sessions_path, load_or_create_replica_id
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.settings import Settings
@@ -93,7 +93,7 @@ from bot.webhooks.metrics import RequestMetrics
 if TYPE_CHECKING:
     from bot.cluster.group.service import GroupService
     from bot.cluster.untrusted.service import PbftService
-    from bot.cluster.untrusted.times import Times
+    from bot.cluster.untrusted.times import PbftTimeouts
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,7 +111,7 @@ class Timeouts:
     polling: PollingSettings = PollingSettings()
     slow_polling: PollingSettings | None = SLOW_POLLING
     jobs: QueueLimits = QueueLimits()
-    pbft: "Times | None" = None
+    pbft: "PbftTimeouts | None" = None
     """None stands for the defaults."""
 
 
@@ -197,16 +197,18 @@ def _build_agreement(
     """Return the group service (None for a single replica) and the engine through which log entries are agreed on."""
     if settings.pbft is not None:
         from bot.cluster.untrusted.service import PbftService
-        from bot.cluster.untrusted.times import Times
+        from bot.cluster.untrusted.times import PbftTimeouts
 
-        pbft = PbftService(settings.pbft, ledger, settings, adapters.now, timeouts.pbft or Times())
+        pbft = PbftService(
+            settings.pbft, ledger, settings, adapters.now, timeouts.pbft or PbftTimeouts()
+        )
         return None, pbft, adapters.agreement(pbft.engine)
     if settings.group is not None:
         from bot.cluster.group.service import GroupService
 
         group = GroupService(settings.group, ledger, settings, adapters.now)
         return group, None, group.engine
-    refuse_alone(ledger, ledger.path)
+    require_standalone_ledger(ledger, ledger.path)
     return (
         None,
         None,
@@ -247,7 +249,7 @@ class Bot:
         self._user_client = client if isinstance(client, UserTokenGitHub) else None
         log: Log = self.member.log if self.member else self.agreement
         if pbft is not None:
-            log = pbft.log(log)
+            log = pbft.restrict_log(log)
         basis = MessagingDependencies(ledger, log, self.clock or wall_clock, self.supervisor)
         access = RepositoryAccess(
             lambda: self.state, self._wrap_with_attribution(client), basis.now
@@ -369,13 +371,13 @@ class Bot:
         self.registry.register(self.replica.build_metrics_collector())
         self.registry.register(self.messaging)
         if self.group is not None:
-            from bot.cluster.group.status import GroupMeters
+            from bot.cluster.group.status import GroupMetricsCollector
 
-            self.registry.register(GroupMeters(self.group.status))
+            self.registry.register(GroupMetricsCollector(self.group.build_status))
         if (pbft := self.pbft) is not None:
-            from bot.cluster.untrusted.status import DropMeters
+            from bot.cluster.untrusted.status import DroppedMessagesCollector
 
-            self.registry.register(DropMeters(lambda: pbft.engine.member.dropped))
+            self.registry.register(DroppedMessagesCollector(lambda: pbft.engine.member.dropped))
 
     @property
     def state(self) -> State:
@@ -394,9 +396,9 @@ class Bot:
     def _notify_parts_of_fold(self, before: State, after: State, payload: Payload | None) -> None:
         """Tell the parts that follow the state that a log entry was folded."""
         if self.member is not None:
-            self.member.folded(before, after, payload)
+            self.member.on_entry_folded(before, after, payload)
         if self.pbft is not None:
-            self.pbft.folded(before, after, payload)
+            self.pbft.on_entry_folded(before, after, payload)
         self.messaging.on_entry_folded(before, after, payload)
         self.claims.on_entry_folded(before, after, payload)
         self.runs.on_entry_folded(payload)
@@ -436,7 +438,7 @@ class Bot:
         else:
             from bot.cluster.group import policy
 
-            await policy.prepare(self.member, self.replica, self.settings.policy)
+            await policy.adopt_policy_at_startup(self.member, self.replica, self.settings.policy)
         await self.replica.reimport_if_outdated()
 
     def build_snapshot(self, state: State) -> Snapshot | None:
@@ -458,8 +460,10 @@ class Bot:
             webhook_settings, self.meters.count_webhook, self.pbft or self.member
         )
         if self.pbft is not None:
-            endpoint = self.pbft.connect(self.replica, self.agreement, self._ports.github, endpoint)
-        leader_check = group.check if group else self._check_leadership
+            endpoint = self.pbft.attach_replica(
+                self.replica, self.agreement, self._ports.github, endpoint
+            )
+        leader_check = group.check_readiness if group else self._check_leadership
         checks = {
             "log": self._check_log_health,
             "leader": leader_check,
@@ -470,7 +474,10 @@ class Bot:
             dispatch_operator_request, OPERATOR_OPERATIONS, self.operations.run
         )
         operator = OperatorEndpoint(
-            token, group.speaking(self.replica, run_operator_act) if group else run_operator_act
+            token,
+            group.wrap_terminal_handler(self.replica, run_operator_act)
+            if group
+            else run_operator_act,
         )
         is_executor = self.duty is not LeaderDuty.DECIDE  # agents and sessions are the executor's
         operations = OPERATIONS.values() if is_executor else MESSAGING_OPERATIONS

@@ -198,7 +198,7 @@ def _list_essential_tasks(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None,
         from bot.cluster.group import policy  # noqa: PLC0415 only a group loads it
 
         yield "member", bot.member.run(bot.replica, bot.apply_policy_and_upgrade)
-        yield "policy", policy.keep(bot.member, bot.replica, bot.settings.policy)
+        yield "policy", policy.keep_policy_in_sync(bot.member, bot.replica, bot.settings.policy)
         yield "freshness", bot.relay.run()
     if bot.sessions.gossip is not None:
         yield "gossip", bot.sessions.gossip.run()

@@ -11,7 +11,7 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from benchmarks.harness.machine import cpu_seconds
-from bot.cluster.mesh.certificates import Authority
+from bot.cluster.mesh.certificates import CertificateAuthority
 from tests.cluster.etcd_servers import EtcdNode
 from tests.programs import free_ports
 
@@ -38,9 +38,9 @@ class Nodes:
         self._proposers: dict[int, subprocess.Popen[bytes]] = {}
         self._etcd: list[EtcdNode] = []
         everyone = ",".join(f"m{nth}={url}" for nth, url in enumerate(urls[1::2]))
-        authority = Authority.new("bench")
+        authority = CertificateAuthority.generate("bench")
         for nth, peer in enumerate(urls[1::2]):
-            (folder / f"m{nth}.pem").write_text(authority.issue(f"m{nth}"))
+            (folder / f"m{nth}.pem").write_text(authority.issue_certificate(f"m{nth}"))
             if system.etcd is not None:
                 own = [f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}"]
                 options = [*own, f"--initial-cluster={everyone}", *system.etcd]

@@ -15,14 +15,14 @@ import structlog
 import uvloop
 
 from benchmarks.servers.proposer import PAYLOAD, Proposer
-from bot.cluster.etcd.engine import Etcd
-from bot.cluster.etcd.founding import upload
-from bot.cluster.mesh.certificates import Credentials
+from bot.cluster.etcd.engine import EtcdEngine
+from bot.cluster.etcd.founding import upload_log
+from bot.cluster.mesh.certificates import TlsCredentials
 from bot.cluster.mesh.mesh import Mesh
-from bot.cluster.pbft.engine import Pbft
-from bot.cluster.pbft.requests import replica_of as pbft_replica
-from bot.cluster.raft.engine import Membership, Pace, Raft
-from bot.cluster.raft.journal import node_of, replica_of
+from bot.cluster.pbft.engine import PbftEngine
+from bot.cluster.pbft.requests import to_pbft_replica_id as pbft_replica
+from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
+from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.config.group import EtcdAddress
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import KEY_BYTES, Ed25519, public_key
@@ -47,7 +47,7 @@ class Member(Proposer):
 
     async def leader(self) -> int | None:
         leader = self._engine.get_status().leader
-        return None if leader is None else node_of(leader) - 1
+        return None if leader is None else to_node_id(leader) - 1
 
     async def commit(self) -> bool:
         return await _committed(self._engine)
@@ -108,7 +108,7 @@ class OnEtcd(Member):
 class OfPbft(Proposer):
     """Each proposal is a request of its own. The replicas approve it unread: a real check asks GitHub."""
 
-    def __init__(self, engine: Pbft) -> None:
+    def __init__(self, engine: PbftEngine) -> None:
         self._engine = engine
 
     async def leader(self) -> int | None:
@@ -119,16 +119,18 @@ class OfPbft(Proposer):
         return await _committed(self._engine)
 
 
-def _pbft(ledger: Ledger, folder: Path, position: int, addresses: list[str]) -> tuple[Mesh, Pbft]:
+def _pbft(
+    ledger: Ledger, folder: Path, position: int, addresses: list[str]
+) -> tuple[Mesh, PbftEngine]:
     """The first process is the executor."""
     me, private = NodeId(position), [bytes([nth]) * KEY_BYTES for nth in range(len(addresses))]
     keys = Ed25519(private[me], {NodeId(nth): public_key(one) for nth, one in enumerate(private)})
     mesh = _mesh(pbft_replica(me), folder / f"m{position}.pem", addresses)
-    return mesh, Pbft(ledger, Committee("bench", len(addresses) - 1, me, keys), mesh, _now)
+    return mesh, PbftEngine(ledger, Committee("bench", len(addresses) - 1, me, keys), mesh, _now)
 
 
 def _mesh(me: ReplicaId, certificate: Path, addresses: list[str]) -> Mesh:
-    mesh = Mesh("bench", me, Credentials.read(certificate))
+    mesh = Mesh("bench", me, TlsCredentials.read(certificate))
     mesh.set_expected_members({f"m{nth}": one for nth, one in enumerate(addresses)}, ())
     return mesh
 
@@ -150,20 +152,22 @@ async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None
     if mode == "etcd":
         own_first = addresses[position:] + addresses[:position]
         address = EtcdAddress(tuple(f"http://{one}" for one in own_first), "bench")
-        await upload(MemoryHistory(), address)
-        engine = Etcd(ledger, replica_of(me), address, _now)
+        await upload_log(MemoryHistory(), address)
+        engine = EtcdEngine(ledger, to_replica_id(me), address, _now)
         return await OnEtcd(engine, Client(position, ports)).serve()
     proposer: Proposer
     if mode == "pbft":
         mesh, pbft = _pbft(ledger, folder, position, addresses)
         proposer = OfPbft(pbft)
     else:
-        mesh = _mesh(replica_of(me), folder / f"m{position}.pem", addresses)
+        mesh = _mesh(to_replica_id(me), folder / f"m{position}.pem", addresses)
         voters = Majority(frozenset(NodeId(nth + 1) for nth in range(len(ports))))
-        membership = Membership(
+        membership = MemberBootstrap(
             me, Configuration(Joint(voters)), fresh=ledger.get_vote().member is None
         )
-        proposer = Member(Raft(ledger, membership, mesh, _now, Pace(seed=time.time_ns())))
+        proposer = Member(
+            RaftEngine(ledger, membership, mesh, _now, RaftRunnerSettings(seed=time.time_ns()))
+        )
     meshing = asyncio.create_task(mesh.run(socket.create_server(("127.0.0.1", ports[position]))))
     await proposer.serve()
     meshing.cancel()

@@ -49,7 +49,7 @@ class _RoleCallBudget:
     def _is_exhausted(self, login: str) -> bool:
         now = self._parts.now()
         group = self._parts.group
-        members = group.size if group else 1
+        members = group.member_count if group else 1
         while self._calls and now - self._calls[0][0] >= 3_600_000:
             self._calls_by_login[self._calls.popleft()[1]] -= 1
         return (len(self._calls) + self._calls_by_login[login]) * max(

@@ -7,11 +7,11 @@ from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import replace
 from itertools import count
 
-from bot.cluster.etcd.election import Pace
-from bot.cluster.etcd.engine import Etcd
-from bot.cluster.etcd.founding import upload
-from bot.cluster.etcd.gateway import TXN, Gateway
-from bot.cluster.etcd.keys import Stored, transaction
+from bot.cluster.etcd.election import EtcdTimeouts
+from bot.cluster.etcd.engine import EtcdEngine
+from bot.cluster.etcd.founding import upload_log
+from bot.cluster.etcd.gateway import TRANSACTION_PATH, EtcdGateway
+from bot.cluster.etcd.keys import Stored, build_transaction
 from bot.config.group import EtcdAddress
 from bot.log.history import History
 from bot.log.memory import MemoryHistory
@@ -20,7 +20,7 @@ from bot.record.entry import Proposal
 from bot.record.text import Text
 from bot.vocabulary import Instant, ReplicaId
 
-LONG_TIMEOUTS = Pace(lease=3600, timeout=3600, fresh=3600, abandoned=3600)
+LONG_TIMEOUTS = EtcdTimeouts(lease=3600, timeout=3600, fresh=3600, abandoned=3600)
 
 
 def memory() -> MemoryHistory:
@@ -90,24 +90,30 @@ class EtcdGroup:
     def __init__(self, address: EtcdAddress, stack: AsyncExitStack) -> None:
         self.address = address
         self.now = Instant(7)
-        self.gateway = Gateway(address)
+        self.gateway = EtcdGateway(address)
         self._stack = stack
         self._numbers = count(1)
         stack.push_async_callback(self.gateway.close)
 
     def start(
-        self, history: History | None = None, pace: Pace = LONG_TIMEOUTS, relay: Relay | None = None
-    ) -> Etcd:
+        self,
+        history: History | None = None,
+        pace: EtcdTimeouts = LONG_TIMEOUTS,
+        relay: Relay | None = None,
+    ) -> EtcdEngine:
         history = history or memory()
         address = replace(self.address, endpoints=(relay.url,)) if relay else self.address
         name = history.get_vote().member or ReplicaId(f"replica-{next(self._numbers)}")
-        replica = Etcd(history, name, address, lambda: self.now, pace)
+        replica = EtcdEngine(history, name, address, lambda: self.now, pace)
         self._stack.push_async_callback(replica.close)
         return replica
 
     async def leader(
-        self, history: History | None = None, pace: Pace = LONG_TIMEOUTS, relay: Relay | None = None
-    ) -> Etcd:
+        self,
+        history: History | None = None,
+        pace: EtcdTimeouts = LONG_TIMEOUTS,
+        relay: Relay | None = None,
+    ) -> EtcdEngine:
         replica = self.start(history, pace, relay)
         await replica.claim_leadership()
         return replica
@@ -126,8 +132,8 @@ class EtcdGroup:
 
     async def stored(self, name: str) -> list[Stored]:
         keys = self.gateway.keys
-        read = transaction([keys.get(name, keys_only=True)])
-        return keys.found(await self.gateway.call(TXN, read))[0]
+        read = build_transaction([keys.build_get(name, keys_only=True)])
+        return keys.parse_get_results(await self.gateway.call(TRANSACTION_PATH, read))[0]
 
     async def emptied(self, name: str) -> None:
         while await self.stored(name):  # noqa: ASYNC110 - etcd is asked
@@ -136,6 +142,6 @@ class EtcdGroup:
 
 @asynccontextmanager
 async def founded(address: EtcdAddress, founder: History | None = None) -> AsyncIterator[EtcdGroup]:
-    await upload(founder or memory(), address)
+    await upload_log(founder or memory(), address)
     async with AsyncExitStack() as stack:
         yield EtcdGroup(address, stack)

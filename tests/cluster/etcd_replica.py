@@ -15,7 +15,7 @@ from time import monotonic_ns, time_ns
 
 import structlog
 
-from bot.cluster.etcd.engine import Etcd
+from bot.cluster.etcd.engine import EtcdEngine
 from bot.config.group import EtcdAddress
 from bot.log.ledger import Ledger
 from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown
@@ -56,7 +56,7 @@ async def main(path: str, number: str, life: str, group: str, *endpoints: str) -
 
     with Ledger(Path(path)) as ledger:
         address = EtcdAddress(endpoints, group)
-        engine = Etcd(ledger, ReplicaId(number), address, lambda: Instant(time_ns() // 10**6))
+        engine = EtcdEngine(ledger, ReplicaId(number), address, lambda: Instant(time_ns() // 10**6))
         await asyncio.gather(read(), *(write() for _ in range(4)))
         await engine.close()
 

@@ -6,7 +6,7 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 from bot.api.server import open_listening_socket
-from bot.cluster.mesh.certificates import Authority, Credentials
+from bot.cluster.mesh.certificates import CertificateAuthority, TlsCredentials
 from bot.cluster.mesh.mesh import Mesh
 from bot.vocabulary import ReplicaId
 
@@ -16,7 +16,7 @@ class Meshes:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self.authority = Authority.new("g")
+        self.authority = CertificateAuthority.generate("g")
         self.addresses: dict[str, str] = {}
         self.tasks: dict[Mesh, asyncio.Task[None]] = {}
 
@@ -24,12 +24,16 @@ class Meshes:
     def all(self) -> list[Mesh]:
         return list(self.tasks)
 
-    def credentials(self, name: str, authority: Authority | None = None) -> Credentials:
+    def credentials(
+        self, name: str, authority: CertificateAuthority | None = None
+    ) -> TlsCredentials:
         path = self.folder / f"{name}.pem"
-        path.write_text((authority or self.authority).issue(name))
-        return Credentials.read(path)
+        path.write_text((authority or self.authority).issue_certificate(name))
+        return TlsCredentials.read(path)
 
-    def start(self, name: str, group: str = "g", authority: Authority | None = None) -> Mesh:
+    def start(
+        self, name: str, group: str = "g", authority: CertificateAuthority | None = None
+    ) -> Mesh:
         """It connects to those that were started before."""
         replica = ReplicaId(f"replica-{len(self.tasks) + 1}")
         mesh = Mesh(group, replica, self.credentials(name, authority))

@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import cast
 
 from bot.app import open_ledger
-from bot.cluster.pbft.engine import Check, Pace, Pbft
-from bot.cluster.pbft.requests import replica_of
-from bot.cluster.pbft.runner import anything
+from bot.cluster.pbft.engine import PbftEngine, PbftRunnerSettings, RequestCheck
+from bot.cluster.pbft.requests import to_pbft_replica_id
+from bot.cluster.pbft.runner import approve_everything
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import Ed25519, public_key
 from bot.consensus.pbft.options import Options
@@ -20,7 +20,7 @@ from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
 from bot.vocabulary import Instant, ReplicaId
 
 NEVER = 10**9
-CALM = Pace(tick=0.005, timeout=NEVER, options=Options(timeout=NEVER, checkpoint=4))
+CALM = PbftRunnerSettings(tick=0.005, timeout=NEVER, options=Options(timeout=NEVER, checkpoint=4))
 """A slow machine changes no view, and nobody gives up."""
 
 
@@ -60,28 +60,32 @@ class Group:
 
     folder: Path
     size: int
-    pace: Pace
-    engines: dict[int, Pbft] = field(default_factory=dict)
+    pace: PbftRunnerSettings
+    engines: dict[int, PbftEngine] = field(default_factory=dict)
     ledgers: dict[int, Ledger] = field(default_factory=dict)
     ends: dict[ReplicaId, End] = field(default_factory=dict)
 
-    def start(self, node: int, check: Check = anything, now: int = 1_000) -> Pbft:
-        name = replica_of(NodeId(node))
+    def start(
+        self, node: int, check: RequestCheck = approve_everything, now: int = 1_000
+    ) -> PbftEngine:
+        name = to_pbft_replica_id(NodeId(node))
         end = self.ends[name] = End(self, MemberIdentity(name, name, name))
         ledger = self.ledgers[node] = open_ledger(self.folder / f"{node}.sqlite")
         own = committee(self.size, node)
-        self.engines[node] = Pbft(ledger, own, cast("Peers", end), lambda: Instant(now), self.pace)
-        self.engines[node].check_with(check)
+        self.engines[node] = PbftEngine(
+            ledger, own, cast("Peers", end), lambda: Instant(now), self.pace
+        )
+        self.engines[node].set_request_check(check)
         return self.engines[node]
 
     async def stop(self, *nodes: int) -> None:
-        for name in (replica_of(NodeId(node)) for node in nodes):
+        for name in (to_pbft_replica_id(NodeId(node)) for node in nodes):
             del self.ends[name]
         for node in nodes:
             await self.engines.pop(node).close()
             self.ledgers.pop(node).close()
             for end in self.ends.values():
-                end.lost(replica_of(NodeId(node)))
+                end.lost(to_pbft_replica_id(NodeId(node)))
 
     @property
     def agree(self) -> bool:
@@ -89,7 +93,9 @@ class Group:
 
 
 @asynccontextmanager
-async def pbft_group(folder: Path, size: int = 4, pace: Pace = CALM) -> AsyncIterator[Group]:
+async def pbft_group(
+    folder: Path, size: int = 4, pace: PbftRunnerSettings = CALM
+) -> AsyncIterator[Group]:
     group = Group(folder, size, pace)
     try:
         for node in range(size + 1):

@@ -6,8 +6,8 @@ from dataclasses import dataclass, field, replace
 from typing import cast
 
 from bot.cluster.raft.driver import RetryTicks
-from bot.cluster.raft.engine import Membership, Pace, Raft
-from bot.cluster.raft.journal import node_of, replica_of
+from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
+from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.log.history import History
@@ -25,7 +25,7 @@ NEVER = 10**9
 class Wire:
     """Everything arrives in the next turn of the loop, unless one of both ends is cut off."""
 
-    members: dict[NodeId, Raft] = field(default_factory=dict)
+    members: dict[NodeId, RaftEngine] = field(default_factory=dict)
     cut: set[NodeId] = field(default_factory=set)
     ends: dict[NodeId, "End"] = field(default_factory=dict)
     largest: int = 0
@@ -37,7 +37,7 @@ class Wire:
         """Cut it off, and tell the others, as when its process is killed."""
         self.cut.add(node)
         for other in self.members.keys() - self.cut:
-            self.ends[other].lost(replica_of(node))
+            self.ends[other].lost(to_replica_id(node))
 
 
 class End:
@@ -47,7 +47,7 @@ class End:
     lost: Callable[[ReplicaId], None]
 
     def __init__(self, wire: Wire, node: NodeId) -> None:
-        self.me = MemberIdentity(f"member-{node}", str(node), replica_of(node))
+        self.me = MemberIdentity(f"member-{node}", str(node), to_replica_id(node))
         self._wire, self._node = wire, node
         wire.ends[node] = self
 
@@ -57,7 +57,7 @@ class End:
 
     def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
         self._wire.largest = max(self._wire.largest, len(body))
-        asyncio.get_running_loop().call_soon(self._arrive, node_of(to), body)
+        asyncio.get_running_loop().call_soon(self._arrive, to_node_id(to), body)
         return True
 
     def hear(self, topic: str, handler: MessageHandler) -> None:
@@ -74,7 +74,7 @@ class End:
 class Group:
     """``size`` founders, started at once, each on its own history."""
 
-    pace = Pace(tick=0.01, retry=RetryTicks(again=10, give_up=NEVER))
+    pace = RaftRunnerSettings(tick=0.01, retry=RetryTicks(again=10, give_up=NEVER))
     founded = Index(0)
 
     def __init__(
@@ -91,21 +91,21 @@ class Group:
         for node in ids:
             self.start(node, fresh=True)
 
-    def start(self, node: NodeId, *, fresh: bool = False) -> Raft:
-        member = Membership(node, self.founders, fresh, self.founded)
+    def start(self, node: NodeId, *, fresh: bool = False) -> RaftEngine:
+        member = MemberBootstrap(node, self.founders, fresh, self.founded)
         peers, pace = cast("Peers", End(self.wire, node)), replace(self.pace, seed=node)
-        raft = Raft(self.histories[node], member, peers, lambda: self.now, pace)
+        raft = RaftEngine(self.histories[node], member, peers, lambda: self.now, pace)
         self.wire.members[node] = raft
         return raft
 
     @property
-    def members(self) -> list[Raft]:
+    def members(self) -> list[RaftEngine]:
         return list(self.wire.members.values())
 
-    def leader(self) -> Raft:
+    def leader(self) -> RaftEngine:
         return next(one for one in self.members if one.get_status().role is ReplicaRole.LEADER)
 
-    def follower(self) -> Raft:
+    def follower(self) -> RaftEngine:
         return next(one for one in self.members if one.get_status().role is ReplicaRole.FOLLOWER)
 
     async def close(self) -> None:

@@ -11,12 +11,21 @@ import pytest
 from bot.cluster.etcd import sweeper
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.election import Election
-from bot.cluster.etcd.founding import upload
-from bot.cluster.etcd.gateway import TXN
-from bot.cluster.etcd.keys import revision_of, transaction
-from bot.cluster.etcd.layout import ERASE, HEAD, LEADER, LOG, STAGED, TEXT, WINDOW, Row
-from bot.cluster.etcd.mirror import PAGE
-from bot.cluster.etcd.sweeper import Sweeper
+from bot.cluster.etcd.founding import upload_log
+from bot.cluster.etcd.gateway import TRANSACTION_PATH
+from bot.cluster.etcd.keys import build_transaction, get_revision
+from bot.cluster.etcd.layout import (
+    ERASE_PREFIX,
+    HEAD_KEY,
+    LEADER_KEY,
+    LOG_PREFIX,
+    STAGED_PREFIX,
+    TEXT_PREFIX,
+    WINDOW_BATCHES,
+    EtcdEntry,
+)
+from bot.cluster.etcd.mirror import BATCHES_PER_READ
+from bot.cluster.etcd.sweeper import TextSweeper
 from bot.errors import Misconfigured
 from bot.log.history import Change, Vote
 from bot.log.ledger import Ledger
@@ -38,10 +47,10 @@ EVERYTHING = b"POST"
 
 @pytest.fixture(autouse=True)
 def _short_pauses_and_long_waits(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sweeper, "EVERY", 0.05)
-    monkeypatch.setattr("bot.cluster.etcd.gateway.PAUSE", 0.03)
-    monkeypatch.setattr("bot.cluster.etcd.gateway.FIRST_WAIT", LONG_TIMEOUTS.timeout)
-    monkeypatch.setattr("bot.cluster.etcd.election.RESIGN", LONG_TIMEOUTS.timeout)
+    monkeypatch.setattr(sweeper, "SWEEP_INTERVAL_SECONDS", 0.05)
+    monkeypatch.setattr("bot.cluster.etcd.gateway.RETRY_DELAY_SECONDS", 0.03)
+    monkeypatch.setattr("bot.cluster.etcd.gateway.INITIAL_TIMEOUT_SECONDS", LONG_TIMEOUTS.timeout)
+    monkeypatch.setattr("bot.cluster.etcd.election.RESIGN_TIMEOUT_SECONDS", LONG_TIMEOUTS.timeout)
 
 
 def texts(count: int, size: int = 1) -> list[Text]:
@@ -64,14 +73,14 @@ def play(etcd: EtcdCluster, story: Story) -> None:
 async def calls_that_wait_share_a_transaction(group: EtcdGroup) -> None:
     leader = await group.leader()
     await asyncio.gather(*(leader.append(said(str(n))) for n in range(200)))
-    assert len(await group.stored(LOG)) == 2
+    assert len(await group.stored(LOG_PREFIX)) == 2
     assert leader.guarantees == Guarantees(True, replicas=2, tolerated_crashes=1, byzantine=False)
 
 
 async def a_batch_whose_answer_is_lost_stands_once(group: EtcdGroup) -> None:
     relay, history = await group.relay(), memory()
     leader = await group.leader(history, relay=relay)
-    relay.unanswered = group.put_of(HEAD)
+    relay.unanswered = group.put_of(HEAD_KEY)
     await leader.append(said("once"))
     await leader.append(said("next"))
     assert (relay.lost, keys_in(history)) == (1, ["once", "next"])
@@ -84,7 +93,7 @@ async def after_an_outage_the_unknown_is_committed_and_the_refused_is_not(group:
     relay.blocked = EVERYTHING
     with pytest.raises(OutcomeUnknown):
         await leader.append(said("unknown"))
-    await until(lambda: "does not answer" in leader._gateway.trouble)
+    await until(lambda: "does not answer" in leader._gateway.retry_reason)
     with pytest.raises(NoLeader, match="does not answer"):
         await leader.append(said("refused"))
     leader._sender._timeout = LONG_TIMEOUTS.timeout
@@ -100,9 +109,13 @@ async def a_replica_far_behind_catches_up_after_a_compaction(group: EtcdGroup) -
     await follower.fetch_read_index()
     relay.blocked = EVERYTHING
     late = asyncio.create_task(follower.append(said("late")))
-    for n in range(PAGE + WINDOW // 4):
+    for n in range(BATCHES_PER_READ + WINDOW_BATCHES // 4):
         await leader.append(said(str(n)))
-    newest = revision_of(await group.gateway.call(TXN, transaction([group.gateway.keys.get(HEAD)])))
+    newest = get_revision(
+        await group.gateway.call(
+            TRANSACTION_PATH, build_transaction([group.gateway.keys.build_get(HEAD_KEY)])
+        )
+    )
     await group.gateway.call("kv/compaction", {"revision": newest})
     relay.blocked = None
     await late
@@ -141,10 +154,10 @@ async def a_restarted_leader_does_not_wait_for_its_old_lease(group: EtcdGroup) -
     relay, history = await group.relay(), memory()
     history.write(Change(Vote(member=ReplicaId("replica-1"))))
     crashed = await group.leader(relay=relay)
-    crashed._election._lease = 0
+    crashed._election._lease_id = 0
     relay.blocked = EVERYTHING
     await crashed.close()
-    assert await group.stored(LEADER)
+    assert await group.stored(LEADER_KEY)
     again = group.start(history)
     await until(lambda: again.fence)
 
@@ -185,7 +198,7 @@ async def many_and_large_texts_arrive(group: EtcdGroup) -> None:
     await leader.append(said("large", *sent))
     await group.start(history).fetch_read_index()
     assert list(history.slots(Index(1))[0].texts) == sent
-    assert await group.stored(STAGED) == []
+    assert await group.stored(STAGED_PREFIX) == []
     with pytest.raises(Refused, match="too large for etcd"):
         await leader.append(said("k" * 1000) * 2000)
 
@@ -199,10 +212,10 @@ async def the_next_leader_deletes_erased_texts(group: EtcdGroup) -> None:
     relay.blocked = b"request_delete_range"
     await leader.append(erasure(*gone))
     await leader.close()
-    assert len(await group.stored(TEXT)) == 150
+    assert len(await group.stored(TEXT_PREFIX)) == 150
     await group.leader()
-    await group.emptied(ERASE)
-    assert [one.key for one in await group.stored(TEXT)] == [f"text/{kept.id}/000"]
+    await group.emptied(ERASE_PREFIX)
+    assert [one.key for one in await group.stored(TEXT_PREFIX)] == [f"text/{kept.id}/000"]
     await group.start(second).fetch_read_index()
     assert list(second.read())[:4] == list(first.read())
     assert second.get_texts(text.id for text in (kept, *gone)) == {kept.id: kept.content}
@@ -212,12 +225,12 @@ async def texts_without_their_batch_are_deleted_and_sent_again(group: EtcdGroup)
     relay, history, sent = await group.relay(), memory(), texts(150)
     writer = await group.leader(relay=relay)
     await writer.append(said("first", sent[0]))
-    relay.blocked = group.put_of(HEAD)
+    relay.blocked = group.put_of(HEAD_KEY)
     late = asyncio.create_task(writer.append(said("late", *sent)))
     await until(lambda: relay.lost)
     leader = await group.leader(pace=replace(LONG_TIMEOUTS, abandoned=0))
-    await group.emptied(STAGED)
-    left = await group.stored(TEXT)
+    await group.emptied(STAGED_PREFIX)
+    left = await group.stored(TEXT_PREFIX)
     await leader.close()
     relay.blocked = None
     await late
@@ -228,8 +241,10 @@ async def texts_without_their_batch_are_deleted_and_sent_again(group: EtcdGroup)
 async def a_replica_stops_when_etcd_loses_a_batch(group: EtcdGroup) -> None:
     leader = await group.leader()
     await leader.append(said("lost"))
-    last = (await group.stored(LOG))[-1]
-    await group.gateway.call(TXN, transaction([group.gateway.keys.delete(last.key)]))
+    last = (await group.stored(LOG_PREFIX))[-1]
+    await group.gateway.call(
+        TRANSACTION_PATH, build_transaction([group.gateway.keys.build_delete(last.key)])
+    )
     with pytest.raises((Stopped, OutcomeUnknown), match="lost or rolled back the log"):
         await leader.append(said("never"))
     with pytest.raises(Stopped, match="as a new group"):
@@ -238,7 +253,7 @@ async def a_replica_stops_when_etcd_loses_a_batch(group: EtcdGroup) -> None:
         await group.start().fetch_read_index()
     assert leader.get_status().role is ReplicaRole.STOPPED
     await until(lambda: leader.fence is None)
-    assert len(await group.stored(LOG)) == 1
+    assert len(await group.stored(LOG_PREFIX)) == 1
 
 
 async def a_ledger_of_another_log_is_refused(group: EtcdGroup) -> None:
@@ -249,7 +264,7 @@ async def a_ledger_of_another_log_is_refused(group: EtcdGroup) -> None:
     with pytest.raises(Stopped, match="no copy of the log"):
         await group.start(history).fetch_read_index()
     with pytest.raises(Misconfigured, match="another log"):
-        await upload(history, group.address)
+        await upload_log(history, group.address)
     group.address = replace(group.address, group="unknown")
     with pytest.raises(Stopped, match="has no log under /ecos/unknown/"):
         await group.start().claim_leadership()
@@ -293,7 +308,7 @@ def test_a_solo_ledger_founds_a_group_whose_ledgers_run_alone(
         await solo.close()
         joiner.write(Change(Vote(member=ReplicaId("replica-9"), group="ours")))
         async with founded(etcd.address(), founder) as group:
-            await upload(founder, group.address)
+            await upload_log(founder, group.address)
             leader = await group.leader(founder)
             for life in ("first", "second"):
                 follower = group.start(joiner)
@@ -343,7 +358,7 @@ def test_a_replica_whose_disk_hangs_neither_keeps_nor_takes_the_lead(
             await until(lambda: other.fence)
             await other.close()
             await asyncio.sleep(1)
-            assert (leader.fence, await group.stored(LEADER)) == (None, [])
+            assert (leader.fence, await group.stored(LEADER_KEY)) == (None, [])
         await until(lambda: leader.fence)
 
     with Ledger(tmp_path / "ledger") as ledger:
@@ -351,7 +366,7 @@ def test_a_replica_whose_disk_hangs_neither_keeps_nor_takes_the_lead(
 
 
 def without_condition(nth: int) -> Any:
-    real = Batch.conditions
+    real = Batch.build_conditions
     return lambda *given: [one for n, one in enumerate(real(*given)) if n != nth]
 
 
@@ -360,8 +375,10 @@ async def trusting(self: Election, fence: object) -> None:
         raise NotCommitted
 
 
-async def forgetting(self: Sweeper, listing: Any) -> None:
-    await self._gateway.call(TXN, transaction([self._keys.delete(listing.key)]))
+async def forgetting(self: TextSweeper, listing: Any) -> None:
+    await self._gateway.call(
+        TRANSACTION_PATH, build_transaction([self._keys.build_delete(listing.key)])
+    )
 
 
 BUGS = {
@@ -381,9 +398,9 @@ BUGS = {
         (Election, "confirm", trusting),
         a_replaced_leader_is_not_confirmed,
     ),
-    "texts are not erased": ((Row, "erases", ()), the_next_leader_deletes_erased_texts),
+    "texts are not erased": ((EtcdEntry, "erases", ()), the_next_leader_deletes_erased_texts),
     "abandoned texts stay": (
-        (Sweeper, "_unstage", forgetting),
+        (TextSweeper, "_unstage", forgetting),
         texts_without_their_batch_are_deleted_and_sent_again,
     ),
 }
@@ -396,7 +413,7 @@ def test_a_planted_bug_is_found(
 ) -> None:
     planted, story = BUGS[bug]
     monkeypatch.setattr(*planted)
-    monkeypatch.setattr("bot.cluster.etcd.mirror.POLL", 3600)
+    monkeypatch.setattr("bot.cluster.etcd.mirror.POLL_INTERVAL_SECONDS", 3600)
     monkeypatch.setattr("bot.cluster.etcd.mirror.Mirror.heard", lambda *_: None)
     with pytest.raises((AssertionError, pytest.fail.Exception, OutcomeUnknown, Stopped)):
         play(etcd, story)
@@ -408,7 +425,7 @@ def test_the_work_of_a_former_leader_is_refused_and_webhooks_are_not(etcd: EtcdC
         old = await group.leader(history, relay=relay)
         own = [Proposal("done", "own", b"", term=old.get_status().term)]
         await old.append(own)
-        relay.blocked = group.put_of(HEAD)
+        relay.blocked = group.put_of(HEAD_KEY)
         late, webhook = (asyncio.create_task(old.append(one)) for one in (own, said("webhook")))
         await until(lambda: relay.lost)
         await group.leader()

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from bot.cluster.etcd.founding import upload
+from bot.cluster.etcd.founding import upload_log
 from bot.config.group import EtcdAddress
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
@@ -148,7 +148,7 @@ async def whole_log(path: Path, address: EtcdAddress) -> list[Entry]:
 def test_the_log_is_linearizable_while_nodes_and_replicas_fail(tmp_path: Path) -> None:
     with EtcdCluster() as etcd, ExitStack() as stack:
         address = etcd.address()
-        asyncio.run(upload(memory(), address))
+        asyncio.run(upload_log(memory(), address))
         replicas = [Process(n, tmp_path, address) for n in range(3)]
         for one in replicas:
             stack.callback(one.kill)

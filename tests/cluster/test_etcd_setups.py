@@ -17,8 +17,8 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from bot.cluster.etcd import founding
-from bot.cluster.etcd.founding import check
-from bot.cluster.etcd.gateway import Gateway
+from bot.cluster.etcd.founding import check_cluster
+from bot.cluster.etcd.gateway import EtcdGateway
 from bot.cluster.mesh import certificates
 from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
@@ -31,14 +31,17 @@ from tests.cluster.etcd_servers import EtcdCluster
 
 @pytest.fixture(autouse=True)
 def _patient(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(founding, "CHECK_TIMEOUT", LONG_TIMEOUTS.timeout)
+    monkeypatch.setattr(founding, "CHECK_TIMEOUT_SECONDS", LONG_TIMEOUTS.timeout)
 
 
 def pem_files(folder: Path) -> tuple[Path, Path, Path]:
     """Of an authority, a server on loopback, and a client."""
-    authority, key = certificates.Authority.new("etcd"), ec.generate_private_key(ec.SECP256R1())
+    authority, key = (
+        certificates.CertificateAuthority.generate("etcd"),
+        ec.generate_private_key(ec.SECP256R1()),
+    )
     signed = (
-        certificates._unsigned("etcd", key, authority=False)
+        certificates._build_unsigned_certificate("etcd", key, authority=False)
         .issuer_name(authority.certificate.subject)
         .add_extension(
             x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))]), False
@@ -47,8 +50,8 @@ def pem_files(folder: Path) -> tuple[Path, Path, Path]:
     )
     ca, server, client = (folder / f"{name}.pem" for name in ("ca", "server", "client"))
     ca.write_bytes(authority.certificate.public_bytes(certificates._PEM))
-    server.write_text(certificates._pem(key, signed))
-    client.write_text(authority.issue("ecos"))
+    server.write_text(certificates._encode_pem(key, signed))
+    client.write_text(authority.issue_certificate("ecos"))
     return ca, server, client
 
 
@@ -67,7 +70,7 @@ def test_tls_works_and_each_mistake_is_explained(
         monkeypatch.setenv("ALL_PROXY", url)  # it is no proxy, so using it would fail
         monkeypatch.setenv("no_proxy", "")
         async with founded(good) as group:
-            await check(good)
+            await check_cluster(good)
             await (await group.leader()).append(said("secret"))
             assert await group.start().fetch_read_index() == 2
         plain = (url.replace("https", "http"),)
@@ -84,10 +87,10 @@ def test_tls_works_and_each_mistake_is_explained(
             (replace(good, endpoints=(f"{url}/other",)), "does not answer as etcd does"),
         ):
             with pytest.raises(Misconfigured, match=advice):
-                await check(address)
+                await check_cluster(address)
         etcd.nodes[0].kill()
         with pytest.raises(Outage, match="start etcd, or correct the URL"):
-            await check(good)
+            await check_cluster(good)
 
     ca, server, client = pem_files(tmp_path)
     with with_tls(ca, server, client) as (etcd, good):
@@ -111,7 +114,7 @@ def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def interrupt(turns: int, *, cancelled: bool) -> None:
-        gateway = Gateway(address)
+        gateway = EtcdGateway(address)
         calling = asyncio.create_task(gateway.call("cluster/member/list", {}))
         for _ in range(turns):
             await asyncio.sleep(0)
@@ -121,7 +124,7 @@ def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
         with suppress(asyncio.CancelledError, NoLeader):
             await calling
 
-    monkeypatch.setattr("bot.cluster.etcd.gateway.PAUSE", 0.005)  # only to save time
+    monkeypatch.setattr("bot.cluster.etcd.gateway.RETRY_DELAY_SECONDS", 0.005)  # only to save time
     left_open = []
     with (
         with_tls(*pem_files(tmp_path)) as (_, address),
@@ -142,9 +145,9 @@ def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
 def test_other_clusters_users_and_lower_limits_are_explained() -> None:
     async def story() -> None:
         with pytest.raises(Misconfigured, match="different etcd clusters"):
-            await check(EtcdAddress(one.endpoints + other.endpoints, ""))
+            await check_cluster(EtcdAddress(one.endpoints + other.endpoints, ""))
         with pytest.raises(Misconfigured, match="write http://"):
-            await check(EtcdAddress((one.endpoints[0].replace("http", "https"),), ""))
+            await check_cluster(EtcdAddress((one.endpoints[0].replace("http", "https"),), ""))
         async with founded(one.address()) as group:
             with pytest.raises(OutcomeUnknown, match="--max-request-bytes"):
                 await group.start().append(said("large", make_salted_text("x" * 20_000, bytes(16))))
@@ -152,7 +155,7 @@ def test_other_clusters_users_and_lower_limits_are_explained() -> None:
             await group.gateway.call("auth/user/grant", {"user": "root", "role": "root"})
             await group.gateway.call("auth/enable", {})
             with pytest.raises(Misconfigured, match="cannot log in"):
-                await check(group.address)
+                await check_cluster(group.address)
 
     with (
         EtcdCluster(1, "--max-request-bytes=10000", "--bcrypt-cost=4") as one,
@@ -173,7 +176,7 @@ def test_a_full_quota_is_an_outage_that_loses_nothing() -> None:
         async with founded(etcd.address()) as group:
             leader = await group.leader(history)
             filling = asyncio.create_task(fill())
-            await until(lambda: "raise --quota-backend-bytes" in leader._gateway.trouble)
+            await until(lambda: "raise --quota-backend-bytes" in leader._gateway.retry_reason)
             node.kill()
             node.options.pop()
             node.start()

@@ -9,7 +9,7 @@ import pytest
 import uvloop
 from structlog.testing import capture_logs
 
-from bot.cluster.gossip import TOPIC, Gossip, encode
+from bot.cluster.gossip import GOSSIP_TOPIC, Gossip, encode
 from bot.consensus.gossip.messages import Pull
 from bot.consensus.gossip.port import ITEM_LIMIT, Health, Standing
 from bot.lab.simulation.gossip.members import Gossiper, Store, Written
@@ -43,7 +43,7 @@ class Trio:
 
     def settle(self) -> int:
         """Returns the milliseconds that it takes at ``a``."""
-        task = self.a.start(self.a.gossip.settle("t"))
+        task = self.a.start(self.a.gossip.wait_for_convergence("t"))
         for ms in range(1, 1_000):
             self.wait(1)
             if task.done():
@@ -52,7 +52,7 @@ class Trio:
 
     def standings(self) -> list[Standing]:
         with self.a.events.running():
-            return self.a.gossip.standings("t")
+            return self.a.gossip.list_standings("t")
 
     def quiet(self) -> bool:
         self.wait(1_000)
@@ -123,7 +123,7 @@ def test_many_streams_come_in_bounded_messages_and_are_forgotten(trio: Trio) -> 
     assert trio.quiet()
     assert not trio.a.gossip._node._changes._rows
     with trio.b.events.running():
-        assert trio.b.gossip.standings("7")[0].behind == 5
+        assert trio.b.gossip.list_standings("7")[0].behind == 5
 
 
 def test_settling_takes_one_round_trip_when_level(trio: Trio) -> None:
@@ -162,7 +162,7 @@ def test_a_third_member_bridges_a_cut_link(trio: Trio, ms: int) -> None:
     assert trio.level
     assert trio.c.notified == {b"cursor"}
     with trio.c.events.running():
-        assert trio.c.gossip.presence() == {"1": trio.a.announced}
+        assert trio.c.gossip.get_presences() == {"1": trio.a.announced}
     assert trio.settle() == 4
 
 
@@ -189,13 +189,13 @@ def test_problems_are_logged_once_and_end_nothing(tmp_path: Path) -> None:
             running = [tasks.create_task(one.run()) for one in (a, b)]
             await asyncio.sleep(0)
             for body in (b"", b"\xc1", encode(["Newer"]), encode(Pull(1, [(("t", "b"), -1)]))):
-                group.all[0].send_message(group.all[1].me.replica, TOPIC, body)
-                a.notify(bytes(ITEM_LIMIT + 1))
-            a.notify(b"fits")
+                group.all[0].send_message(group.all[1].me.replica, GOSSIP_TOPIC, body)
+                a.broadcast_notification(bytes(ITEM_LIMIT + 1))
+            a.broadcast_notification(b"fits")
             await until(lambda: len(problems()) >= 4)
             stores[1].failing = False
             while stores[0].topics != stores[1].topics:
-                await a.settle("t")
+                await a.wait_for_convergence("t")
                 await asyncio.sleep(0)
             assert got == [b"fits"]
             for task in running:

@@ -1,7 +1,7 @@
 """What a journal remembers of a history is what stands there."""
 
-from bot.cluster.frame import to_bytes
-from bot.cluster.raft.journal import Journal
+from bot.cluster.frame import encode_proposal
+from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry
 from bot.consensus.raft.membership import Configuration
@@ -25,15 +25,15 @@ class Counting(MemoryHistory):
 
 
 def entry(index: int, term: int) -> Entry:
-    data = to_bytes(Proposal("proposal", f"{index} of {term}", b""))
+    data = encode_proposal(Proposal("proposal", f"{index} of {term}", b""))
     return Entry(Index(index), Term(term), Command(CommandId(ME, 1, index), 1, data))
 
 
 def test_who_starts_again_reads_each_page_once_however_little_it_takes_at_a_time() -> None:
     history = Counting()
     entries = tuple(entry(index, 1) for index in range(1, LONG + 1))
-    Journal(history, FOUNDERS).write(Persist(entries=entries))
-    again = Journal(history, FOUNDERS)
+    RaftJournal(history, FOUNDERS).write(Persist(entries=entries))
+    again = RaftJournal(history, FOUNDERS)
     found = [again.entries(Index(at), Index(LONG), 1) for at in range(LONG)]
 
     assert [one for run in found for one in run] == list(entries)
@@ -42,8 +42,8 @@ def test_who_starts_again_reads_each_page_once_however_little_it_takes_at_a_time
 
 def test_what_was_cut_is_not_read_again() -> None:
     history = MemoryHistory()
-    Journal(history, FOUNDERS).write(Persist(entries=tuple(entry(i, 1) for i in range(1, 6))))
-    journal = Journal(history, FOUNDERS)
+    RaftJournal(history, FOUNDERS).write(Persist(entries=tuple(entry(i, 1) for i in range(1, 6))))
+    journal = RaftJournal(history, FOUNDERS)
     journal.entries(Index(0), Index(5), 1)
     journal.write(Persist(entries=(entry(3, 2),)))
 

@@ -10,8 +10,8 @@ import pytest
 import uvloop
 
 from bot.cluster.mesh import mesh as module
-from bot.cluster.mesh.certificates import Authority
-from bot.cluster.mesh.link import HEAD, QUEUE_LIMIT, Kind
+from bot.cluster.mesh.certificates import CertificateAuthority
+from bot.cluster.mesh.link import FRAME_HEADER, MAX_SEND_QUEUE_BYTES, FrameKind
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity
 from bot.vocabulary import ReplicaId
@@ -23,8 +23,8 @@ RAW = ReplicaId("replica-9")
 
 @pytest.fixture
 def play(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Play:
-    monkeypatch.setattr(module, "ROUND", 0.01)
-    monkeypatch.setattr(module, "SILENCE", 10**9)
+    monkeypatch.setattr(module, "PING_INTERVAL_SECONDS", 0.01)
+    monkeypatch.setattr(module, "MAX_SILENT_ROUNDS", 10**9)
 
     async def whole(story: Callable[[Meshes], Awaitable[None]]) -> None:
         async with meshes(tmp_path, "a", "b") as group:
@@ -40,7 +40,7 @@ async def raw(
     host, port = group.addresses["a"].split(":")
     context = context or group.credentials("raw").client
     reader, writer = await asyncio.open_connection(host, port, ssl=context)
-    writer.write(HEAD.pack(len(hello), Kind.HELLO, 0, 0) + hello)
+    writer.write(FRAME_HEADER.pack(len(hello), FrameKind.HELLO, 0, 0) + hello)
     return reader, writer
 
 
@@ -104,7 +104,7 @@ def test_a_client_without_a_certificate_of_the_group_hears_nothing(
     async def story(group: Meshes) -> None:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         if certified:
-            context = group.credentials("raw", Authority.new("g")).client
+            context = group.credentials("raw", CertificateAuthority.generate("g")).client
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         reader, writer = await raw(group, context=context)
         with suppress(OSError):
@@ -128,8 +128,8 @@ def test_a_wrong_member_is_told_why(
 ) -> None:
     async def story(group: Meshes) -> None:
         a, b = group.all
-        wrong = group.start(name, of, Authority.new("g") if stranger else None)
-        await until(lambda: why in wrong.problems.get("a", "") or len(a.connected) > 1)
+        wrong = group.start(name, of, CertificateAuthority.generate("g") if stranger else None)
+        await until(lambda: why in wrong.connection_problems.get("a", "") or len(a.connected) > 1)
         assert a.connected == [b.me]
 
     play(story)
@@ -139,9 +139,9 @@ def test_another_protocol_is_refused(play: Play) -> None:
     async def story(group: Meshes) -> None:
         a = group.all[0]
         _, writer = await raw(group, b"2 g replica-9")
-        await until(lambda: a.problems or len(a.connected) > 1)
+        await until(lambda: a.connection_problems or len(a.connected) > 1)
         writer.transport.abort()
-        assert "protocol is not 1" in a.problems["raw"]
+        assert "protocol is not 1" in a.connection_problems["raw"]
 
     play(story)
 
@@ -160,16 +160,16 @@ def test_a_revoked_member_is_cut_off_and_ends(play: Play) -> None:
 def test_members_that_do_not_trust_each_other_keep_their_ids_and_seats(play: Play) -> None:
     async def story(group: Meshes) -> None:
         a, b = group.all
-        b._fixed = {"a": a.me.replica, "b": b.me.replica}
+        b._fixed_ids = {"a": a.me.replica, "b": b.me.replica}
         a.set_expected_members({}, {b.me.serial})
-        await until(lambda: "a" in b.problems)
+        await until(lambda: "a" in b.connection_problems)
         assert not b._removed
 
-        a._fixed = {"raw": ReplicaId("replica-8")}
+        a._fixed_ids = {"raw": ReplicaId("replica-8")}
         _, writer = await raw(group, b"1 g replica-9")
-        await until(lambda: "raw" in a.problems or a.connected)
+        await until(lambda: "raw" in a.connection_problems or a.connected)
         writer.transport.abort()
-        assert "another id" in a.problems["raw"]
+        assert "another id" in a.connection_problems["raw"]
 
     play(story)
 
@@ -178,7 +178,7 @@ def test_a_frame_past_the_limit_closes_the_connection_unread(play: Play) -> None
     async def story(group: Meshes) -> None:
         reader, writer = await raw(group)
         await until(lambda: len(group.all[0].connected) == 2)
-        writer.write(HEAD.pack(MAX_MESSAGE_BYTES + 1, Kind.TELL, 0, 0))
+        writer.write(FRAME_HEADER.pack(MAX_MESSAGE_BYTES + 1, FrameKind.TELL, 0, 0))
         await rest(reader, writer)
         await until(lambda: len(group.all[0].connected) == 1)
         assert not group.all[0].send_message(RAW, "t", b"")
@@ -197,9 +197,9 @@ def test_little_waits_for_a_frozen_member_and_it_is_given_up(
         await until(lambda: len(a.connected) == 2)
         while a.send_message(RAW, "t", piece):
             sent += len(piece)
-            assert sent < 4 * QUEUE_LIMIT
+            assert sent < 4 * MAX_SEND_QUEUE_BYTES
             await asyncio.sleep(0)
-        monkeypatch.setattr(module, "SILENCE", 5)
+        monkeypatch.setattr(module, "MAX_SILENT_ROUNDS", 5)
         await until(lambda: RAW in lost)
         writer.transport.abort()
 

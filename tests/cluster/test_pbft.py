@@ -68,7 +68,7 @@ async def test_a_group_goes_on_after_all_have_stopped(tmp_path: Path) -> None:
 async def test_what_an_honest_replica_must_have_refused_is_disputed(tmp_path: Path) -> None:
     async with pbft_group(tmp_path) as group:
         for node in (2, 3, 4):
-            group.engines[node].check_with(refuse)
+            group.engines[node].set_request_check(refuse)
 
         with pytest.raises(Disputed, match="it is false"):
             await group.engines[1].append(note())
@@ -77,7 +77,7 @@ async def test_what_an_honest_replica_must_have_refused_is_disputed(tmp_path: Pa
 
 async def test_one_replica_that_refuses_changes_nothing(tmp_path: Path) -> None:
     async with pbft_group(tmp_path) as group:
-        group.engines[1].check_with(refuse)
+        group.engines[1].set_request_check(refuse)
         await group.stop(4)
 
         (receipt,) = await group.engines[0].append(note())

@@ -32,7 +32,7 @@ async def test_a_reason_may_quote_a_lone_surrogate(tmp_path: Path) -> None:
 
     async with pbft_group(tmp_path) as group:
         for engine in group.engines.values():
-            engine.check_with(quote)
+            engine.set_request_check(quote)
         odd = make_salted_text("\ud800", b"s" * 16)
 
         with pytest.raises(Disputed, match=r"nobody wrote \?"):

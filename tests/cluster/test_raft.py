@@ -11,7 +11,7 @@ from msgspec import msgpack
 
 from bot.cluster.raft import wire
 from bot.cluster.raft.driver import RetryTicks
-from bot.cluster.raft.settings import MIB, OPTIONS, Membership
+from bot.cluster.raft.settings import DEFAULT_RAFT_OPTIONS, MIB, MemberBootstrap
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, Position
 from bot.consensus.raft.messages import AppendEntries, Forward, Heartbeat
@@ -36,7 +36,7 @@ class Calm(Group):
 
     pace = replace(
         Group.pace,
-        options=replace(OPTIONS, election_ticks=LONG),
+        options=replace(DEFAULT_RAFT_OPTIONS, election_ticks=LONG),
         retry=RetryTicks(again=NEVER, give_up=10 * LONG),
     )
 
@@ -279,7 +279,7 @@ def test_the_encoding_stays_readable_for_other_releases() -> None:
 @pytest.mark.parametrize("name", ["a", "replica-0", "replica-01", f"replica-{2**64}"])
 def test_an_id_that_cannot_be_stored_is_refused(name: ReplicaId) -> None:
     with pytest.raises(Misconfigured, match="replica-N"):
-        Membership.of(name, ReplicaId("replica-1"), Index(0))
+        MemberBootstrap.from_replica_ids(name, ReplicaId("replica-1"), Index(0))
 
 
 def test_a_member_whose_disk_hangs_stops(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -292,7 +292,7 @@ def test_a_member_whose_disk_hangs_stops(monkeypatch: pytest.MonkeyPatch) -> Non
             await group.members[0].fetch_read_index()
         await group.close()
 
-    monkeypatch.setattr("bot.cluster.turns.STUCK", 0.05)
+    monkeypatch.setattr("bot.cluster.turns.WRITE_TIMEOUT_SECONDS", 0.05)
     asyncio.run(story())
 
 

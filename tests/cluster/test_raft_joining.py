@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from bot.cluster.raft.engine import Raft
-from bot.cluster.raft.journal import replica_of
-from bot.cluster.raft.settings import MIB, OPTIONS, Membership
+from bot.cluster.raft.engine import RaftEngine
+from bot.cluster.raft.journal import to_replica_id
+from bot.cluster.raft.settings import DEFAULT_RAFT_OPTIONS, MIB, MemberBootstrap
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
 from bot.log.history import ENTRIES_PER_PAGE, Change, History, Slot, Vote
@@ -45,21 +45,21 @@ def solo(history: History, entries: int) -> History:
 
 
 def found(history: History, founder: int) -> Group:
-    group, name = Group(0), replica_of(NodeId(founder))
+    group, name = Group(0), to_replica_id(NodeId(founder))
     group.founded = history.get_head().index
-    group.founders = Membership.of(name, name, group.founded).founders
+    group.founders = MemberBootstrap.from_replica_ids(name, name, group.founded).founders
     join(group, founder, history)
     return group
 
 
-def join(group: Group, node: int, history: History) -> Raft:
-    history.write(Change(replace(history.get_vote(), member=replica_of(NodeId(node)))))
+def join(group: Group, node: int, history: History) -> RaftEngine:
+    history.write(Change(replace(history.get_vote(), member=to_replica_id(NodeId(node)))))
     group.histories[NodeId(node)] = history
     return group.start(NodeId(node))
 
 
 async def steer(group: Group, *nodes: int) -> None:
-    wanted = Electorate(frozenset(replica_of(NodeId(node)) for node in nodes))
+    wanted = Electorate(frozenset(to_replica_id(NodeId(node)) for node in nodes))
     while any(group.wire.members[NodeId(node)].electorate != wanted for node in nodes):
         for member in group.members:
             assert member.get_status().fault is None
@@ -135,7 +135,7 @@ def test_a_learner_catches_up_in_pieces_and_resumes(tmp_path: Path, entries: int
             await until(lambda: copy.get_head() == source.get_head())
             await group.close()
         assert source.read_slots < entries
-        assert group.wire.largest < 4 * OPTIONS.window.size
+        assert group.wire.largest < 4 * DEFAULT_RAFT_OPTIONS.window.size
 
     with Counting(tmp_path / "1", ONCE) as source:
         solo(source, entries)

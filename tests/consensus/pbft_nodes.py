@@ -3,8 +3,8 @@
 from collections.abc import Callable
 from itertools import count
 
-from bot.cluster.pbft.journal import Journal
-from bot.cluster.pbft.requests import request_of
+from bot.cluster.pbft.journal import PbftJournal
+from bot.cluster.pbft.requests import encode_request
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.member import Member
@@ -47,11 +47,13 @@ class Nodes:
         return self.nodes[name].member
 
     def start(self, name: int) -> None:
-        journal = Journal(self.disks[name], NodeId(name))
+        journal = PbftJournal(self.disks[name], NodeId(name))
         self.nodes[name] = Node(committee(name), journal, self._options)
 
     def request(self, origin: int, base: int = 0, key: str = "key") -> m.Request:
-        return request_of([Proposal("note", key, b"")], NodeId(origin), next(self._nonces), base)
+        return encode_request(
+            [Proposal("note", key, b"")], NodeId(origin), next(self._nonces), base
+        )
 
     def submit(self, origin: int) -> m.Digest:
         digest = self.nodes[origin].submit(self.request(origin, self[origin].executed))
@@ -80,7 +82,9 @@ class Nodes:
         node = self.nodes[name]
         if (ready := node.ready()) is None:
             return False
-        self.disks[name].write(Journal(self.disks[name], NodeId(name)).change(ready)[0])
+        self.disks[name].write(
+            PbftJournal(self.disks[name], NodeId(name)).build_history_change(ready)[0]
+        )
         for to, message in (*ready.early, *ready.late):
             for one in range(SIZE + 1) if to is None else (to,):
                 if one != name:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.cluster.raft.journal import in_words
+from bot.cluster.raft.journal import format_membership_change
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.steering import LAG, next_step
@@ -30,7 +30,7 @@ def test_steps(voters: list[int], wanted: list[int], down: list[int], expected: 
     asked = (leader.member, ids(*wanted), ids(*cluster.nodes) - ids(*down))
     while (step := next_step(*asked)) is not None:
         if isinstance(step, MembershipChange):
-            steps.append(in_words(step).removeprefix("auto: "))
+            steps.append(format_membership_change(step).removeprefix("auto: "))
             leader.propose(step)
         else:
             steps.append(f"lead {step}")

@@ -69,7 +69,7 @@ def test_every_kind_is_known_once_the_features_are_registered() -> None:
         "from bot.state.model import State; State()",
         "from bot.record.codec import from_bytes; from_bytes('decided', b'{}')",
         "from bot.commands.catalogue import list_command_names; list_command_names()",
-        "from bot.cluster.group.versions import own_version; own_version()",
+        "from bot.cluster.group.versions import get_own_version; get_own_version()",
     ],
 )
 def test_a_program_that_forgets_them_is_stopped(code: str) -> None:

@@ -6,9 +6,9 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster.group.member import Member
+from bot.cluster.group.member import GroupMember
 from bot.cluster.group.reports import Report
-from bot.cluster.raft.engine import Raft
+from bot.cluster.raft.engine import RaftEngine
 from bot.feature_list import FEATURES, register_features
 from bot.features.claims import rules
 from bot.features.sessions.yjs.editor import EditorConnection
@@ -62,7 +62,7 @@ async def _skipped(*_: object) -> None:
     pass
 
 
-async def _own_index(_: Real, engine: Raft) -> int:
+async def _own_index(_: Real, engine: RaftEngine) -> int:
     return engine.get_status().committed
 
 
@@ -79,11 +79,13 @@ PATCHES: dict[str, Callable[[], None]] = {
     "higher versions": _raise_versions,
     "one more kind": _add_kind,
     "202 before the commit": lambda: around(Replica, "_propose", _not_awaited),
-    "writes without confirm": lambda: around(Raft, "confirm", _skipped),
-    "reads without a majority": lambda: around(Raft, "barrier", _own_index),
+    "writes without confirm": lambda: around(RaftEngine, "confirm", _skipped),
+    "reads without a majority": lambda: around(RaftEngine, "barrier", _own_index),
     "replies without a look": lambda: around(reply, "look", _finds_nothing),
     "claims what is taken": lambda: around(rules, "taken", lambda *_: None),
     "asks no editor": lambda: around(EditorConnection, "_ask", lambda *_: None),
     "compares all hashes": lambda: around(Report, "agrees", _any_fold),
-    "acts at any version": lambda: setattr(Member, "able", property(lambda one: not one.starting)),
+    "acts at any version": lambda: setattr(
+        GroupMember, "can_act", property(lambda one: not one.starting)
+    ),
 }

@@ -32,7 +32,7 @@ def check(group: Group, github: GitHub, upto: int) -> tuple[list[str], str]:
     scene = Scene(APP_ID, store.users[store.app.user].login, names, {}, {})
     assert github.journal_path is not None
     found = audit(github.journal_path, get_ledger_path(group.data(name)), scene, ())
-    history = group.trace.history(log, read_group_file(group.files.file(name)).founded)
+    history = group.trace.history(log, read_group_file(group.files.get_config_path(name)).founded)
     answers = [one for one in github.world.journal if isinstance(one, Delivered)]
     failures = [
         *(f"the ledger of {n} differs" for n, own in logs.items() if own[:upto] != log[:upto]),

@@ -25,8 +25,8 @@ from httpcore import AsyncHTTP11Connection
 from bot.app import Bot
 from bot.cli.admin import serve
 from bot.cli.main import main
-from bot.cluster.etcd.engine import Etcd
-from bot.cluster.raft.engine import Raft
+from bot.cluster.etcd.engine import EtcdEngine
+from bot.cluster.raft.engine import RaftEngine
 from bot.config.settings import Settings
 from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.tools.arguments import AgentRow
@@ -162,7 +162,7 @@ class Orders:
         bot, group = self._bot, self._bot.group
         assert group is not None
         while True:
-            state, status = bot.state, group.status()
+            state, status = bot.state, group.build_status()
             seen = {
                 "replica": group.mesh.me.replica,
                 "term": status.term,
@@ -195,7 +195,7 @@ def _start(arguments: list[str]) -> int:
             assert ctypes.CDLL(None).setns(opened.fileno(), 0) == 0
     for patch in patches:
         PATCHES[patch]()
-    for kind in (Raft, Etcd):
+    for kind in (RaftEngine, EtcdEngine):
         around(kind, "append", _append)
         around(kind, "barrier", _barrier)
     around(Context, "record", _record)

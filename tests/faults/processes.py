@@ -146,7 +146,10 @@ class Group:
         own = {"PATH": PATH, "ECOS_HOST": self._host(name), "ECOS_PORT": port}
         process = await asyncio.create_subprocess_exec(
             *await asyncio.to_thread(forked, "tests.faults.child"),
-            *(self.files.file(name), self.machines.namespace(name) if self.machines else ""),
+            *(
+                self.files.get_config_path(name),
+                self.machines.namespace(name) if self.machines else "",
+            ),
             *(*self.patches, *patches),
             env=environment(self.data(name), self.github[name]) | own,
             cwd=ROOT,

@@ -33,8 +33,8 @@ def held(monkeypatch: pytest.MonkeyPatch) -> set[object]:
             yield run
 
     monkeypatch.setattr(Context, "tail", late)
-    monkeypatch.setattr("bot.cluster.group.member.TIMEOUT", MAX_DEADLINE_MS)
-    monkeypatch.setattr("bot.cluster.group.member.ROUND", 0.04)
+    monkeypatch.setattr("bot.cluster.group.member.CATCH_UP_TIMEOUT_SECONDS", MAX_DEADLINE_MS)
+    monkeypatch.setattr("bot.cluster.group.member.REPORT_INTERVAL_SECONDS", 0.04)
     return ledgers
 
 

@@ -79,7 +79,7 @@ async def test_a_token_counts_at_all_members_that_reach_a_majority(
 
         reader = address(group, "c", "ecos_old")
         async with create_http_client(reader) as web, web.stream("GET", "events") as stream:
-            monkeypatch.setattr("bot.cluster.group.member.TIMEOUT", 0.1)
+            monkeypatch.setattr("bot.cluster.group.member.CATCH_UP_TIMEOUT_SECONDS", 0.1)
             await asyncio.sleep(0.05)  # a check with the old timeout ends meanwhile
             await asyncio.gather(group.stop("a", kill=True), group.stop("b", kill=True))
             assert NO_MAJORITY_MESSAGE.encode() in await stream.aread()
@@ -182,7 +182,7 @@ async def test_agents_race_at_all_members_while_the_leader_changes(
         await group.stop("c", kill=True)
         shutil.rmtree(tmp_path / "c")
         held.add((await group.start("c")).bot.ledger)
-        monkeypatch.setattr("bot.cluster.group.member.TIMEOUT", 0.5)
+        monkeypatch.setattr("bot.cluster.group.member.CATCH_UP_TIMEOUT_SECONDS", 0.5)
         async with create_http_client(address(group, "c")) as web:
             assert (await web.get("events?follow=false")).status_code == 503
         held.clear()

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from bot.cluster.etcd.engine import Etcd
+from bot.cluster.etcd.engine import EtcdEngine
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Misconfigured
@@ -255,7 +255,9 @@ def test_close_commits_what_waits_lets_followers_go_and_takes_nothing_more(
 def test_guarantees_are_what_the_histories_keep(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         guarantees = agreement.guarantees
-        assert guarantees.durable == isinstance(agreement, Etcd), "these histories are in memory"
+        assert guarantees.durable == isinstance(agreement, EtcdEngine), (
+            "these histories are in memory"
+        )
         assert guarantees.replicas > guarantees.tolerated_crashes
 
     play(story)

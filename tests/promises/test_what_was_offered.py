@@ -23,9 +23,9 @@ from websockets.exceptions import InvalidStatus
 
 from bot.cli import main
 from bot.cli.main import ecos
-from bot.cluster.group.status import GroupMeters, GroupStatus
-from bot.cluster.mesh.mesh import PROTOCOL
-from bot.cluster.untrusted.status import DropMeters
+from bot.cluster.group.status import GroupMetricsCollector, GroupStatus
+from bot.cluster.mesh.mesh import PROTOCOL_VERSION
+from bot.cluster.untrusted.status import DroppedMessagesCollector
 from bot.commands.catalogue import list_command_specs
 from bot.config import agent_rules, agents, profiles
 from bot.config.file_keys import KEYS_BY_FILE_KIND
@@ -152,7 +152,7 @@ def format_(line: str) -> bool:
         "events store": store.RECORD_FORMAT_VERSION,
     }
     return all(
-        number == PROTOCOL if name == "mesh protocol" else int(number) <= today.get(name, 0)
+        number == PROTOCOL_VERSION if name == "mesh protocol" else int(number) <= today.get(name, 0)
         for name, _, number in (part.rpartition(" ") for part in line.split(", "))
     )
 
@@ -297,8 +297,8 @@ def _fields(params: type) -> tuple[set[str], set[str]]:
 def _metrics_of_a_group() -> str:
     status = GroupStatus("group", "pbft", "a", "a", 1, True, 1, True, None, ())
     registry = CollectorRegistry()
-    registry.register(GroupMeters(lambda: status))
-    registry.register(DropMeters(dict))
+    registry.register(GroupMetricsCollector(lambda: status))
+    registry.register(DroppedMessagesCollector(dict))
     return generate_latest(registry).decode()
 
 

@@ -5,7 +5,7 @@ from contextlib import suppress
 
 import pytest
 
-from bot.cluster.untrusted.deliveries import Deliveries
+from bot.cluster.untrusted.deliveries import DeliveryCache
 from bot.github.port import Call, GitHubAnswer
 from bot.github.reconcile import DeliveryAttempt, build_delivery_attempts_call
 from bot.system.tasks import cancel_and_wait
@@ -31,7 +31,7 @@ async def pass_turns(count: int) -> None:
 @pytest.mark.parametrize("turns", range(5))
 def test_a_loop_ends_when_it_is_cancelled_just_after_it_was_woken(turns: int) -> None:
     async def story() -> None:
-        deliveries = Deliveries(NoDeliveries(), print, DAY)
+        deliveries = DeliveryCache(NoDeliveries(), print, DAY)
         running = asyncio.create_task(deliveries.run(0, DAY))
         await pass_turns(10)
         await deliveries.find(DeliveryId("wakes it"))
@@ -45,10 +45,10 @@ def test_a_loop_ends_when_it_is_cancelled_just_after_it_was_woken(turns: int) ->
 
 def test_no_request_for_a_payload_outlives_the_reader_of_deliveries() -> None:
     async def story() -> None:
-        deliveries = Deliveries(NoDeliveries(), print, DAY)
+        deliveries = DeliveryCache(NoDeliveries(), print, DAY)
         attempt = DeliveryAttempt(AttemptId(1), DeliveryId("one"), Instant(0), "issues", None, 202)
         running = asyncio.create_task(deliveries.run(0, DAY))
-        asking = asyncio.create_task(deliveries.payload(attempt))
+        asking = asyncio.create_task(deliveries.load_payload(attempt))
         await pass_turns(10)
         await cancel_and_wait(running, asking)
         assert asyncio.all_tasks() == {asyncio.current_task()}

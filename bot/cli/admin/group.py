@@ -21,8 +21,8 @@ from bot.cli.client.loopback import send_operator_request
 from bot.cli.output.formatting import align_columns, print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.founding import GroupFolder
-from bot.cluster.group.status import GroupStatus, summary
-from bot.cluster.untrusted.advice import after_lies
+from bot.cluster.group.status import GroupStatus, render_group_summary
+from bot.cluster.untrusted.advice import render_advice_on_lies
 from bot.config.group import AUTHORITY_NAME, read_group_file
 from bot.config.pbft import FIXED_MEMBERS_MESSAGE
 from bot.errors import Misconfigured, UserMistake
@@ -47,7 +47,14 @@ def status_command(environment: Mapping[str, str]) -> int:
     """Show who leads, who is up, and who has lied. The exit code is 1 unless all is well."""
     status = send_group_request(environment, "status")
     lies = ("\n" + "\n  ".join(render_lie_proof(lie)) for lie in status.lies)
-    lines = (summary(status), "", *render_member_table(status), *lies, "", after_lies(status))
+    lines = (
+        render_group_summary(status),
+        "",
+        *render_member_table(status),
+        *lies,
+        "",
+        render_advice_on_lies(status),
+    )
     show_result(status, ["\n".join(lines).rstrip()])
     return 0 if status.healthy else 1
 
@@ -117,19 +124,19 @@ def add_member(environment: Mapping[str, str], files: GroupFolder, seat: Seat) -
     if any(row.name == seat.name for row in status.members):
         raise UserMistake(f"{seat.name} is a member: choose another name, or remove it first")
     try:
-        authority_file = files.file(AUTHORITY_NAME)
+        authority_file = files.get_config_path(AUTHORITY_NAME)
         if not authority_file.exists() or status.group.encode() not in authority_file.read_bytes():
             raise Misconfigured(
                 f"{files.path} is not the folder that `ecos group init` made for {status.group}: name it with --folder"
             )
-        seat = files.issue(seat)
+        seat = files.issue_member_files(seat)
     except OSError as error:
         raise build_unwritable_folder_error(files, error) from None
     try:
-        read_group_file(files.file(seat.name))
+        read_group_file(files.get_config_path(seat.name))
         return send_group_request(environment, "add", seat=to_plain(seat))
     except (UserMistake, Misconfigured):
-        files.discard(seat.name)
+        files.delete_files(seat.name)
         raise
 
 

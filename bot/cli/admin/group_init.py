@@ -18,9 +18,9 @@ from bot.app import open_ledger
 from bot.cli.admin.backup_files import copy_ledger, list_databases
 from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_environment
-from bot.cluster.etcd.founding import check
-from bot.cluster.group.changes import check_seats
-from bot.cluster.group.founding import GroupFolder, found
+from bot.cluster.etcd.founding import check_cluster
+from bot.cluster.group.changes import validate_seats
+from bot.cluster.group.founding import GroupFolder, create_group
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted import founding as untrusted
 from bot.config.folder import get_ledger_path, make_data_folder, refuse_moved_or_emptied_ledger
@@ -115,7 +115,9 @@ def init_command(
     else:
         entries = init_group(data_folder, files, seats, etcd, options["backup"])
     names = [EXECUTOR_NAME] * is_pbft + [seat.name for seat in seats]
-    show_result({"entries": entries, "files": {name: files.file(name) for name in names}})
+    show_result(
+        {"entries": entries, "files": {name: files.get_config_path(name) for name in names}}
+    )
     if entries:
         print_safe_text(
             f"The group begins with the {entries} entries of {options['backup'] or get_ledger_path(data_folder)}."
@@ -130,7 +132,7 @@ def init_command(
     print_safe_text(
         f"The files of the group are in {folder}. {describe_fault_tolerance(len(seats), etcd=bool(etcd))}\n"
     )
-    file = shlex.quote(str(files.file(seats[0].name)))
+    file = shlex.quote(str(files.get_config_path(seats[0].name)))
     print_safe_text(
         f"Start {seats[0].name} here, with the ledger in {data_folder}:\n  ecos serve --group {file}"
     )
@@ -152,12 +154,14 @@ def init_group(
 
     ``data_folder`` is the data folder of the first of ``seats``, whose ledger becomes the group's log.
     """
-    check_seats(seats, etcd=etcd is not None)
+    validate_seats(seats, etcd=etcd is not None)
     if etcd is not None:
-        asyncio.run(check(etcd))
+        asyncio.run(check_cluster(etcd))
     with _open_ledger_for_new_group(data_folder, files, backup) as ledger:
         entries = ledger.get_tip().index
-        asyncio.run(found(ledger, files, seats, etcd, build_token_import(data_folder, ledger)))
+        asyncio.run(
+            create_group(ledger, files, seats, etcd, build_token_import(data_folder, ledger))
+        )
     return entries
 
 
@@ -168,10 +172,10 @@ def init_pbft_group(
 
     The first of ``seats`` is the executor, and ``data_folder`` is its data folder.
     """
-    untrusted.check_replicas([seat.name for seat in seats[1:]])
-    check_seats(seats, etcd=True)  # for names and addresses; seven replicas make eight members
+    untrusted.validate_replica_names([seat.name for seat in seats[1:]])
+    validate_seats(seats, etcd=True)  # for names and addresses; seven replicas make eight members
     with _open_ledger_for_new_group(data_folder, files, backup) as ledger:
-        untrusted.found(ledger, files, seats, partial(copy_ledger, ledger))
+        untrusted.create_pbft_group(ledger, files, seats, partial(copy_ledger, ledger))
         return ledger.get_tip().index
 
 
@@ -254,10 +258,10 @@ def describe_fault_tolerance(member_count: int, *, etcd: bool) -> str:
 
 def render_start_instructions(files: GroupFolder, seat: Seat) -> str:
     """Return the instructions for copying a member's files to its machine and starting it there."""
-    file = files.file(seat.name)
+    file = files.get_config_path(seat.name)
     host = parse_host_and_port(seat.address)[0]
     return (
-        f"Copy {file} and {files.certificate(seat.name).name} to {host}, and start {seat.name} "
+        f"Copy {file} and {files.get_certificate_path(seat.name).name} to {host}, and start {seat.name} "
         f"with its own ECOS_DATA_DIR:\n  ecos serve --group {file.name}"
     )
 
@@ -270,9 +274,9 @@ def _render_pbft_instructions(
     ``copied`` says that the group begins with existing log entries, so that each replica needs a copy of the
     ledger.
     """
-    file = shlex.quote(str(files.file(EXECUTOR_NAME)))
+    file = shlex.quote(str(files.get_config_path(EXECUTOR_NAME)))
     ledger_copy = get_ledger_path(files.path)
-    yield f"The files of the group are in {files.path}. {advice.tolerance(len(replicas))}\n"
+    yield f"The files of the group are in {files.path}. {advice.describe_fault_tolerance(len(replicas))}\n"
     yield f"Start the executor here, with the ledger in {data_folder}:\n  ecos executor --group {file}"
     yield from (render_start_instructions(files, seat) for seat in replicas)
     yield "\nEach replica needs ECOS_APP_ID, ECOS_WEBHOOK_SECRET and, if you set it, ECOS_GITHUB_API_URL."

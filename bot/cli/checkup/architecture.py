@@ -26,7 +26,7 @@ from bot.cli.client.running_demo import is_demo
 from bot.cli.client.service import fetch_bot_report
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.group.roster import Roster
-from bot.cluster.group.status import UP, GroupStatus
+from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
 from bot.config.crews import KEY_FILE_VARIABLE, read_crew_settings
 from bot.config.folder import find_ledger_to_read, get_bus_path, get_local_group_path
 from bot.config.group import AUTHORITY_NAME, GroupFile, parse_host_and_port
@@ -225,7 +225,7 @@ def _read_default_group_folder(
         return {}
     own_folders = [data_folder] if roster else []  # it has the file of one member only
     for folder in (
-        LocalGroup(get_local_group_path(data_folder)).files.path,
+        LocalGroup(get_local_group_path(data_folder)).group_folder.path,
         Path("ecos-group"),
         *own_folders,
     ):
@@ -261,7 +261,7 @@ def _describe_group(
     )
     if "group" in report and hosts:
         status = from_plain(GroupStatus, report["group"])
-        voting = frozenset(member.name for member in status.members if member.role in UP)
+        voting = frozenset(member.name for member in status.members if member.role in ACTIVE_ROLES)
         return replace(group, engine=status.engine, voting=voting)
     return group if hosts or roster else None
 
@@ -281,7 +281,7 @@ def _describe_pbft_group(file: PbftFile | None, report: Mapping[str, Any]) -> Gr
     group = GroupLayout(hosts, "pbft", executor=executor)
     if status is None:
         return group
-    voting = frozenset(member.name for member in status.members if member.role in UP)
+    voting = frozenset(member.name for member in status.members if member.role in ACTIVE_ROLES)
     return replace(group, voting=voting, liars=tuple(lie.name for lie in status.lies))
 
 

@@ -8,9 +8,9 @@ from typing import Any
 import apsw
 
 from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
-from bot.cluster.group.status import GroupStatus, Lie, summary
-from bot.cluster.untrusted.advice import HOW_TO_VERIFY, after_lies
-from bot.cluster.untrusted.founding import check_start, credentials_of
+from bot.cluster.group.status import GroupStatus, LieEvidence, render_group_summary
+from bot.cluster.untrusted.advice import HOW_TO_VERIFY, render_advice_on_lies
+from bot.cluster.untrusted.founding import load_member_credentials, validate_initial_ledger
 from bot.config.pbft import PbftFile
 from bot.errors import Misconfigured
 from bot.log.history import Head
@@ -24,18 +24,18 @@ def check_group(report: Mapping[str, Any]) -> Iterator[Finding]:
         return
     status = from_plain(GroupStatus, report["group"])
     if status.healthy:
-        yield report_ok("group", summary(status))
+        yield report_ok("group", render_group_summary(status))
     elif status.acting:
-        yield report_warning("group", summary(status))
+        yield report_warning("group", render_group_summary(status))
     else:
-        yield report_wrong("group", summary(status))
+        yield report_wrong("group", render_group_summary(status))
     for row in status.members:
         if row.note and not row.lied:
             yield report_warning(f"group, {row.name}", f"{row.role}: {row.note}")
     for lie in status.lies:
         yield report_wrong(f"group, {lie.name}", "\n       ".join(render_lie_proof(lie)))
     if status.lies:
-        yield report_wrong("group, lies", after_lies(status))
+        yield report_wrong("group, lies", render_advice_on_lies(status))
 
 
 def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Finding]:
@@ -43,12 +43,12 @@ def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Find
     from ``path``.
     """
     try:
-        credentials_of(file)
+        load_member_credentials(file)
         head = Head()
         if ledger.exists():
             with LedgerReader(ledger) as history:
                 head = history.get_head()
-        check_start(file, head, ledger)
+        validate_initial_ledger(file, head, ledger)
     except (Misconfigured, apsw.Error) as error:
         yield report_wrong("group", str(error))
     else:
@@ -60,7 +60,7 @@ def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Find
         )
 
 
-def render_lie_proof(lie: Lie) -> Iterator[str]:
+def render_lie_proof(lie: LieEvidence) -> Iterator[str]:
     """Yield lines with everything that is needed to verify that a replica lied: its public key and its signed votes."""
     yield f"{lie.what}."
     yield HOW_TO_VERIFY

@@ -16,7 +16,7 @@ from bot.api.shared_socket import Shared
 from bot.cli.client import local_bot
 from bot.cli.client.supervised import STOP_TIMEOUT_SECONDS
 from bot.cluster.group.local import LOOPBACK, LocalGroup
-from bot.cluster.group.status import UP, GroupStatus
+from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
 from bot.config.folder import get_bot_address_path, get_local_group_path
 from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage
@@ -146,8 +146,8 @@ class MemberProcess(SupervisedProcess):
         local = LocalGroup(get_local_group_path(data))
         self.status: GroupStatus | None = None
         """The member's latest answer to a status request, or None while it does not answer."""
-        self._folder = local.folder(name)
-        self._group_file = local.files.file(name)
+        self._folder = local.get_member_folder(name)
+        self._group_file = local.group_folder.get_config_path(name)
         overrides = {"ECOS_DATA_DIR": str(self._folder), "ECOS_HOST": LOOPBACK, "ECOS_PORT": "0"}
         super().__init__(
             name, {**environment, **overrides}, get_logs_dir(data) / f"{name}.log", print_line
@@ -159,7 +159,7 @@ class MemberProcess(SupervisedProcess):
     def is_up(self) -> bool:
         """Whether the member reports that it has an active role in the group, such as leader or follower."""
         rows = self.status.members if self.status else ()
-        return any(row.name == self.name and row.role in UP for row in rows)
+        return any(row.name == self.name and row.role in ACTIVE_ROLES for row in rows)
 
     async def fetch_group_status(
         self, client: httpx.AsyncClient, operation: str

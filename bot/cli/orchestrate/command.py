@@ -30,7 +30,7 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import Terminal
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.untrusted import advice
-from bot.cluster.untrusted.founding import check_replicas
+from bot.cluster.untrusted.founding import validate_replica_names
 from bot.config.dashboard import (
     HOST_VARIABLE,
     PORT_VARIABLE,
@@ -184,7 +184,7 @@ def _run_group(
             origin = "continued"
         else:
             if options.is_pbft:
-                check_replicas(options.names)
+                validate_replica_names(options.names)
             folder.check_new_group(options.names, options.sync, options.etcd)
             if not existed:
                 make_data_folder(data)
@@ -199,7 +199,9 @@ def _run_group(
                 f"Dashboard {format_dashboard_addresses(dashboard_settings, dashboard_settings.url or get_socket_url(dashboard_socket), derive_dashboard_key(dashboard_settings, shared.token))}"
             )
         print_safe_text(f"Logs      {get_logs_dir(data)}/NAME.log")
-        if runner_names := [name for name in options.names or local.names() if name in profiles]:
+        if runner_names := [
+            name for name in options.names or local.list_member_names() if name in profiles
+        ]:
             print_safe_text(
                 f"Runners   {', '.join(runner_names)}: see {get_logs_dir(data)}/runners/NAME.log"
             )
@@ -232,18 +234,18 @@ def _show_group(local: LocalGroup, options: _GroupOptions, origin: str) -> None:
     """Print the group's members, its algorithm and its fault tolerance. ``origin`` says whether it is new or
     continued.
     """
-    members = options.names or local.names()
+    members = options.names or local.list_member_names()
     if options.is_pbft:
         print_safe_text(f"Group     {', '.join(members)} and an executor (PBFT, {origin})")
         print_safe_text(
-            f"          {advice.tolerance(len(members))} Only the executor gets the App's key."
+            f"          {advice.describe_fault_tolerance(len(members))} Only the executor gets the App's key."
         )
         return
     print_safe_text(
         f"Group     {', '.join(members)} ({'etcd' if options.etcd else 'Raft'}, {origin})"
     )
     print_safe_text(f"          {describe_fault_tolerance(len(members), etcd=bool(options.etcd))}")
-    if leaving := [name for name in local.names() if name not in members]:
+    if leaving := [name for name in local.list_member_names() if name not in members]:
         print_safe_text(f"Removing  {', '.join(leaving)}: not in --agents")
 
 
@@ -271,7 +273,7 @@ def _add_or_remove_member(environment: Mapping[str, str], name: str, *, adds: bo
     deadline = time.monotonic() + REMOVAL_TIMEOUT_S
     if not adds:
         print_safe_text(f"Waiting for {name} to stop; if it is frozen, that takes a minute.")
-    while not adds and local.folder(name).exists():
+    while not adds and local.get_member_folder(name).exists():
         if time.monotonic() > deadline:
             raise Outage(f"{name} is removed, but has not stopped yet: see `ecos group status`")
         time.sleep(CHECK_INTERVAL_S)

@@ -14,10 +14,10 @@ from pathlib import Path
 
 from bot.app import open_ledger
 from bot.cli.admin.group_init import NO_ETCD_WITH_PBFT, init_group, init_pbft_group
-from bot.cluster.etcd.founding import check
-from bot.cluster.group.changes import ETCD_MEMBERS, RAFT_MEMBERS
-from bot.cluster.group.local import LocalGroup, local_seats
-from bot.cluster.group.ownership import refuse_alone
+from bot.cluster.etcd.founding import check_cluster
+from bot.cluster.group.changes import MAX_ETCD_MEMBERS, MAX_RAFT_MEMBERS
+from bot.cluster.group.local import LocalGroup, allocate_local_seats
+from bot.cluster.group.ownership import require_standalone_ledger
 from bot.config.folder import (
     get_bus_path,
     get_events_path,
@@ -57,7 +57,7 @@ def is_locked(data: Path) -> bool:
 
 
 def get_max_members(*, etcd: bool) -> int:
-    return ETCD_MEMBERS if etcd else RAFT_MEMBERS
+    return MAX_ETCD_MEMBERS if etcd else MAX_RAFT_MEMBERS
 
 
 def check_new_group(names: Sequence[str], sync: str | None, etcd: EtcdAddress | None) -> None:
@@ -68,7 +68,7 @@ def check_new_group(names: Sequence[str], sync: str | None, etcd: EtcdAddress | 
         raise Misconfigured("--state-sync etcd needs a running etcd: name it with --etcd URL,...")
     _check_member_count(names, etcd)
     if etcd is not None:
-        asyncio.run(check(etcd))
+        asyncio.run(check_cluster(etcd))
 
 
 def find_existing_pbft_file(data: Path, algorithm: str | None) -> PbftFile | None:
@@ -82,7 +82,7 @@ def find_existing_pbft_file(data: Path, algorithm: str | None) -> PbftFile | Non
             f"{data} has a ledger and a group: move {get_ledger_path(data)} away to continue the group, "
             f"or {local.path} to make a new one from that ledger"
         )
-    paths = filter(Path.exists, map(local.files.file, local.names()))
+    paths = filter(Path.exists, map(local.group_folder.get_config_path, local.list_member_names()))
     pbft_file = next(
         (
             member_file
@@ -111,7 +111,7 @@ def check_existing_pbft_group(
         raise Misconfigured(
             f"the replicas in {data} are {', '.join(replicas)}, and {FIXED_MEMBERS_MESSAGE}"
         )
-    files = LocalGroup(get_local_group_path(data)).files.path
+    files = LocalGroup(get_local_group_path(data)).group_folder.path
     for member in file.members:
         _check_port_is_free(
             member.name, parse_host_and_port(member.address), f"change it in all of {files}/*.yml"
@@ -127,7 +127,7 @@ def check_existing_group(
     Return the address of the group's etcd, or None if it uses none.
     """
     local = LocalGroup(get_local_group_path(data))
-    paths = {name: local.files.file(name) for name in local.names()}
+    paths = {name: local.group_folder.get_config_path(name) for name in local.list_member_names()}
     files = {name: read_group_file(path) for name, path in paths.items() if path.exists()}
     if not files:
         raise Misconfigured(f"{local.path} has no members: move it away, and restore a backup")
@@ -143,9 +143,9 @@ def check_existing_group(
         and _normalize_etcd_settings(requested_etcd) != _normalize_etcd_settings(etcd)
     ):
         raise Misconfigured(
-            f"the group in {data} has other settings for etcd: leave out --etcd, or edit {local.files.path}/*.yml"
+            f"the group in {data} has other settings for etcd: leave out --etcd, or edit {local.group_folder.path}/*.yml"
         )
-    if names and not any(local.files.file(name).exists() for name in names):
+    if names and not any(local.group_folder.get_config_path(name).exists() for name in names):
         raise Misconfigured(
             f"--agents would remove all of {', '.join(files)}: name those that stay, too"
         )
@@ -175,11 +175,11 @@ def create_group(
     with ExitStack() as stack:
         if ledger.exists():
             history = stack.enter_context(closing(open_ledger(ledger)))  # keeps `ecos serve` out
-            refuse_alone(history, ledger)
+            require_standalone_ledger(history, ledger)
             entry_count = history.get_head().index
         shutil.rmtree(new_group.path, ignore_errors=True)
         stack.callback(shutil.rmtree, new_group.path, ignore_errors=True)
-        for path in (new_group.path, *map(new_group.folder, names)):
+        for path in (new_group.path, *map(new_group.get_member_folder, names)):
             make_data_folder(path)
         side_files = _list_database_files(
             get_events_path(data),
@@ -188,17 +188,19 @@ def create_group(
             get_token_hashes_path(data),
         )
         for path in side_files:
-            shutil.copy(path, new_group.folder(names[0]))
-        first_folder = new_group.folder(names[0])
-        seats = local_seats(names)
+            shutil.copy(path, new_group.get_member_folder(names[0]))
+        first_folder = new_group.get_member_folder(names[0])
+        seats = allocate_local_seats(names)
         old_ledger = ledger if entry_count else None
         if not pbft:
-            init_group(first_folder, new_group.files, seats, etcd, old_ledger)
-        elif init_pbft_group(first_folder, new_group.files, seats, old_ledger):
+            init_group(first_folder, new_group.group_folder, seats, etcd, old_ledger)
+        elif init_pbft_group(first_folder, new_group.group_folder, seats, old_ledger):
             for name in names[1:]:
-                shutil.copy(get_ledger_path(new_group.files.path), new_group.folder(name))
-            get_ledger_path(new_group.files.path).unlink()
-        new_group.lead(names[0])
+                shutil.copy(
+                    get_ledger_path(new_group.group_folder.path), new_group.get_member_folder(name)
+                )
+            get_ledger_path(new_group.group_folder.path).unlink()
+        new_group.update_leader_symlink(names[0])
         _sync_to_disk(*new_group.path.rglob("*"), new_group.path)
         new_group.path.rename(get_local_group_path(data))
         _sync_to_disk(data)
@@ -244,9 +246,9 @@ def _check_any_etcd_node(etcd: EtcdAddress) -> None:
     *others, last = (replace(etcd, endpoints=(endpoint,)) for endpoint in etcd.endpoints)
     for node in others:
         with suppress(Outage, Misconfigured):
-            asyncio.run(check(node))
+            asyncio.run(check_cluster(node))
             return
-    asyncio.run(check(last))
+    asyncio.run(check_cluster(last))
 
 
 def _sync_to_disk(*paths: Path) -> None:

@@ -10,7 +10,7 @@ from bot.cli.orchestrate.supervisor import (
     TOO_FEW_MEMBERS_MESSAGE,
     GroupSupervisor,
 )
-from bot.cluster.group.status import summary
+from bot.cluster.group.status import render_group_summary
 from bot.config.crews import INHERITED_VARIABLES
 from bot.config.pbft import EXECUTOR_NAME
 from bot.consensus.pbft.committee import quorum
@@ -84,4 +84,4 @@ class PbftSupervisor(GroupSupervisor):
         if status and status.acting:
             self._print_if_changed("lead", f"{status.leader} is the primary (view {status.term})")
         elif status and time.monotonic() > self._leader_seen_at + LEADERLESS_GRACE_S:
-            self._print_if_changed("lead", summary(status))
+            self._print_if_changed("lead", render_group_summary(status))

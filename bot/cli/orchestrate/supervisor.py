@@ -15,8 +15,8 @@ from bot.cli.client import local_bot
 from bot.cli.orchestrate.child import MemberProcess, RunnerProcess
 from bot.cli.orchestrate.folder import get_max_members
 from bot.cli.output.formatting import print_safe_text
-from bot.cluster.group.local import LocalGroup, local_seats
-from bot.cluster.group.status import UP, GroupStatus
+from bot.cluster.group.local import LocalGroup, allocate_local_seats
+from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
 from bot.config.folder import get_bot_address_path, get_local_group_path
 from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -32,10 +32,10 @@ TOO_FEW_MEMBERS_MESSAGE = "too few members can start: correct that, and run this
 def add_local_member(environment: Mapping[str, str], local: LocalGroup, name: str) -> GroupStatus:
     """Give the new member ``name`` a local address, add it to the running group, and return the group's status."""
     rows = group.send_group_request(environment, "current").members
-    if local.folder(name).exists() and all(row.name != name for row in rows):
+    if local.get_member_folder(name).exists() and all(row.name != name for row in rows):
         raise Outage(f"{name} was removed, and has not stopped yet: try again")
-    (seat,) = local_seats([name], (row.address for row in rows))
-    return group.add_member(environment, local.files, seat)
+    (seat,) = allocate_local_seats([name], (row.address for row in rows))
+    return group.add_member(environment, local.group_folder, seat)
 
 
 class GroupSupervisor:
@@ -140,10 +140,10 @@ class GroupSupervisor:
         Return whether the remaining child processes are now known to be members.
         """
         if self._last_line_by_topic.get("lead") != (line := f"{leader.name} leads"):
-            self._local_group.lead(leader.name)
+            self._local_group.update_leader_symlink(leader.name)
             self._print_if_changed("lead", line)
         for name in sorted(_get_member_names(status) - self._children.keys()):
-            if self._local_group.files.file(name).exists():
+            if self._local_group.group_folder.get_config_path(name).exists():
                 self._start_member(name)
                 self._print_line(f"{name} is added")
         stopped = {name for name, child in self._children.items() if not child.is_running}
@@ -158,7 +158,7 @@ class GroupSupervisor:
         return True
 
     def _list_member_names(self) -> Sequence[str]:
-        return self._local_group.names()
+        return self._local_group.list_member_names()
 
     def _create_member_process(self, name: str) -> MemberProcess:
         return MemberProcess(name, self._environment, self._shared, self._print_line)
@@ -188,9 +188,9 @@ class GroupSupervisor:
             del self._runners[name]
         self._restart_tasks[name].cancel()
         await self._children[name].stop()
-        self._local_group.files.discard(name)
+        self._local_group.group_folder.delete_files(name)
         with suppress(FileNotFoundError):
-            shutil.rmtree(self._local_group.folder(name))
+            shutil.rmtree(self._local_group.get_member_folder(name))
         del self._children[name], self._restart_tasks[name]
         self._print_line(f"{name} is removed")
 
@@ -214,7 +214,7 @@ class GroupSupervisor:
             return
         missing = [name for name in self._target_members if name not in _get_member_names(status)]
         extra = [row for row in status.members if row.name not in self._target_members]
-        are_others_up = all(row.role in UP for row in status.members if row not in extra)
+        are_others_up = all(row.role in ACTIVE_ROLES for row in status.members if row not in extra)
         if missing and len(status.members) < get_max_members(etcd=self._uses_etcd):
             await asyncio.to_thread(
                 add_local_member, leader.environment, self._local_group, missing[0]
@@ -222,7 +222,9 @@ class GroupSupervisor:
         elif not extra:
             self._target_members = ()
         elif are_others_up:
-            next_to_leave = min(extra, key=lambda row: (row.role in UP, row.name == leader.name))
+            next_to_leave = min(
+                extra, key=lambda row: (row.role in ACTIVE_ROLES, row.name == leader.name)
+            )
             await asyncio.to_thread(
                 group.send_group_request, leader.environment, "remove", name=next_to_leave.name
             )

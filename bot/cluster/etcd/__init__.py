@@ -1,1 +1,4 @@
-"""The agreed log on etcd. etcd holds the log; each replica copies it into its own ledger. ``layout`` lists the keys."""
+"""Implements the agreed log on etcd. etcd holds the log, and each replica copies it into its own ledger.
+
+``layout`` lists the keys.
+"""

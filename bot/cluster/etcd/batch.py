@@ -1,62 +1,82 @@
-"""Entries that are committed in one transaction. Texts that do not fit into it are sent ahead."""
+"""Groups entries that are committed in one etcd transaction. Texts that do not fit into it are sent ahead."""
 
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from bot.cluster.etcd import layout
-from bot.cluster.etcd.gateway import TXN, Gateway
-from bot.cluster.etcd.keys import Json, Keys, revision_of, transaction
-from bot.cluster.etcd.layout import ERASE, HEAD, LOG, OPERATIONS, REQUEST, STAGED, Position, Row
+from bot.cluster.etcd.gateway import TRANSACTION_PATH, EtcdGateway
+from bot.cluster.etcd.keys import Json, KeySpace, build_transaction, get_revision
+from bot.cluster.etcd.layout import (
+    ERASE_PREFIX,
+    HEAD_KEY,
+    LOG_PREFIX,
+    MAX_TEXT_KEYS_PER_TRANSACTION,
+    MAX_TRANSACTION_BYTES,
+    STAGED_PREFIX,
+    EtcdEntry,
+    Position,
+)
 from bot.log.history import Slot
 from bot.log.outcome import Refused
 from bot.record.entry import Proposal
 from bot.record.text import Text
 from bot.vocabulary import Instant, TextId
 
-_ROW_BYTES = 40
-_ID_BYTES = 66
+_ROW_OVERHEAD_BYTES = 40
+_TEXT_ID_BYTES = 66
 
 
 @dataclass(slots=True)
 class Batch:
-    """``size``: bytes of the rows, at most. ``staged``: the revision of each key that lists texts sent ahead."""
+    """Log entries, with their texts, that are committed to etcd in one transaction."""
 
     id: str = ""
-    rows: list[Row] = field(default_factory=list)
+    rows: list[EtcdEntry] = field(default_factory=list)
     texts: dict[TextId, Text] = field(default_factory=dict)
     pieces: dict[str, bytes] = field(default_factory=dict)
+    """The encoded pieces of the texts, by their keys in etcd."""
     size: int = 0
+    """An upper bound for the bytes of the rows."""
     text_size: int = 0
     erases: bool = False
+    """Whether one of the entries erases texts."""
     staged: dict[str, int] = field(default_factory=dict)
+    """The revision of each key that lists texts which were sent ahead."""
 
     @staticmethod
-    def of(entries: Sequence[Proposal | Slot], stamp: Instant) -> "Batch":
-        """Raises Refused if etcd can never take it."""
+    def from_entries(entries: Sequence[Proposal | Slot], stamped_at: Instant) -> "Batch":
+        """Build a batch from proposals or slots. Raises Refused if it is too large for etcd ever to accept."""
         batch = Batch()
-        for one in entries:
-            term = one.term if isinstance(one, Slot) else None
-            ids = tuple(text.id for text in one.texts)
-            row = Row(one.kind, one.key, one.payload, stamp, ids, term)
+        for entry in entries:
+            term = entry.term if isinstance(entry, Slot) else None
+            text_ids = tuple(text.id for text in entry.texts)
+            row = EtcdEntry(entry.kind, entry.key, entry.payload, stamped_at, text_ids, term)
             batch.rows.append(row)
-            batch.texts.update(zip(ids, one.texts, strict=True))
-            batch.size += len(one.payload) + len((one.kind + one.key).encode())
-            batch.size += _ROW_BYTES + _ID_BYTES * len(ids)
-            batch.erases |= term is None and bool(row.erases)
-        batch.pieces = layout.pieces_of(batch.texts.values())
+            batch.texts.update(zip(text_ids, entry.texts, strict=True))
+            batch.size += len(entry.payload) + len((entry.kind + entry.key).encode())
+            batch.size += _ROW_OVERHEAD_BYTES + _TEXT_ID_BYTES * len(text_ids)
+            batch.erases |= term is None and bool(row.erased_texts)
+        batch.pieces = layout.split_texts_into_pieces(batch.texts.values())
         batch.text_size = sum(map(len, batch.pieces.values()))
-        if batch.size > REQUEST or len(batch.parts()) > OPERATIONS:
+        if (
+            batch.size > MAX_TRANSACTION_BYTES
+            or len(batch.partition_text_keys()) > MAX_TEXT_KEYS_PER_TRANSACTION
+        ):
             raise Refused(
                 f"too large for etcd: {batch.size} bytes of entries, and {len(batch.texts)} texts "
                 f"of {batch.text_size} bytes"
             )
         return batch
 
-    def add(self, other: "Batch", limit: int = REQUEST) -> bool:
-        """Take the entries of ``other`` if this batch is empty, or if both fit into one transaction."""
+    def try_merge(self, other: "Batch", max_bytes: int = MAX_TRANSACTION_BYTES) -> bool:
+        """Add the entries of ``other`` if this batch is empty or both fit into one transaction, and return
+        whether it did.
+        """
         size = self.size + self.text_size + other.size + other.text_size
-        if self.rows and (size > limit or len(self.pieces) + len(other.pieces) > OPERATIONS):
+        if self.rows and (
+            size > max_bytes or len(self.pieces) + len(other.pieces) > MAX_TEXT_KEYS_PER_TRANSACTION
+        ):
             return False
         self.rows += other.rows
         self.texts |= other.texts
@@ -66,42 +86,57 @@ class Batch:
         self.erases |= other.erases
         return True
 
-    def parts(self) -> list[list[str]]:
-        """The keys of the texts, in lists that each fit into a transaction."""
+    def partition_text_keys(self) -> list[list[str]]:
+        """Split the keys of the text pieces into lists that each fit into one transaction."""
         parts: list[list[str]] = [[]]
         size = 0
         for key, piece in self.pieces.items():
             size += len(piece)
-            if size > REQUEST or len(parts[-1]) == OPERATIONS:
+            if size > MAX_TRANSACTION_BYTES or len(parts[-1]) == MAX_TEXT_KEYS_PER_TRANSACTION:
                 parts.append([])
                 size = len(piece)
             parts[-1].append(key)
         return parts
 
-    async def stage(self, gateway: Gateway, timeout: float = math.inf) -> None:
-        """Send the texts ahead, if they need it."""
-        if self.size + self.text_size <= REQUEST and len(self.pieces) <= OPERATIONS:
+    async def stage_texts(self, gateway: EtcdGateway, timeout: float = math.inf) -> None:
+        """Write the texts to etcd ahead of the batch, if they do not fit into the batch's own transaction."""
+        if (
+            self.size + self.text_size <= MAX_TRANSACTION_BYTES
+            and len(self.pieces) <= MAX_TEXT_KEYS_PER_TRANSACTION
+        ):
             return
-        for n, part in enumerate(self.parts()):
-            listing = f"{STAGED}{self.id}/{n}"
-            puts = [gateway.keys.put(key, self.pieces[key]) for key in part]
-            puts.append(gateway.keys.put(listing, layout.encode(part)))
-            self.staged[listing] = revision_of(await gateway.call(TXN, transaction(puts), timeout))
+        for part_number, part in enumerate(self.partition_text_keys()):
+            listing_key = f"{STAGED_PREFIX}{self.id}/{part_number}"
+            puts = [gateway.keys.build_put(key, self.pieces[key]) for key in part]
+            puts.append(gateway.keys.build_put(listing_key, layout.encode_value(part)))
+            self.staged[listing_key] = get_revision(
+                await gateway.call(TRANSACTION_PATH, build_transaction(puts), timeout)
+            )
 
-    def conditions(self, keys: Keys, seen: Position) -> list[Json]:
-        """Once one is false it stays false, so a late copy of a refused transaction is refused too."""
+    def build_conditions(self, keys: KeySpace, position: Position) -> list[Json]:
+        """Return the conditions under which etcd may commit this batch, for a writer that has read up to ``position``.
+
+        Once a condition is false it stays false, so a late copy of a refused transaction is refused too.
+        """
         return [
-            keys.written_at(layout.log_key(seen.batches, self.id), 0),
-            keys.written_at(seen.key, seen.revision),
-            keys.version_below(HEAD, seen.batches + layout.WINDOW),
-            *(keys.written_at(listing, revision) for listing, revision in self.staged.items()),
+            keys.require_revision(layout.build_batch_key(position.batches, self.id), 0),
+            keys.require_revision(position.key, position.revision),
+            keys.require_version_below(HEAD_KEY, position.batches + layout.WINDOW_BATCHES),
+            *(
+                keys.require_revision(listing_key, revision)
+                for listing_key, revision in self.staged.items()
+            ),
         ]
 
-    def writes(self, keys: Keys, seen: Position) -> list[Json]:
-        key = layout.log_key(seen.batches, self.id)
-        writes = [keys.put(key, layout.encode(self.rows)), keys.put(HEAD, self.id.encode())]
+    def build_writes(self, keys: KeySpace, position: Position) -> list[Json]:
+        """Return the etcd operations that commit this batch, for a writer that has read up to ``position``."""
+        key = layout.build_batch_key(position.batches, self.id)
+        writes = [
+            keys.build_put(key, layout.encode_value(self.rows)),
+            keys.build_put(HEAD_KEY, self.id.encode()),
+        ]
         if self.erases:
-            writes.append(keys.put(ERASE + key.removeprefix(LOG)))
+            writes.append(keys.build_put(ERASE_PREFIX + key.removeprefix(LOG_PREFIX)))
         if self.staged:
-            return [*writes, keys.delete(f"{STAGED}{self.id}/")]
-        return [*writes, *(keys.put(name, piece) for name, piece in self.pieces.items())]
+            return [*writes, keys.build_delete(f"{STAGED_PREFIX}{self.id}/")]
+        return [*writes, *(keys.build_put(name, piece) for name, piece in self.pieces.items())]

@@ -1,16 +1,19 @@
-"""Implements ``Engine`` on etcd. An append is answered once etcd has committed it and this replica's ledger has it."""
+"""Implements ``ConsensusEngine`` on etcd.
+
+An append is acknowledged once etcd has committed it and this replica's ledger has it.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
 from typing import Any, TypeVar
 
 from bot.cluster.etcd.batch import Batch
-from bot.cluster.etcd.election import Election, Pace
-from bot.cluster.etcd.gateway import Gateway
-from bot.cluster.etcd.layout import NOW
-from bot.cluster.etcd.mirror import Mirror
-from bot.cluster.etcd.sender import Sender
-from bot.cluster.etcd.sweeper import Sweeper
+from bot.cluster.etcd.election import Election, EtcdTimeouts
+from bot.cluster.etcd.gateway import EtcdGateway
+from bot.cluster.etcd.layout import NOW_PREFIX
+from bot.cluster.etcd.mirror import LogMirror
+from bot.cluster.etcd.sender import BatchSender
+from bot.cluster.etcd.sweeper import TextSweeper
 from bot.config.group import EtcdAddress
 from bot.log.admission import find_required_term, validate_batch
 from bot.log.history import History
@@ -23,8 +26,11 @@ from bot.vocabulary import Index, Instant, ReplicaId
 _Result = TypeVar("_Result")
 
 
-class Etcd:
-    """See ``Engine`` for what the methods promise. The caller keeps and closes ``history``."""
+class EtcdEngine:
+    """The log of a group that uses etcd. It implements ``ConsensusEngine``, which documents the methods.
+
+    The caller keeps and closes ``history``.
+    """
 
     def __init__(
         self,
@@ -32,26 +38,31 @@ class Etcd:
         replica: ReplicaId,
         address: EtcdAddress,
         now: Callable[[], Instant],
-        pace: Pace = Pace(),
+        timeouts: EtcdTimeouts = EtcdTimeouts(),
     ) -> None:
-        """Build it in a running loop, after ``founding.upload``. Raises Misconfigured."""
+        """Start the engine. Build it in a running loop, after ``founding.upload_log``. Raises Misconfigured."""
         self._replica = replica
         self._now = now
-        self._pace = pace
-        self._nodes = 1
-        self._gateway = Gateway(address)
-        self._mirror = Mirror(history, self._gateway)
+        self._timeouts = timeouts
+        self._voting_node_count = 1
+        self._gateway = EtcdGateway(address)
+        self._mirror = LogMirror(history, self._gateway)
         self._tail = self._mirror.tail
-        self._sender = Sender(self._gateway, self._mirror, pace.timeout)
-        self._election = Election(self._gateway, self._mirror, replica, now, pace)
-        self._sweeper = Sweeper(self._gateway, self._mirror, history, pace.abandoned)
+        self._sender = BatchSender(self._gateway, self._mirror, timeouts.timeout)
+        self._election = Election(self._gateway, self._mirror, replica, now, timeouts)
+        self._sweeper = TextSweeper(self._gateway, self._mirror, history, timeouts.abandoned)
         self._drained = asyncio.Event()
-        self._running = asyncio.create_task(self._run())
+        self._main_task = asyncio.create_task(self._run())
 
     @property
     def guarantees(self) -> Guarantees:
-        """Counts the nodes of etcd, as of this replica's start."""
-        return Guarantees(True, self._nodes // 2 + 1, (self._nodes - 1) // 2, byzantine=False)
+        """The fault tolerance of the log, from the number of nodes that etcd had when this replica started."""
+        return Guarantees(
+            True,
+            self._voting_node_count // 2 + 1,
+            (self._voting_node_count - 1) // 2,
+            byzantine=False,
+        )
 
     @property
     def fence(self) -> Fence | None:
@@ -65,33 +76,35 @@ class Etcd:
         self._election.listeners.append(changed)
 
     def transfer_leadership(self, to: ReplicaId) -> None:
-        self._election.hand_over(to)
+        self._election.transfer_leadership(to)
 
     def step_towards_voters(self, target_voters: frozenset[ReplicaId]) -> None:
-        """The replicas do not vote."""
+        """Do nothing, since the replicas do not vote themselves when they use etcd."""
 
     async def claim_leadership(self) -> Fence:
         self._tail.raise_if_stopped()
-        return await self._while_running(self._election.claim(), None)
+        return await self._await_unless_stopped(self._election.claim_leadership(), None)
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         self._tail.raise_if_stopped()
         validate_batch(batch)
         if not batch:
             return ()
-        return await self._sender.append(Batch.of(batch, self._now()), find_required_term(batch))
+        return await self._sender.append(
+            Batch.from_entries(batch, self._now()), find_required_term(batch)
+        )
 
     def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
 
     async def fetch_read_index(self) -> Index:
         self._tail.raise_if_stopped()
-        await self._while_running(self._mirror.catch_up(), self._pace.timeout)
+        await self._await_unless_stopped(self._mirror.catch_up(), self._timeouts.timeout)
         return self._tail.head_index
 
     async def confirm_leadership(self, fence: Fence) -> None:
         self._tail.raise_if_stopped()
-        await self._election.confirm(fence)
+        await self._election.confirm_leadership(fence)
 
     def get_status(self) -> Status:
         fault = self._tail.fault
@@ -103,7 +116,7 @@ class Etcd:
             leader=None if self._tail.closing else self._election.leader,
             committed=self._tail.head_index,
             last_recorded_at=self._tail.last_recorded_at,
-            waiting=self._sender.waiting,
+            waiting=self._sender.waiting_proposals,
             fault=None if fault is None else str(fault),
         )
 
@@ -113,18 +126,19 @@ class Etcd:
             await self._sender.drain()
         finally:
             self._drained.set()
-        await asyncio.shield(self._running)
+        await asyncio.shield(self._main_task)
 
     async def _run(self) -> None:
-        works = (
-            self._copy(),
-            self._gateway.watch(NOW, self._mirror.heard),
+        """Run all parts of the engine until one fails or the log is closed, and then shut them down."""
+        coroutines = (
+            self._run_mirror(),
+            self._gateway.watch(NOW_PREFIX, self._mirror.on_watch_event),
             self._sender.run(),
             self._election.run(),
             self._sweeper.run(self._election.leading),
             self._drained.wait(),
         )
-        tasks = [asyncio.create_task(work) for work in works]
+        tasks = [asyncio.create_task(coroutine) for coroutine in coroutines]
         fault: Exception | None = None
         try:
             ended, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
@@ -134,28 +148,32 @@ class Etcd:
             self._tail.fault = fault = error
         finally:
             self._tail.closing = True
-            self._sender.stop(Stopped(f"the log stopped: {fault or 'closed'}"))
+            self._sender.fail_all(Stopped(f"the log stopped: {fault or 'closed'}"))
             await cancel_and_wait(*tasks)
             await self._election.resign()
             await self._gateway.close()
             await self._mirror.close()
             self._tail.mark_ended(fault)
 
-    async def _copy(self) -> None:
+    async def _run_mirror(self) -> None:
+        """Count the voting nodes of etcd, and then keep copying the log into the ledger."""
         members = (await self._gateway.call("cluster/member/list", {}))["members"]
-        self._nodes = sum(not member.get("isLearner") for member in members)
+        self._voting_node_count = sum(not member.get("isLearner") for member in members)
         await self._mirror.run()
 
-    async def _while_running(
+    async def _await_unless_stopped(
         self, work: Coroutine[Any, Any, _Result], timeout: float | None
     ) -> _Result:
+        """Return the result of ``work``. Raises ``Stopped`` if the engine ends first, and ``NoLeader`` after
+        ``timeout``.
+        """
         task = asyncio.create_task(work)
         try:
-            either = (task, self._running)
-            await asyncio.wait(either, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
+            tasks = (task, self._main_task)
+            await asyncio.wait(tasks, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
             if task.done():
                 return task.result()
         finally:
             task.cancel()
         self._tail.raise_if_stopped()
-        raise NoLeader(self._gateway.trouble)
+        raise NoLeader(self._gateway.retry_reason)

@@ -12,7 +12,7 @@ from typing import Any, cast
 import httpx
 import structlog
 
-from bot.cluster.etcd.keys import Json, Keys, Stored
+from bot.cluster.etcd.keys import Json, KeySpace, Stored
 from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader
@@ -20,24 +20,26 @@ from bot.system.tasks import cancel_and_wait
 
 _logger = structlog.get_logger()
 
-TXN = "kv/txn"
-FIRST_WAIT = 1.0
-"""Seconds of silence after which the next endpoint is asked. It doubles with each round of silence."""
-LONGEST_WAIT = 16.0
-PAUSE = 0.2
-"""Seconds until the endpoints are asked again, after all have failed."""
-FULL_PAUSE = 5.0
-"""Longer, since etcd keeps even refused writes in its own log."""
-WATCH_WAIT = 60.0
-"""Seconds of silence after which a watch is opened anew."""
-WARN_EVERY = 10.0
+TRANSACTION_PATH = "kv/txn"
+INITIAL_TIMEOUT_SECONDS = 1.0
+"""The silence after which the next endpoint is asked. It doubles with each round in which all are silent."""
+MAX_TIMEOUT_SECONDS = 16.0
+RETRY_DELAY_SECONDS = 0.2
+"""The delay before the endpoints are asked again, after all have failed."""
+QUOTA_RETRY_DELAY_SECONDS = 5.0
+"""The delay after etcd has reached its quota. It is longer, since etcd keeps even refused writes in its own log."""
+WATCH_TIMEOUT_SECONDS = 60.0
+"""The silence after which a watch is opened anew."""
+WARNING_INTERVAL_SECONDS = 10.0
 
-_LIMITS = "ecos needs at least etcd's defaults for --max-request-bytes and --max-txn-ops"
-_USERS = "ecos cannot log in as a user of etcd: use an etcd that checks client certificates only"
+_LIMITS_ADVICE = "ecos needs at least etcd's defaults for --max-request-bytes and --max-txn-ops"
+_USER_LOGIN_ADVICE = (
+    "ecos cannot log in as a user of etcd: use an etcd that checks client certificates only"
+)
 
 
 class NoEtcd(Outage):
-    """Another server answers, for example a proxy whose etcd is down."""
+    """A server other than etcd answers at an endpoint, for example a proxy whose etcd is down."""
 
 
 class Full(Outage):
@@ -52,31 +54,34 @@ class TooLarge(Misconfigured):
     """A request is larger than etcd allows. With etcd 3.4.16, so is an answer of over 4 MiB."""
 
 
-_ERRORS: dict[str, tuple[type[Exception], str]] = {
+_ERRORS_BY_TEXT: dict[str, tuple[type[Exception], str]] = {
     "lease not found": (LeaseGone, "it has expired"),
     "space exceeded": (Full, "raise --quota-backend-bytes, then run `etcdctl alarm disarm`"),
-    "request is too large": (Misconfigured, _LIMITS),
-    "larger than max": (TooLarge, _LIMITS),
-    "too many operations": (Misconfigured, _LIMITS),
-    "user name is empty": (Misconfigured, _USERS),
-    "permission denied": (Misconfigured, _USERS),
-    "CommonName": (Misconfigured, _USERS),
+    "request is too large": (Misconfigured, _LIMITS_ADVICE),
+    "larger than max": (TooLarge, _LIMITS_ADVICE),
+    "too many operations": (Misconfigured, _LIMITS_ADVICE),
+    "user name is empty": (Misconfigured, _USER_LOGIN_ADVICE),
+    "permission denied": (Misconfigured, _USER_LOGIN_ADVICE),
+    "CommonName": (Misconfigured, _USER_LOGIN_ADVICE),
 }
+"""For words in an error message of etcd, the exception to raise and the advice to give."""
 
 
-class Gateway:
+class EtcdGateway:
+    """An HTTP client for etcd's JSON gateway, which fails over between the endpoints."""
+
     def __init__(self, address: EtcdAddress) -> None:
-        """Raises Misconfigured."""
-        _check_endpoints(address)
-        self.keys = Keys(address.key_prefix)
+        """Validate the endpoints and load the TLS files. Raises Misconfigured."""
+        _validate_endpoints(address)
+        self.keys = KeySpace(address.key_prefix)
         self.prefix = address.key_prefix
         self._endpoints = address.endpoints
-        self._turn = 0
-        self._moved = asyncio.Event()
-        self._troubles: dict[object, str] = {}
+        self._failover_count = 0
+        self._watch_restart_needed = asyncio.Event()
+        self._errors_by_call: dict[object, str] = {}
         self._warned_at = -math.inf
         self._http = httpx.AsyncClient(
-            verify=_tls(address),
+            verify=_create_tls_context(address),
             trust_env=False,
             # A node that is cut off from its cluster then refuses at once.
             headers={"Grpc-Metadata-hasleader": "true"},
@@ -84,42 +89,58 @@ class Gateway:
         )
 
     @property
-    def trouble(self) -> str:
-        """Why calls are being repeated at present."""
-        return next(iter(self._troubles.values()), "etcd or this replica's disk is too slow")
+    def retry_reason(self) -> str:
+        """The reason why calls are being retried at present."""
+        return next(iter(self._errors_by_call.values()), "etcd or this replica's disk is too slow")
 
     async def call(self, path: str, body: Json, timeout: float = math.inf) -> Json:
-        """Repeat until etcd answers. Raises NoLeader after ``timeout`` seconds, LeaseGone and Misconfigured."""
-        deadline, wait, failures, me = monotonic() + timeout, FIRST_WAIT, 0, object()
+        """Send a request to one endpoint after another until etcd answers, and return the answer.
+
+        Raises NoLeader after ``timeout`` seconds. LeaseGone and Misconfigured are raised without a retry.
+        """
+        deadline, attempt_timeout, failures, call_key = (
+            monotonic() + timeout,
+            INITIAL_TIMEOUT_SECONDS,
+            0,
+            object(),
+        )
         try:
-            while (left := deadline - monotonic()) > 0 and not self._http.is_closed:
-                turn = self._turn
+            while (seconds_left := deadline - monotonic()) > 0 and not self._http.is_closed:
+                failover_count = self._failover_count
                 try:
-                    return await self.ask(self._endpoint, path, body, min(wait, left))
+                    return await self.call_endpoint(
+                        self._current_endpoint, path, body, min(attempt_timeout, seconds_left)
+                    )
                 except LeaseGone:
                     raise
                 except Outage as error:
-                    self._troubles[me] = str(error)
-                    self._leave(turn, error)
+                    self._errors_by_call[call_key] = str(error)
+                    self._fail_over(failover_count, error)
                     failures += 1
                     if isinstance(error.__cause__, httpx.TimeoutException):
-                        wait = min(wait * 2 ** (1 / len(self._endpoints)), LONGEST_WAIT)
+                        attempt_timeout = min(
+                            attempt_timeout * 2 ** (1 / len(self._endpoints)), MAX_TIMEOUT_SECONDS
+                        )
                     if isinstance(error, Full):
-                        await asyncio.sleep(min(FULL_PAUSE, left))
+                        await asyncio.sleep(min(QUOTA_RETRY_DELAY_SECONDS, seconds_left))
                     elif failures % len(self._endpoints) == 0:
-                        await asyncio.sleep(PAUSE)
-            raise NoLeader(self.trouble)
+                        await asyncio.sleep(RETRY_DELAY_SECONDS)
+            raise NoLeader(self.retry_reason)
         finally:
-            self._troubles.pop(me, None)
+            self._errors_by_call.pop(call_key, None)
 
-    async def ask(self, endpoint: str, path: str, body: Json, wait: float) -> Json:
-        """One attempt. Raises Outage and Misconfigured."""
+    async def call_endpoint(
+        self, endpoint: str, path: str, body: Json, timeout_seconds: float
+    ) -> Json:
+        """Send a request to ``endpoint`` once, and return the answer. Raises Outage or Misconfigured."""
         try:
-            response = await self._http.post(_url(endpoint, path), json=body, timeout=wait)
+            response = await self._http.post(
+                _build_url(endpoint, path), json=body, timeout=timeout_seconds
+            )
         except (httpx.RequestError, OSError) as error:
-            why = str(error) or type(error).__name__
-            raise Outage(f"etcd at {endpoint} does not answer ({why})") from error
-        match _parsed(response.content):
+            reason = str(error) or type(error).__name__
+            raise Outage(f"etcd at {endpoint} does not answer ({reason})") from error
+        match _parse_json_or_none(response.content):
             case {"result": {"header": _} as answer} | ({"header": _} as answer):
                 return cast("Json", answer)
             case {"error": {"message": str(error_text)}} | {"message": str(error_text), "code": _}:
@@ -130,37 +151,41 @@ class Gateway:
                 raise NoEtcd(
                     f"{endpoint} does not answer as etcd does (HTTP {response.status_code})"
                 )
-        for words, (kind, advice) in _ERRORS.items():
+        for words, (error_type, advice) in _ERRORS_BY_TEXT.items():
             if words in error_text:
-                raise kind(f"etcd at {endpoint} says '{error_text}': {advice}")
+                raise error_type(f"etcd at {endpoint} says '{error_text}': {advice}")
         raise Outage(f"etcd at {endpoint} says '{error_text}'")
 
-    async def watch(self, name: str, changed: Callable[[Stored | None], None]) -> None:
-        """Report writes to ``name`` until cancelled; ``None`` when some may have been missed."""
+    async def watch(self, name: str, on_change: Callable[[Stored | None], None]) -> None:
+        """Call ``on_change`` with each write to the key ``name``, until cancelled.
+
+        It is called with ``None`` when some writes may have been missed.
+        """
         while True:
-            self._moved.clear()
-            watching = asyncio.create_task(self._watch(name, changed))
-            watching.add_done_callback(lambda _: self._moved.set())
+            self._watch_restart_needed.clear()
+            watch_task = asyncio.create_task(self._stream_watch_events(name, on_change))
+            watch_task.add_done_callback(lambda _: self._watch_restart_needed.set())
             try:
-                await self._moved.wait()
-                if watching.done():
-                    watching.result()
+                await self._watch_restart_needed.wait()
+                if watch_task.done():
+                    watch_task.result()
             finally:
-                await cancel_and_wait(watching)
-            await asyncio.sleep(PAUSE)
+                await cancel_and_wait(watch_task)
+            await asyncio.sleep(RETRY_DELAY_SECONDS)
 
     async def close(self) -> None:
         await self._http.aclose()
 
     @property
-    def _endpoint(self) -> str:
-        return self._endpoints[self._turn % len(self._endpoints)]
+    def _current_endpoint(self) -> str:
+        return self._endpoints[self._failover_count % len(self._endpoints)]
 
-    def _leave(self, turn: int, error: Outage) -> None:
-        if turn == self._turn:
-            self._turn += 1
-            self._moved.set()
-        if monotonic() > self._warned_at + WARN_EVERY:
+    def _fail_over(self, failover_count: int, error: Outage) -> None:
+        """Switch to the next endpoint, unless another call has done so already, and log ``error`` now and then."""
+        if failover_count == self._failover_count:
+            self._failover_count += 1
+            self._watch_restart_needed.set()
+        if monotonic() > self._warned_at + WARNING_INTERVAL_SECONDS:
             self._warned_at = monotonic()
             _logger.warning(str(error))
 
@@ -171,7 +196,7 @@ class Gateway:
         """
         connection = None
 
-        async def trace(step: str, details: dict[str, Any]) -> None:
+        async def trace_connection(step: str, details: dict[str, Any]) -> None:
             nonlocal connection
             if step == "connection.connect_tcp.complete":
                 connection = details["return_value"]
@@ -182,56 +207,64 @@ class Gateway:
             if connection is not None and (handshake_failed or client_closed):
                 await connection.aclose()
 
-        request.extensions["trace"] = trace
+        request.extensions["trace"] = trace_connection
 
-    async def _watch(self, name: str, changed: Callable[[Stored | None], None]) -> None:
-        url, body = _url(self._endpoint, "watch"), {"create_request": self.keys.span(name)}
+    async def _stream_watch_events(
+        self, name: str, on_change: Callable[[Stored | None], None]
+    ) -> None:
+        """Open one watch on the current endpoint, and pass its events to ``on_change`` until the connection ends."""
+        url, body = (
+            _build_url(self._current_endpoint, "watch"),
+            {"create_request": self.keys.build_range(name)},
+        )
         with suppress(httpx.RequestError, OSError):  # calls report what is wrong with the endpoint
-            async with self._http.stream("POST", url, json=body, timeout=WATCH_WAIT) as response:
+            async with self._http.stream(
+                "POST", url, json=body, timeout=WATCH_TIMEOUT_SECONDS
+            ) as response:
                 async for line in response.aiter_lines():
-                    match _parsed(line):
+                    match _parse_json_or_none(line):
                         case {"result": {"events": list(events)}}:
                             for event in events:
-                                changed(self.keys.stored(event["kv"]))
+                                on_change(self.keys.parse_key_value(event["kv"]))
                         case {"result": {"created": True}}:
-                            changed(None)
+                            on_change(None)
                         case _:
-                            self._moved.set()
+                            self._watch_restart_needed.set()
 
 
-def _url(endpoint: str, path: str) -> str:
+def _build_url(endpoint: str, path: str) -> str:
     return f"{endpoint.rstrip('/')}/v3/{path}"
 
 
-def _parsed(data: str | bytes) -> object:
+def _parse_json_or_none(data: str | bytes) -> object:
     try:
         return json.loads(data)
     except ValueError:
         return None
 
 
-def _check_endpoints(address: EtcdAddress) -> None:
+def _validate_endpoints(address: EtcdAddress) -> None:
     for endpoint in address.endpoints or ("",):
         try:
             url = httpx.URL(endpoint)
         except httpx.InvalidURL:
             url = httpx.URL()
         if url.userinfo:
-            raise Misconfigured(_USERS)
+            raise Misconfigured(_USER_LOGIN_ADVICE)
         if url.scheme not in {"http", "https"} or not url.host or not 0 <= (url.port or 0) < 2**16:
             raise Misconfigured(f"'{endpoint}' is no URL of etcd: write it as https://HOST:2379")
         if url.scheme == "http" and (address.ca or address.certificate):
             raise Misconfigured(f"{endpoint} would not use the certificates: write https://")
 
 
-def _tls(address: EtcdAddress) -> ssl.SSLContext:
+def _create_tls_context(address: EtcdAddress) -> ssl.SSLContext:
     if address.key and not address.certificate:
         raise Misconfigured(f"{address.key}: name the client certificate of this key for etcd, too")
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     try:
         if address.ca:
             context.load_verify_locations(address.ca)
-        elif any(httpx.URL(one).scheme == "https" for one in address.endpoints):
+        elif any(httpx.URL(endpoint).scheme == "https" for endpoint in address.endpoints):
             context.load_default_certs()
     except OSError as error:
         raise Misconfigured(f"{address.ca}: name a PEM file with etcd's CA ({error})") from error

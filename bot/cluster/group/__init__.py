@@ -1,1 +1,1 @@
-"""Group management, with either engine: membership, which replica writes on GitHub, and upgrades."""
+"""Manages a group, with either engine: its membership, which replica writes on GitHub, and upgrades."""

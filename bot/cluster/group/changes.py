@@ -1,85 +1,98 @@
-"""What an operator changes in a running group, at any member. Each function raises UserMistake or Outage."""
+"""Carries out an operator's changes to a running group, at any member. Each function raises UserMistake or Outage."""
 
 import asyncio
 from collections.abc import Callable, Collection
 from contextlib import suppress
 
-from bot.cluster.group.member import ROUND, Member
+from bot.cluster.group.member import REPORT_INTERVAL_SECONDS, GroupMember
 from bot.config.values import quote_for_error
 from bot.errors import Outage, UserMistake
 from bot.messaging.peers import MemberIdentity
 from bot.record.group import GroupChanged, Seat
 from bot.vocabulary import ReplicaId
 
-RAFT_MEMBERS = 7
-ETCD_MEMBERS = 32
-"""Each member is connected to each other one."""
-ROUNDS = 100
-"""How long a change is waited for."""
-_TRANSFER = "transfer"
+MAX_RAFT_MEMBERS = 7
+MAX_ETCD_MEMBERS = 32
+"""The most members of a group that uses etcd. There is a limit since each member is connected to every other one."""
+MAX_POLL_ROUNDS = 100
+"""How many times to check whether a change has taken effect before giving up."""
+_TRANSFER_TOPIC = "transfer"
 
 
-def check_seats(seats: Collection[Seat], *, etcd: bool) -> None:
-    most = ETCD_MEMBERS if etcd else RAFT_MEMBERS
-    if len(seats) > most:
-        raise UserMistake(f"this group can have {most} members at most: see docs/machines.md#etcd")
-    for values in ([one.name for one in seats], [one.address for one in seats]):
+def validate_seats(seats: Collection[Seat], *, etcd: bool) -> None:
+    """Raise UserMistake if a group would have too many members, or if two would share a name or an address."""
+    max_members = MAX_ETCD_MEMBERS if etcd else MAX_RAFT_MEMBERS
+    if len(seats) > max_members:
+        raise UserMistake(
+            f"this group can have {max_members} members at most: see docs/machines.md#etcd"
+        )
+    for values in ([seat.name for seat in seats], [seat.address for seat in seats]):
         for value in values:
             if values.count(value) > 1:
                 raise UserMistake(f"two members cannot share {value}: give each its own")
 
 
-class Changes:
-    def __init__(self, member: Member) -> None:
+class GroupAdmin:
+    """Adds and removes the members of a running group, and transfers its leadership."""
+
+    def __init__(self, member: GroupMember) -> None:
         self._member = member
         self._roster = member.roster
-        member.peers.register_message_handler(_TRANSFER, self._asked_to_transfer)
+        member.peers.register_message_handler(_TRANSFER_TOPIC, self._handle_transfer_request)
 
-    async def add(self, seat: Seat) -> None:
-        """Adding the same one again is harmless."""
+    async def add_member(self, seat: Seat) -> None:
+        """Add ``seat`` to the group as a new member. Adding the same one again is harmless."""
         await self._member.catch_up()
         etcd = self._member.engine.electorate is None
-        check_seats({*self._roster.seats.values(), seat}, etcd=etcd)
-        await self._member.change(GroupChanged(self._roster.group, added=(seat,)))
+        validate_seats({*self._roster.seats.values(), seat}, etcd=etcd)
+        await self._member.commit_group_change(GroupChanged(self._roster.group, added=(seat,)))
         if self._roster.seats.get(seat.name) != seat:
             raise UserMistake(f"{seat.name} was added or removed meanwhile: try again")
 
-    async def remove(self, name: str) -> None:
-        member, seat = self._member, await self._seat(name)
+    async def remove_member(self, name: str) -> None:
+        """Remove the member ``name``, unless too few members would be up, and wait until it no longer votes."""
+        member, seat = self._member, await self._find_seat(name)
         replica, electorate = self._roster.replicas.get(seat.serial), member.engine.electorate
-        left = {one for one in self._roster.joined if one != replica}
-        left &= electorate.voters if electorate else left
-        if len(left & member.reports.current.keys()) <= (len(left) // 2 if electorate else 0):
+        remaining = {
+            joined_replica for joined_replica in self._roster.joined if joined_replica != replica
+        }
+        remaining &= electorate.voters if electorate else remaining
+        if len(remaining & member.reports.current.keys()) <= (
+            len(remaining) // 2 if electorate else 0
+        ):
             raise UserMistake(
                 f"without {name}, too few members would be up: first start or remove those that are down, or add one"
             )
-        await member.change(GroupChanged(self._roster.group, removed=(seat.serial,)))
+        await member.commit_group_change(GroupChanged(self._roster.group, removed=(seat.serial,)))
         if seat.serial not in self._roster.revoked:
             raise UserMistake(f"{name} is the last member now")
         if replica == member.peers.me.replica:
             return  # this member stops before it could see the end
-        if not await _soon(lambda: not member.needs(seat.serial)):
+        if not await _poll_until(lambda: not member.needs_removed_member(seat.serial)):
             raise Outage(f"{name} is removed, but still votes: leave it running until it stops")
 
-    async def transfer(self, name: str) -> None:
+    async def transfer_leadership(self, name: str) -> None:
+        """Make the member ``name`` the leader, and wait until it leads."""
         member = self._member
-        to = self._roster.replicas.get((await self._seat(name)).serial)
-        if to is None or to not in member.successors():
+        successor = self._roster.replicas.get((await self._find_seat(name)).serial)
+        if successor is None or successor not in member.list_successors():
             raise UserMistake(f"{name} cannot lead now: `ecos group status` says why")
 
-        def leads() -> bool:
-            if member.leader is not None and member.leader != to:
-                member.engine.transfer_leadership(to)
-                member.peers.send_message(member.leader, _TRANSFER, to.encode())
-            return member.leader == to
+        def try_transfer() -> bool:
+            """Ask the current leader to hand over, and return whether the successor leads already."""
+            if member.leader is not None and member.leader != successor:
+                member.engine.transfer_leadership(successor)
+                member.peers.send_message(member.leader, _TRANSFER_TOPIC, successor.encode())
+            return member.leader == successor
 
-        if not await _soon(leads):
+        if not await _poll_until(try_transfer):
             raise Outage(f"{name} did not take the lead: see `ecos group status`")
 
-    def _asked_to_transfer(self, _: MemberIdentity, to: bytes) -> None:
-        self._member.engine.transfer_leadership(ReplicaId(to.decode()))
+    def _handle_transfer_request(self, _: MemberIdentity, successor: bytes) -> None:
+        self._member.engine.transfer_leadership(ReplicaId(successor.decode()))
 
-    async def _seat(self, name: str) -> Seat:
+    async def _find_seat(self, name: str) -> Seat:
+        """Catch up with the group, and return the seat of the member ``name``. Raises UserMistake if there is none."""
         await self._member.catch_up()
         with suppress(KeyError):
             return self._roster.seats[name.lower()]
@@ -87,9 +100,10 @@ class Changes:
         raise UserMistake(f"there is no member {quote_for_error(name)}; the members are {names}")
 
 
-async def _soon(done: Callable[[], bool]) -> bool:
-    for _ in range(ROUNDS):
-        if done():
+async def _poll_until(is_done: Callable[[], bool]) -> bool:
+    """Call ``is_done`` once in each round until it is true, and return False if the rounds run out first."""
+    for _ in range(MAX_POLL_ROUNDS):
+        if is_done():
             return True
-        await asyncio.sleep(ROUND)
+        await asyncio.sleep(REPORT_INTERVAL_SECONDS)
     return False

@@ -1,4 +1,4 @@
-"""Hashes the state at entries that are the same for all members, so that they can compare."""
+"""Hashes the state at log entries that are the same for all members, so that the members can compare their states."""
 
 import asyncio
 from collections.abc import Awaitable, Callable
@@ -9,33 +9,42 @@ from bot.record.payload import Payload, TermStarted
 from bot.state.model import State
 from bot.vocabulary import Index
 
-PERIOD = 600_000
-"""The first entry in each span of so many milliseconds is a checkpoint; so is a new term, and a change of the group."""
-KEPT = 3
-PAUSE = 1.0
-"""Seconds between two hashes, at least."""
+CHECKPOINT_PERIOD_MS = 600_000
+"""The first entry in each span of this length is a checkpoint. So is a new term, and a change of the group."""
+MAX_KEPT_DIGESTS = 3
+MIN_HASH_INTERVAL_SECONDS = 1.0
+"""The shortest time between two hashes of the state."""
 
-Digest = Callable[[State], Awaitable[str]]
+StateHasher = Callable[[State], Awaitable[str]]
 
 
-async def in_thread(state: State) -> str:
+async def hash_state_in_thread(state: State) -> str:
     return (await asyncio.to_thread(build_snapshot, state)).state_hash
 
 
-class Checkpoints:
-    def __init__(self, digest: Digest) -> None:
-        self.digests: tuple[tuple[Index, str], ...] = ()
-        self._digest = digest
-        self._due: State | None = None
+class StateCheckpoints:
+    """Keeps the hashes of the state at the latest checkpoints."""
 
-    def folded(self, before: State, after: State, payload: Payload | None) -> None:
-        later = after.recorded_at // PERIOD > before.recorded_at // PERIOD
-        if later or isinstance(payload, (TermStarted, GroupChanged)):
-            self._due = after
+    def __init__(self, digest: StateHasher) -> None:
+        self.digests: tuple[tuple[Index, str], ...] = ()
+        """The index and the state hash of each kept checkpoint, the oldest first."""
+        self._hash_state = digest
+        self._state_to_hash: State | None = None
+
+    def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
+        """Schedule the state ``after`` for hashing if the entry that led to it is a checkpoint."""
+        starts_new_period = (
+            after.recorded_at // CHECKPOINT_PERIOD_MS > before.recorded_at // CHECKPOINT_PERIOD_MS
+        )
+        if starts_new_period or isinstance(payload, (TermStarted, GroupChanged)):
+            self._state_to_hash = after
 
     async def run(self) -> None:
+        """Hash the state of the newest checkpoint whenever there is one, until cancelled."""
         while True:
-            await asyncio.sleep(PAUSE)
-            state, self._due = self._due, None
+            await asyncio.sleep(MIN_HASH_INTERVAL_SECONDS)
+            state, self._state_to_hash = self._state_to_hash, None
             if state is not None:
-                self.digests = (*self.digests, (state.applied, await self._digest(state)))[-KEPT:]
+                self.digests = (*self.digests, (state.applied, await self._hash_state(state)))[
+                    -MAX_KEPT_DIGESTS:
+                ]

@@ -1,4 +1,4 @@
-"""Makes a group: its files, and its first entries, which go into the ledger of the first member."""
+"""Creates a group: its files, and its first log entries, which go into the ledger of the first member."""
 
 import uuid
 from collections.abc import Sequence
@@ -9,11 +9,11 @@ from typing import Any
 
 import yaml
 
-from bot.cluster.etcd.founding import upload
-from bot.cluster.group.ownership import assign, new_replica
-from bot.cluster.group.roster import KEY
-from bot.cluster.group.versions import own_version
-from bot.cluster.mesh.certificates import Authority, Credentials
+from bot.cluster.etcd.founding import upload_log
+from bot.cluster.group.ownership import assign_ledger_owner, generate_replica_id
+from bot.cluster.group.roster import GROUP_ENTRY_KEY
+from bot.cluster.group.versions import get_own_version
+from bot.cluster.mesh.certificates import CertificateAuthority, TlsCredentials
 from bot.config.group import AUTHORITY_NAME, EtcdAddress, read_group_file
 from bot.config.plain_text import read_text
 from bot.frozen import replace as changed
@@ -29,88 +29,124 @@ from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 @dataclass(frozen=True, slots=True)
 class GroupFolder:
-    """Has ``NAME.yml`` and ``NAME.pem`` for each member and for the authority. Methods raise OSError."""
+    """The folder with ``NAME.yml`` and ``NAME.pem`` for each member and for the certificate authority.
+
+    Its methods raise OSError.
+    """
 
     path: Path
 
-    def file(self, name: str) -> Path:
+    def get_config_path(self, name: str) -> Path:
         return self.path / f"{name}.yml"
 
-    def certificate(self, name: str) -> Path:
+    def get_certificate_path(self, name: str) -> Path:
         return self.path / f"{name}.pem"
 
-    def fill(
-        self, seats: Sequence[Seat], founder: ReplicaId, at: int, etcd: EtcdAddress | None = None
+    def write_group_files(
+        self,
+        seats: Sequence[Seat],
+        founder: ReplicaId,
+        founding_index: int,
+        etcd: EtcdAddress | None = None,
     ) -> GroupChanged:
-        """Write all files of a new group. Returns the entry that founds it, which belongs at index ``at``."""
+        """Write all files of a new group, and return the entry that founds it, which belongs at ``founding_index``."""
         group = f"group-{token_hex(6)}"
-        shared = {"group": group, "founder": founder, "founded": at}
-        write_private_file(self.certificate(AUTHORITY_NAME), Authority.new(group).pem)
+        shared_config = {"group": group, "founder": founder, "founded": founding_index}
         write_private_file(
-            self.file(AUTHORITY_NAME), yaml.safe_dump(shared | _keys(etcd), sort_keys=False)
+            self.get_certificate_path(AUTHORITY_NAME), CertificateAuthority.generate(group).pem
         )
-        issued = tuple(map(self.issue, seats))
-        return GroupChanged(group, issued, ((issued[0].serial, founder),), agreed=own_version())
-
-    def issue(self, seat: Seat) -> Seat:
-        """Write the files of ``seat``, and return it with its serial."""
-        certificate = self.certificate(seat.name)
         write_private_file(
-            certificate, Authority.read(self.certificate(AUTHORITY_NAME)).issue(seat.name)
+            self.get_config_path(AUTHORITY_NAME),
+            yaml.safe_dump(shared_config | _build_etcd_config(etcd), sort_keys=False),
         )
-        own = yaml.safe_dump({"certificate": certificate.name, "listen": seat.address})
-        write_private_file(self.file(seat.name), own + read_text(self.file(AUTHORITY_NAME)))
-        return changed(seat, serial=Credentials.read(certificate).serial)
+        issued_seats = tuple(map(self.issue_member_files, seats))
+        return GroupChanged(
+            group, issued_seats, ((issued_seats[0].serial, founder),), agreed=get_own_version()
+        )
 
-    def discard(self, *names: str) -> None:
+    def issue_member_files(self, seat: Seat) -> Seat:
+        """Write the certificate and the configuration of ``seat``, and return the seat with its certificate's
+        serial.
+        """
+        certificate = self.get_certificate_path(seat.name)
+        write_private_file(
+            certificate,
+            CertificateAuthority.read(self.get_certificate_path(AUTHORITY_NAME)).issue_certificate(
+                seat.name
+            ),
+        )
+        member_config = yaml.safe_dump({"certificate": certificate.name, "listen": seat.address})
+        write_private_file(
+            self.get_config_path(seat.name),
+            member_config + read_text(self.get_config_path(AUTHORITY_NAME)),
+        )
+        return changed(seat, serial=TlsCredentials.read(certificate).serial)
+
+    def delete_files(self, *names: str) -> None:
+        """Delete the configuration and the certificate of each of ``names``, if they exist."""
         for name in names:
-            self.file(name).unlink(missing_ok=True)
-            self.certificate(name).unlink(missing_ok=True)
+            self.get_config_path(name).unlink(missing_ok=True)
+            self.get_certificate_path(name).unlink(missing_ok=True)
 
 
-async def found(
+async def create_group(
     history: History,
     folder: GroupFolder,
     seats: Sequence[Seat],
     etcd: EtcdAddress | None = None,
     tokens: Sequence[Proposal] = (),
 ) -> None:
-    """``history`` becomes the ledger of the first of ``seats``. The serials, and the group of ``etcd``, are set here.
+    """Found a new group, in which ``history`` becomes the ledger of the first of ``seats``.
 
-    If it fails, ``folder`` is empty again and the ledger can be used as before.
+    The serials of the seats, and the group of ``etcd``, are set here. If it fails, ``folder`` is empty again
+    and the ledger can be used as before.
     """
-    founder = new_replica()
+    founder = generate_replica_id()
     try:
-        first = folder.fill(seats, founder, history.get_tip().index + len(tokens) + 2, etcd)
-        at = history.get_head().recorded_at or wall_clock()  # GitHub is not asked for the time here
-        history.write(opening(history, first, str(uuid.uuid4()), at, tokens))
-        if address := read_group_file(folder.file(seats[0].name)).etcd:
-            await upload(history, address)
-        assign(history, first.group, seats[0].name, founder)
+        founding_change = folder.write_group_files(
+            seats, founder, history.get_tip().index + len(tokens) + 2, etcd
+        )
+        timestamp = (
+            history.get_head().recorded_at or wall_clock()
+        )  # GitHub is not asked for the time here
+        history.write(
+            build_founding_write(history, founding_change, str(uuid.uuid4()), timestamp, tokens)
+        )
+        if address := read_group_file(folder.get_config_path(seats[0].name)).etcd:
+            await upload_log(history, address)
+        assign_ledger_owner(history, founding_change.group, seats[0].name, founder)
     except BaseException:
-        folder.discard(AUTHORITY_NAME, *(seat.name for seat in seats))
+        folder.delete_files(AUTHORITY_NAME, *(seat.name for seat in seats))
         raise
 
 
-def opening(
-    history: History, first: GroupChanged, key: str, now: Instant, tokens: Sequence[Proposal] = ()
+def build_founding_write(
+    history: History,
+    founding_change: GroupChanged,
+    key: str,
+    now: Instant,
+    tokens: Sequence[Proposal] = (),
 ) -> Change:
-    """A new term, ``tokens`` and ``first``. This commits all before: an earlier group may have acknowledged them."""
+    """Return the write that starts a new term, and appends ``tokens`` and ``founding_change``.
+
+    It also commits all earlier slots, since an earlier group may have acknowledged them.
+    """
     tip, proposals = (
         history.get_tip(),
-        (Proposal(TERM_STARTED, key, b""), *tokens, codec.encode(first, KEY)),
+        (Proposal(TERM_STARTED, key, b""), *tokens, codec.encode(founding_change, GROUP_ENTRY_KEY)),
     )
     term = Term(max(history.get_vote().term, tip.term) + 1)
     slots = tuple(
-        Slot(Index(index), term, one.kind, one.key, one.payload, now)
-        for index, one in enumerate(proposals, tip.index + 1)
+        Slot(Index(index), term, proposal.kind, proposal.key, proposal.payload, now)
+        for index, proposal in enumerate(proposals, tip.index + 1)
     )
     return Change(replace(history.get_vote(), term=term), slots=slots, commit_to=slots[-1].index)
 
 
-def _keys(etcd: EtcdAddress | None) -> dict[str, Any]:
+def _build_etcd_config(etcd: EtcdAddress | None) -> dict[str, Any]:
+    """Return the ``etcd`` section of a group's configuration file, which is empty if the group does not use etcd."""
     if etcd is None:
         return {}
     files = {"ca": etcd.ca, "certificate": etcd.certificate, "key": etcd.key}
-    named = {key: str(path.absolute()) for key, path in files.items() if path}
-    return {"etcd": {"endpoints": [*etcd.endpoints], **named}}
+    file_paths = {key: str(path.absolute()) for key, path in files.items() if path}
+    return {"etcd": {"endpoints": [*etcd.endpoints], **file_paths}}

@@ -1,6 +1,6 @@
-"""One member of a group: its replica acts while it leads, and has the version that the group agreed on.
+"""Runs one member of a group. Its replica acts only while it leads and has the version that the group agreed on.
 
-The leader also admits new replicas, and raises that version once all members support a newer one.
+The leader also admits new replicas, and raises the agreed version once all members support a newer one.
 """
 
 import asyncio
@@ -10,10 +10,10 @@ from contextlib import suppress
 import structlog
 
 from bot import __version__
-from bot.cluster.group.checkpoints import Checkpoints, Digest, in_thread
-from bot.cluster.group.reports import Report, Reports, Setup
-from bot.cluster.group.roster import KEY, Roster
-from bot.cluster.group.versions import AgreedLog, oldest
+from bot.cluster.group.checkpoints import StateCheckpoints, StateHasher, hash_state_in_thread
+from bot.cluster.group.reports import Report, ReportExchange, SettingsHashes
+from bot.cluster.group.roster import GROUP_ENTRY_KEY, Roster
+from bot.cluster.group.versions import VersionCheckedLog, find_common_version
 from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.log.port import ConsensusEngine, Fence
 from bot.messaging.peers import Peers, Removed
@@ -24,18 +24,18 @@ from bot.replica import Replica
 from bot.state.model import State
 from bot.vocabulary import Index, ReplicaId
 
-ROUND = 0.2
-"""Seconds between two reports, and between two steps of the leader."""
-TIMEOUT = 4.0
-"""Seconds that a request waits for this member to catch up."""
+REPORT_INTERVAL_SECONDS = 0.2
+"""The time between two reports of a member, and between two steps of the leader."""
+CATCH_UP_TIMEOUT_SECONDS = 4.0
+"""How long a request waits for this member to catch up with the group."""
 
 log = structlog.get_logger()
 
 
-class Member:
-    """Implements ``GroupView``. Its replica must use ``log``, and call :meth:`folded`.
+class GroupMember:
+    """One member of a Raft or etcd group: it tracks the roster, exchanges reports, and lets its replica act.
 
-    ``starting``: it has not caught up since its start.
+    It implements ``GroupView``. Its replica must append to ``log``, and must call :meth:`on_entry_folded`.
     """
 
     def __init__(
@@ -44,188 +44,248 @@ class Member:
         peers: Peers,
         roster: Roster,
         version: ReleaseVersion,
-        digest: Digest = in_thread,
+        digest: StateHasher = hash_state_in_thread,
     ) -> None:
         self.engine = engine
         self.peers = peers
         self.roster = roster
         self.version = version
-        self.log = AgreedLog(engine, roster, version)
-        self.reports = Reports(peers)
+        self.log = VersionCheckedLog(engine, roster, version)
+        self.reports = ReportExchange(peers)
         self.starting = True
-        self.setup = Setup()
-        self._checkpoints = Checkpoints(digest)
+        """True until the member has caught up with the group after its start."""
+        self.settings_hashes = SettingsHashes()
+        self._checkpoints = StateCheckpoints(digest)
         self._state = State()
-        self._moved = asyncio.Event()
-        self._acting: Fence | None = None
+        self._state_changed = asyncio.Event()
+        self._acting_fence: Fence | None = None
 
     @property
     def leader(self) -> ReplicaId | None:
         return self.engine.get_status().leader
 
     @property
-    def able(self) -> bool:
-        """Whether it would act if it led."""
-        belongs = self.peers.me.serial not in self.roster.revoked
-        return belongs and not self.starting and self.roster.version == self.version
+    def can_act(self) -> bool:
+        """Whether this member would act if it led: it is not removed, has caught up, and has the agreed version."""
+        is_member = self.peers.me.serial not in self.roster.revoked
+        return is_member and not self.starting and self.roster.version == self.version
 
     @property
     def policy_hash(self) -> str:
         return self._state.policy_hash
 
     def get_preferred_repositories(self, name: str) -> tuple[str, ...]:
+        """Return the repositories whose jobs the member ``name`` takes first."""
         seat = self.roster.seats.get(name)
         return seat.repositories if seat else ()
 
-    def needs(self, serial: str) -> bool:
-        """Whether Raft still counts this removed member. A learner counts: its promotion may be in the log."""
-        replica, now = self.roster.replicas.get(serial), self.engine.electorate
-        if now is None or replica in self.roster.joined:
+    def needs_removed_member(self, serial: str) -> bool:
+        """Return whether Raft still counts the removed member with the certificate ``serial``.
+
+        A learner counts too, since its promotion may be in the log.
+        """
+        replica, electorate = self.roster.replicas.get(serial), self.engine.electorate
+        if electorate is None or replica in self.roster.joined:
             return False
-        return replica in now.voters or replica in now.learners
+        return replica in electorate.voters or replica in electorate.learners
 
     async def catch_up(self) -> None:
+        """Wait until the state includes everything that the group has committed. Raises Outage after a timeout."""
         try:
-            async with asyncio.timeout(TIMEOUT):
-                await self._until(lambda: not self.starting)
-                await self._reach(await self.engine.fetch_read_index())
+            async with asyncio.timeout(CATCH_UP_TIMEOUT_SECONDS):
+                await self._wait_until(lambda: not self.starting)
+                await self._wait_until_applied(await self.engine.fetch_read_index())
         except TimeoutError:
             raise Outage(
                 "this member is behind its group, or no majority answers: try again, or ask another one"
             ) from None
 
-    async def change(self, change: GroupChanged) -> None:
-        """Return when the roster includes ``change``. Raises Outage."""
-        (receipt,) = await self.log.append([codec.encode(change, KEY)])
-        await self._reach(receipt.index)
+    async def commit_group_change(self, change: GroupChanged) -> None:
+        """Append ``change`` to the log, and wait until the roster includes it. Raises Outage."""
+        (receipt,) = await self.log.append([codec.encode(change, GROUP_ENTRY_KEY)])
+        await self._wait_until_applied(receipt.index)
 
-    def folded(self, before: State, after: State, payload: Payload | None) -> None:
+    def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
+        """Take note of the state after a log entry, and apply the entry to the roster if it changes the group."""
         self._state = after
-        self._moved.set()
-        self._checkpoints.folded(before, after, payload)
+        self._state_changed.set()
+        self._checkpoints.on_entry_folded(before, after, payload)
         if isinstance(payload, GroupChanged):
             self.roster.apply(payload)
-            refuse_older(self.version, self.roster)
+            require_agreed_version(self.version, self.roster)
 
     async def run(self, replica: Replica, prepare: Callable[[], Awaitable[None]]) -> None:
-        """Until it is cancelled. ``prepare`` runs once the member has caught up, before it takes requests or acts."""
+        """Keep up connections, reports and the leader's duties until the task is cancelled.
+
+        ``prepare`` runs once the member has caught up, before it takes requests or acts.
+        """
         self._state = replica.state
-        self.engine.on_leadership_change(lambda: self._act(replica))
+        self.engine.on_leadership_change(lambda: self._update_replica_leadership(replica))
         try:
             async with asyncio.TaskGroup() as tasks:
-                tasks.create_task(self._start(prepare))
-                tasks.create_task(self._lead())
+                tasks.create_task(self._start_up(prepare))
+                tasks.create_task(self._run_leader_loop())
                 while True:
-                    self._connect()
-                    self._report()
-                    self._act(replica)
-                    await asyncio.sleep(ROUND)
-        except ExceptionGroup as failed:
-            raise failed.exceptions[0] from None
+                    self._update_expected_peers()
+                    self._exchange_reports()
+                    self._update_replica_leadership(replica)
+                    await asyncio.sleep(REPORT_INTERVAL_SECONDS)
+        except ExceptionGroup as errors:
+            raise errors.exceptions[0] from None
         finally:
             self.starting = True  # so that it does not begin to act while it stops
 
-    async def _start(self, prepare: Callable[[], Awaitable[None]]) -> None:
-        warned = ""
+    async def _start_up(self, prepare: Callable[[], Awaitable[None]]) -> None:
+        """Catch up with the group and call ``prepare``, retrying after outages. Then keep hashing checkpoints."""
+        last_warning = ""
         while self.starting:
             try:
-                await self._reach(await self.engine.fetch_read_index())
+                await self._wait_until_applied(await self.engine.fetch_read_index())
                 await prepare()
                 self.starting = False
             except Outage as outage:
-                if warned != str(outage):
-                    warned = str(outage)
-                    log.warning("waiting for the group: see `ecos group status`", why=warned)
-                await asyncio.sleep(ROUND)
+                if last_warning != str(outage):
+                    last_warning = str(outage)
+                    log.warning("waiting for the group: see `ecos group status`", why=last_warning)
+                await asyncio.sleep(REPORT_INTERVAL_SECONDS)
         log.info("caught up with the group", entry=self._state.applied)
-        self._moved.set()
+        self._state_changed.set()
         await self._checkpoints.run()
 
-    def _act(self, replica: Replica) -> None:
-        fence = self.engine.fence if self.able else None
-        if fence != self._acting:
-            self._acting = fence
+    def _update_replica_leadership(self, replica: Replica) -> None:
+        """Let the replica act if this member leads and can act, and stop it otherwise."""
+        fence = self.engine.fence if self.can_act else None
+        if fence != self._acting_fence:
+            self._acting_fence = fence
             replica.shell.step_down()
             if fence is not None:
                 replica.shell.lead(fence, self.engine.get_status().committed)
 
-    def _connect(self) -> None:
-        """Removed members that are needed must reach each other too: they may be a majority of the voters."""
+    def _update_expected_peers(self) -> None:
+        """Tell the mesh which members to connect to, and which certificates to refuse.
+
+        Removed members that Raft still needs must reach each other too, since they may be a majority of the
+        voters.
+        """
         roster, me = self.roster, self.peers.me
         if self.engine.electorate is None and me.serial in roster.revoked:
             raise Removed(me.name)  # it may hold the lease of etcd, and reach no other member
-        leaving = {serial: one for serial, one in roster.revoked.items() if self.needs(serial)}
-        addresses = {one.name: one.address for one in (*leaving.values(), *roster.seats.values())}
+        leaving = {
+            serial: seat
+            for serial, seat in roster.revoked.items()
+            if self.needs_removed_member(serial)
+        }
+        addresses = {
+            seat.name: seat.address for seat in (*leaving.values(), *roster.seats.values())
+        }
         self.peers.set_expected_members(addresses, roster.revoked.keys() - leaving.keys())
 
-    def _report(self) -> None:
+    def _exchange_reports(self) -> None:
+        """Send this member's report to the others. Raises Misconfigured if its state differs from that of a
+        majority.
+        """
         applied, digests = self._state.applied, self._checkpoints.digests
-        own = Report(
-            __version__, self.version, applied, self.starting, self.able, digests, self.setup
+        own_report = Report(
+            __version__,
+            self.version,
+            applied,
+            self.starting,
+            self.can_act,
+            digests,
+            self.settings_hashes,
         )
-        self.reports.exchange(own)
-        others = [one for one in self.reports.current.values() if own.agrees(one) is False]
-        for other in others:
-            if sum(bool(other.agrees(one)) for one in others) > len(self.roster.seats) / 2:
+        self.reports.exchange(own_report)
+        disagreeing = [
+            report
+            for report in self.reports.current.values()
+            if own_report.has_same_state(report) is False
+        ]
+        for other in disagreeing:
+            if (
+                sum(bool(other.has_same_state(report)) for report in disagreeing)
+                > len(self.roster.seats) / 2
+            ):
                 raise Misconfigured(
                     f"the state of {self.peers.me.name} differs from that of a majority: "
                     "move ledger.sqlite away, keep it for a bug report, and start again"
                 )
 
-    async def _lead(self) -> None:
+    async def _run_leader_loop(self) -> None:
+        """Take one leader step in each round in which this member leads."""
         while True:
             fence = self.engine.fence
             if fence is not None and self._state.term == fence.term:  # else the roster may be old
                 with suppress(Outage):  # the next round, or the next leader, does it
-                    await self._step()
-            await asyncio.sleep(ROUND)
+                    await self._take_leader_step()
+            await asyncio.sleep(REPORT_INTERVAL_SECONDS)
 
-    async def _step(self) -> None:
+    async def _take_leader_step(self) -> None:
+        """Do the leader's most urgent duty: admit newcomers, raise the version, hand over, or adjust the voters."""
         roster = self.roster
-        if newcomers := self._newcomers():  # first, since their versions count too
-            await self.change(GroupChanged(roster.group, joined=newcomers))
-        elif version := self._next_version():
-            await self.change(GroupChanged(roster.group, agreed=version))
-        elif not self.able and (others := self.successors()):
-            self.engine.transfer_leadership(others[0])
+        if newcomers := self._list_newcomers():  # first, since their versions count too
+            await self.commit_group_change(GroupChanged(roster.group, joined=newcomers))
+        elif version := self._find_upgrade_version():
+            await self.commit_group_change(GroupChanged(roster.group, agreed=version))
+        elif not self.can_act and (successors := self.list_successors()):
+            self.engine.transfer_leadership(successors[0])
         else:
             self.engine.step_towards_voters(frozenset(roster.joined))
 
-    def successors(self) -> list[ReplicaId]:
-        """The members that can lead and act, the most advanced first."""
-        up, electorate = self.reports.current, self.engine.electorate
-        able = (one for one in self.roster.joined if one in up and up[one].able)
-        voting = (one for one in able if electorate is None or one in electorate.voters)
-        return sorted(voting, key=lambda one: -up[one].applied)
+    def list_successors(self) -> list[ReplicaId]:
+        """Return the members that can lead and act, beginning with the one that has applied the most entries."""
+        reports, electorate = self.reports.current, self.engine.electorate
+        able_replicas = (
+            replica
+            for replica in self.roster.joined
+            if replica in reports and reports[replica].able
+        )
+        able_voters = (
+            replica
+            for replica in able_replicas
+            if electorate is None or replica in electorate.voters
+        )
+        return sorted(able_voters, key=lambda replica: -reports[replica].applied)
 
-    def _newcomers(self) -> tuple[tuple[str, ReplicaId], ...]:
-        """Members at their first start, or with a new disk, unless their ecos is too old."""
-        roster, up = self.roster, self.reports.current
+    def _list_newcomers(self) -> tuple[tuple[str, ReplicaId], ...]:
+        """Return the serial and replica id of each member that waits to be admitted.
+
+        These are members at their first start or with a new disk. A member whose ecos is too old is left out.
+        """
+        roster, reports = self.roster, self.reports.current
         serials = {seat.serial for seat in roster.seats.values()}
         return tuple(
-            (one.serial, one.replica)
-            for one in (self.peers.me, *self.peers.connected)
-            if one.serial in serials and roster.replicas.get(one.serial) != one.replica
-            if one.replica in up and up[one.replica].version.can_read(roster.version)
+            (peer.serial, peer.replica)
+            for peer in (self.peers.me, *self.peers.connected)
+            if peer.serial in serials and roster.replicas.get(peer.serial) != peer.replica
+            if peer.replica in reports and reports[peer.replica].version.can_read(roster.version)
         )
 
-    def _next_version(self) -> ReleaseVersion | None:
-        """Not while a removed member is needed: it would stop if it is old."""
-        members, up, agreed = self.roster.joined, self.reports.current, self.roster.version
-        if not members.keys() <= up.keys() or any(map(self.needs, self.roster.revoked)):
+    def _find_upgrade_version(self) -> ReleaseVersion | None:
+        """Return a newer version than the agreed one that all members support, or None if there is none.
+
+        There is no upgrade while Raft still needs a removed member, since that member would stop if it is
+        old.
+        """
+        members, reports, agreed = self.roster.joined, self.reports.current, self.roster.version
+        if not members.keys() <= reports.keys() or any(
+            map(self.needs_removed_member, self.roster.revoked)
+        ):
             return None
-        common = oldest([up[one].version for one in members])
+        common = find_common_version([reports[replica].version for replica in members])
         return common if common and common != agreed and common.can_read(agreed) else None
 
-    async def _reach(self, index: Index) -> None:
-        await self._until(lambda: self._state.applied >= index)
+    async def _wait_until_applied(self, index: Index) -> None:
+        await self._wait_until(lambda: self._state.applied >= index)
 
-    async def _until(self, holds: Callable[[], bool]) -> None:
-        while not holds():
-            self._moved.clear()
-            await self._moved.wait()
+    async def _wait_until(self, condition: Callable[[], bool]) -> None:
+        while not condition():
+            self._state_changed.clear()
+            await self._state_changed.wait()
 
 
-def refuse_older(own: ReleaseVersion, roster: Roster) -> None:
-    if not own.can_read(roster.version):
-        raise NewerLedger("the log of this group is", f"{roster.version}; this one has {own}")
+def require_agreed_version(own_version: ReleaseVersion, roster: Roster) -> None:
+    """Raise NewerLedger if this ecos is older than the version that the group agreed on."""
+    if not own_version.can_read(roster.version):
+        raise NewerLedger(
+            "the log of this group is", f"{roster.version}; this one has {own_version}"
+        )

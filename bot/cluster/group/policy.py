@@ -1,36 +1,51 @@
-"""A group has the policy that a majority of its members was started with. So one old or wrong file changes nothing."""
+"""Gives a group the policy that a majority of its members was started with.
+
+So a single old or wrong policy file changes nothing.
+"""
 
 import asyncio
 from contextlib import suppress
 
-from bot.cluster.group.member import ROUND, Member
+from bot.cluster.group.member import REPORT_INTERVAL_SECONDS, GroupMember
 from bot.config.policy import refuse_emptied_policy
 from bot.errors import Outage
 from bot.record.policy import Policy
 from bot.replica import Replica
 
 
-async def prepare(member: Member, replica: Replica, policy: Policy | None) -> None:
-    """Before the member acts. The first policy needs no majority. Raises Misconfigured if the file was emptied."""
+async def adopt_policy_at_startup(
+    member: GroupMember, replica: Replica, policy: Policy | None
+) -> None:
+    """Adopt this member's policy before the member acts, if a majority has the same one.
+
+    The first policy of a group needs no majority. Raises Misconfigured if the policy file was emptied.
+    """
     if policy is not None:
         refuse_emptied_policy(replica.state.policy, policy)
-        if not replica.state.policy_hash or _has_majority(member):
+        if not replica.state.policy_hash or _has_policy_majority(member):
             await replica.adopt_policy(policy)
 
 
-async def keep(member: Member, replica: Replica, policy: Policy | None) -> None:
-    """Until it is cancelled."""
+async def keep_policy_in_sync(member: GroupMember, replica: Replica, policy: Policy | None) -> None:
+    """Adopt this member's policy whenever a majority has it and it is not in force. Runs until it is cancelled."""
     while True:
-        await asyncio.sleep(ROUND)
-        differs = policy is not None and member.setup.policy != replica.state.policy_hash
-        if differs and _has_majority(member):
+        await asyncio.sleep(REPORT_INTERVAL_SECONDS)
+        differs = policy is not None and member.settings_hashes.policy != replica.state.policy_hash
+        if differs and _has_policy_majority(member):
             with suppress(Outage):  # the next round tries again
                 await member.catch_up()
                 await replica.adopt_policy(policy)
 
 
-def _has_majority(member: Member) -> bool:
-    """Not before an upgrade is agreed: a newer ecos may get another hash from the same file."""
-    members, up = member.roster.joined, member.reports.current
-    same = sum(one in up and up[one].setup.policy == member.setup.policy for one in members)
-    return member.roster.version == member.version and same > len(members) / 2
+def _has_policy_majority(member: GroupMember) -> bool:
+    """Return whether a majority of the members was started with the same policy as this one.
+
+    The answer is False until an upgrade is agreed, since a newer ecos may get another hash from the same
+    file.
+    """
+    members, reports = member.roster.joined, member.reports.current
+    matching_count = sum(
+        replica in reports and reports[replica].setup.policy == member.settings_hashes.policy
+        for replica in members
+    )
+    return member.roster.version == member.version and matching_count > len(members) / 2

@@ -1,4 +1,4 @@
-"""What members tell each other of themselves, a few times a second."""
+"""The status reports that members send each other a few times a second."""
 
 from hashlib import sha256
 
@@ -10,78 +10,85 @@ from bot.record import codec
 from bot.record.group import ReleaseVersion
 from bot.vocabulary import Index, ReplicaId
 
-TOPIC = "report"
-STALE = 15
-"""Rounds without a report after which a member counts as down."""
+REPORT_TOPIC = "report"
+MAX_ROUNDS_WITHOUT_REPORT = 15
+"""A member counts as down after more rounds than this without a report."""
 
 
 @dataclass(frozen=True, slots=True)
-class Setup:
-    """Hashes of settings that all members should share. ``secrets``: of the App's id with each webhook secret."""
+class SettingsHashes:
+    """Hashes of the settings that all members should share."""
 
     policy: str = ""
+    """The hash of the policy. It is empty if the member was started without one."""
     secrets: frozenset[str] = frozenset()
+    """For each webhook secret, the hash of the App's id together with that secret."""
 
     @classmethod
-    def of(cls, settings: Settings) -> "Setup":
-        secrets = (codec.dump((settings.app_id, one)) for one in settings.webhook_secrets)
+    def from_settings(cls, settings: Settings) -> "SettingsHashes":
+        secrets = (codec.dump((settings.app_id, secret)) for secret in settings.webhook_secrets)
         policy = compute_policy_hash(settings.policy) if settings.policy else ""
-        return cls(policy, frozenset(sha256(one).hexdigest() for one in secrets))
+        return cls(policy, frozenset(sha256(encoded).hexdigest() for encoded in secrets))
 
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """``starting``, ``able``: see ``Member``. ``digests``: the hashes of its state at the last checkpoints.
-
-    With PBFT, ``trouble``: why it cannot check requests. ``refused``: for members by id, how many of their requests it
-    has refused, and why the last one.
-    """
+    """What a member tells the others about its own condition in each round."""
 
     release: str
     version: ReleaseVersion
     applied: Index
     starting: bool
+    """Whether the member has yet to catch up with the group after its start."""
     able: bool
+    """Whether the member would act if it led."""
     digests: tuple[tuple[Index, str], ...]
-    setup: Setup
+    """The hashes of the member's state at the last checkpoints, each with its log index."""
+    setup: SettingsHashes
     trouble: str = ""
+    """With PBFT, the reason why the member cannot check requests."""
     refused: tuple[tuple[int, int, str], ...] = ()
+    """With PBFT, rows of a member's id, how many of its requests this member refused, and the last reason."""
 
-    def agrees(self, other: "Report") -> bool | None:
-        """Whether both had the same state at their last common checkpoint. ``None``: it cannot be compared."""
-        mine, theirs = dict(self.digests), dict(other.digests)
-        common = mine.keys() & theirs.keys()
-        if not common or self.version.fold != other.version.fold:
+    def has_same_state(self, other: "Report") -> bool | None:
+        """Return whether both members had the same state at their last common checkpoint.
+
+        Returns None if the states cannot be compared.
+        """
+        own_digests, other_digests = dict(self.digests), dict(other.digests)
+        common_indexes = own_digests.keys() & other_digests.keys()
+        if not common_indexes or self.version.fold != other.version.fold:
             return None
-        return mine[max(common)] == theirs[max(common)]
+        return own_digests[max(common_indexes)] == other_digests[max(common_indexes)]
 
 
-class Reports:
-    """``current``: of the members that are up, this one included."""
+class ReportExchange:
+    """Sends this member's report to the others, and keeps the newest report of each member."""
 
     def __init__(self, peers: Peers) -> None:
         self.current: dict[ReplicaId, Report] = {}
+        """The newest report of each member that is up, including this one."""
         self._peers = peers
-        self._heard: dict[ReplicaId, int] = {}
+        self._last_report_round: dict[ReplicaId, int] = {}
         self._round = 0
-        peers.register_message_handler(TOPIC, self._hear)
-        peers.on_member_lost(self._forget)
+        peers.register_message_handler(REPORT_TOPIC, self._receive_report)
+        peers.on_member_lost(self._forget_report)
 
-    def exchange(self, own: Report) -> None:
-        """Call it once in each round."""
+    def exchange(self, own_report: Report) -> None:
+        """Send ``own_report`` to all connected members, and forget stale reports. Call it once in each round."""
         self._round += 1
-        self.current[self._peers.me.replica] = own
-        body = codec.dump(own)
+        self.current[self._peers.me.replica] = own_report
+        body = codec.dump(own_report)
         for peer in self._peers.connected:
-            self._peers.send_message(peer.replica, TOPIC, body)
-        for replica, heard in [*self._heard.items()]:
-            if self._round - heard > STALE:
-                self._forget(replica)
+            self._peers.send_message(peer.replica, REPORT_TOPIC, body)
+        for replica, last_round in [*self._last_report_round.items()]:
+            if self._round - last_round > MAX_ROUNDS_WITHOUT_REPORT:
+                self._forget_report(replica)
 
-    def _hear(self, peer: MemberIdentity, body: bytes) -> None:
+    def _receive_report(self, peer: MemberIdentity, body: bytes) -> None:
         self.current[peer.replica] = codec.load(Report, body)
-        self._heard[peer.replica] = self._round
+        self._last_report_round[peer.replica] = self._round
 
-    def _forget(self, replica: ReplicaId) -> None:
+    def _forget_report(self, replica: ReplicaId) -> None:
         self.current.pop(replica, None)
-        self._heard.pop(replica, None)
+        self._last_report_round.pop(replica, None)

@@ -1,53 +1,75 @@
-"""The members of a group and its version, folded from the log. Every version of ecos must get the same result."""
+"""Folds the members of a group and its agreed version from the log.
+
+Every version of ecos must get the same result.
+"""
 
 from bot.log.history import HistoryReader
 from bot.record import codec
 from bot.record.group import GroupChanged, ReleaseVersion, Seat
 from bot.vocabulary import ReplicaId
 
-KEY = "group"
-"""The key of all entries that change a group."""
+GROUP_ENTRY_KEY = "group"
+"""The key of all log entries that change a group."""
 
 
 class Roster:
-    """``seats``: by name. ``replicas``: by serial, of removed members too. ``revoked``: those, by serial."""
+    """The members of a group and the version that they agreed on, as the log records them."""
 
     def __init__(self, group: str, history: HistoryReader) -> None:
         self.group = group
         self.seats: dict[str, Seat] = {}
+        """The seats of the current members, by name."""
         self.replicas: dict[str, ReplicaId] = {}
+        """The replica ids by certificate serial, including those of removed members."""
         self.revoked: dict[str, Seat] = {}
+        """The seats of the removed members, by certificate serial."""
         self.version: ReleaseVersion | None = None
-        for one in history.find_entries_by_key(KEY):
-            change = codec.decode(one.entry)
+        for committed in history.find_entries_by_key(GROUP_ENTRY_KEY):
+            change = codec.decode(committed.entry)
             if isinstance(change, GroupChanged):
                 self.apply(change)
 
     def apply(self, change: GroupChanged) -> None:
-        """Changes of an earlier group have no effect, nor has a name that is taken, or removing the last member."""
+        """Update the roster with a change from the log.
+
+        A change of an earlier group has no effect. Neither has adding a name that is taken, or removing the
+        last member.
+        """
         if change.group != self.group:
             return
         for seat in change.added:
             if seat.serial not in self.revoked:
                 self.seats.setdefault(seat.name, seat)
         self.replicas.update(change.joined)
-        left = {name: one for name, one in self.seats.items() if one.serial not in change.removed}
-        if any(one.serial in self.replicas for one in left.values()):
-            self.revoked |= {one.serial: one for one in self.seats.values() if one.name not in left}
-            self.seats = left
+        remaining = {
+            name: member
+            for name, member in self.seats.items()
+            if member.serial not in change.removed
+        }
+        if any(member.serial in self.replicas for member in remaining.values()):
+            self.revoked |= {
+                member.serial: member
+                for member in self.seats.values()
+                if member.name not in remaining
+            }
+            self.seats = remaining
         if change.agreed and change.agreed.can_read(self.version):
             self.version = change.agreed
 
     @property
     def joined(self) -> dict[ReplicaId, Seat]:
-        """The members that have started at least once."""
+        """The seats of the members that have started at least once, by replica id."""
         seats = self.seats.values()
-        return {self.replicas[one.serial]: one for one in seats if one.serial in self.replicas}
+        return {self.replicas[seat.serial]: seat for seat in seats if seat.serial in self.replicas}
 
 
 def has_joined(replica: str | None, history: HistoryReader) -> bool:
-    """Whether ``history`` reaches the entry that admitted ``replica``."""
-    changes = (codec.decode(one.entry) for one in history.find_entries_by_key(KEY))
+    """Return whether ``history`` contains the entry that admitted ``replica`` to its group."""
+    changes = (
+        codec.decode(committed.entry) for committed in history.find_entries_by_key(GROUP_ENTRY_KEY)
+    )
     return any(
-        replica in dict(one.joined).values() for one in changes if isinstance(one, GroupChanged)
+        replica in dict(change.joined).values()
+        for change in changes
+        if isinstance(change, GroupChanged)
     )

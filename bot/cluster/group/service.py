@@ -1,4 +1,4 @@
-"""Connects the parts of a member in a running bot, and answers ``ecos group``."""
+"""Connects the parts of a Raft or etcd member in a running bot, and answers ``ecos group``."""
 
 import asyncio
 import json
@@ -9,18 +9,18 @@ from contextlib import suppress
 
 from bot.api.health import Check
 from bot.api.operator import OperatorPayload
-from bot.cluster.etcd.engine import Etcd
-from bot.cluster.group.changes import Changes
-from bot.cluster.group.member import TIMEOUT, Member, refuse_older
-from bot.cluster.group.ownership import enrolled
-from bot.cluster.group.reports import Setup
+from bot.cluster.etcd.engine import EtcdEngine
+from bot.cluster.group.changes import GroupAdmin
+from bot.cluster.group.member import CATCH_UP_TIMEOUT_SECONDS, GroupMember, require_agreed_version
+from bot.cluster.group.ownership import ensure_ledger_owner
+from bot.cluster.group.reports import SettingsHashes
 from bot.cluster.group.roster import Roster
-from bot.cluster.group.status import GroupStatus, status_of, summary
-from bot.cluster.group.versions import own_version
-from bot.cluster.mesh.certificates import Credentials
+from bot.cluster.group.status import GroupStatus, build_group_status, render_group_summary
+from bot.cluster.group.versions import get_own_version
+from bot.cluster.mesh.certificates import TlsCredentials
 from bot.cluster.mesh.mesh import Mesh
-from bot.cluster.raft.engine import Membership, Pace, Raft
-from bot.cluster.raft.journal import node_of
+from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
+from bot.cluster.raft.journal import to_node_id
 from bot.config.group import GroupFile
 from bot.config.settings import Settings
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -32,12 +32,16 @@ from bot.record.plain import from_plain, to_plain
 from bot.replica import Replica
 from bot.vocabulary import Instant
 
-Speak = Callable[[OperatorPayload], Awaitable[OperatorPayload]]
-_WORK = "work"
+TerminalHandler = Callable[[OperatorPayload], Awaitable[OperatorPayload]]
+"""A function that answers one request from the terminal."""
+_WORK_REPORT_TOPIC = "work"
 
 
 class GroupService:
-    """Raises Misconfigured. The caller closes ``engine`` and ``listening``."""
+    """Builds the mesh, the engine and the member of a Raft or etcd group, and answers questions about the group.
+
+    The constructor raises Misconfigured. The caller closes ``engine`` and ``listening``.
+    """
 
     def __init__(
         self,
@@ -46,83 +50,100 @@ class GroupService:
         settings: Settings,
         now: Callable[[], Instant],
     ) -> None:
-        credentials = Credentials.read(file.certificate)
-        me = enrolled(history, file.group, credentials.name, settings.ledger_path)
-        roster, version = Roster(file.group, history), own_version()
-        refuse_older(version, roster)
+        credentials = TlsCredentials.read(file.certificate)
+        me = ensure_ledger_owner(history, file.group, credentials.name, settings.ledger_path)
+        roster, version = Roster(file.group, history), get_own_version()
+        require_agreed_version(version, roster)
         self.listening = listen_for_members(*file.listen, settings)
         self.mesh = Mesh(file.group, me, credentials)
         if file.etcd is None:
-            membership = Membership.of(me, file.founder, file.founded)
-            self.engine: ConsensusEngine = Raft(
-                history, membership, self.mesh, now, Pace(seed=node_of(me))
+            membership = MemberBootstrap.from_replica_ids(me, file.founder, file.founded)
+            self.engine: ConsensusEngine = RaftEngine(
+                history, membership, self.mesh, now, RaftRunnerSettings(seed=to_node_id(me))
             )
         else:
-            self.engine = Etcd(history, me, file.etcd, now)
-        self.member = Member(self.engine, self.mesh, roster, version)
-        self.member.setup = Setup.of(settings)
-        self._changes = Changes(self.member)
+            self.engine = EtcdEngine(history, me, file.etcd, now)
+        self.member = GroupMember(self.engine, self.mesh, roster, version)
+        self.member.settings_hashes = SettingsHashes.from_settings(settings)
+        self._changes = GroupAdmin(self.member)
 
     @property
-    def size(self) -> int:
+    def member_count(self) -> int:
         return len(self.member.roster.seats)
 
-    def status(self) -> GroupStatus:
-        return status_of(self.member, self.mesh.problems)
+    def build_status(self) -> GroupStatus:
+        return build_group_status(self.member, self.mesh.connection_problems)
 
-    def check(self) -> Check:
-        """Whether this member takes webhooks."""
+    def check_readiness(self) -> Check:
+        """Report whether this member takes webhooks: it must have caught up and know a leader."""
         if self.member.starting:
             return Check(ok=False, detail="not caught up with the group: see `ecos group status`")
-        status = self.status()
+        status = self.build_status()
         if status.leader is None:
             return Check(ok=False, detail="no leader: see `ecos group status`")
         return Check(ok=True, detail=f"term {status.term}, led by {status.leader}")
 
-    def speaking(self, replica: Replica, alone: Speak) -> Speak:
-        """Adds the acts of ``ecos group`` to those of a single replica."""
+    def wrap_terminal_handler(
+        self, replica: Replica, replica_handler: TerminalHandler
+    ) -> TerminalHandler:
+        """Return a handler that answers ``ecos group`` requests, and passes all others to a single replica's
+        handler.
+        """
 
-        async def work(_: MemberIdentity, __: bytes) -> bytes:
+        async def serve_work_report(_: MemberIdentity, __: bytes) -> bytes:
             return json.dumps(replica.build_status_report()).encode()
 
-        async def speak(act: OperatorPayload) -> OperatorPayload:
-            if "group" in act:
-                await self._change(act)
-                return dict(to_plain(self.status()))
-            if "report" in act:
-                status = self.status()
-                own = {"group": to_plain(status), "group_summary": summary(status)}
-                return {**await alone(act), **await self.work(), **own}
-            return await alone(act)
+        async def handle_request(request: OperatorPayload) -> OperatorPayload:
+            if "group" in request:
+                await self._run_group_command(request)
+                return dict(to_plain(self.build_status()))
+            if "report" in request:
+                status = self.build_status()
+                group_fields = {
+                    "group": to_plain(status),
+                    "group_summary": render_group_summary(status),
+                }
+                return {
+                    **await replica_handler(request),
+                    **await self.fetch_leader_work_report(),
+                    **group_fields,
+                }
+            return await replica_handler(request)
 
-        self.mesh.register_request_handler(_WORK, work)
-        return speak
+        self.mesh.register_request_handler(_WORK_REPORT_TOPIC, serve_work_report)
+        return handle_request
 
-    async def _change(self, act: OperatorPayload) -> None:
-        match act:
+    async def _run_group_command(self, request: OperatorPayload) -> None:
+        match request:
             case {"group": "status"}:
                 pass
             case {"group": "current"}:
                 await self.member.catch_up()
             case {"group": "add", "seat": dict(seat)}:
-                await self._changes.add(from_plain(Seat, seat))
+                await self._changes.add_member(from_plain(Seat, seat))
             case {"group": "remove", "name": str(name)}:
-                await self._changes.remove(name)
+                await self._changes.remove_member(name)
             case {"group": "transfer", "name": str(name)}:
-                await self._changes.transfer(name)
+                await self._changes.transfer_leadership(name)
             case _:
                 raise UserMistake("a group has status, add, remove and transfer")
 
-    async def work(self) -> OperatorPayload:
-        """What waits and why, which only the leader knows. Empty if that is this member, or does not answer."""
+    async def fetch_leader_work_report(self) -> OperatorPayload:
+        """Ask the leader which work waits and why, which only the leader knows.
+
+        The result is empty if this member is the leader, or if the leader does not answer.
+        """
         if (leader := self.member.leader) is not None:
             with suppress(Outage, TimeoutError):
-                async with asyncio.timeout(TIMEOUT / 4):
-                    return dict(json.loads(await self.mesh.send_request(leader, _WORK, b"")))
+                async with asyncio.timeout(CATCH_UP_TIMEOUT_SECONDS / 4):
+                    return dict(
+                        json.loads(await self.mesh.send_request(leader, _WORK_REPORT_TOPIC, b""))
+                    )
         return {}
 
 
 def listen_for_members(host: str, port: int, settings: Settings) -> socket.socket:
+    """Open the socket on which the other members reach this one. Raises Misconfigured if that fails."""
     if (host, port) == (settings.host, settings.port):
         raise Misconfigured(
             f"port {port} is where the other members reach this one: give ECOS_PORT another one"
@@ -131,8 +152,8 @@ def listen_for_members(host: str, port: int, settings: Settings) -> socket.socke
     try:
         return socket.create_server((host, port), family=family)
     except OSError as error:
-        why = os.strerror(error.errno) if error.errno and error.errno > 0 else "unknown host"
+        reason = os.strerror(error.errno) if error.errno and error.errno > 0 else "unknown host"
         raise Misconfigured(
-            f"cannot listen for other members on {host} port {port} ({why}): "
+            f"cannot listen for other members on {host} port {port} ({reason}): "
             "free that port, or change `listen` in the member's file"
         ) from None

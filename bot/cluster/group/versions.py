@@ -1,4 +1,4 @@
-"""Keeps a member with a newer ecos from writing what the others cannot read yet."""
+"""Keeps a member with a newer ecos from writing entries that the other members cannot read yet."""
 
 import json
 from collections.abc import AsyncIterator, Collection, Iterator, Sequence
@@ -16,32 +16,39 @@ from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import Index
 
 
-def own_version() -> ReleaseVersion:
+def get_own_version() -> ReleaseVersion:
+    """Return the versions of the fold, the rules and each kind of entry in this ecos."""
     kinds = tuple((kind, upcasters.get_current_version(kind)) for kind in sorted(ALL_KINDS.rows))
     return ReleaseVersion(FOLD_VERSION, RULES_VERSION, kinds)
 
 
-def oldest(versions: Collection[ReleaseVersion]) -> ReleaseVersion | None:
-    """The one that all support."""
-    return next((one for one in versions if all(other.can_read(one) for other in versions)), None)
+def find_common_version(versions: Collection[ReleaseVersion]) -> ReleaseVersion | None:
+    """Return the one of ``versions`` that all the others support, or None if there is none."""
+    return next(
+        (version for version in versions if all(other.can_read(version) for other in versions)),
+        None,
+    )
 
 
 @dataclass(frozen=True, slots=True)
-class AgreedLog:
-    """Implements ``Log``. It refuses entries with a kind that the group has not agreed on."""
+class VersionCheckedLog:
+    """A ``Log`` that refuses entries whose kind, or version of that kind, the group has not agreed on."""
 
     log: Log
     roster: Roster
     own: ReleaseVersion
+    """The version of this member's ecos."""
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         agreed = self.roster.version
         if agreed is None:
             raise NotCommitted("this member has not joined its group yet")
         if agreed != self.own:
-            known = dict(agreed.kinds)
-            for kind, version in (used for one in batch for used in kinds_in(one)):
-                if known.get(kind, 0) < version:
+            agreed_kinds = dict(agreed.kinds)
+            for kind, version in (
+                used for proposal in batch for used in iter_kind_versions(proposal)
+            ):
+                if agreed_kinds.get(kind, 0) < version:
                     raise NotCommitted(f"{kind} needs the newer ecos on all members")
         return await self.log.append(batch)
 
@@ -52,8 +59,8 @@ class AgreedLog:
         await self.log.confirm_leadership(fence)
 
 
-def kinds_in(proposal: Proposal) -> Iterator[tuple[str, int]]:
-    """Its own kind and those of its parts, each with its version."""
+def iter_kind_versions(proposal: Proposal) -> Iterator[tuple[str, int]]:
+    """Yield the kind of ``proposal`` and the kinds of its nested parts, each with its version."""
     yield proposal.kind, upcasters.get_current_version(proposal.kind)
     values = [json.loads(proposal.payload)]
     for value in values:

@@ -1,4 +1,7 @@
-"""Implements ``Peers``. Either side may open a connection, and both use it; so a new member needs no addresses."""
+"""Keeps connections to all other members of a group, and implements ``Peers`` on them.
+
+Either side may open a connection, and both use it. So a new member needs no addresses.
+"""
 
 import asyncio
 import os
@@ -10,233 +13,299 @@ from urllib.parse import urlsplit
 
 import structlog
 
-from bot.cluster.mesh.certificates import Credentials
-from bot.cluster.mesh.link import Frame, Kind, Link
+from bot.cluster.mesh.certificates import TlsCredentials
+from bot.cluster.mesh.link import Frame, FrameKind, PeerConnection
 from bot.errors import Outage, UserMistake
 from bot.messaging.peers import MemberIdentity, MessageHandler, Removed, RequestHandler
 from bot.vocabulary import ReplicaId
 
-PROTOCOL = "1"
-"""The first frame of each side is ``PROTOCOL group replica``. Members with different protocols do not connect."""
-ROUND = 0.25
-"""Seconds between two pings, and between two tries to connect."""
-SILENCE = 20
-"""Rounds after which a silent connection is closed. Time in which this process stood still does not count."""
-CONNECTING = 3.0
-"""Seconds for TCP and TLS to connect."""
-REQUESTS = 1_024
-"""Requests of one connection that are answered at once."""
-_REVOKED = "removed from the group"
+PROTOCOL_VERSION = "1"
+"""The version of the mesh protocol. Members with different versions do not connect.
+
+The first frame of each side is ``PROTOCOL_VERSION group replica``.
+"""
+PING_INTERVAL_SECONDS = 0.25
+"""The length of a round: the time between two pings, and between two tries to connect."""
+MAX_SILENT_ROUNDS = 20
+"""The number of rounds after which a silent connection is closed.
+
+Time in which this process stood still does not count.
+"""
+CONNECT_TIMEOUT_SECONDS = 3.0
+"""How long TCP and TLS may take to connect."""
+MAX_CONCURRENT_REQUESTS = 1_024
+"""How many requests of one connection are answered at the same time."""
+_REMOVED_REASON = "removed from the group"
 
 log = structlog.get_logger()
 
 
 class Mesh:
-    """``problems``: why the last connection with each name failed.
+    """Connects this member to all others over mutual TLS, and carries their messages and requests.
 
-    ``fixed``: the id of each name, if members do not trust each other. Then none can take another's id, or remove it.
+    ``fixed_ids`` gives the replica id of each name, for groups whose members do not trust each other. With
+    it, no member can take another's id or remove another member.
     """
 
     def __init__(
         self,
         group: str,
         replica: ReplicaId,
-        credentials: Credentials,
-        fixed: Mapping[str, ReplicaId] | None = None,
+        credentials: TlsCredentials,
+        fixed_ids: Mapping[str, ReplicaId] | None = None,
     ) -> None:
-        self._fixed = fixed
+        self._fixed_ids = fixed_ids
         self.me = MemberIdentity(credentials.name, credentials.serial, replica)
-        self.problems: dict[str, str] = {}
+        self.connection_problems: dict[str, str] = {}
+        """For each member's name, the reason why the last connection with it failed."""
         self._group = group
         self._credentials = credentials
-        self._links: list[Link] = []
-        self._routes: dict[ReplicaId, Link] = {}
-        self._hearing: dict[str, MessageHandler] = {}
-        self._serving: dict[str, RequestHandler] = {}
-        self._lost: list[Callable[[ReplicaId], None]] = []
+        self._connections: list[PeerConnection] = []
+        self._routes: dict[ReplicaId, PeerConnection] = {}
+        self._message_handlers: dict[str, MessageHandler] = {}
+        self._request_handlers: dict[str, RequestHandler] = {}
+        self._disconnect_handlers: list[Callable[[ReplicaId], None]] = []
         self._addresses: Mapping[str, str] = {}
-        self._revoked: Collection[str] = ()
-        self._dialing: dict[str, asyncio.Task[None]] = {}
-        self._numbers = count()
+        self._revoked_serials: Collection[str] = ()
+        self._connect_tasks: dict[str, asyncio.Task[None]] = {}
+        self._request_numbers = count()
         self._removed = self._ended = False
 
     @property
     def connected(self) -> Collection[MemberIdentity]:
-        return [link.peer for link in self._routes.values() if link.peer]
+        return [connection.peer for connection in self._routes.values() if connection.peer]
 
     def send_message(self, to: ReplicaId, topic: str, body: bytes) -> bool:
-        link = self._routes.get(to)
-        return link is not None and link.send(Frame(Kind.TELL, body, topic))
+        connection = self._routes.get(to)
+        return connection is not None and connection.send(Frame(FrameKind.TELL, body, topic))
 
     def register_message_handler(self, topic: str, handler: MessageHandler) -> None:
-        self._hearing[topic] = handler
+        self._message_handlers[topic] = handler
 
     async def send_request(self, to: ReplicaId, topic: str, body: bytes) -> bytes:
-        link, number = self._routes.get(to), next(self._numbers) % 2**32
-        if link is None or not link.send(Frame(Kind.ASK, body, topic, number)):
+        connection, number = self._routes.get(to), next(self._request_numbers) % 2**32
+        if connection is None or not connection.send(Frame(FrameKind.ASK, body, topic, number)):
             raise Outage("another member of the group cannot be reached; try again")
-        link.asked[number] = asyncio.get_running_loop().create_future()
+        connection.pending_requests[number] = asyncio.get_running_loop().create_future()
         try:
-            answer = await link.asked[number]
+            answer = await connection.pending_requests[number]
         finally:
-            del link.asked[number]
-        if answer.kind == Kind.ANSWER:
+            del connection.pending_requests[number]
+        if answer.kind == FrameKind.ANSWER:
             return answer.body
-        raise (UserMistake if answer.kind == Kind.MISTAKE else Outage)(answer.body.decode())
+        raise (UserMistake if answer.kind == FrameKind.MISTAKE else Outage)(answer.body.decode())
 
     def register_request_handler(self, topic: str, handler: RequestHandler) -> None:
-        self._serving[topic] = handler
+        self._request_handlers[topic] = handler
 
     def on_member_lost(self, handler: Callable[[ReplicaId], None]) -> None:
-        self._lost.append(handler)
+        self._disconnect_handlers.append(handler)
 
     def set_expected_members(self, addresses: Mapping[str, str], revoked: Collection[str]) -> None:
-        self._addresses, self._revoked = addresses, revoked
-        for link in [link for link in self._links if link.peer and link.serial in revoked]:
-            self._refuse(link, _REVOKED)
+        self._addresses, self._revoked_serials = addresses, revoked
+        for connection in [
+            connection
+            for connection in self._connections
+            if connection.peer and connection.serial in revoked
+        ]:
+            self._refuse_connection(connection, _REMOVED_REASON)
 
     async def run(self, listening: socket.socket) -> None:
-        """Until it is cancelled. Raises Removed when another member says so."""
+        """Accept connections on ``listening`` and keep all connections up, until the task is cancelled.
+
+        Raises Removed when another member says that this one was removed from the group.
+        """
         server = await asyncio.get_running_loop().create_server(
-            self._link,
+            self._create_connection,
             sock=listening,
             ssl=self._credentials.server,
-            ssl_handshake_timeout=CONNECTING,
+            ssl_handshake_timeout=CONNECT_TIMEOUT_SECONDS,
         )
         try:
             while not self._removed:
-                self._round()
-                await asyncio.sleep(ROUND)
+                self._maintain_connections()
+                await asyncio.sleep(PING_INTERVAL_SECONDS)
             raise Removed(self.me.name)
         finally:
             self._ended = True
             server.close()
-            for task in self._dialing.values():
+            for task in self._connect_tasks.values():
                 task.cancel()
-            for link in [*self._links]:
-                link.transport.abort()
-            await asyncio.gather(asyncio.sleep(0), *self._dialing.values(), return_exceptions=True)
+            for connection in [*self._connections]:
+                connection.transport.abort()
+            await asyncio.gather(
+                asyncio.sleep(0), *self._connect_tasks.values(), return_exceptions=True
+            )
 
-    def _round(self) -> None:
-        for link in [*self._links]:
-            link.silent += 1
-            if link.silent > SILENCE:
-                link.transport.abort()
-            elif link.peer:
-                link.send(Frame(Kind.PING))
-        self._dialing = {name: task for name, task in self._dialing.items() if not task.done()}
-        busy = {self.me.name, *self._dialing, *(link.name for link in self._links)}
-        for name in self._addresses.keys() - busy:
-            self._dialing[name] = asyncio.create_task(self._dial(name, self._addresses[name]))
+    def _maintain_connections(self) -> None:
+        """Run one round: close silent connections, ping the others, and connect to the members that are missing."""
+        for connection in [*self._connections]:
+            connection.silent_rounds += 1
+            if connection.silent_rounds > MAX_SILENT_ROUNDS:
+                connection.transport.abort()
+            elif connection.peer:
+                connection.send(Frame(FrameKind.PING))
+        self._connect_tasks = {
+            name: task for name, task in self._connect_tasks.items() if not task.done()
+        }
+        skipped_names = {
+            self.me.name,
+            *self._connect_tasks,
+            *(connection.name for connection in self._connections),
+        }
+        for name in self._addresses.keys() - skipped_names:
+            self._connect_tasks[name] = asyncio.create_task(
+                self._connect_to_member(name, self._addresses[name])
+            )
 
-    async def _dial(self, name: str, address: str) -> None:
-        place = urlsplit(f"//{address}")
+    async def _connect_to_member(self, name: str, address: str) -> None:
+        url = urlsplit(f"//{address}")
         try:
-            async with asyncio.timeout(CONNECTING):
-                transport, link = await asyncio.get_running_loop().create_connection(
-                    self._link, place.hostname or "", place.port or 0, ssl=self._credentials.client
+            async with asyncio.timeout(CONNECT_TIMEOUT_SECONDS):
+                transport, connection = await asyncio.get_running_loop().create_connection(
+                    self._create_connection,
+                    url.hostname or "",
+                    url.port or 0,
+                    ssl=self._credentials.client,
                 )
         except ssl.SSLError:
-            self._problem(name, f"what listens at {address} has no certificate of this group")
+            self._record_problem(
+                name, f"what listens at {address} has no certificate of this group"
+            )
         except OSError as error:
-            why = os.strerror(error.errno) if error.errno and error.errno > 0 else error.strerror
-            self._problem(name, f"{address}: {(why or 'no answer').lower()}")
+            reason = os.strerror(error.errno) if error.errno and error.errno > 0 else error.strerror
+            self._record_problem(name, f"{address}: {(reason or 'no answer').lower()}")
         else:
-            if link.name != name:
+            if connection.name != name:
                 transport.abort()
-                self._problem(name, f"{link.name} listens at {address}")
+                self._record_problem(name, f"{connection.name} listens at {address}")
 
-    def _link(self) -> Link:
-        return Link(self._opened, self._heard, self._closed)
+    def _create_connection(self) -> PeerConnection:
+        return PeerConnection(
+            self._on_connection_opened, self._on_frame_received, self._on_connection_closed
+        )
 
-    def _opened(self, link: Link) -> None:
-        self._links.append(link)
-        link.send(Frame(Kind.HELLO, f"{PROTOCOL} {self._group} {self.me.replica}".encode()))
+    def _on_connection_opened(self, connection: PeerConnection) -> None:
+        self._connections.append(connection)
+        connection.send(
+            Frame(FrameKind.HELLO, f"{PROTOCOL_VERSION} {self._group} {self.me.replica}".encode())
+        )
         if self._ended:
-            link.transport.abort()
+            connection.transport.abort()
 
-    def _heard(self, link: Link, frame: Frame) -> None:
-        if frame.kind == Kind.REFUSED:
-            why = frame.body.decode(errors="replace")
-            self._removed |= why == _REVOKED and link.peer is not None and self._fixed is None
-            self._problem(link.name, f"it refuses this member: {why}")
-            link.transport.abort()
-        elif link.peer is None:
-            if frame.kind == Kind.HELLO:
-                self._greet(link, frame.body.decode(errors="replace").split())
-        elif frame.kind == Kind.TELL:
-            if handler := self._hearing.get(frame.topic):
-                handler(link.peer, frame.body)
-        elif frame.kind == Kind.ASK:
-            task = asyncio.create_task(self._answer(link, link.peer, frame))
-            link.serving.add(task)
-            task.add_done_callback(link.serving.discard)
-        elif frame.kind in (Kind.ANSWER, Kind.OUTAGE, Kind.MISTAKE):
-            asked = link.asked.get(frame.number)
-            if asked is not None and not asked.done():
-                asked.set_result(frame)
+    def _on_frame_received(self, connection: PeerConnection, frame: Frame) -> None:
+        if frame.kind == FrameKind.REFUSED:
+            reason = frame.body.decode(errors="replace")
+            self._removed |= (
+                reason == _REMOVED_REASON
+                and connection.peer is not None
+                and self._fixed_ids is None
+            )
+            self._record_problem(connection.name, f"it refuses this member: {reason}")
+            connection.transport.abort()
+        elif connection.peer is None:
+            if frame.kind == FrameKind.HELLO:
+                self._handle_hello(connection, frame.body.decode(errors="replace").split())
+        elif frame.kind == FrameKind.TELL:
+            if handler := self._message_handlers.get(frame.topic):
+                handler(connection.peer, frame.body)
+        elif frame.kind == FrameKind.ASK:
+            task = asyncio.create_task(self._answer_request(connection, connection.peer, frame))
+            connection.handler_tasks.add(task)
+            task.add_done_callback(connection.handler_tasks.discard)
+        elif frame.kind in (FrameKind.ANSWER, FrameKind.OUTAGE, FrameKind.MISTAKE):
+            pending = connection.pending_requests.get(frame.number)
+            if pending is not None and not pending.done():
+                pending.set_result(frame)
 
-    def _greet(self, link: Link, hello: list[str]) -> None:
-        if len(hello) != 3 or hello[0] != PROTOCOL:
-            return self._refuse(link, f"its protocol is not {PROTOCOL}: install the same ecos")
+    def _handle_hello(self, connection: PeerConnection, hello: list[str]) -> None:
+        """Check the other side's hello, and either accept it as a peer or refuse the connection."""
+        if len(hello) != 3 or hello[0] != PROTOCOL_VERSION:
+            return self._refuse_connection(
+                connection, f"its protocol is not {PROTOCOL_VERSION}: install the same ecos"
+            )
         if hello[1] != self._group:
-            return self._refuse(link, "its file names another group")
-        if link.serial in self._revoked:
-            return self._refuse(link, _REVOKED)
-        peer = MemberIdentity(link.name, link.serial, ReplicaId(hello[2]))
-        if self._fixed is not None and self._fixed.get(peer.name) != peer.replica:
-            return self._refuse(link, f"{peer.name} has another id in this group")
-        others = (self.me, *(one for one in self.connected if one != peer))
-        if any(one.name == peer.name or one.replica == peer.replica for one in others):
-            return self._refuse(link, f"another process is connected as {peer.name}")
-        link.peer = peer
-        if self._routes.setdefault(peer.replica, link) is link:
-            self.problems.pop(peer.name, None)
+            return self._refuse_connection(connection, "its file names another group")
+        if connection.serial in self._revoked_serials:
+            return self._refuse_connection(connection, _REMOVED_REASON)
+        peer = MemberIdentity(connection.name, connection.serial, ReplicaId(hello[2]))
+        if self._fixed_ids is not None and self._fixed_ids.get(peer.name) != peer.replica:
+            return self._refuse_connection(connection, f"{peer.name} has another id in this group")
+        others = (self.me, *(identity for identity in self.connected if identity != peer))
+        if any(
+            identity.name == peer.name or identity.replica == peer.replica for identity in others
+        ):
+            return self._refuse_connection(
+                connection, f"another process is connected as {peer.name}"
+            )
+        connection.peer = peer
+        if self._routes.setdefault(peer.replica, connection) is connection:
+            self.connection_problems.pop(peer.name, None)
         return None
 
-    def _refuse(self, link: Link, why: str) -> None:
-        """The other side closes the connection, so that it reads the reason first."""
-        link.send(Frame(Kind.REFUSED, why.encode()))
-        self._problem(link.name, why)
-        self._forget(link)
+    def _refuse_connection(self, connection: PeerConnection, reason: str) -> None:
+        """Tell the other side why it is refused, and stop using the connection.
 
-    async def _answer(self, link: Link, peer: MemberIdentity, asked: Frame) -> None:
+        The other side closes the connection, so that it reads the reason first.
+        """
+        connection.send(Frame(FrameKind.REFUSED, reason.encode()))
+        self._record_problem(connection.name, reason)
+        self._release_connection(connection)
+
+    async def _answer_request(
+        self, connection: PeerConnection, peer: MemberIdentity, request: Frame
+    ) -> None:
         try:
-            if asked.topic not in self._serving or len(link.serving) > REQUESTS:
+            if (
+                request.topic not in self._request_handlers
+                or len(connection.handler_tasks) > MAX_CONCURRENT_REQUESTS
+            ):
                 raise Outage(f"{self.me.name} does not answer this at present; try again")
-            kind, body = Kind.ANSWER, await self._serving[asked.topic](peer, asked.body)
+            kind, body = (
+                FrameKind.ANSWER,
+                await self._request_handlers[request.topic](peer, request.body),
+            )
         except (Outage, UserMistake) as error:
-            kind = Kind.OUTAGE if isinstance(error, Outage) else Kind.MISTAKE
+            kind = FrameKind.OUTAGE if isinstance(error, Outage) else FrameKind.MISTAKE
             body = str(error).encode(errors="replace")
         except Exception:
-            log.exception("a request of another member failed", topic=asked.topic)
-            kind, body = Kind.OUTAGE, f"a bug in ecos: see the log of {self.me.name}".encode()
-        if not link.send(Frame(kind, body, number=asked.number)):
-            link.transport.abort()  # else the other side would wait for ever
+            log.exception("a request of another member failed", topic=request.topic)
+            kind, body = FrameKind.OUTAGE, f"a bug in ecos: see the log of {self.me.name}".encode()
+        if not connection.send(Frame(kind, body, number=request.number)):
+            connection.transport.abort()  # else the other side would wait for ever
 
-    def _closed(self, link: Link) -> None:
-        if link in self._links:
-            self._links.remove(link)
-            self._forget(link)
+    def _on_connection_closed(self, connection: PeerConnection) -> None:
+        if connection in self._connections:
+            self._connections.remove(connection)
+            self._release_connection(connection)
 
-    def _forget(self, link: Link) -> None:
-        peer, link.peer = link.peer, None
-        lost = Frame(Kind.OUTAGE, f"the connection to {link.name} was lost; try again".encode())
-        for asked in link.asked.values():
-            if not asked.done():
-                asked.set_result(lost)
-        for task in link.serving:
+    def _release_connection(self, connection: PeerConnection) -> None:
+        """Fail the connection's open requests and cancel its handlers.
+
+        If it was the route to its peer, switch to another connection to that peer, or report the peer as
+        lost.
+        """
+        peer, connection.peer = connection.peer, None
+        outage_frame = Frame(
+            FrameKind.OUTAGE, f"the connection to {connection.name} was lost; try again".encode()
+        )
+        for pending in connection.pending_requests.values():
+            if not pending.done():
+                pending.set_result(outage_frame)
+        for task in connection.handler_tasks:
             task.cancel()
-        if peer is None or self._routes.get(peer.replica) is not link:
+        if peer is None or self._routes.get(peer.replica) is not connection:
             return
         del self._routes[peer.replica]
-        if other := next((one for one in self._links if one.peer == peer), None):
-            self._routes[peer.replica] = other
+        if replacement := next(
+            (candidate for candidate in self._connections if candidate.peer == peer), None
+        ):
+            self._routes[peer.replica] = replacement
         elif not self._ended:
-            for handler in self._lost:
+            for handler in self._disconnect_handlers:
                 handler(peer.replica)
 
-    def _problem(self, name: str, why: str) -> None:
-        if self.problems.get(name) != why:
-            log.warning("no connection", member=name, why=why)
-        self.problems[name] = why
+    def _record_problem(self, name: str, reason: str) -> None:
+        if self.connection_problems.get(name) != reason:
+            log.warning("no connection", member=name, why=reason)
+        self.connection_problems[name] = reason

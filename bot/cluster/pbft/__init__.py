@@ -1,1 +1,1 @@
-"""The log of replicas that do not trust each other. ``engine`` runs the protocol of ``bot/consensus/pbft/``."""
+"""Provides a log for replicas that do not trust each other. ``engine`` runs the protocol of ``bot/consensus/pbft/``."""

@@ -1,13 +1,13 @@
 """Stores what a PBFT member executes in a ``History``: each batch as entries, and as a record to send to others.
 
-A term is one run of the executor, as it is one run of a replica that is alone. Views leave no trace in the entries, so
-that all members have the same hashes.
+A term is one run of the executor, just as it is one run of a replica that is alone. Views leave no trace in
+the entries, so that all members have the same hashes.
 """
 
 from collections.abc import Sequence
 
-from bot.cluster.frame import text_to_bytes
-from bot.cluster.pbft.requests import proposals_in
+from bot.cluster.frame import encode_text
+from bot.cluster.pbft.requests import decode_proposals
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.pbft.messages import Batch, Digest, decode, encode, hash_of
 from bot.consensus.pbft.storage import Executed, Kind, Ready
@@ -21,21 +21,30 @@ from bot.record.entry import Proposal
 from bot.record.payload import Received
 from bot.vocabulary import Index, Instant, Term
 
-_RECEIVED = codec.get_kind_name(Received)
-_Stored = tuple[int, int, Batch]
-"""The entries of a batch are after the first index, up to the second. The batch has no attachments."""
-Placed = dict[Digest, tuple[Receipt, ...] | None]
-"""Where the proposals of each request are; ``None`` if they were bound to a term that has ended."""
+_RECEIVED_KIND = codec.get_kind_name(Received)
+_StoredBatch = tuple[int, int, Batch]
+"""Two log indexes and a batch without its attachments.
+
+The entries of the batch are those after the first index, up to the second.
+"""
+ReceiptsByRequest = dict[Digest, tuple[Receipt, ...] | None]
+"""For each request's digest, where its proposals are in the log.
+
+The value is None if the proposals were bound to a term that has ended.
+"""
 
 
-class Journal:
-    """Implements ``Storage``."""
+class PbftJournal:
+    """Implements ``PbftStorage`` on a ``History``, and converts executed batches to log entries."""
 
     def __init__(self, history: History, me: NodeId) -> None:
         self._history, self._me = history, me
 
-    def start(self) -> int:
-        """Record a start on this disk, which also syncs what an earlier one left. Returns its number."""
+    def record_start(self) -> int:
+        """Record that the member starts on this disk, and return the number of this start.
+
+        The write also syncs whatever an earlier start left unsynced.
+        """
         vote = self._history.get_vote()
         self._history.write(Change(replace(vote, starts=vote.starts + 1)))
         return vote.starts + 1
@@ -44,64 +53,101 @@ class Journal:
         return self._history.read_records(kind, after, limit)
 
     def batch(self, seq: int) -> Batch:
-        ((_, data),) = self.records(Kind.BATCH.value, seq - 1, 1)
-        stored: _Stored = decode(data, _Stored)
+        """Load the executed batch ``seq``, and restore its attachments from the texts that are not erased."""
+        ((_, record),) = self.records(Kind.BATCH.value, seq - 1, 1)
+        stored: _StoredBatch = decode(record, _StoredBatch)
         after, upto, batch = stored
         texts: dict[Digest, bytes] = {}
-        while after < upto and any(one.hashes for one in batch.requests):
+        while after < upto and any(request.hashes for request in batch.requests):
             slots = self._history.slots(Index(after), upto - after)
-            encoded = (text_to_bytes(text) for slot in slots for text in slot.texts)
-            texts |= {hash_of(one): one for one in encoded}
+            encoded = (encode_text(text) for slot in slots for text in slot.texts)
+            texts |= {hash_of(data): data for data in encoded}
             after = slots[-1].index
         requests = (
-            replace(one, attachments=tuple(texts.get(each, b"") for each in one.hashes))
-            for one in batch.requests
+            replace(
+                request,
+                attachments=tuple(texts.get(text_hash, b"") for text_hash in request.hashes),
+            )
+            for request in batch.requests
         )
         return replace(batch, requests=tuple(requests))
 
-    def change(self, ready: Ready) -> tuple[Change, Placed]:
-        """The write for ``ready``, and the results of this member's own requests."""
+    def build_history_change(self, ready: Ready) -> tuple[Change, ReceiptsByRequest]:
+        """Return the write that stores ``ready``, and the receipts of this member's own requests."""
         slots: list[Slot] = []
-        placed: Placed = {}
-        received: dict[str, Receipt] = {}
+        receipts_by_request: ReceiptsByRequest = {}
+        webhook_receipts: dict[str, Receipt] = {}
         records = [(*key, value) for key, value in ready.records.items()]
         start = self._history.get_tip().index
-        for one in ready.executed:
+        for executed in ready.executed:
             after = start + len(slots)
-            self._add(one, slots, placed, received)
-            bare = tuple([replace(each, attachments=()) for each in one.batch.requests])
-            stored = (after, start + len(slots), replace(one.batch, requests=bare))
-            records.append((Kind.BATCH.value, one.batch.seq, encode(stored)))
+            self._add_batch_entries(executed, slots, receipts_by_request, webhook_receipts)
+            bare_requests = tuple(
+                [replace(request, attachments=()) for request in executed.batch.requests]
+            )
+            stored = (after, start + len(slots), replace(executed.batch, requests=bare_requests))
+            records.append((Kind.BATCH.value, executed.batch.seq, encode(stored)))
         end = slots[-1].index if slots else None
-        return Change(slots=slots, commit_to=end, sync=ready.sync, records=records), placed
+        return Change(
+            slots=slots, commit_to=end, sync=ready.sync, records=records
+        ), receipts_by_request
 
-    def _add(
-        self, executed: Executed, slots: list[Slot], placed: Placed, received: dict[str, Receipt]
+    def _add_batch_entries(
+        self,
+        executed: Executed,
+        slots: list[Slot],
+        receipts_by_request: ReceiptsByRequest,
+        webhook_receipts: dict[str, Receipt],
     ) -> None:
-        """``received``: the keys of that kind among ``slots``."""
+        """Append the entries of an executed batch to ``slots``, and record their receipts in ``receipts_by_request``.
+
+        ``webhook_receipts`` holds the receipt of each ``Received`` entry among ``slots``, by key.
+        """
         last, stamp = slots[-1] if slots else self._history.get_tip(), Instant(executed.batch.stamp)
         index, term = last.index, last.term
         for digest, request in executed.requests.items():
-            proposals, first = proposals_in(request), len(slots)
-            ended = request.origin == EXECUTOR and find_required_term(proposals) not in (None, term)
-            if request.origin != EXECUTOR and (earlier := self._earlier(proposals, received)):
-                placed[digest] = (earlier,)
+            proposals, first_slot = decode_proposals(request), len(slots)
+            term_has_ended = request.origin == EXECUTOR and find_required_term(proposals) not in (
+                None,
+                term,
+            )
+            if request.origin != EXECUTOR and (
+                earlier := self._find_duplicate_webhook(proposals, webhook_receipts)
+            ):
+                receipts_by_request[digest] = (earlier,)
                 continue
-            for one in () if ended else proposals:
-                index, term = Index(index + 1), Term(term + (one.kind == TERM_STARTED))
-                slots.append(Slot(index, term, one.kind, one.key, one.payload, stamp, one.texts))
-                if one.kind == _RECEIVED:
-                    received.setdefault(one.key, Receipt(index, term))
+            for proposal in () if term_has_ended else proposals:
+                index, term = Index(index + 1), Term(term + (proposal.kind == TERM_STARTED))
+                slots.append(
+                    Slot(
+                        index,
+                        term,
+                        proposal.kind,
+                        proposal.key,
+                        proposal.payload,
+                        stamp,
+                        proposal.texts,
+                    )
+                )
+                if proposal.kind == _RECEIVED_KIND:
+                    webhook_receipts.setdefault(proposal.key, Receipt(index, term))
             if request.origin == self._me:
-                receipts = tuple([Receipt(one.index, one.term) for one in slots[first:]])
-                placed[digest] = None if ended else receipts
+                receipts = tuple([Receipt(slot.index, slot.term) for slot in slots[first_slot:]])
+                receipts_by_request[digest] = None if term_has_ended else receipts
 
-    def _earlier(
-        self, proposals: Sequence[Proposal], received: dict[str, Receipt]
+    def _find_duplicate_webhook(
+        self, proposals: Sequence[Proposal], webhook_receipts: dict[str, Receipt]
     ) -> Receipt | None:
-        """Where this webhook is already. A liar could hold back an approved copy, to bring back erased texts later."""
-        if len(proposals) != 1 or proposals[0].kind != _RECEIVED:
+        """If ``proposals`` is a single webhook that is in the log already, return the receipt of that earlier entry.
+
+        Without this check, a liar could hold back an approved copy, to bring back erased texts later.
+        """
+        if len(proposals) != 1 or proposals[0].kind != _RECEIVED_KIND:
             return None
-        entries = (one.entry for one in self._history.find_entries_by_key(proposals[0].key))
-        known = (Receipt(one.index, one.term) for one in entries if one.kind == _RECEIVED)
-        return next(known, None) or received.get(proposals[0].key)
+        entries = (
+            committed.entry for committed in self._history.find_entries_by_key(proposals[0].key)
+        )
+        receipts = (
+            Receipt(entry.index, entry.term) for entry in entries if entry.kind == _RECEIVED_KIND
+        )
+        return next(receipts, None) or webhook_receipts.get(proposals[0].key)

@@ -1,12 +1,15 @@
-"""Implements ``Engine`` for a member of a Raft group. ``runner`` does the work; the protocol is in ``consensus``."""
+"""Implements ``Engine`` for a member of a Raft group.
+
+The module ``runner`` does the work, and the protocol itself is in ``bot/consensus/raft/``.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
 
 from bot.cluster.raft import wire
-from bot.cluster.raft.journal import NOBODY, node_of, replica_of
-from bot.cluster.raft.runner import Runner
-from bot.cluster.raft.settings import Membership, Pace
+from bot.cluster.raft.journal import NO_NODE, to_node_id, to_replica_id
+from bot.cluster.raft.runner import RaftRunner
+from bot.cluster.raft.settings import MemberBootstrap, RaftRunnerSettings
 from bot.consensus.raft import steering
 from bot.consensus.raft.membership import MembershipChange
 from bot.log.admission import MAX_WAITING_PROPOSALS, validate_batch
@@ -17,30 +20,34 @@ from bot.messaging.peers import Peers
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
 
-__all__ = ["Membership", "Pace", "Raft"]
+__all__ = ["MemberBootstrap", "RaftEngine", "RaftRunnerSettings"]
 
-FRESH = 0.75
-"""The part of an election timeout that a round may take and still confirm the lead."""
-CONFIRMATIONS = 4
-"""Rounds that are tried for one confirmation."""
+MAX_CONFIRM_TIMEOUT_FRACTION = 0.75
+"""The fraction of an election timeout that a round may take and still confirm the leadership."""
+MAX_CONFIRM_ROUNDS = 4
+"""How many rounds are tried to confirm the leadership once."""
 
 
-class Raft:
-    """See ``Engine`` for what the methods promise. The caller closes ``history`` and ``peers``, after this."""
+class RaftEngine:
+    """The replicated log of a Raft group, as one member uses it.
+
+    ``Engine`` says what the methods promise. The caller closes ``history`` and ``peers`` after it has closed
+    the engine.
+    """
 
     def __init__(
         self,
         history: History,
-        member: Membership,
+        bootstrap: MemberBootstrap,
         peers: Peers,
         now: Callable[[], Instant],
-        pace: Pace = Pace(),
+        settings: RaftRunnerSettings = RaftRunnerSettings(),
     ) -> None:
         self._history = history
         self._peers = peers
         self._now = now
-        self._pace = pace
-        self._runner = Runner(history, member, peers, now, pace)
+        self._settings = settings
+        self._runner = RaftRunner(history, bootstrap, peers, now, settings)
         self._driver = self._runner.driver
         self._member = self._driver.node.member
         self._tail = self._runner.tail
@@ -57,34 +64,46 @@ class Raft:
 
     @property
     def electorate(self) -> Electorate:
-        now = self._member.configuration
-        voters, learners = map(replica_of, now.voters.voters), map(replica_of, now.learners)
+        configuration = self._member.configuration
+        voters, learners = (
+            map(to_replica_id, configuration.voters.voters),
+            map(to_replica_id, configuration.learners),
+        )
         return Electorate(frozenset(voters), frozenset(learners))
 
     def on_leadership_change(self, changed: Callable[[], None]) -> None:
-        self._runner.watchers.append(changed)
+        self._runner.leadership_listeners.append(changed)
 
     def transfer_leadership(self, to: ReplicaId) -> None:
-        """Not to a member that is down: a leader accepts no proposals while it tries."""
-        if self._driver.leads and node_of(to) in {self._member.me, *wire.connected(self._peers)}:
-            self._runner.step(self._driver.node.transfer, node_of(to))
+        """Start a transfer of the leadership to the given member, if this member leads and that one is connected.
+
+        No transfer goes to a member that is down, since a leader accepts no proposals while it tries.
+        """
+        if self._driver.is_leader and to_node_id(to) in {
+            self._member.me,
+            *wire.get_connected_nodes(self._peers),
+        }:
+            self._runner.step_protocol(self._driver.node.transfer, to_node_id(to))
 
     def step_towards_voters(self, target_voters: frozenset[ReplicaId]) -> None:
+        """Take the next safe step towards the wanted voters, if this member leads."""
         if self.fence is None or self._tail.closing:
             return
-        nodes = frozenset(map(node_of, target_voters)) - {NOBODY}
-        step = steering.next_step(self._member, nodes, wire.connected(self._peers))
+        nodes = frozenset(map(to_node_id, target_voters)) - {NO_NODE}
+        step = steering.next_step(self._member, nodes, wire.get_connected_nodes(self._peers))
         if isinstance(step, MembershipChange):
-            self._runner.step(self._driver.node.propose, step)
+            self._runner.step_protocol(self._driver.node.propose, step)
         elif step is not None:
-            self.transfer_leadership(replica_of(step))
+            self.transfer_leadership(to_replica_id(step))
 
     async def claim_leadership(self) -> Fence:
-        """Become the leader: by an election, or by asking the leader to hand over. Repeated until it succeeds."""
+        """Become the leader, by an election or by asking the leader to hand over. Retry until it succeeds."""
         while (fence := self.fence) is None:
             self._tail.raise_if_stopped()
-            self._runner.step(self._driver.seek_lead, self._now())
-            await self._runner.until(lambda: self.fence, self._pace.timeout)
+            self._runner.step_protocol(self._driver.seek_leadership, self._now())
+            await self._runner.wait_until(
+                lambda: self.fence, self._settings.election_timeout_seconds
+            )
         return fence
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
@@ -92,9 +111,11 @@ class Raft:
         validate_batch(batch)
         if not batch:
             return ()
-        if self._driver.waiting + len(batch) > MAX_WAITING_PROPOSALS:
-            raise Overloaded(f"{self._driver.waiting} proposals wait for the group; ask again")
-        answer = await self._runner.answer(self._driver.append(batch, self._now()))
+        if self._driver.pending_command_count + len(batch) > MAX_WAITING_PROPOSALS:
+            raise Overloaded(
+                f"{self._driver.pending_command_count} proposals wait for the group; ask again"
+            )
+        answer = await self._runner.register_call(self._driver.append(batch, self._now()))
         return answer.receipts
 
     def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
@@ -103,23 +124,30 @@ class Raft:
     async def fetch_read_index(self) -> Index:
         self._tail.raise_if_stopped()
         try:
-            answer = await self._runner.answer(self._driver.barrier(self._now()))
+            answer = await self._runner.register_call(self._driver.request_barrier(self._now()))
         except OutcomeUnknown as error:
             raise Stopped(str(error)) from error
         assert answer.index is not None
         return answer.index
 
     async def confirm_leadership(self, fence: Fence) -> None:
-        """A slow round is repeated: this process may have been frozen, and another elected, since the answers left."""
+        """Confirm with a majority that this member still leads in the term of ``fence``, or raise NotCommitted.
+
+        A slow round is repeated: since the answers were sent, this process may have been frozen and another
+        member elected.
+        """
         loop = asyncio.get_running_loop()
         self._tail.raise_if_stopped()
-        for _ in range(CONFIRMATIONS):
-            began = loop.time()
+        for _ in range(MAX_CONFIRM_ROUNDS):
+            started_at = loop.time()
             if fence == self.fence:
                 await self.fetch_read_index()
             if fence != self.fence:
                 raise NotCommitted(f"term {fence.term} does not lead any more")
-            if loop.time() - began < FRESH * self._pace.timeout:
+            if (
+                loop.time() - started_at
+                < MAX_CONFIRM_TIMEOUT_FRACTION * self._settings.election_timeout_seconds
+            ):
                 return
         raise NotCommitted("the majority answers too slowly to confirm who leads; ask again")
 
@@ -127,43 +155,51 @@ class Raft:
         member, fault = self._member, self._tail.fault
         stopped = self._tail.closing or fault is not None
         return Status(
-            replica=replica_of(member.me),
+            replica=to_replica_id(member.me),
             role=ReplicaRole.STOPPED
             if stopped
             else ReplicaRole.LEADER
-            if self._driver.leads
+            if self._driver.is_leader
             else ReplicaRole.FOLLOWER,
             term=member.term,
-            leader=None if member.leader is None or stopped else replica_of(member.leader),
+            leader=None if member.leader is None or stopped else to_replica_id(member.leader),
             committed=self._tail.head_index,
             last_recorded_at=self._tail.last_recorded_at,
-            waiting=self._driver.waiting,
+            waiting=self._driver.pending_command_count,
             fault=None if fault is None else str(fault),
         )
 
     async def close(self) -> None:
-        """A leader hands over first, so that the others need not notice that it is gone."""
-        self._tail.closing = True
-        runner, pace = self._runner, self._pace
+        """Let waiting calls finish, and stop this member.
 
-        def answered() -> bool:
-            return all(one.done() for one in runner.asked.values())
+        A leader hands over first, so that the others need not notice that it is gone.
+        """
+        self._tail.closing = True
+        runner, settings = self._runner, self._settings
+
+        def are_all_calls_answered() -> bool:
+            return all(future.done() for future in runner.pending_calls.values())
 
         try:
-            await runner.until(answered, pace.tick * pace.retry.give_up)
-            await self._resign()
+            await runner.wait_until(are_all_calls_answered, settings.tick * settings.retry.give_up)
+            await self._resign_leadership()
         finally:
             await runner.stop()
 
-    async def _resign(self) -> None:
-        """Stay until the successor leads: it may need this member's vote."""
+    async def _resign_leadership(self) -> None:
+        """Hand the leadership to a successor, and wait until it leads, since it may need this member's vote."""
         member = self._member
-        to = member.successor or steering.successor(member, wire.connected(self._peers))
-        if to is None or not self._driver.leads:
+        successor = member.successor or steering.successor(
+            member, wire.get_connected_nodes(self._peers)
+        )
+        if successor is None or not self._driver.is_leader:
             return
 
-        def over() -> bool:
-            return member.leader not in (None, member.me) or to not in wire.connected(self._peers)
+        def is_transfer_over() -> bool:
+            return member.leader not in (
+                None,
+                member.me,
+            ) or successor not in wire.get_connected_nodes(self._peers)
 
-        self.transfer_leadership(replica_of(to))
-        await self._runner.until(over, self._pace.timeout)
+        self.transfer_leadership(to_replica_id(successor))
+        await self._runner.wait_until(is_transfer_over, self._settings.election_timeout_seconds)

@@ -7,10 +7,10 @@ import asyncio
 from collections.abc import Callable
 
 from bot.cluster.raft import wire
-from bot.cluster.raft.driver import Answer, Driver, Ticket
-from bot.cluster.raft.journal import Journal, node_of, replica_of
-from bot.cluster.raft.settings import Membership, Pace
-from bot.cluster.turns import Turns
+from bot.cluster.raft.driver import CallResult, CallTicket, RaftDriver
+from bot.cluster.raft.journal import RaftJournal, to_node_id, to_replica_id
+from bot.cluster.raft.settings import MemberBootstrap, RaftRunnerSettings
+from bot.cluster.turns import ProtocolDriver
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.messages import Forward, Peer
@@ -22,40 +22,46 @@ from bot.messaging.peers import MemberIdentity, Peers
 from bot.record.entry import CommittedEntry
 from bot.vocabulary import Instant, ReplicaId
 
-ROUNDS = 8
-"""Chances to campaign early after the connection to the leader was lost. Then the election timeout applies."""
+MAX_EARLY_CAMPAIGNS = 8
+"""How many chances a member has to campaign early after it lost the connection to the leader.
+
+After that, the normal election timeout applies.
+"""
 
 
-class Runner(Turns):
+class RaftRunner(ProtocolDriver):
+    """Runs a ``RaftDriver`` on asyncio, with a real clock, disk and network."""
+
     def __init__(
         self,
         history: History,
-        member: Membership,
+        bootstrap: MemberBootstrap,
         peers: Peers,
         now: Callable[[], Instant],
-        pace: Pace,
+        settings: RaftRunnerSettings,
     ) -> None:
         self._peers = peers
         self._now = now
-        self._pace = pace
-        self._journal = Journal(history, member.founders, member.founded)
-        incarnation = self._journal.start(member.me, fresh=member.fresh)
-        node = Node(member.me, self._journal, pace.options, pace.seed)
-        self.driver = Driver(node, incarnation, pace.retry)
-        while self.driver.turn() is not None:  # apply what was committed after the checkpoint
-            self.driver.written(())
-        super().__init__(history, pace.write)
-        self.asked: dict[Ticket, asyncio.Future[Answer]] = {}
+        self._settings = settings
+        self._journal = RaftJournal(history, bootstrap.founders, bootstrap.founded)
+        incarnation = self._journal.record_start(bootstrap.me, fresh=bootstrap.fresh)
+        node = Node(bootstrap.me, self._journal, settings.options, settings.seed)
+        self.driver = RaftDriver(node, incarnation, settings.retry)
+        while self.driver.begin_turn() is not None:  # apply what was committed after the checkpoint
+            self.driver.finish_turn(())
+        super().__init__(history, settings.write)
+        self.pending_calls: dict[CallTicket, asyncio.Future[CallResult]] = {}
         self._member = node.member
-        pace.observe(node.member)
-        self._outbox = wire.Outbox(peers, pace.tick / 5)
-        peers.register_message_handler(wire.TOPIC, self._hear)
-        peers.on_member_lost(self._lost)
+        settings.observe(node.member)
+        self._outbox = wire.RaftOutbox(peers, settings.tick / 5)
+        peers.register_message_handler(wire.RAFT_TOPIC, self._receive_messages)
+        peers.on_member_lost(self._on_peer_lost)
 
-    def answer(self, ticket: Ticket) -> "asyncio.Future[Answer]":
-        answer = self.asked[ticket] = self._loop.create_future()
-        self._stirred.set()
-        return answer
+    def register_call(self, ticket: CallTicket) -> "asyncio.Future[CallResult]":
+        """Return a future for the result of the call with ``ticket``, and wake the runner."""
+        future = self.pending_calls[ticket] = self._loop.create_future()
+        self._turn_needed.set()
+        return future
 
     async def stop(self) -> None:
         self._outbox.flush()
@@ -64,97 +70,107 @@ class Runner(Turns):
     def _set_clock(self) -> None:
         self._member.clock = self._now()
 
-    def _hear(self, sender: MemberIdentity, body: bytes) -> None:
-        for message in wire.received(self._member.me, sender, body):
-            self.step(self.driver.hear, message, self._now())
+    def _receive_messages(self, sender: MemberIdentity, body: bytes) -> None:
+        for message in wire.decode_received_messages(self._member.me, sender, body):
+            self.step_protocol(self.driver.receive_message, message, self._now())
             if isinstance(message, Forward):
-                self._outbox.awaited[message.source] = self._member.log.last
+                self._outbox.awaited_commits[message.source] = self._member.log.last
 
-    def _lost(self, replica: ReplicaId) -> None:
-        peer = node_of(replica)
+    def _on_peer_lost(self, replica: ReplicaId) -> None:
+        peer = to_node_id(replica)
         if peer == self._member.leader and not self.tail.ended.is_set():
-            self._spawn(self._succeed, peer)
+            self._spawn_task(self._campaign_after_leader_loss, peer)
         if peer == self._member.successor:
-            self.step(self.driver.node.transfer, self._member.me)
-        self.step(self.driver.lost, peer)
+            self.step_protocol(self.driver.node.transfer, self._member.me)
+        self.step_protocol(self.driver.on_peer_lost, peer)
 
-    async def _succeed(self, leader: NodeId) -> None:
-        """The voters campaign in the order of their ids, so that they rarely split the vote.
+    async def _campaign_after_leader_loss(self, leader: NodeId) -> None:
+        """Start an election before the timeout, because the connection to ``leader`` was lost.
 
-        If the leader is alive, the others still hear it and ignore the pre-vote. Each round restores the order, which
-        a stall of the machine can undo.
+        The voters campaign in the order of their ids, so that they rarely split the vote. If the leader is
+        alive, the others still hear it and ignore the pre-vote. Each round restores the order, which a stall
+        of the machine can undo.
         """
-        member, gap = self._member, self._pace.tick / 2
-        others = member.configuration.voters.voters & wire.connected(self._peers) - {leader}
-        rank, delay = sum(other < member.me for other in others), gap / 10
-        for _ in range(ROUNDS):
+        member, gap = self._member, self._settings.tick / 2
+        other_voters = member.configuration.voters.voters & wire.get_connected_nodes(
+            self._peers
+        ) - {leader}
+        rank, delay = sum(other < member.me for other in other_voters), gap / 10
+        for _ in range(MAX_EARLY_CAMPAIGNS):
             term = member.term
             await asyncio.sleep(delay)
             await asyncio.sleep(gap * rank)
             if member.leader is not None:
                 return
             if member.term == term:  # else an election is under way
-                self.step(self.driver.node.campaign)
-            delay = gap * (len(others) + 1)
+                self.step_protocol(self.driver.node.campaign)
+            delay = gap * (len(other_voters) + 1)
 
-    async def _tick(self) -> None:
-        """A stall of the loop is one tick for elections, since messages wait unread. Waiting calls count all of it."""
-        member, tick = self._member, self._pace.tick
-        began, counted = self._loop.time(), 0
+    async def _run_ticks(self) -> None:
+        """Tick the driver at regular intervals until the task is cancelled.
+
+        A stall of the event loop counts as one tick for elections, since messages wait unread meanwhile. For
+        waiting calls, the whole stall counts.
+        """
+        member, tick = self._member, self._settings.tick
+        started_at, total_ticks = self._loop.time(), 0
         while True:
-            alone = member.configuration.voters.voters == {member.me}
-            if alone and member.role is Role.FOLLOWER:
-                self.step(self.driver.node.campaign)
+            is_only_voter = member.configuration.voters.voters == {member.me}
+            if is_only_voter and member.role is Role.FOLLOWER:
+                self.step_protocol(self.driver.node.campaign)
             await asyncio.sleep(tick)
-            before, counted = counted, round((self._loop.time() - began) / tick)
-            self.step(self.driver.tick, self._now(), counted - before)
-            self._watch_disk(tick)
+            previous_ticks, total_ticks = (
+                total_ticks,
+                round((self._loop.time() - started_at) / tick),
+            )
+            self.step_protocol(self.driver.tick, self._now(), total_ticks - previous_ticks)
+            self._check_write_timeout(tick)
 
-    async def _turn(self) -> bool:
-        if (turn := self.driver.turn()) is None:
+    async def _run_turn(self) -> bool:
+        if (turn := self.driver.begin_turn()) is None:
             return False
-        self._send(turn.early)
+        self._send_messages(turn.early)
         committed: tuple[CommittedEntry, ...] = ()
         if turn.write:
-            if self._journal.needs_checkpoint(self.driver.applied, self._pace.checkpoint):
-                self._journal.checkpoint(self.driver.node.snapshot(b""))
-            committed = await self._write(self._journal.change(turn.write))
-            self._journal.wrote(turn.write)
-        settled = self.driver.written(committed)
-        self._send(settled.late)
-        if settled.run:
-            self.tail.add_entries(settled.run)
-        self._look()
-        for answer in settled.answers:
-            self._give(answer)
+            if self._journal.needs_checkpoint(self.driver.applied_index, self._settings.checkpoint):
+                self._journal.stage_checkpoint(self.driver.node.snapshot(b""))
+            committed = await self._write_change(self._journal.build_history_change(turn.write))
+            self._journal.update_cache(turn.write)
+        finished = self.driver.finish_turn(committed)
+        self._send_messages(finished.late)
+        if finished.run:
+            self.tail.add_entries(finished.run)
+        self._update_fence()
+        for answer in finished.answers:
+            self._deliver_result(answer)
         return True
 
-    def _send(self, messages: tuple[Peer, ...]) -> None:
+    def _send_messages(self, messages: tuple[Peer, ...]) -> None:
         if messages:
             for peer in self._outbox.send(messages):
                 self.driver.node.unreachable(peer)
 
-    def _give(self, answer: Answer) -> None:
-        future = self.asked.pop(answer.ticket)
+    def _deliver_result(self, result: CallResult) -> None:
+        future = self.pending_calls.pop(result.ticket)
         if future.done():
             return
-        if answer.error is None:
-            future.set_result(answer)
+        if result.error is None:
+            future.set_result(result)
         else:
-            future.set_exception(answer.error)
+            future.set_exception(result.error)
 
-    def _look(self) -> None:
-        """A leader has a fence once it has applied the first entry of its term."""
+    def _update_fence(self) -> None:
+        """Update ``fence``. A leader has a fence once it has applied the first entry of its term."""
         member = self._member
-        self._pace.observe(member)
-        leads = self.driver.leads and not self.tail.ended.is_set()
+        self._settings.observe(member)
+        is_leader = self.driver.is_leader and not self.tail.ended.is_set()
         if self.fence is not None:
-            if not leads or self.fence.term != member.term:
-                self._lead(None)
-        elif leads and member.log.term(self.driver.applied) == member.term:
-            self._lead(Fence(member.term, replica_of(member.me)))
+            if not is_leader or self.fence.term != member.term:
+                self._set_fence(None)
+        elif is_leader and member.log.term(self.driver.applied_index) == member.term:
+            self._set_fence(Fence(member.term, to_replica_id(member.me)))
 
-    def _abandon(self, why: str) -> None:
-        """The outcome is unknown: another member may have their proposals."""
-        for ticket in list(self.asked):
-            self._give(Answer(ticket, error=OutcomeUnknown(why)))
+    def _fail_pending_calls(self, reason: str) -> None:
+        """Fail all waiting calls with an unknown outcome, since another member may have their proposals."""
+        for ticket in list(self.pending_calls):
+            self._deliver_result(CallResult(ticket, error=OutcomeUnknown(reason)))

@@ -1,11 +1,11 @@
-"""The settings of a Raft member: which one it is, and its times and sizes."""
+"""The settings of a Raft member: its identity, its times and its sizes."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
 
 from bot.cluster.raft.driver import RetryTicks
-from bot.cluster.raft.journal import node_of, replica_of
-from bot.cluster.turns import Write
+from bot.cluster.raft.journal import to_node_id, to_replica_id
+from bot.cluster.turns import WriteFunction
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft.member import Member
 from bot.consensus.raft.membership import Configuration
@@ -16,7 +16,7 @@ from bot.log.history import START_INDEX
 from bot.vocabulary import Index, ReplicaId
 
 KIB, MIB = 2**10, 2**20
-OPTIONS = Options(
+DEFAULT_RAFT_OPTIONS = Options(
     election_ticks=20,
     heartbeat_ticks=2,
     entry_size=48 * MIB,
@@ -24,50 +24,61 @@ OPTIONS = Options(
     apply_size=64 * MIB,
     window=Window(256, 512 * KIB),
 )
-"""``window`` bounds what a leader reads at once for a member that is behind. ``apply_size`` is larger, so that this
-member applies as fast as it receives.
+"""The protocol options with which a member runs by default.
+
+``window`` bounds what a leader reads at once for a member that is behind. ``apply_size`` is larger, so that
+such a member applies entries as fast as it receives them.
 """
 
 
 @dataclass(frozen=True, slots=True)
-class Membership:
-    """Which member this is. ``founders`` is the configuration at ``founded``; entries up to there are only copied.
-
-    ``fresh``: the disk names no member yet, and this start names it.
-    """
+class MemberBootstrap:
+    """What a Raft member needs in order to start: its own id, and how its group was founded."""
 
     me: NodeId
     founders: Configuration
+    """The configuration at the index ``founded``."""
     fresh: bool = False
+    """Whether the disk names no member yet, so that this start names it."""
     founded: Index = START_INDEX
+    """The log index at which the group was founded. The entries up to it are only copied."""
 
     @classmethod
-    def of(cls, me: ReplicaId, founder: ReplicaId, founded: Index) -> "Membership":
-        """For a disk whose ``Vote.member`` is ``me``. Raises ``Misconfigured`` for an invalid id."""
+    def from_replica_ids(
+        cls, me: ReplicaId, founder: ReplicaId, founded: Index
+    ) -> "MemberBootstrap":
+        """Return the bootstrap for a disk whose ``Vote.member`` is ``me``, in a group that ``founder`` began alone.
+
+        Raises ``Misconfigured`` for an invalid id.
+        """
         for replica in (me, founder):
-            if not 0 < node_of(replica) < 2**64 or replica_of(node_of(replica)) != replica:
+            if not 0 < to_node_id(replica) < 2**64 or to_replica_id(to_node_id(replica)) != replica:
                 raise Misconfigured(f"{replica}: name a member replica-N, with 0 < N < 2^64")
-        voters = Majority(frozenset({node_of(founder)}))
-        return cls(node_of(me), Configuration(Joint(voters)), founded=founded)
+        voters = Majority(frozenset({to_node_id(founder)}))
+        return cls(to_node_id(me), Configuration(Joint(voters)), founded=founded)
 
 
 @dataclass(frozen=True, slots=True)
-class Pace:
-    """``tick`` is in seconds; other times are in ticks. Each member needs its own ``seed``.
-
-    ``checkpoint``: entries between two checkpoints. ``write`` replaces the call of ``History.write``, which runs in a
-    thread if the history is durable, and else in the loop. ``observe`` is called at the start and after each step.
-    """
+class RaftRunnerSettings:
+    """The timing of a Raft member, the options of its protocol, and hooks into its runner."""
 
     tick: float = 0.05
-    options: Options = OPTIONS
+    """The length of a tick in seconds. The other times are in ticks."""
+    options: Options = DEFAULT_RAFT_OPTIONS
     retry: RetryTicks = RetryTicks(again=10, give_up=80)
     seed: int = 0
+    """The seed of the random election timeouts. Each member needs its own."""
     checkpoint: int = 1_000
-    write: Write | None = None
+    """The number of entries between two checkpoints."""
+    write: WriteFunction | None = None
+    """If set, this function replaces the call of ``History.write``.
+
+    That call runs in a thread if the history is durable, and otherwise in the event loop.
+    """
     observe: Callable[[Member], None] = lambda _: None
+    """A function that is called with the member at the start and after each step."""
 
     @property
-    def timeout(self) -> float:
-        """Seconds of silence before which no election starts."""
+    def election_timeout_seconds(self) -> float:
+        """The shortest silence of the leader after which an election starts."""
         return self.tick * self.options.election_ticks

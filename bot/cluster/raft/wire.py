@@ -1,4 +1,7 @@
-"""Carries the messages of Raft over ``Peers``, as msgpack. Those of one turn to one member travel together."""
+"""Carries Raft messages over ``Peers``, encoded as msgpack.
+
+The messages of one turn for the same member travel together.
+"""
 
 import asyncio
 from collections.abc import Iterable, Iterator
@@ -6,67 +9,75 @@ from collections.abc import Iterable, Iterator
 import msgspec
 import structlog
 
-from bot.cluster.raft.journal import node_of, replica_of
+from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import AppendEntries, Peer
 from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity, Peers
 from bot.vocabulary import Index
 
-TOPIC = "raft"
+RAFT_TOPIC = "raft"
 encode = msgspec.msgpack.Encoder().encode
 decode = msgspec.msgpack.Decoder(list[Peer]).decode
 _log = structlog.get_logger()
 
 
-class Outbox:
-    """Holds back a message that only tells the commit index, for ``delay`` seconds at most.
+class RaftOutbox:
+    """Sends Raft messages, but holds back one that only tells the commit index for up to ``delay_seconds``.
 
-    Under load the next entries tell it too, which saves the follower a write and an answer. ``awaited``: for each
-    member that has proposed something, the index up to which it is told at once.
+    Under load, the next entries tell the commit index too, which saves the follower a write and an answer.
     """
 
-    def __init__(self, peers: Peers, delay: float) -> None:
-        self.awaited: dict[NodeId, Index] = {}
+    def __init__(self, peers: Peers, delay_seconds: float) -> None:
+        self.awaited_commits: dict[NodeId, Index] = {}
+        """For each member that has proposed something, the index up to which it is told of commits at once."""
         self._peers = peers
-        self._delay = delay
-        self._held: dict[NodeId, Peer] = {}
+        self._delay_seconds = delay_seconds
+        self._delayed: dict[NodeId, Peer] = {}
         self._timer: asyncio.TimerHandle | None = None
 
     def send(self, messages: Iterable[Peer]) -> list[NodeId]:
-        """Returns the members for which something was dropped."""
-        each: dict[NodeId, list[Peer]] = {}
+        """Send or delay ``messages``, and return the members for which something was dropped."""
+        messages_by_target: dict[NodeId, list[Peer]] = {}
         for message in messages:
-            to = message.target
-            held = self._held.pop(to, None)
+            target = message.target
+            delayed = self._delayed.pop(target, None)
             if not isinstance(message, AppendEntries):
-                each.setdefault(to, []).extend((held, message) if held else (message,))
-            elif message.entries or to in self.awaited:
-                each.setdefault(to, []).append(message)
-                if message.commit >= self.awaited.get(to, 0):
-                    self.awaited.pop(to, None)
+                messages_by_target.setdefault(target, []).extend(
+                    (delayed, message) if delayed else (message,)
+                )
+            elif message.entries or target in self.awaited_commits:
+                messages_by_target.setdefault(target, []).append(message)
+                if message.commit >= self.awaited_commits.get(target, 0):
+                    self.awaited_commits.pop(target, None)
             else:
-                self._held[to] = message
-        if not self._held:
+                self._delayed[target] = message
+        if not self._delayed:
             self.flush()
         elif self._timer is None:
-            self._timer = asyncio.get_running_loop().call_later(self._delay, self.flush)
-        return [to for to, some in each.items() if not self._tell(to, some)]
+            self._timer = asyncio.get_running_loop().call_later(self._delay_seconds, self.flush)
+        return [
+            target
+            for target, bundle in messages_by_target.items()
+            if not self._send_to_member(target, bundle)
+        ]
 
     def flush(self) -> None:
+        """Send the delayed messages now."""
         if self._timer is not None:
             self._timer.cancel()
-        held, self._held, self._timer = self._held, {}, None
-        for to, message in held.items():
-            self._tell(to, [message])
+        delayed, self._delayed, self._timer = self._delayed, {}, None
+        for target, message in delayed.items():
+            self._send_to_member(target, [message])
 
-    def _tell(self, to: NodeId, messages: list[Peer]) -> bool:
+    def _send_to_member(self, target: NodeId, messages: list[Peer]) -> bool:
         return all(
-            self._peers.send_message(replica_of(to), TOPIC, body) for body in _bodies(messages)
+            self._peers.send_message(to_replica_id(target), RAFT_TOPIC, body)
+            for body in _encode_bodies(messages)
         )
 
 
-def received(me: NodeId, sender: MemberIdentity, body: bytes) -> list[Peer]:
-    """The messages in ``body`` that are from ``sender`` and for ``me``."""
+def decode_received_messages(me: NodeId, sender: MemberIdentity, body: bytes) -> list[Peer]:
+    """Return the messages in ``body`` that are from ``sender`` and for ``me``. An unreadable body gives none."""
     try:
         messages: list[Peer] = decode(body)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
@@ -74,17 +85,20 @@ def received(me: NodeId, sender: MemberIdentity, body: bytes) -> list[Peer]:
             "cannot read a member; check its version", member=sender.name, error=str(error)
         )
         return []
-    source = node_of(sender.replica)
-    return [one for one in messages if one.source == source != me and one.target == me]
+    source = to_node_id(sender.replica)
+    return [
+        message for message in messages if message.source == source != me and message.target == me
+    ]
 
 
-def connected(peers: Peers) -> frozenset[NodeId]:
-    return frozenset(node_of(one.replica) for one in peers.connected)
+def get_connected_nodes(peers: Peers) -> frozenset[NodeId]:
+    return frozenset(to_node_id(peer.replica) for peer in peers.connected)
 
 
-def _bodies(messages: list[Peer]) -> Iterator[bytes]:
+def _encode_bodies(messages: list[Peer]) -> Iterator[bytes]:
+    """Yield ``messages`` as one encoded body, or as one body each if they are too large together."""
     body = encode(messages)
     if len(body) <= MAX_MESSAGE_BYTES // 16 or len(messages) == 1:
         yield body
     else:
-        yield from (encode([one]) for one in messages)
+        yield from (encode([message]) for message in messages)

@@ -1,4 +1,4 @@
-"""ecos as a replica or the executor of a PBFT group, whose replicas do not trust each other.
+"""Runs ecos as a replica or as the executor of a PBFT group, whose replicas do not trust each other.
 
 See docs/dev/consensus.md#pbft.
 """

@@ -1,4 +1,4 @@
-"""What the terminal and the dashboard tell operators about lies."""
+"""The texts in which the terminal and the dashboard advise operators about replicas that lie."""
 
 from bot.cluster.group.status import GroupStatus
 from bot.consensus.pbft.committee import faulty, quorum
@@ -8,25 +8,26 @@ HOW_TO_VERIFY = (
 )
 
 
-def tolerance(replicas: int) -> str:
-    spare, liars = replicas - quorum(replicas), faulty(replicas)
-    if spare == liars:
-        return f"Of {replicas} replicas, {liars} may lie or fail."
-    return f"Of {replicas} replicas, {spare} may fail, but only {liars} may lie."
+def describe_fault_tolerance(replica_count: int) -> str:
+    """Return a sentence that says how many replicas of a group may fail, and how many may lie."""
+    max_failures, max_liars = replica_count - quorum(replica_count), faulty(replica_count)
+    if max_failures == max_liars:
+        return f"Of {replica_count} replicas, {max_liars} may lie or fail."
+    return f"Of {replica_count} replicas, {max_failures} may fail, but only {max_liars} may lie."
 
 
-def after_lies(status: GroupStatus) -> str:
-    """What to do. Empty if nobody has lied."""
+def render_advice_on_lies(status: GroupStatus) -> str:
+    """Return what the operator should do about the replicas that have lied, or an empty string if none has."""
     if not status.lies:
         return ""
-    if len(status.lies) > (most := faulty(len(status.members) - 1)):
+    if len(status.lies) > (max_liars := faulty(len(status.members) - 1)):
         return (
-            f"{len(status.lies)} replicas have lied, and only {most} may: the log may have forged entries. Stop the "
+            f"{len(status.lies)} replicas have lied, and only {max_liars} may: the log may have forged entries. Stop the "
             "executor, check what ecos wrote, and make a new group without them from an earlier backup "
             "(docs/machines.md#pbft)."
         )
     return (
-        f"Tell whoever runs {' and '.join(one.name for one in status.lies)}: the key was stolen, ecos was changed, or "
+        f"Tell whoever runs {' and '.join(lie.name for lie in status.lies)}: the key was stolen, ecos was changed, or "
         "the ledger was lost or replaced by an older one. To replace a replica, make a new group from a backup of "
         "the executor (docs/machines.md#pbft)."
     )

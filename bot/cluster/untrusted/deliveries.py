@@ -24,125 +24,146 @@ from bot.github.reconcile import (
 from bot.system.tasks import cancel_and_wait, wait_for
 from bot.vocabulary import AttemptId, DeliveryId
 
-PAGES = 10
-"""Of the list, read at once. ``ReconcileWorker`` finds older deliveries, and passes them to ``learn``."""
-KNOWN, PAYLOADS = 20_000, 64
-"""How many deliveries are remembered, and how many payloads."""
+MAX_PAGES_PER_REFRESH = 10
+"""How many pages of GitHub's list of deliveries are read at once.
+
+``ReconcileWorker`` finds older deliveries, and passes them to ``add_delivery``.
+"""
+MAX_CACHED_DELIVERIES, MAX_CACHED_PAYLOADS = 20_000, 64
+"""How many deliveries are remembered, and how many of their payloads."""
 
 log = structlog.get_logger()
 
 
-class Deliveries:
-    """``appeared`` is called once with each delivery of the list.
+class DeliveryCache:
+    """Polls GitHub's list of webhook deliveries, and caches the deliveries and their payloads.
 
-    A delivery is sorted by its start and listed after its end. So for ``listed`` seconds it can appear on any page.
+    ``on_listed`` is called once with each delivery of the list. GitHub sorts a delivery by its start, but
+    lists it only after its end. So for ``listing_delay_seconds`` a delivery can appear on any page.
     """
 
     def __init__(
-        self, github: GitHub, appeared: Callable[[DeliveryAttempt], None], listed: float
+        self,
+        github: GitHub,
+        on_listed: Callable[[DeliveryAttempt], None],
+        listing_delay_seconds: float,
     ) -> None:
-        self._github, self._appeared, self._listed = github, appeared, listed
-        self._newest: deque[tuple[float, AttemptId]] = deque()
-        """Of each recent reading, its end and its first attempt."""
-        self._complete: AttemptId | None = None
-        """All attempts up to this one were seen."""
-        self._known: OrderedDict[DeliveryId, DeliveryAttempt] = OrderedDict()
+        self._github, self._on_listed, self._listing_delay_seconds = (
+            github,
+            on_listed,
+            listing_delay_seconds,
+        )
+        self._recent_refreshes: deque[tuple[float, AttemptId]] = deque()
+        """For each recent reading of the list, the time at which it ended and its newest attempt."""
+        self._seen_up_to: AttemptId | None = None
+        """All attempts up to this one have been seen."""
+        self._attempts: OrderedDict[DeliveryId, DeliveryAttempt] = OrderedDict()
         self._payloads: OrderedDict[DeliveryId, asyncio.Task[bytes | Outage]] = OrderedDict()
-        self._asked = asyncio.Event()
-        self.trouble: str | None = None
-        """Why the list could not be read the last time."""
+        self._refresh_requested = asyncio.Event()
+        self.last_error: str | None = None
+        """The reason why the last reading of the list failed, or None if it succeeded."""
 
     async def find(self, delivery: DeliveryId) -> tuple[str, bytes] | None:
-        """Event and payload. ``None`` if it is not listed yet; the list is then read again soon. Raises Outage."""
-        if (attempt := self._known.get(delivery)) is None:
-            self._asked.set()
-            if self.trouble is not None:
-                raise Outage(self.trouble)
+        """Return the event name and payload of ``delivery``, or None if GitHub does not list it yet.
+
+        In that case the list is read again soon. Raises Outage.
+        """
+        if (attempt := self._attempts.get(delivery)) is None:
+            self._refresh_requested.set()
+            if self.last_error is not None:
+                raise Outage(self.last_error)
             return None
-        return attempt.event, await self.payload(attempt)
+        return attempt.event, await self.load_payload(attempt)
 
-    def learn(self, attempt: DeliveryAttempt, payload: bytes) -> None:
-        """Keep a delivery that the executor has read elsewhere, since the replicas are about to ask for it."""
+    def add_delivery(self, attempt: DeliveryAttempt, payload: bytes) -> None:
+        """Cache a delivery that the executor has read elsewhere, since the replicas are about to ask for it."""
 
-        async def given() -> bytes | Outage:
+        async def return_payload() -> bytes | Outage:
             return payload
 
-        self._remember(attempt)
-        self._load(attempt.delivery, given)
+        self._cache_attempt(attempt)
+        self._start_loading_payload(attempt.delivery, return_payload)
 
-    async def payload(self, attempt: DeliveryAttempt) -> bytes:
-        """All replicas ask for it, and GitHub is asked once. Raises Outage."""
+    async def load_payload(self, attempt: DeliveryAttempt) -> bytes:
+        """Return the payload of ``attempt``. Raises Outage.
+
+        All replicas ask for the same payload, but GitHub is asked only once.
+        """
         delivery = attempt.delivery
-        self._load(delivery, lambda: self._fetch(attempt))
+        self._start_loading_payload(delivery, lambda: self._fetch_payload(attempt))
         payload = await asyncio.shield(self._payloads[delivery])
         if isinstance(payload, Outage):
             self._payloads.pop(delivery, None)
             raise payload
         return payload
 
-    async def run(self, pause: float, period: float) -> None:
-        """Read the list every ``period`` seconds, and after ``pause`` if something was not found."""
+    async def run(self, pause_seconds: float, period_seconds: float) -> None:
+        """Read the list every ``period_seconds``, or already after ``pause_seconds`` if a delivery was not found."""
         try:
             while True:
-                self._asked.clear()
-                await self._list()
-                await asyncio.sleep(pause)
+                self._refresh_requested.clear()
+                await self._refresh_list()
+                await asyncio.sleep(pause_seconds)
                 with suppress(TimeoutError):
-                    await wait_for(self._asked.wait(), period)
+                    await wait_for(self._refresh_requested.wait(), period_seconds)
         finally:
             await cancel_and_wait(
                 *self._payloads.values()
             )  # shielded, so they outlive their callers
 
-    async def _list(self) -> None:
+    async def _refresh_list(self) -> None:
         now = asyncio.get_running_loop().time
-        began = now()
+        started_at = now()
         try:
-            new = await self._new()
+            attempts = await self._fetch_recent_attempts()
         except Outage as outage:
-            if self.trouble != str(outage):
+            if self.last_error != str(outage):
                 log.warning("webhooks cannot be checked", why=str(outage))
-            self.trouble = str(outage)
+            self.last_error = str(outage)
             return
-        self.trouble = None
-        while self._newest and self._newest[0][0] + self._listed <= began:
-            _, self._complete = self._newest.popleft()
-        if new:
-            self._newest.append((now(), new[0].id))
-        for attempt in reversed(new):
-            if attempt.delivery not in self._known:
-                self._appeared(attempt)
-            self._remember(attempt)
+        self.last_error = None
+        while (
+            self._recent_refreshes
+            and self._recent_refreshes[0][0] + self._listing_delay_seconds <= started_at
+        ):
+            _, self._seen_up_to = self._recent_refreshes.popleft()
+        if attempts:
+            self._recent_refreshes.append((now(), attempts[0].id))
+        for attempt in reversed(attempts):
+            if attempt.delivery not in self._attempts:
+                self._on_listed(attempt)
+            self._cache_attempt(attempt)
 
-    def _remember(self, attempt: DeliveryAttempt) -> None:
-        self._known[attempt.delivery] = attempt
-        if len(self._known) > KNOWN:
-            self._known.popitem(last=False)
+    def _cache_attempt(self, attempt: DeliveryAttempt) -> None:
+        self._attempts[attempt.delivery] = attempt
+        if len(self._attempts) > MAX_CACHED_DELIVERIES:
+            self._attempts.popitem(last=False)
 
-    def _load(
+    def _start_loading_payload(
         self, delivery: DeliveryId, read: Callable[[], Coroutine[None, None, bytes | Outage]]
     ) -> None:
+        """Start a task that reads the payload, unless the cache has one for ``delivery``."""
         if delivery not in self._payloads:
             self._payloads[delivery] = asyncio.create_task(read())
-            if len(self._payloads) > PAYLOADS:
+            if len(self._payloads) > MAX_CACHED_PAYLOADS:
                 self._payloads.popitem(last=False)
 
-    async def _new(self) -> list[DeliveryAttempt]:
-        """Newest first, down to the page below which all were seen. Raises Outage."""
-        found: list[DeliveryAttempt] = []
+    async def _fetch_recent_attempts(self) -> list[DeliveryAttempt]:
+        """Fetch the attempts, newest first, down to the page below which all have been seen. Raises Outage."""
+        attempts: list[DeliveryAttempt] = []
         call: Call | None = build_delivery_attempts_call()
-        for _ in range(PAGES):
+        for _ in range(MAX_PAGES_PER_REFRESH):
             if call is None:
                 break
             outcome = await self._github.send(call)
             if (page := read_delivery_attempts(outcome)) is None:
                 raise Outage("this GitHub has no list of deliveries, and PBFT needs it: use Raft")
-            found += page
-            done = any(one.id == self._complete for one in page)
+            attempts += page
+            done = any(attempt.id == self._seen_up_to for attempt in page)
             call = None if done else build_next_page_call(call, outcome)
-        return found
+        return attempts
 
-    async def _fetch(self, attempt: DeliveryAttempt) -> bytes | Outage:
+    async def _fetch_payload(self, attempt: DeliveryAttempt) -> bytes | Outage:
         try:
             return read_delivery_payload(await self._github.send(build_delivery_call(attempt.id)))
         except Outage as outage:

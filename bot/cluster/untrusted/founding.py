@@ -1,4 +1,4 @@
-"""Makes the files of a PBFT group, and ties a ledger to one of its members."""
+"""Creates the files of a PBFT group, and ties a ledger to one of its members."""
 
 import secrets
 from collections.abc import Callable, Sequence
@@ -7,9 +7,9 @@ from pathlib import Path
 import yaml
 
 from bot.cluster.group.founding import GroupFolder
-from bot.cluster.group.ownership import assign, enrolled
-from bot.cluster.mesh.certificates import Authority, Credentials
-from bot.cluster.pbft.requests import replica_of
+from bot.cluster.group.ownership import assign_ledger_owner, ensure_ledger_owner
+from bot.cluster.mesh.certificates import CertificateAuthority, TlsCredentials
+from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.config.folder import get_ledger_path
 from bot.config.pbft import (
     EXECUTOR_NAME,
@@ -26,8 +26,8 @@ from bot.record.group import Seat
 from bot.system.private_files import write_private_file
 
 
-def check_replicas(names: Sequence[str]) -> None:
-    """Raises Misconfigured."""
+def validate_replica_names(names: Sequence[str]) -> None:
+    """Raise Misconfigured if there are too few or too many names, or if one is the executor's reserved name."""
     if EXECUTOR_NAME in names:
         raise Misconfigured(
             f"the name {EXECUTOR_NAME} is reserved for the process with the App's key: give the replica another one"
@@ -39,60 +39,66 @@ def check_replicas(names: Sequence[str]) -> None:
         )
 
 
-def found(
+def create_pbft_group(
     history: History, folder: GroupFolder, seats: Sequence[Seat], copy_to: Callable[[Path], None]
 ) -> None:
-    """``history`` becomes the executor's ledger. If it has entries, ``folder`` gets a copy for the replicas.
+    """Write the files of a new PBFT group into ``folder``, and make ``history`` the executor's ledger.
 
-    All of them are committed: an earlier group may have acknowledged them. If this fails, ``folder`` is empty again.
+    If the ledger has entries, ``folder`` gets a copy of it for the replicas. All of its entries are committed
+    first, since an earlier group may have acknowledged them. If anything fails, ``folder`` is empty again.
     """
     try:
         if last := history.get_tip().index:
             history.write(Change(commit_to=last))
             copy_to(get_ledger_path(folder.path))
-        write_files(folder, seats, history.get_head())
-        group = read_member_file(folder.file(EXECUTOR_NAME)).group
-        assign(history, group, EXECUTOR_NAME, replica_of(EXECUTOR))
+        write_member_files(folder, seats, history.get_head())
+        group = read_member_file(folder.get_config_path(EXECUTOR_NAME)).group
+        assign_ledger_owner(history, group, EXECUTOR_NAME, to_pbft_replica_id(EXECUTOR))
     except BaseException:
-        folder.discard(*(seat.name for seat in seats))
+        folder.delete_files(*(seat.name for seat in seats))
         get_ledger_path(folder.path).unlink(missing_ok=True)
         raise
 
 
-def write_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head) -> None:
-    """``seats``: the executor, then the replicas. ``founded``: the end of the log that all start with.
+def write_member_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head) -> None:
+    """Write the configuration file and the certificate of each member. Raises OSError.
 
-    The key of the certificate authority is not kept: the members never change. Raises OSError.
+    ``seats`` lists the executor first, then the replicas. ``founded`` is the end of the log that all members
+    start with. The key of the certificate authority is not kept, since the members never change.
     """
     keys = [secrets.token_bytes(KEY_BYTES) for _ in seats]
     members = [
-        PbftMember(one.name, one.address, public_key(key))
-        for one, key in zip(seats, keys, strict=True)
+        PbftMember(member.name, member.address, public_key(key))
+        for member, key in zip(seats, keys, strict=True)
     ]
     group = compute_group_name(members, founded.index, founded.hash)
-    authority = Authority.new(group)
-    listed = [
-        {"name": one.name, "address": one.address, "public_key": one.public_key.hex()}
-        for one in members
+    authority = CertificateAuthority.generate(group)
+    member_rows = [
+        {"name": member.name, "address": member.address, "public_key": member.public_key.hex()}
+        for member in members
     ]
     for seat, key in zip(seats, keys, strict=True):
-        write_private_file(folder.certificate(seat.name), authority.issue(seat.name))
-        rows = {
+        write_private_file(
+            folder.get_certificate_path(seat.name), authority.issue_certificate(seat.name)
+        )
+        file_contents = {
             "group": group,
             "name": seat.name,
-            "certificate": folder.certificate(seat.name).name,
+            "certificate": folder.get_certificate_path(seat.name).name,
             "signing_key": key.hex(),
             "listen": seat.address,
             "founded": founded.index,
             "founded_hash": founded.hash.hex(),
-            "members": listed,
+            "members": member_rows,
         }
-        write_private_file(folder.file(seat.name), yaml.safe_dump(rows, sort_keys=False))
+        write_private_file(
+            folder.get_config_path(seat.name), yaml.safe_dump(file_contents, sort_keys=False)
+        )
 
 
-def credentials_of(file: PbftFile) -> Credentials:
-    """Raises Misconfigured."""
-    credentials = Credentials.read(file.certificate)
+def load_member_credentials(file: PbftFile) -> TlsCredentials:
+    """Load the TLS credentials that ``file`` names. Raises Misconfigured if they are unreadable or another member's."""
+    credentials = TlsCredentials.read(file.certificate)
     if credentials.name != file.name:
         raise Misconfigured(
             f"{file.certificate} is not that of {file.name}: copy {file.name}.pem again"
@@ -100,8 +106,11 @@ def credentials_of(file: PbftFile) -> Credentials:
     return credentials
 
 
-def check_start(file: PbftFile, head: Head, path: Path) -> None:
-    """At the first start, the ledger at ``path`` must be the one that the group began with. Raises Misconfigured."""
+def validate_initial_ledger(file: PbftFile, head: Head, path: Path) -> None:
+    """Raise Misconfigured unless the ledger at ``path`` is the one that the group began with.
+
+    This is required at a member's first start.
+    """
     if (head.index, head.hash) != (file.founded, file.founded_hash):
         advice = (
             f"with a log of {file.founded} entries: put the ledger.sqlite from `ecos group init` in its place. "
@@ -112,9 +121,9 @@ def check_start(file: PbftFile, head: Head, path: Path) -> None:
         raise Misconfigured(f"{path} has {head.index} entries, but the group began {advice}")
 
 
-def enrol(history: History, file: PbftFile, path: Path) -> None:
-    """Tie the ledger at ``path`` to this member, unless it is. Raises Misconfigured."""
+def enrol_ledger(history: History, file: PbftFile, path: Path) -> None:
+    """Tie the ledger at ``path`` to this member, unless that is already done. Raises Misconfigured."""
     if history.get_vote().group is None:
-        check_start(file, Head(history.get_tip().index, history.get_head().hash), path)
-        assign(history, file.group, file.name, replica_of(file.me))
-    enrolled(history, file.group, file.name, path)
+        validate_initial_ledger(file, Head(history.get_tip().index, history.get_head().hash), path)
+        assign_ledger_owner(history, file.group, file.name, to_pbft_replica_id(file.me))
+    ensure_ledger_owner(history, file.group, file.name, path)

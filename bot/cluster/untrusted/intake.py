@@ -1,7 +1,8 @@
 """Gets webhooks into the log of a PBFT group.
 
-GitHub lists a delivery only once it is answered, and the replicas check it against that list. So a member answers
-first and proposes afterwards. The executor proposes what is lost in between, or what a liar has dropped.
+GitHub lists a delivery only once it is answered, and the replicas check it against that list. So a member
+answers first and proposes afterwards. The executor proposes the webhooks that are lost in between, or that a
+liar has dropped.
 """
 
 import asyncio
@@ -10,9 +11,9 @@ from collections.abc import Callable
 
 import structlog
 
-from bot.cluster.untrusted.deliveries import Deliveries
-from bot.cluster.untrusted.review import REPEATED
-from bot.cluster.untrusted.times import Times
+from bot.cluster.untrusted.deliveries import DeliveryCache
+from bot.cluster.untrusted.review import DUPLICATE_REFUSAL
+from bot.cluster.untrusted.times import PbftTimeouts
 from bot.errors import Outage
 from bot.github.port import GitHub
 from bot.github.reconcile import DeliveryAttempt
@@ -25,44 +26,50 @@ from bot.vocabulary import Instant
 from bot.webhooks.endpoint import WebhookEndpoint
 from bot.webhooks.translate.table import has_translator
 
-WAITING = 1_000
-"""Webhooks that are answered and not committed yet. Further ones get 503."""
-TRIES = 15
-"""Of the executor, for a webhook that the log lacks. The pause doubles, so they last as long as GitHub keeps it."""
+MAX_PENDING_WEBHOOKS = 1_000
+"""How many webhooks may be answered and not committed yet. Further webhooks get status 503."""
+MAX_RECOVERY_TRIES = 15
+"""How often the executor tries to propose a webhook that the log lacks.
+
+The pause doubles each time, so the tries last as long as GitHub keeps the webhook.
+"""
 
 log = structlog.get_logger()
 
 
-class Intake:
-    def __init__(self, agreed: Log, replica: Replica) -> None:
-        self._log, self._replica = agreed, replica
-        self._waiting: dict[str, asyncio.Task[None]] = {}
+class WebhookIntake:
+    """Proposes webhooks in the background, so that GitHub gets its answer before they are committed."""
 
-    async def take(self, proposal: Proposal) -> None:
-        """Returns before it is committed. Raises Overloaded."""
-        if proposal.key in self._waiting or self._replica.has_received(proposal.key):
+    def __init__(self, group_log: Log, replica: Replica) -> None:
+        self._log, self._replica = group_log, replica
+        self._pending_tasks: dict[str, asyncio.Task[None]] = {}
+
+    async def enqueue(self, proposal: Proposal) -> None:
+        """Start proposing a webhook unless it is known, and return before it is committed. Raises Overloaded."""
+        if proposal.key in self._pending_tasks or self._replica.has_received(proposal.key):
             return
-        if len(self._waiting) >= WAITING:
-            raise Overloaded(f"{WAITING} webhooks wait for the group")
-        self._waiting[proposal.key] = asyncio.create_task(self._propose(proposal))
+        if len(self._pending_tasks) >= MAX_PENDING_WEBHOOKS:
+            raise Overloaded(f"{MAX_PENDING_WEBHOOKS} webhooks wait for the group")
+        self._pending_tasks[proposal.key] = asyncio.create_task(self._propose_webhook(proposal))
 
-    async def _propose(self, proposal: Proposal) -> None:
+    async def _propose_webhook(self, proposal: Proposal) -> None:
         try:
             await self._log.append([proposal])
         except OutcomeUnknown:
-            why = "GitHub does not list it yet, or too few members are up"
-            log.warning("webhook not committed yet", key=proposal.key, why=why)
+            reason = "GitHub does not list it yet, or too few members are up"
+            log.warning("webhook not committed yet", key=proposal.key, why=reason)
         except Outage as outage:
-            if str(outage) != REPEATED:
+            if str(outage) != DUPLICATE_REFUSAL:
                 log.warning("webhook not committed", key=proposal.key, why=str(outage))
         finally:
-            del self._waiting[proposal.key]
+            del self._pending_tasks[proposal.key]
 
 
-class Sweeper:
-    """The executor's part. It passes to ``endpoint`` each delivery that GitHub lists and the log lacks.
+class MissedWebhookSweeper:
+    """Runs on the executor, and passes to ``endpoint`` each delivery that GitHub lists and the log lacks.
 
-    ``endpoint`` must have an ``Intake`` of its own: forged webhooks can fill that of the public one.
+    ``endpoint`` must have a ``WebhookIntake`` of its own, since forged webhooks can fill that of the public
+    endpoint.
     """
 
     def __init__(
@@ -71,40 +78,48 @@ class Sweeper:
         github: GitHub,
         endpoint: WebhookEndpoint,
         now: Callable[[], Instant],
-        times: Times,
+        timeouts: PbftTimeouts,
     ) -> None:
-        self._replica, self._endpoint, self._times = replica, endpoint, times
-        self.deliveries = Deliveries(github, self._appeared, times.listed)
-        replica.on_delivery_fetched = self.deliveries.learn
+        self._replica, self._endpoint, self._timeouts = replica, endpoint, timeouts
+        self.deliveries = DeliveryCache(github, self._schedule_delivery_check, timeouts.listed)
+        replica.on_delivery_fetched = self.deliveries.add_delivery
         state = replica.state
         self._since = Instant((state.reconciled or state.recorded_at or now()) - 1_000)
         self._round = 0
-        self._due = defaultdict[int, list[tuple[DeliveryAttempt, int]]](list)
+        self._due_by_round = defaultdict[int, list[tuple[DeliveryAttempt, int]]](list)
 
     async def run(self) -> None:
         async with asyncio.TaskGroup() as tasks:
-            tasks.create_task(self.deliveries.run(self._times.poll, self._times.sweep))
+            tasks.create_task(self.deliveries.run(self._timeouts.poll, self._timeouts.sweep))
             while True:
-                await asyncio.sleep(self._times.sweep)
+                await asyncio.sleep(self._timeouts.sweep)
                 self._round += 1
-                for attempt, tries in self._due.pop(self._round, ()):
-                    if await self._tried(attempt, tries) and tries < TRIES:
-                        self._due[self._round + 2**tries].append((attempt, tries + 1))
+                for attempt, tries in self._due_by_round.pop(self._round, ()):
+                    if await self._try_to_recover(attempt, tries) and tries < MAX_RECOVERY_TRIES:
+                        self._due_by_round[self._round + 2**tries].append((attempt, tries + 1))
 
-    def _appeared(self, attempt: DeliveryAttempt) -> None:
-        """Whatever the answer to it was: that may be a lie, too. The replicas get a whole period to commit it."""
+    def _schedule_delivery_check(self, attempt: DeliveryAttempt) -> None:
+        """Schedule a check whether a newly listed delivery has reached the log.
+
+        The status with which the delivery was answered is ignored, since that may be a lie too. The replicas
+        get a whole period to commit it.
+        """
         if attempt.at >= self._since and has_translator(attempt.event, attempt.action):
-            self._due[self._round + 2].append((attempt, 0))
+            self._due_by_round[self._round + 2].append((attempt, 0))
 
-    async def _tried(self, attempt: DeliveryAttempt, tries: int) -> bool:
-        """False if there is nothing to do: it is in the log, ecos ignores it, or ``CatchUp`` gets it."""
+    async def _try_to_recover(self, attempt: DeliveryAttempt, tries: int) -> bool:
+        """Pass a missing delivery to the endpoint, and return whether it should be checked again later.
+
+        Returns False if there is nothing to do: the delivery is in the log, ecos ignores it, or ``CatchUp``
+        gets it.
+        """
         cause = make_webhook_cause(self._replica.app_id, attempt.delivery)
         if self._replica.is_accounted_for(cause) or cause in self._replica.state.missed:
             return False
         if tries:
             log.warning("a webhook is still not in the log", key=cause, tries=tries)
         try:
-            payload = await self.deliveries.payload(attempt)
+            payload = await self.deliveries.load_payload(attempt)
             return (
                 await self._endpoint.receive_delivery(attempt.event, attempt.delivery, payload)
             ).status == 202

@@ -9,21 +9,21 @@ import structlog
 from bot import __version__
 from bot.api.health import Check
 from bot.api.operator import OperatorPayload
-from bot.cluster.group.checkpoints import Checkpoints, in_thread
-from bot.cluster.group.member import ROUND
-from bot.cluster.group.reports import Report, Reports, Setup
-from bot.cluster.group.service import Speak, listen_for_members
-from bot.cluster.group.status import GroupStatus, has_quorum, summary
-from bot.cluster.group.versions import own_version
+from bot.cluster.group.checkpoints import StateCheckpoints, hash_state_in_thread
+from bot.cluster.group.member import REPORT_INTERVAL_SECONDS
+from bot.cluster.group.reports import Report, ReportExchange, SettingsHashes
+from bot.cluster.group.service import TerminalHandler, listen_for_members
+from bot.cluster.group.status import GroupStatus, has_pbft_quorum, render_group_summary
+from bot.cluster.group.versions import get_own_version
 from bot.cluster.mesh.mesh import Mesh
-from bot.cluster.pbft.engine import Pbft
-from bot.cluster.pbft.requests import replica_of
-from bot.cluster.untrusted.founding import credentials_of, enrol
-from bot.cluster.untrusted.gateway import Gateway, Progress, Relay
-from bot.cluster.untrusted.intake import Intake, Sweeper
-from bot.cluster.untrusted.review import Review
-from bot.cluster.untrusted.status import status_of
-from bot.cluster.untrusted.times import Times
+from bot.cluster.pbft.engine import PbftEngine
+from bot.cluster.pbft.requests import to_pbft_replica_id
+from bot.cluster.untrusted.founding import enrol_ledger, load_member_credentials
+from bot.cluster.untrusted.gateway import AppliedIndexWatcher, ExecutorClient, ExecutorGateway
+from bot.cluster.untrusted.intake import MissedWebhookSweeper, WebhookIntake
+from bot.cluster.untrusted.review import RequestReviewer
+from bot.cluster.untrusted.status import build_pbft_status
+from bot.cluster.untrusted.times import PbftTimeouts
 from bot.cluster.untrusted.watchdog import watch_primary
 from bot.config.pbft import PbftFile
 from bot.config.settings import Settings
@@ -49,15 +49,18 @@ log = structlog.get_logger()
 
 
 @dataclass(frozen=True, slots=True)
-class _DecisionsOnly:
-    """Implements ``Log`` for a replica. It refuses at once what the others would refuse."""
+class _DecisionsOnlyLog:
+    """The ``Log`` of a PBFT replica, which takes only decisions and parked events.
+
+    It refuses at once what the other replicas would refuse.
+    """
 
     log: Log
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         if any(
-            one.kind not in (codec.get_kind_name(Decided), codec.get_kind_name(Parked))
-            for one in batch
+            proposal.kind not in (codec.get_kind_name(Decided), codec.get_kind_name(Parked))
+            for proposal in batch
         ):
             raise Refused("a replica of a PBFT group takes no commands: run this at the executor")
         return await self.log.append(batch)
@@ -70,9 +73,11 @@ class _DecisionsOnly:
 
 
 class PbftService:
-    """Raises Misconfigured. The caller closes ``engine`` and ``listening``. Implements ``Lag``.
+    """Builds and runs the mesh, the engine and the checks of a PBFT member, and answers questions about the group.
 
-    ``starting``: it has not caught up with the group since its start; an executor does not act yet.
+    It implements ``Lag``: ``starting`` is true until the member has caught up with the group after its start,
+    and until then an executor does not act. The constructor raises Misconfigured. The caller closes
+    ``engine`` and ``listening``.
     """
 
     def __init__(
@@ -81,116 +86,145 @@ class PbftService:
         history: History,
         settings: Settings,
         now: Callable[[], Instant],
-        times: Times,
+        timeouts: PbftTimeouts,
     ) -> None:
-        self._file, self._now, self._times = file, now, times
-        credentials = credentials_of(file)
-        enrol(history, file, settings.ledger_path)
+        self._file, self._now, self._timeouts = file, now, timeouts
+        credentials = load_member_credentials(file)
+        enrol_ledger(history, file, settings.ledger_path)
         self.listening = listen_for_members(*file.listen, settings)
-        members = {NodeId(nth): one for nth, one in enumerate(file.members)}
-        ids = {one.name: replica_of(node) for node, one in members.items()}
-        self.mesh = Mesh(file.group, replica_of(file.me), credentials, ids)
-        self.mesh.set_expected_members({one.name: one.address for one in file.members}, ())
-        keys = Ed25519(file.key, {node: one.public_key for node, one in members.items()})
+        members = {NodeId(number): party for number, party in enumerate(file.members)}
+        ids = {party.name: to_pbft_replica_id(node) for node, party in members.items()}
+        self.mesh = Mesh(file.group, to_pbft_replica_id(file.me), credentials, ids)
+        self.mesh.set_expected_members({party.name: party.address for party in file.members}, ())
+        keys = Ed25519(file.key, {node: party.public_key for node, party in members.items()})
         committee = Committee(file.group, len(members) - 1, file.me, keys)
-        self.engine = Pbft(history, committee, self.mesh, now, times.pace)
-        self.engine.check_with(self._check)
-        self.starting, self.size = True, len(members)
+        self.engine = PbftEngine(history, committee, self.mesh, now, timeouts.pace)
+        self.engine.set_request_check(self._check_request)
+        self.starting, self.member_count = True, len(members)
         self.duty = LeaderDuty.EXECUTE if file.is_executor else LeaderDuty.DECIDE
-        self._progress = Progress()
+        self._progress = AppliedIndexWatcher()
         self._connected = asyncio.Event()
-        self._relay = Relay(self.mesh, self._progress)
-        self.relay = None if file.is_executor else self._relay.as_app
-        self._reports, self._checkpoints = Reports(self.mesh), Checkpoints(in_thread)
-        self._setup, self._version = Setup.of(settings), own_version()
+        self._executor_client = ExecutorClient(self.mesh, self._progress)
+        self.relay = None if file.is_executor else self._executor_client.send_as_app
+        self._reports, self._checkpoints = (
+            ReportExchange(self.mesh),
+            StateCheckpoints(hash_state_in_thread),
+        )
+        self._settings_hashes, self._version = (
+            SettingsHashes.from_settings(settings),
+            get_own_version(),
+        )
 
-    def log(self, agreement: Log) -> Log:
-        """The log that this member's ``Replica`` may append to."""
-        return agreement if self._file.is_executor else _DecisionsOnly(agreement)
+    def restrict_log(self, agreement: Log) -> Log:
+        """Return the log that this member's ``Replica`` may append to. Only the executor gets the unrestricted one."""
+        return agreement if self._file.is_executor else _DecisionsOnlyLog(agreement)
 
-    def connect(
+    def attach_replica(
         self, replica: Replica, agreement: Log, github: GitHub, endpoint: WebhookEndpoint
     ) -> WebhookEndpoint:
-        """Call it before :meth:`run`. Returns the webhook endpoint to use."""
-        public, own = (replace(endpoint, propose=Intake(agreement, replica).take) for _ in range(2))
+        """Build the parts that need the replica, and return the webhook endpoint to use. Call it before :meth:`run`."""
+        public_endpoint, sweeper_endpoint = (
+            replace(endpoint, propose=WebhookIntake(agreement, replica).enqueue) for _ in range(2)
+        )
         self._replica = replica
-        self._review = Review(replica, github, endpoint, self._relay, self._times)
-        self._sweeper = Sweeper(replica, github, own, self._now, self._times)
+        self._reviewer = RequestReviewer(
+            replica, github, endpoint, self._executor_client, self._timeouts
+        )
+        self._sweeper = MissedWebhookSweeper(
+            replica, github, sweeper_endpoint, self._now, self._timeouts
+        )
         if self._file.is_executor:
-            Gateway(self.mesh, replica, github, self._progress, self._sweeper.deliveries.find)
-        self._progress.note(replica.state.applied)
+            ExecutorGateway(
+                self.mesh, replica, github, self._progress, self._sweeper.deliveries.find
+            )
+        self._progress.set_applied(replica.state.applied)
         self._connected.set()
-        return public
+        return public_endpoint
 
-    def folded(self, before: State, after: State, payload: Payload | None) -> None:
-        self._progress.note(after.applied)
-        self._checkpoints.folded(before, after, payload)
+    def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
+        self._progress.set_applied(after.applied)
+        self._checkpoints.on_entry_folded(before, after, payload)
 
     async def catch_up(self) -> None:
-        """Raises Outage."""
-        await self._progress.reach(await self.engine.fetch_read_index())
+        """Wait until the state includes everything that the group has committed. Raises Outage."""
+        await self._progress.wait_until_applied(await self.engine.fetch_read_index())
 
     async def run(self, claim: Callable[[], Awaitable[None]]) -> None:
-        """Until it is cancelled. The executor calls ``claim`` to begin its term."""
+        """Start this member and send its reports until the task is cancelled.
+
+        The executor calls ``claim`` to begin its term.
+        """
         try:
             async with asyncio.TaskGroup() as tasks:
                 tasks.create_task(self._checkpoints.run())
-                tasks.create_task(self._start(claim))
+                tasks.create_task(self._start_up(claim))
                 while True:
-                    self._report()
-                    await asyncio.sleep(ROUND)
-        except ExceptionGroup as failed:
-            raise failed.exceptions[0] from None
+                    self._exchange_reports()
+                    await asyncio.sleep(REPORT_INTERVAL_SECONDS)
+        except ExceptionGroup as errors:
+            raise errors.exceptions[0] from None
 
-    def status(self) -> GroupStatus:
-        return status_of(self._file, self.engine.member, self._reports.current, self.mesh.problems)
+    def build_status(self) -> GroupStatus:
+        return build_pbft_status(
+            self._file, self.engine.member, self._reports.current, self.mesh.connection_problems
+        )
 
-    def check(self) -> Check:
-        """Whether webhooks that this member takes can be committed."""
-        status = self.status()
+    def check_readiness(self) -> Check:
+        """Report whether the webhooks that this member takes can be committed."""
+        status = self.build_status()
         if self.starting or not status.acting:
             return Check(ok=False, detail="the group does not work: see `ecos group status`")
         return Check(ok=True, detail=f"view {status.term}, led by {status.leader}")
 
-    def speaking(self, _: Replica, alone: Speak) -> Speak:
-        """Adds the acts of ``ecos group`` to those of a single replica."""
+    def wrap_terminal_handler(
+        self, _: Replica, replica_handler: TerminalHandler
+    ) -> TerminalHandler:
+        """Return a handler that answers ``ecos group`` requests, and passes all others to a single replica's
+        handler.
+        """
 
-        async def speak(act: OperatorPayload) -> OperatorPayload:
-            if act.get("group") == "current":
+        async def handle_request(request: OperatorPayload) -> OperatorPayload:
+            if request.get("group") == "current":
                 await self.catch_up()
-            elif act.get("group", "status") != "status":
+            elif request.get("group", "status") != "status":
                 raise UserMistake(
                     "a PBFT group has fixed members, which choose their primary: see docs/machines.md to replace one"
                 )
-            if act.keys() & {"words", "erase", "unpark"} and not has_quorum(
-                status := self.status()
+            if request.keys() & {"words", "erase", "unpark"} and not has_pbft_quorum(
+                status := self.build_status()
             ):
-                raise Outage(f"{summary(status)} The command was not sent: try again later.")
-            if "group" in act:
-                return dict(to_plain(self.status()))
-            if "report" in act:
-                status = self.status()
-                own = {"group": to_plain(status), "group_summary": summary(status)}
-                return {**await alone(act), **own}
-            return await alone(act)
+                raise Outage(
+                    f"{render_group_summary(status)} The command was not sent: try again later."
+                )
+            if "group" in request:
+                return dict(to_plain(self.build_status()))
+            if "report" in request:
+                status = self.build_status()
+                group_fields = {
+                    "group": to_plain(status),
+                    "group_summary": render_group_summary(status),
+                }
+                return {**await replica_handler(request), **group_fields}
+            return await replica_handler(request)
 
-        return speak
+        return handle_request
 
-    async def work(self) -> OperatorPayload:
-        """Empty: the primary may lie, so it is not asked what it works on."""
+    async def fetch_leader_work_report(self) -> OperatorPayload:
+        """Return an empty report. The primary may lie, so it is not asked what it works on."""
         return {}
 
-    async def _start(self, claim: Callable[[], Awaitable[None]]) -> None:
-        warned = ""
+    async def _start_up(self, claim: Callable[[], Awaitable[None]]) -> None:
+        """Claim a term or catch up, retrying after outages. Then run the executor's sweeper or a replica's watchdog."""
+        last_warning = ""
         while self.starting:
             try:
                 await (claim() if self._file.is_executor else self.catch_up())
                 self.starting = False
             except Outage as outage:
-                if warned != str(outage):
-                    warned = str(outage)
-                    log.warning("waiting for the group: see `ecos group status`", why=warned)
-                await asyncio.sleep(ROUND)
+                if last_warning != str(outage):
+                    last_warning = str(outage)
+                    log.warning("waiting for the group: see `ecos group status`", why=last_warning)
+                await asyncio.sleep(REPORT_INTERVAL_SECONDS)
         log.info("caught up with the group", entry=self._progress.applied)
         if self._file.is_executor:
             # not earlier: a replica needs the policy in the log to check a delivery
@@ -198,29 +232,38 @@ class PbftService:
         else:
             self.engine.on_lead(self._decide_if_primary)
             self._decide_if_primary()
-            await watch_primary(self.engine, self._replica, self._times.overdue)
+            await watch_primary(self.engine, self._replica, self._timeouts.overdue)
 
     def _decide_if_primary(self) -> None:
+        """Let the replica decide if it is the primary, and stop it otherwise."""
         shell, fence = self._replica.shell, self.engine.fence
         shell.step_down()
         if fence is not None:
             shell.lead(fence, self.engine.get_status().committed)
 
-    async def _check(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
-        """A replica approves its own decisions unchecked. It checks its own webhooks, which may be forged."""
-        if origin == self._file.me and all(one.term is not None for one in batch):
+    async def _check_request(self, origin: NodeId, batch: Sequence[Proposal]) -> str | None:
+        """Return why a request must not enter the log, or None if this replica approves it.
+
+        A replica approves its own decisions unchecked. It does check its own webhooks, since they may be
+        forged.
+        """
+        if origin == self._file.me and all(proposal.term is not None for proposal in batch):
             return None
         await self._connected.wait()
-        await self._progress.reach(self.engine.get_status().committed)
-        return await self._review.check(origin, batch)
+        await self._progress.wait_until_applied(self.engine.get_status().committed)
+        return await self._reviewer.check(origin, batch)
 
-    def _report(self) -> None:
+    def _exchange_reports(self) -> None:
         applied, digests, able = (
             self._progress.applied,
             self._checkpoints.digests,
             not self.starting,
         )
-        own = Report(__version__, self._version, applied, self.starting, able, digests, self._setup)
-        trouble = self._sweeper.deliveries.trouble or self._review.trouble or ""
-        refused = tuple((origin, *refusal) for origin, refusal in self._review.refused.items())
-        self._reports.exchange(changed(own, trouble=trouble, refused=refused))
+        own_report = Report(
+            __version__, self._version, applied, self.starting, able, digests, self._settings_hashes
+        )
+        trouble = self._sweeper.deliveries.last_error or self._reviewer.last_error or ""
+        refused = tuple(
+            (origin, *refusal) for origin, refusal in self._reviewer.refusals_by_origin.items()
+        )
+        self._reports.exchange(changed(own_report, trouble=trouble, refused=refused))

@@ -1,4 +1,4 @@
-"""The condition of a PBFT group as one member sees it, with the proofs of lies."""
+"""Describes the condition of a PBFT group as one member sees it, with the proofs of lies."""
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
@@ -7,8 +7,14 @@ from prometheus_client.core import CounterMetricFamily, Metric
 from prometheus_client.registry import Collector
 
 from bot.cluster.group.reports import Report
-from bot.cluster.group.status import UP, GroupStatus, Lie, Row, SignedVote
-from bot.cluster.pbft.requests import replica_of
+from bot.cluster.group.status import (
+    ACTIVE_ROLES,
+    GroupStatus,
+    LieEvidence,
+    MemberStatus,
+    SignedVote,
+)
+from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.config.pbft import PbftFile
 from bot.consensus.pbft.committee import EXECUTOR, Committee
 from bot.consensus.pbft.member import Member
@@ -16,12 +22,12 @@ from bot.consensus.pbft.messages import Phase, Proof, Vote
 from bot.consensus.quorum import NodeId
 from bot.vocabulary import ReplicaId
 
-Reports = Mapping[ReplicaId, Report]
+ReportsByReplica = Mapping[ReplicaId, Report]
 
 
 @dataclass(frozen=True, slots=True)
-class DropMeters(Collector):
-    """The messages that this member dropped, by reason."""
+class DroppedMessagesCollector(Collector):
+    """Exports to Prometheus how many invalid messages this member has dropped, by reason."""
 
     dropped: Callable[[], Mapping[str, int]]
 
@@ -34,94 +40,126 @@ class DropMeters(Collector):
         yield family
 
 
-def status_of(
-    file: PbftFile, member: Member, reports: Reports, problems: Mapping[str, str]
+def build_pbft_status(
+    file: PbftFile, member: Member, reports: ReportsByReplica, problems: Mapping[str, str]
 ) -> GroupStatus:
-    """``reports``: what members say, true or not. ``problems``: why there is no connection, by name."""
+    """Return the status of a PBFT group as ``member`` sees it.
+
+    ``reports`` holds what the members say of themselves, which may be untrue. ``problems`` maps the name of a
+    member to the reason why there is no connection to it.
+    """
     committee = member.committee
     rows = tuple(
-        _row(file, member, reports, problems, one) for one in (EXECUTOR, *committee.replicas)
+        _build_member_status(file, member, reports, problems, node)
+        for node in (EXECUTOR, *committee.replicas)
     )
-    up = [row for row in rows[1:] if row.role in UP]
-    executor, own = (reports.get(replica_of(one)) for one in (EXECUTOR, file.me))
-    decides = len(up) >= committee.quorum and not member.changing
-    acting = decides and executor is not None and executor.able
+    replicas_up = [row for row in rows[1:] if row.role in ACTIVE_ROLES]
+    executor_report, own_report = (
+        reports.get(to_pbft_replica_id(node)) for node in (EXECUTOR, file.me)
+    )
+    can_decide = len(replicas_up) >= committee.quorum and not member.changing
+    acting = can_decide and executor_report is not None and executor_report.able
     return GroupStatus(
         group=file.group,
         engine="pbft",
         asked=file.name,
-        leader=file.members[member.primary].name if decides else None,
+        leader=file.members[member.primary].name if can_decide else None,
         term=member.view,
         acting=acting,
-        spare=max(0, sum(not row.lied for row in up) - committee.quorum),
+        spare=max(0, sum(not row.lied for row in replicas_up) - committee.quorum),
         healthy=acting and all(row.healthy for row in rows),
-        version=str(own.version) if own else None,
+        version=str(own_report.version) if own_report else None,
         members=rows,
-        lies=tuple(_lie(file, committee, member.proofs[one]) for one in sorted(member.proofs)),
+        lies=tuple(
+            _build_lie_evidence(file, committee, member.proofs[node])
+            for node in sorted(member.proofs)
+        ),
     )
 
 
-def _row(
-    file: PbftFile, member: Member, reports: Reports, problems: Mapping[str, str], node: NodeId
-) -> Row:
+def _build_member_status(
+    file: PbftFile,
+    member: Member,
+    reports: ReportsByReplica,
+    problems: Mapping[str, str],
+    node: NodeId,
+) -> MemberStatus:
     party, lied = file.members[node], node in member.proofs
-    row = Row(party.name, party.address, (), lied=lied)
-    report, own = (reports.get(replica_of(one)) for one in (node, file.me))
-    if report is None or own is None:
-        return replace(row, note=_plain(problems.get(party.name, "no answer"), 200))
-    same, same_app = report.agrees(own), bool(report.setup.secrets & own.setup.secrets)
-    same_version, refused = report.version == own.version, _refused(file, member, reports, node)
+    row = MemberStatus(party.name, party.address, (), lied=lied)
+    report, own_report = (reports.get(to_pbft_replica_id(node_id)) for node_id in (node, file.me))
+    if report is None or own_report is None:
+        return replace(row, note=_sanitize_text(problems.get(party.name, "no answer"), 200))
+    same_state, same_app = (
+        report.has_same_state(own_report),
+        bool(report.setup.secrets & own_report.setup.secrets),
+    )
+    same_version, refusal_note = (
+        report.version == own_report.version,
+        _describe_refusals(file, member, reports, node),
+    )
     notes = {
         "it signed two votes that contradict each other": lied,
         f"its ECOS_APP_ID or ECOS_WEBHOOK_SECRET differs from that of {file.name}": not same_app,
         f"its ecos differs from that of {file.name}: all need the same version": not same_version,
-        f"its state differs from that of {file.name}": same is False,
-        f"its last check of a request failed ({_plain(report.trouble, 200)}): see its log": report.trouble,
-        refused: refused,
+        f"its state differs from that of {file.name}": same_state is False,
+        f"its last check of a request failed ({_sanitize_text(report.trouble, 200)}): see its log": report.trouble,
+        refusal_note: refusal_note,
         "waits for a quorum": report.starting,
     }
-    primary = node == member.primary and not member.changing
+    is_primary = node == member.primary and not member.changing
     return replace(
         row,
-        role="executor" if node == EXECUTOR else "primary" if primary else "backup",
+        role="executor" if node == EXECUTOR else "primary" if is_primary else "backup",
         entry=report.applied,
-        version=_plain(f"{report.release} ({report.version})", 60),
-        same_state=same,
+        version=_sanitize_text(f"{report.release} ({report.version})", 60),
+        same_state=same_state,
         same_app=same_app,
         checks=not report.trouble,
-        note=next((note for note, holds in notes.items() if holds), ""),
+        note=next((note for note, applies in notes.items() if applies), ""),
     )
 
 
-def _refused(file: PbftFile, member: Member, reports: Reports, node: NodeId) -> str:
-    """Only what f + 1 replicas report, so that a liar cannot blame an honest member."""
-    lines = []
+def _describe_refusals(
+    file: PbftFile, member: Member, reports: ReportsByReplica, node: NodeId
+) -> str:
+    """Return a note on how many requests of ``node`` the replicas refused, or an empty string if none.
+
+    Only what f + 1 replicas report counts, so that a liar cannot blame an honest member.
+    """
+    refusal_rows = []
     for replica in member.committee.replicas:
-        report = reports.get(replica_of(replica))
-        found = (one[1:] for one in (report.refused if report else ()) if one[0] == node)
-        lines.append((*next(found, (0, "")), file.members[replica].name))
-    count, why, by = sorted(lines)[-member.committee.faulty - 1]
+        report = reports.get(to_pbft_replica_id(replica))
+        refusals = (
+            refusal[1:] for refusal in (report.refused if report else ()) if refusal[0] == node
+        )
+        refusal_rows.append((*next(refusals, (0, "")), file.members[replica].name))
+    count, reason, reporter = sorted(refusal_rows)[-member.committee.faulty - 1]
     if count <= 0:
         return ""
     requests = "1 request" if count == 1 else f"{count} requests"
-    return f"the replicas refused {requests} from it; {by} says: {_plain(why, 200)}"
+    return (
+        f"the replicas refused {requests} from it; {reporter} says: {_sanitize_text(reason, 200)}"
+    )
 
 
-def _lie(file: PbftFile, committee: Committee, proof: Proof) -> Lie:
-    def shown(vote: Vote) -> SignedVote:
+def _build_lie_evidence(file: PbftFile, committee: Committee, proof: Proof) -> LieEvidence:
+    def to_signed_vote(vote: Vote) -> SignedVote:
         return SignedVote(vote.digest.hex(), committee.covered(vote).hex(), vote.signature.hex())
 
     vote, party = proof.first, file.members[proof.first.signer]
     if vote.phase is Phase.CHECKPOINT:
-        what = f"signed two different checkpoints for batch {vote.seq}"
+        description = f"signed two different checkpoints for batch {vote.seq}"
     else:
         proposed = vote.phase is Phase.PREPARE and vote.signer == committee.primary(vote.view)
-        did = "proposed" if proposed else f"voted to {vote.phase.name.lower()}"
-        what = f"{did} two different batches as number {vote.seq} in view {vote.view}"
-    votes = shown(proof.first), shown(proof.second)
-    return Lie(party.name, f"{party.name} {what}", party.public_key.hex(), votes)
+        verb = "proposed" if proposed else f"voted to {vote.phase.name.lower()}"
+        description = f"{verb} two different batches as number {vote.seq} in view {vote.view}"
+    votes = to_signed_vote(proof.first), to_signed_vote(proof.second)
+    return LieEvidence(party.name, f"{party.name} {description}", party.public_key.hex(), votes)
 
 
-def _plain(text: str, most: int) -> str:
-    """Another member chose these words, and a terminal will show them."""
-    return "".join(filter(str.isprintable, text[:most]))
+def _sanitize_text(text: str, max_length: int) -> str:
+    """Cut ``text`` to ``max_length`` and remove unprintable characters.
+
+    Another member chose this text, and a terminal will show it.
+    """
+    return "".join(filter(str.isprintable, text[:max_length]))

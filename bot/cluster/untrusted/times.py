@@ -1,20 +1,22 @@
-"""How long a member of a PBFT group waits, in seconds."""
+"""The timeouts and intervals of a member of a PBFT group."""
 
 from dataclasses import dataclass, field
 
-from bot.cluster.pbft.engine import Pace
+from bot.cluster.pbft.engine import PbftRunnerSettings
 
 
 @dataclass(frozen=True, slots=True)
-class Times:
+class PbftTimeouts:
+    """How long a member of a PBFT group waits for various things, in seconds."""
+
     listed: float = 30.0
-    """For GitHub to list a delivery. After that, the webhook counts as forged."""
+    """The time for GitHub to list a delivery. After that, the webhook counts as forged."""
     poll: float = 1.0
-    """Between two readings of that list, while a check waits for it."""
+    """The time between two readings of GitHub's list of deliveries, while a check waits for it."""
     check: float = 50.0
-    """For the whole check of a request."""
+    """The time for the whole check of a request."""
     sweep: float = 15.0
-    """Between two looks for webhooks that no replica has passed on."""
+    """The time between two searches for webhooks that no replica has passed on."""
     overdue: float = 30.0
-    """For the primary to decide the oldest cause. Then another primary is asked for."""
-    pace: Pace = field(default_factory=Pace)
+    """The time for the primary to decide the oldest cause. After that, a replica asks for another primary."""
+    pace: PbftRunnerSettings = field(default_factory=PbftRunnerSettings)

@@ -1,4 +1,7 @@
-"""Asks for another primary if this one leaves a cause undecided. The protocol only sees requests that exist."""
+"""Asks for another primary if the current one leaves a cause undecided.
+
+The protocol cannot notice that by itself, since it only sees requests that exist.
+"""
 
 import asyncio
 from collections.abc import Iterator
@@ -6,38 +9,58 @@ from itertools import count
 
 import structlog
 
-from bot.cluster.pbft.engine import Pbft
+from bot.cluster.pbft.engine import PbftEngine
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.replica import Replica
 
-LOOKS = 10
-"""In each period."""
-MOST_DOUBLINGS = 5
-"""A cause that was overdue is left aside for a period, then for two, and so on: GitHub may fail for every primary."""
+CHECKS_PER_PERIOD = 10
+"""How often the watchdog looks at the oldest cause in each period."""
+MAX_BACKOFF_DOUBLINGS = 5
+"""How often the backoff for an overdue cause may double.
+
+A cause that was overdue is ignored for one period, then for two, and so on, since GitHub may fail for every
+primary.
+"""
 
 log = structlog.get_logger()
 
 
-async def watch_primary(engine: Pbft, replica: Replica, period: float) -> None:
-    """Until it is cancelled. It watches the oldest cause that is not left aside."""
+async def watch_primary(engine: PbftEngine, replica: Replica, period_seconds: float) -> None:
+    """Ask for a view change whenever the primary leaves a cause undecided for ``period_seconds``.
+
+    It watches the oldest cause that is not in its backoff, and runs until it is cancelled.
+    """
     watched: tuple[str | None, int] = (None, 0)
-    since = 0
+    watched_since = 0
     # For each overdue cause: the check until which it is ignored, and how often it was overdue.
-    aside: dict[str, tuple[int, int]] = {}
-    for look in count():
-        await asyncio.sleep(period / LOOKS)
-        aside = {cause: one for cause, one in aside.items() if cause in replica.inbounds}
-        cause = next((one for one in _due(replica) if aside.get(one, (0, 0))[0] <= look), None)
+    backoffs: dict[str, tuple[int, int]] = {}
+    for check_number in count():
+        await asyncio.sleep(period_seconds / CHECKS_PER_PERIOD)
+        backoffs = {
+            cause: backoff for cause, backoff in backoffs.items() if cause in replica.inbounds
+        }
+        cause = next(
+            (
+                candidate
+                for candidate in _iter_decidable_causes(replica)
+                if backoffs.get(candidate, (0, 0))[0] <= check_number
+            ),
+            None,
+        )
         if watched != (cause, engine.member.view):
-            watched, since = (cause, engine.member.view), look
-        elif cause is not None and look - since >= LOOKS:
+            watched, watched_since = (cause, engine.member.view), check_number
+        elif cause is not None and check_number - watched_since >= CHECKS_PER_PERIOD:
             log.warning("asking for another primary: a cause is overdue", cause=cause)
-            times = aside.get(cause, (0, 0))[1]
-            aside[cause] = (look + (LOOKS << min(times, MOST_DOUBLINGS)), times + 1)
-            engine.suspect()
+            overdue_count = backoffs.get(cause, (0, 0))[1]
+            backoffs[cause] = (
+                check_number + (CHECKS_PER_PERIOD << min(overdue_count, MAX_BACKOFF_DOUBLINGS)),
+                overdue_count + 1,
+            )
+            engine.request_view_change()
 
 
-def _due(replica: Replica) -> Iterator[str]:
+def _iter_decidable_causes(replica: Replica) -> Iterator[str]:
+    """Yield the waiting causes, except those that are parked or whose installation is suspended."""
     state = replica.state
     for cause, inbound in replica.inbounds.items():
         source = get_inbound_source(inbound)

@@ -34,7 +34,7 @@ async def _show_queues(viewer: Viewer, request: Request) -> PageData:
     parts = request.parts
     report = {
         **parts.calls.replica.build_status_report(),
-        **(await parts.group.work() if parts.group else {}),
+        **(await parts.group.fetch_leader_work_report() if parts.group else {}),
     }
     jobs = await _fetch_jobs(parts)
     detailed = can_read_all_repositories(viewer, parts)
@@ -145,17 +145,17 @@ async def _show_replicas(_: Viewer, request: Request) -> PageData:
     if group is None:
         return own_status | {"summary": message("ecos runs as a single replica."), "group": None}
     # Only a member of a group loads the code of replication.
-    from bot.cluster.group.status import summary  # noqa: PLC0415
-    from bot.cluster.untrusted.advice import HOW_TO_VERIFY, after_lies  # noqa: PLC0415
+    from bot.cluster.group.status import render_group_summary  # noqa: PLC0415
+    from bot.cluster.untrusted.advice import HOW_TO_VERIFY, render_advice_on_lies  # noqa: PLC0415
 
-    status = group.status()
+    status = group.build_status()
     members = [
         asdict(member) | {"repositories": len(member.repositories), "healthy": member.healthy}
         for member in status.members
     ]
     details = {
-        "summary": summary(status),
-        "advice": after_lies(status),
+        "summary": render_group_summary(status),
+        "advice": render_advice_on_lies(status),
         "how_to_verify": HOW_TO_VERIFY,
     }
     return own_status | details | {"group": asdict(status) | {"members": members}}

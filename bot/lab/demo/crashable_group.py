@@ -11,9 +11,9 @@ import click
 from bot.api.server import get_socket_url, open_listening_socket
 from bot.api.shared_socket import Shared
 from bot.app import Adapters, Timeouts, open_ledger
-from bot.cluster.group.founding import opening
-from bot.cluster.group.local import LOOPBACK, LocalGroup, local_seats
-from bot.cluster.group.ownership import assign, new_replica
+from bot.cluster.group.founding import build_founding_write
+from bot.cluster.group.local import LOOPBACK, LocalGroup, allocate_local_seats
+from bot.cluster.group.ownership import assign_ledger_owner, generate_replica_id
 from bot.cluster.group.status import GroupStatus
 from bot.config.folder import (
     get_bot_address_path,
@@ -89,8 +89,8 @@ class CrashableGroup:
         write_private_file(get_bot_address_path(data), f"{get_socket_url(shared.listening)}\n")
         self._stack.callback(get_bot_address_path(data).unlink)
         for name in self._names:
-            file = read_group_file(local.files.file(name))
-            own = replace(self.settings, data_dir=local.folder(name), group=file)
+            file = read_group_file(local.group_folder.get_config_path(name))
+            own = replace(self.settings, data_dir=local.get_member_folder(name), group=file)
             adapters = replace(self._adapters, github=partial(_Watched, self._commented))
             bot = CrashableBot(own, self._timeouts, adapters, shared=shared, down=self._down)
             await bot.begin()
@@ -159,14 +159,16 @@ class CrashableGroup:
 
     def _found(self, name: str) -> None:
         """At the time of the story: the time in a log never goes back."""
-        local, founder = self._local, new_replica()
-        for path in (local.path, local.files.path, local.folder(name)):
+        local, founder = self._local, generate_replica_id()
+        for path in (local.path, local.group_folder.path, local.get_member_folder(name)):
             make_data_folder(path)
-        first = local.files.fill(local_seats(self._names), founder, at=2)
-        with closing(open_ledger(get_ledger_path(local.folder(name)))) as ledger:
-            ledger.write(opening(ledger, first, first.group, self._adapters.now()))
-            assign(ledger, first.group, name, founder)
-        local.lead(name)
+        first = local.group_folder.write_group_files(
+            allocate_local_seats(self._names), founder, founding_index=2
+        )
+        with closing(open_ledger(get_ledger_path(local.get_member_folder(name)))) as ledger:
+            ledger.write(build_founding_write(ledger, first, first.group, self._adapters.now()))
+            assign_ledger_owner(ledger, first.group, name, founder)
+        local.update_leader_symlink(name)
 
     def _commented(self) -> None:
         if self.armed:
@@ -190,7 +192,7 @@ class CrashableGroup:
         """Tell the pages and the terminal who leads, and the sandbox where to send webhooks."""
         if (name := self._leader()) and name != self._last:
             self._last = name
-            self._local.lead(name)
+            self._local.update_leader_symlink(name)
             click.echo(f"Replica {name} leads now.", err=True)
         self._box.world.replicas = tuple((name, self._role(name)) for name in self.members)
         if self._box.webhook_url != (url := f"{self.url}/webhooks"):
@@ -213,7 +215,7 @@ class CrashableGroup:
 
 def _status(member: CrashableBot) -> GroupStatus:
     assert member.run.bot.group is not None
-    return member.run.bot.group.status()
+    return member.run.bot.group.build_status()
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from bot.app import Bot
-from bot.cluster.pbft.runner import TOPIC, anything
+from bot.cluster.pbft.runner import PBFT_TOPIC, approve_everything
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.messages import (
     Message,
@@ -51,12 +51,12 @@ class Liar(AgreementWrapper):
         """From now on it also approves everything, and signs contradicting votes."""
         assert bot.pbft is not None
         self._bot, engine, mesh = bot, bot.pbft.engine, bot.pbft.mesh
-        engine.check_with(anything)
+        engine.set_request_check(approve_everything)
         honest = mesh.send_message
 
         def tell(to: ReplicaId, topic: str, body: bytes) -> bool:
             member = engine.member
-            if topic == TOPIC and (self._forged >= FORGED_DECISIONS or member.view > 1):
+            if topic == PBFT_TOPIC and (self._forged >= FORGED_DECISIONS or member.view > 1):
                 odd = to == "replica-4"
                 messages = decode(body, list[Message])
                 body = encode(

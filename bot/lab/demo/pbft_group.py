@@ -10,9 +10,9 @@ from pathlib import Path
 import click
 
 from bot.app import Adapters, Timeouts
-from bot.cluster.group.local import LocalGroup, local_seats
-from bot.cluster.group.status import UP, GroupStatus
-from bot.cluster.untrusted.founding import write_files
+from bot.cluster.group.local import LocalGroup, allocate_local_seats
+from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
+from bot.cluster.untrusted.founding import write_member_files
 from bot.config.folder import get_ledger_path, make_data_folder
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.settings import Settings
@@ -71,12 +71,14 @@ class PbftGroup:
     async def begin(self) -> None:
         """Returns when all work. Call :meth:`end` even if it fails."""
         local = self._local
-        for path in (local.path, local.files.path):
+        for path in (local.path, local.group_folder.path):
             make_data_folder(path)
-        write_files(local.files, local_seats((EXECUTOR_NAME, *NAMES)), Head())
+        write_member_files(
+            local.group_folder, allocate_local_seats((EXECUTOR_NAME, *NAMES)), Head()
+        )
         self._clock.share(local.path / "clock")
         await asyncio.gather(*(self._start(name, "honest") for name in NAMES))
-        file = read_member_file(local.files.file(EXECUTOR_NAME))
+        file = read_member_file(local.group_folder.get_config_path(EXECUTOR_NAME))
         assert isinstance(file, PbftFile)
         self._executor.settings = replace(self.settings, pbft=file)
         await self._executor.begin()
@@ -105,7 +107,7 @@ class PbftGroup:
         """A sentence for each honest replica whose log is not the executor's, and for a wrong accusation."""
         found, own = [], self.run.bot.ledger
         for name in NAMES.replace(LIAR, ""):
-            with LedgerReader(get_ledger_path(self._local.folder(name))) as theirs:
+            with LedgerReader(get_ledger_path(self._local.get_member_folder(name))) as theirs:
                 if [*theirs.read()] != [*own.read()]:
                     found.append(f"the log of replica {name} differs from the executor's")
         if (liars := self._liars()) != [LIAR]:
@@ -146,7 +148,13 @@ class PbftGroup:
 
     async def _start(self, name: str, character: str) -> None:
         local, clock = self._local, self._local.path / "clock"
-        arguments = local.files.file(name), local.folder(name), self._box.api_url, clock, character
+        arguments = (
+            local.group_folder.get_config_path(name),
+            local.get_member_folder(name),
+            self._box.api_url,
+            clock,
+            character,
+        )
         command = sys.executable, "-m", "bot.lab.demo.pbft_replica", *arguments
         with self._log(name).open("ab") as log:
             self._replicas[name] = await ChildProcess(command, folder=_PACKAGES, errors=log).start()
@@ -160,7 +168,7 @@ class PbftGroup:
             await self.mind()
             if self._executor.up and (status := self._status()).acting:
                 rows, applied = status.members, self.run.bot.state.applied
-                if all(row.role in UP and row.entry == applied for row in rows):
+                if all(row.role in ACTIVE_ROLES and row.entry == applied for row in rows):
                     return
             await asyncio.sleep(LOOK_S)
 
@@ -214,7 +222,7 @@ class PbftGroup:
 
     def _status(self) -> GroupStatus:
         assert self.run.bot.group is not None
-        return self.run.bot.group.status()
+        return self.run.bot.group.build_status()
 
     def _liars(self) -> list[str]:
         return [one.name for one in self._status().lies]

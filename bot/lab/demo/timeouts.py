@@ -1,8 +1,8 @@
 """The App of the demo, and its time limits: for the bot in the demo's process, and for replicas in others."""
 
 from bot import app
-from bot.cluster.pbft.engine import Pace
-from bot.cluster.untrusted.times import Times
+from bot.cluster.pbft.engine import PbftRunnerSettings
+from bot.cluster.untrusted.times import PbftTimeouts
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS
@@ -17,13 +17,13 @@ TIMEOUTS = app.Timeouts(
     jobs=JOBS,
     slow_polling=None,
     github=GitHubLimits().speed_up(FASTER),
-    pbft=Times(
+    pbft=PbftTimeouts(
         listed=5,
         poll=0.01,
         check=CLIENT_TIMEOUT,
         sweep=0.15,
         overdue=10,
-        pace=Pace(timeout=CLIENT_TIMEOUT),
+        pace=PbftRunnerSettings(timeout=CLIENT_TIMEOUT),
     ),
     loop=LoopLimits(
         first_retry=Duration(50),

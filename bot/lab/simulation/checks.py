@@ -10,8 +10,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Protocol
 
-from bot.cluster.frame import from_bytes
-from bot.cluster.raft.journal import replica_of
+from bot.cluster.frame import decode_proposal
+from bot.cluster.raft.journal import to_replica_id
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, Content, Entry
@@ -189,7 +189,7 @@ class Checks:
         match message:
             case RequestVoteResponse(granted=True, pre=False):
                 self.voted(message.source, message.term, message.target)
-                promised, kept = disk.promised(), replica_of(message.target)
+                promised, kept = disk.promised(), to_replica_id(message.target)
                 holds = promised.candidate == kept or promised.term > message.term
             case AppendEntriesResponse(index=index, hint=None):
                 promised = disk.promised()
@@ -286,5 +286,5 @@ def _same(one: tuple[Term, Content], other: tuple[Term, Content]) -> bool:
     (before, this), (earlier, that) = one, other
     if not (isinstance(this, Command) and isinstance(that, Command)):
         return False
-    proposal, heard = (replace(from_bytes(each.data), texts=()) for each in (this, that))
+    proposal, heard = (replace(decode_proposal(each.data), texts=()) for each in (this, that))
     return (before, this.id, proposal) == (earlier, that.id, heard)

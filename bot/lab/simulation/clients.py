@@ -6,7 +6,7 @@ A proposal with an unknown outcome is never repeated: another attempt is another
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from bot.cluster.raft.driver import Answer
+from bot.cluster.raft.driver import CallResult
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.group import Group
 from bot.lab.simulation.history import Append, Barrier, Call, Unplaced
@@ -75,7 +75,9 @@ class Clients:
         invoked = self._world.timeline.steps
         process.append(batch, partial(self._was_answered, batch, invoked))
 
-    def _was_answered(self, batch: Sequence[Proposal], invoked: int, answer: Answer | None) -> None:
+    def _was_answered(
+        self, batch: Sequence[Proposal], invoked: int, answer: CallResult | None
+    ) -> None:
         """A refused proposal is not recorded as a call; one with an unknown outcome is."""
         refused = answer is not None and isinstance(answer.error, NotCommitted)
         returned = None if answer is None else self._world.timeline.steps
@@ -97,7 +99,7 @@ class Clients:
                 witness.called(call)
 
     def _was_read(
-        self, process: Process, register: str, invoked: int, answer: Answer | None
+        self, process: Process, register: str, invoked: int, answer: CallResult | None
     ) -> None:
         if answer is None or answer.index is None:
             self._world.counts["reads without an answer"] += 1

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from struct import Struct
 
-from bot.cluster.frame import from_bytes, to_bytes
-from bot.cluster.raft.journal import Journal
+from bot.cluster.frame import decode_proposal, encode_proposal
+from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.raft.entry import Entry, Snapshot
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.ready import Persist
@@ -23,8 +23,8 @@ from bot.vocabulary import Index, Instant, Term
 _HEAD = Struct(">QQQII")
 
 
-class Compacting(Journal):
-    """See ``Journal``. ``disk.kept`` has the snapshot without the history."""
+class Compacting(RaftJournal):
+    """See ``RaftJournal``. ``disk.kept`` has the snapshot without the history."""
 
     def __init__(self, disk: Disk, founders: Configuration) -> None:
         super().__init__(disk, founders)
@@ -49,13 +49,13 @@ class Compacting(Journal):
             raise BrokenInvariant(f"entries after {after} are forgotten up to {self.first()}")
         return super().entries(after, upto, size)
 
-    def change(self, wanted: Persist) -> Change:
+    def build_history_change(self, persist: Persist) -> Change:
         """A snapshot from the leader replaces everything that is not committed here."""
-        snapshot = wanted.snapshot
+        snapshot = persist.snapshot
         if snapshot is None:
-            return super().change(wanted)
+            return super().build_history_change(persist)
         head = self._disk.get_head().index
-        rest = super().change(replace(wanted, snapshot=None))
+        rest = super().build_history_change(replace(persist, snapshot=None))
         last = snapshot.last.index
         slots = [slot for slot in unpacked(snapshot.data) if slot.index > head]
         return Keeping(
@@ -66,11 +66,11 @@ class Compacting(Journal):
             kept=Kept(replace(snapshot, data=b""), Index(last + 1)),
         )
 
-    def wrote(self, wanted: Persist) -> None:
-        if wanted.snapshot is not None:
+    def update_cache(self, persist: Persist) -> None:
+        if persist.snapshot is not None:
             self._cache.clear()
-            self._page, self._terms = [], self._read_terms()
-        super().wrote(wanted)
+            self._page, self._term_starts = [], self._read_term_starts()
+        super().update_cache(persist)
 
     def is_due(self, applied: Index, compaction: Compaction) -> bool:
         """Whether to take a snapshot: only of what would be on disk after a crash."""
@@ -95,7 +95,7 @@ def unpacked(data: bytes) -> Iterator[Slot]:
     while at < len(data):
         index, term, stamp, mark, encoded = _HEAD.unpack_from(data, at)
         at += _HEAD.size
-        one = from_bytes(data[at + mark : at + mark + encoded])
+        one = decode_proposal(data[at + mark : at + mark + encoded])
         yield Slot(
             Index(index),
             Term(term),
@@ -110,6 +110,6 @@ def unpacked(data: bytes) -> Iterator[Slot]:
 
 
 def _packed(slot: Slot) -> bytes:
-    data = to_bytes(Proposal(slot.kind, slot.key, slot.payload, slot.texts))
+    data = encode_proposal(Proposal(slot.kind, slot.key, slot.payload, slot.texts))
     sizes = (len(slot.mark), len(data))
     return _HEAD.pack(slot.index, slot.term, slot.stamped_at, *sizes) + slot.mark + data

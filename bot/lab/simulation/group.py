@@ -2,7 +2,7 @@
 
 from functools import partial
 
-from bot.cluster.raft.journal import replica_of
+from bot.cluster.raft.journal import to_replica_id
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import Peer
 from bot.errors import Misconfigured
@@ -21,7 +21,7 @@ class Replica(Host[Process]):
         self.disk.failure = None
         verdict = self.disk.verify()
         if not verdict.is_valid:
-            raise Misconfigured(f"{replica_of(self.name)}: {verdict.bad}: {verdict.reason}")
+            raise Misconfigured(f"{to_replica_id(self.name)}: {verdict.bad}: {verdict.reason}")
         self.process = process = Process(self, self._world, fresh=fresh, seed=self.dice.bits())
         self.started()
         self._tick(process)

@@ -6,7 +6,7 @@ It may end at any moment. It must not do more for the driver than production doe
 from collections.abc import Iterable, Sequence
 from functools import partial
 
-from bot.cluster.raft.driver import Driver, Settled, Ticket, Turn
+from bot.cluster.raft.driver import CallTicket, FinishedTurn, RaftDriver, Turn
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Opening
 from bot.consensus.raft.membership import MembershipChange
@@ -35,12 +35,12 @@ class Process(Program):
         """Raises ``Misconfigured`` if the disk is another member's."""
         super().__init__(host, world)
         self._journal = Compacting(host.disk, world.founders)
-        self.incarnation = self._journal.start(host.name, fresh=fresh)
+        self.incarnation = self._journal.record_start(host.name, fresh=fresh)
         host.disk.sync()
         node = Node(host.name, self._journal, world.options.raft, seed)
-        self.driver = Driver(node, self.incarnation, world.options.patience)
+        self.driver = RaftDriver(node, self.incarnation, world.options.patience)
         self._dice = Dice(seed, "process")
-        self._waiting: dict[Ticket, Answered] = {}
+        self._waiting: dict[CallTicket, Answered] = {}
         self._writing = False
         self.machine = Registers()
         self.applied = self._begin()
@@ -48,7 +48,7 @@ class Process(Program):
 
     @property
     def leads(self) -> Term | None:
-        return self.driver.node.member.term if self.driver.leads else None
+        return self.driver.node.member.term if self.driver.is_leader else None
 
     @property
     def now(self) -> Instant:
@@ -59,7 +59,7 @@ class Process(Program):
         self.work()
 
     def barrier(self, answered: Answered) -> None:
-        self._waiting[self.driver.barrier(self.now)] = answered
+        self._waiting[self.driver.request_barrier(self.now)] = answered
         self.work()
 
     def change(self, change: MembershipChange) -> None:
@@ -70,14 +70,14 @@ class Process(Program):
         self.hear(TransferLeadership(me, me, self.driver.node.member.term, to))
 
     def seek_lead(self) -> None:
-        self.driver.seek_lead(self.now)
+        self.driver.seek_leadership(self.now)
         self.work()
 
     def hear(self, message: Peer) -> None:
         if self.inbox is not None:
             self.inbox.append(partial(self.hear, message))
         else:
-            self.driver.hear(message, self.now)
+            self.driver.receive_message(message, self.now)
             self.work()
 
     def tick(self) -> None:
@@ -88,7 +88,7 @@ class Process(Program):
     def hurry(self) -> None:
         """Make its clock run so fast for a moment that it stops waiting for a leader."""
         for _ in range(2 * self._world.options.raft.election_ticks):
-            if not (self.ended or self.driver.leads):
+            if not (self.ended or self.driver.is_leader):
                 self.tick()
 
     def end(self) -> None:
@@ -105,7 +105,7 @@ class Process(Program):
         """Do what the driver asks, until it waits for the disk or for an event."""
         self._world.checks.looked(self.driver.node.member)
         while not (self.ended or self._writing):
-            turn = self.driver.turn()
+            turn = self.driver.begin_turn()
             if turn is None:
                 return
             self._take(turn)
@@ -115,7 +115,7 @@ class Process(Program):
         if self.ended or (self._opens(turn.write) and self.dies(Point.OPENING)):
             return
         if not turn.write:
-            self._settle(self.driver.written(()))
+            self._settle(self.driver.finish_turn(()))
         elif not self.dies(Point.BEFORE_WRITE):
             self._write(turn.write)
 
@@ -139,11 +139,11 @@ class Process(Program):
         self.work()
 
     def hear_lost(self, peer: NodeId) -> None:
-        self.driver.lost(peer)
+        self.driver.on_peer_lost(peer)
         self.work()
 
     def _write(self, wanted: Persist) -> None:
-        change = self._journal.change(wanted)
+        change = self._journal.build_history_change(wanted)
         self._world.witness.wrote(change.slots, self._world.timeline.steps)
         try:
             committed = self.host.disk.write(change)
@@ -176,7 +176,7 @@ class Process(Program):
 
     def _written(self, wanted: Persist, committed: tuple[CommittedEntry, ...]) -> None:
         checks, me = self._world.checks, self.name
-        self._journal.wrote(wanted)
+        self._journal.update_cache(wanted)
         if wanted.hard is not None and wanted.hard.vote is not None:
             checks.voted(me, wanted.hard.term, wanted.hard.vote)
         if wanted.entries:
@@ -184,9 +184,9 @@ class Process(Program):
             checks.wrote(me, wanted.entries, before)
         if wanted.snapshot is not None:
             self._world.counts["snapshots installed"] += 1
-        self._settle(self.driver.written(committed))
+        self._settle(self.driver.finish_turn(committed))
 
-    def _settle(self, settled: Settled) -> None:
+    def _settle(self, settled: FinishedTurn) -> None:
         self._world.checks.looked(self.driver.node.member)
         self._send(settled.late)
         run = settled.run
@@ -205,7 +205,7 @@ class Process(Program):
     def _compact(self) -> None:
         how = self._world.options.compaction
         installing = self.driver.node.member.log.pending_snapshot is not None  # it replaces the log
-        if not (self.ended or installing) and self._journal.is_due(self.driver.applied, how):
+        if not (self.ended or installing) and self._journal.is_due(self.driver.applied_index, how):
             self._journal.compact(self.driver.node.snapshot(b""), how)
             self._world.counts["snapshots taken"] += 1
 
@@ -231,4 +231,4 @@ class Process(Program):
     def _opens(self, wanted: Persist) -> bool:
         """Whether this is the first write of a leader in its term."""
         mine = any(isinstance(entry.content, Opening) for entry in wanted.entries)
-        return mine and self.driver.leads
+        return mine and self.driver.is_leader

@@ -3,7 +3,7 @@
 from bisect import bisect_right
 from collections.abc import Iterable
 
-from bot.cluster.raft.journal import entry_of, from_words
+from bot.cluster.raft.journal import parse_membership_change, slot_to_entry
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration, MembershipChange
 from bot.lab.simulation.group import Replica
@@ -33,7 +33,7 @@ class Roster:
                 membership: MembershipChanged = codec.from_bytes(
                     MEMBERSHIP_CHANGED, committed.entry.payload
                 )
-                change = from_words(membership.change)
+                change = parse_membership_change(membership.change)
                 self._configuration = self._configuration.changed(change)
                 self._since.append((committed.entry.index, self._configuration))
                 self._world.counts["membership changes"] += 1
@@ -55,7 +55,7 @@ class Roster:
             configuration = self.now
             for slot in replica.disk.slots(Index(self._known), _ALL):
                 if slot.kind == MEMBERSHIP_CHANGED:
-                    change = entry_of(slot).content
+                    change = slot_to_entry(slot).content
                     assert isinstance(change, MembershipChange)
                     configuration = configuration.changed(change)
                     found.append(configuration)

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from bot.cluster.raft.driver import Answer
+from bot.cluster.raft.driver import CallResult
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Applied, Barrier, Call, History, Slot
@@ -14,7 +14,7 @@ from bot.vocabulary import Index, Term
 KIND = "proposal"
 """The kind of entries that the simulation itself proposes; the key names the proposal."""
 
-Answered = Callable[[Answer | None], None]
+Answered = Callable[[CallResult | None], None]
 """Called at the end of a request; with None if the process died without an answer."""
 
 

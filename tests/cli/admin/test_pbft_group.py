@@ -13,7 +13,7 @@ from bot.cli.main import main
 from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.pbft import filter_replica_environment
 from bot.cluster.group.local import LocalGroup
-from bot.cluster.untrusted.founding import enrol
+from bot.cluster.untrusted.founding import enrol_ledger
 from bot.config.folder import (
     find_ledger_to_read,
     get_ledger_path,
@@ -56,7 +56,7 @@ def start(file: PbftFile, data: Path) -> None:
     """As far as the ledger is concerned."""
     data.mkdir(exist_ok=True)
     with closing(open_ledger(get_ledger_path(data))) as ledger:
-        enrol(ledger, file, ledger.path)
+        enrol_ledger(ledger, file, ledger.path)
 
 
 def append(data: Path, *, commit: bool) -> None:
@@ -182,12 +182,14 @@ def test_orchestrate_gives_the_ledger_to_all_and_the_rest_to_the_executor() -> N
     append(data, commit=True)
     get_sessions_path(data).touch()
     assert folder.create_group(data, [*"abcd"], None, pbft=True) == 1
-    assert [*data.rglob("sessions.db")] == [get_sessions_path(local.folder("executor"))]
-    assert sorted(one.parent.name for one in data.rglob("ledger.sqlite")) == local.names()
+    assert [*data.rglob("sessions.db")] == [get_sessions_path(local.get_member_folder("executor"))]
+    assert (
+        sorted(one.parent.name for one in data.rglob("ledger.sqlite")) == local.list_member_names()
+    )
     with LedgerReader(find_ledger_to_read(data)) as ledger:
         assert str(ledger.get_meta("group")).startswith("executor of ")
-    for name in local.names():
-        start(member(local.files.file(name)), local.folder(name))
+    for name in local.list_member_names():
+        start(member(local.group_folder.get_config_path(name)), local.get_member_folder(name))
 
 
 def test_replicas_get_only_the_settings_that_they_need() -> None:

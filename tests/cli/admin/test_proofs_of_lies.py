@@ -15,7 +15,7 @@ from bot.app import open_ledger
 from bot.cli.admin.group_init import init_pbft_group, parse_seat
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
-from bot.cluster.untrusted.advice import after_lies
+from bot.cluster.untrusted.advice import render_advice_on_lies
 from bot.config.folder import get_ledger_path
 from bot.config.settings import read_settings
 from bot.consensus.pbft.committee import Committee
@@ -57,8 +57,8 @@ async def test_each_place_has_the_whole_proof(
     init_pbft_group(
         data, files, [parse_seat(f"{name}={free_address()}") for name in ("executor", *"abcd")]
     )
-    store_lie(data, files.file("b"))
-    file = member(files.file("executor"))
+    store_lie(data, files.get_config_path("b"))
+    file = member(files.get_config_path("executor"))
     key = file.members[2].public_key
     async with sandbox(tmp_path) as life:
         given = life.environment | {"ECOS_DASHBOARD_PORT": "0", "ECOS_DASHBOARD_OPEN": "everything"}
@@ -80,6 +80,8 @@ async def test_each_place_has_the_whole_proof(
             verify(json.dumps(json.loads(await ecos("group status --json"))["lies"]), key)
             assert "member-lied:b" in await ecos("wazaa --validate-architecture")
             assert run.bot.pbft is not None
-            status = run.bot.pbft.status()
-            assert "Stop the executor" in after_lies(replace(status, lies=status.lies * 2))
+            status = run.bot.pbft.build_status()
+            assert "Stop the executor" in render_advice_on_lies(
+                replace(status, lies=status.lies * 2)
+            )
             run.kill()

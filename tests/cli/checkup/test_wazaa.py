@@ -11,7 +11,7 @@ from bot.cli.checkup.design.model import SOURCE_BY_RULE
 from bot.cli.checkup.design.work import APPEND_RETRY_SECONDS
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
-from bot.cluster.group.member import TIMEOUT
+from bot.cluster.group.member import CATCH_UP_TIMEOUT_SECONDS
 from bot.config.group import EtcdAddress
 from bot.vocabulary import ReplicaId
 
@@ -32,7 +32,7 @@ def write_group(words: str) -> None:
     seats = [parse_seat(f"m{n}={host}:{7000 + n}") for n, host in enumerate(hosts.split())]
     etcd = EtcdAddress(tuple(f"https://{one}.invalid" for one in nodes.split()), "")
     (folder := Path("ecos-group")).mkdir()
-    GroupFolder(folder).fill(seats, ReplicaId("replica-1"), 2, etcd if nodes else None)
+    GroupFolder(folder).write_group_files(seats, ReplicaId("replica-1"), 2, etcd if nodes else None)
     for key in folder.glob("*.pem"):
         key.unlink()
 
@@ -127,6 +127,6 @@ def test_it_does_not_pass_what_it_has_not_seen(options: tuple[str, ...], capfd: 
 
 
 def test_rules_are_documented() -> None:
-    assert APPEND_RETRY_SECONDS == TIMEOUT
+    assert APPEND_RETRY_SECONDS == CATCH_UP_TIMEOUT_SECONDS
     for rule in SOURCE_BY_RULE:
         assert f"`{rule}`" in (ROOT / "docs/reference/configuration.md").read_text()

@@ -135,8 +135,8 @@ async def test_a_group(tmp_path: Path, capfd: Capture) -> None:
         assert await ecos.rules() == {"shared-machine"}
         await ecos.run("session --decision Wait", ECOS_TOKEN=token)
         await group.stop(other)
-        await group.until(lambda: not group.group(here).status().spare)
+        await group.until(lambda: not group.group(here).build_status().spare)
         assert await ecos.rules() == {"shared-machine", "session-eventual", "member-down"}
     assert await ecos.found() == {"unchecked:group", "unchecked:jobs", "unchecked:sessions"}
-    shutil.copy(group.files.file(here), tmp_path / here)
+    shutil.copy(group.files.get_config_path(here), tmp_path / here)
     assert "With Raft, 1 of 3" in await ecos.run("wazaa --validate-architecture")

@@ -67,7 +67,9 @@ class Bots:
         settings = read_settings(self.environment(name) | variables)
         assert settings.crews is not None
         crews = replace(settings.crews, background=False, deadline=DAY)
-        settings = replace(settings, crews=crews, group=read_group_file(self.files.file(name)))
+        settings = replace(
+            settings, crews=crews, group=read_group_file(self.files.get_config_path(name))
+        )
         stack = self._stacks[name] = AsyncExitStack()
         self.up[name] = await stack.enter_async_context(
             run_replica(settings, self.timeouts, adapters)
@@ -91,7 +93,7 @@ class Bots:
         return self._leading()[0]
 
     async def healthy(self) -> None:
-        await self.until(lambda: all(self.group(name).status().healthy for name in self.up))
+        await self.until(lambda: all(self.group(name).build_status().healthy for name in self.up))
 
     async def settled(self) -> None:
         """Wait until nothing is under way, and all that run have the same entries."""

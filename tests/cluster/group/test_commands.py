@@ -9,7 +9,7 @@ import pytest
 
 from bot.app import open_ledger
 from bot.cli.main import main
-from bot.cluster.group.ownership import enrolled
+from bot.cluster.group.ownership import ensure_ledger_owner
 from bot.config.group import read_group_file
 from bot.errors import Misconfigured
 from tests.cli.living import environment, sandbox
@@ -97,7 +97,7 @@ def test_serve_refuses_the_wrong_file(file: str, sentence: str, capsys: Captured
 
 def test_a_member_without_the_log_makes_no_backup(capsys: Captured) -> None:
     with closing(open_ledger(Path("ledger.sqlite"))) as ledger:
-        enrolled(ledger, "group-1", "b", ledger.path)
+        ensure_ledger_owner(ledger, "group-1", "b", ledger.path)
     assert main(["backup", "copy"], {"ECOS_DATA_DIR": "."}) == 1
     assert "back up another member" in capsys.readouterr().err
     assert not Path("copy").exists()
@@ -151,11 +151,11 @@ def test_the_policy_of_the_majority_is_in_force(tmp_path: Path) -> None:
                 await group.until(lambda run=run, n=owners: len(run.bot.state.policy.owners) == n)  # type: ignore[misc]
                 await group.settled()
                 assert len(run.bot.state.policy.owners) == owners
-            assert "not in force" in group.group("a").status().members[2].note
+            assert "not in force" in group.group("a").build_status().members[2].note
             await group.stop("c")
             await group.start("c", ECOS_WEBHOOK_SECRET="another")
-            await group.until(lambda: group.group("a").status().members[2].role == "follower")
-            assert "ECOS_WEBHOOK_SECRET differs" in group.group("a").status().members[2].note
-            assert not group.group("a").status().healthy
+            await group.until(lambda: group.group("a").build_status().members[2].role == "follower")
+            assert "ECOS_WEBHOOK_SECRET differs" in group.group("a").build_status().members[2].note
+            assert not group.group("a").build_status().healthy
 
     asyncio.run(story())

@@ -112,7 +112,7 @@ def test_a_backup_of_a_follower_becomes_a_new_group_or_runs_alone(tmp_path: Path
                     await group.start("b")
             async with bots(life, tmp_path / "new", "b", "x", backup=backup) as group:
                 assert [*group.up["x"].bot.ledger.read(limit=len(log))] == log
-                assert [row.name for row in group.group("x").status().members] == ["b", "x"]
+                assert [row.name for row in group.group("x").build_status().members] == ["b", "x"]
                 await answered_once(group, "x")
             alone = Life(life.box, life.environment | {"ECOS_DATA_DIR": str(tmp_path / "old/b")})
             async with lived_in(alone, QUICK) as solo:
@@ -173,6 +173,6 @@ def test_a_new_group_has_its_own_policy_though_the_log_had_it_before(tmp_path: P
             file.write_text("owners: [gerivdb]")
             async with bots(life, tmp_path, "data", "b") as group:
                 await group.until(lambda: len(group.up["b"].bot.state.policy.owners) == 1)
-                assert not group.group("b").status().members[0].note
+                assert not group.group("b").build_status().members[0].note
 
     asyncio.run(story())

@@ -8,9 +8,9 @@ from pathlib import Path
 
 from bot.app import Adapters, Bot, Timeouts
 from bot.cluster.group.founding import GroupFolder
-from bot.cluster.untrusted.founding import write_files
+from bot.cluster.untrusted.founding import write_member_files
 from bot.cluster.untrusted.service import PbftService
-from bot.cluster.untrusted.times import Times
+from bot.cluster.untrusted.times import PbftTimeouts
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import read_settings
 from bot.log.history import Head
@@ -23,7 +23,7 @@ from tests.cluster.group.bots import QUICK, free_address, wait_for
 from tests.cluster.pbft_group import CALM, NEVER
 
 NAMES = ("executor", "a", "b", "c", "d")
-TIMES = Times(
+TIMES = PbftTimeouts(
     listed=NEVER, poll=0.01, check=NEVER, sweep=NEVER, overdue=NEVER, pace=replace(CALM, tick=0.05)
 )
 """Nothing happens because time has passed."""
@@ -86,9 +86,11 @@ class Parties:
 
 
 @asynccontextmanager
-async def parties(folder: Path, times: Times = TIMES) -> AsyncIterator[Parties]:
+async def parties(folder: Path, times: PbftTimeouts = TIMES) -> AsyncIterator[Parties]:
     """From when the executor has read the sandbox. ``a`` is the primary, and webhooks go to ``d``."""
-    write_files(GroupFolder(folder), [Seat(name, free_address(), "") for name in NAMES], Head())
+    write_member_files(
+        GroupFolder(folder), [Seat(name, free_address(), "") for name in NAMES], Head()
+    )
     async with sandbox(folder) as life:
         group = Parties(life, folder, replace(QUICK, pbft=times))
         try:

@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from bot.cluster.untrusted.deliveries import Deliveries
+from bot.cluster.untrusted.deliveries import DeliveryCache
 from bot.github.port import Call, GitHubAnswer, Outcome
 
 pytestmark = pytest.mark.anyio
@@ -36,18 +36,18 @@ class Listing:
         link = f'<https://api.github.com{call.path}?per_page=100&cursor={ids[99]}>; rel="next"'
         return GitHubAnswer(200, body=page, headers={"link": link})
 
-    def reader(self, listed: float) -> Deliveries:
-        return Deliveries(self, lambda attempt: self.appeared.append(attempt.id), listed)
+    def reader(self, listed: float) -> DeliveryCache:
+        return DeliveryCache(self, lambda attempt: self.appeared.append(attempt.id), listed)
 
 
 async def test_a_delivery_that_is_answered_after_250_later_ones_is_found() -> None:
     github = Listing(set(range(1, 301)) - {50})
     deliveries = github.reader(listed=3_600)
     for _ in range(3):
-        await deliveries._list()
+        await deliveries._refresh_list()
 
     github.answered.add(50)
-    await deliveries._list()
+    await deliveries._refresh_list()
 
     assert github.appeared == [*range(1, 50), *range(51, 301), 50]
 
@@ -56,10 +56,10 @@ async def test_pages_in_which_nothing_can_appear_any_more_are_not_read() -> None
     github = Listing(set(range(1, 301)))
     deliveries = github.reader(listed=0)
     for _ in range(2):
-        await deliveries._list()
+        await deliveries._refresh_list()
     github.requests = 0
 
     github.answered.update(range(301, 451))
-    await deliveries._list()
+    await deliveries._refresh_list()
 
     assert (github.requests, github.appeared) == (2, [*range(1, 451)])

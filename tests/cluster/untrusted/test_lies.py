@@ -10,8 +10,8 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.cluster.pbft.runner import TOPIC
-from bot.cluster.untrusted.review import ALTERED, EXECUTORS, NOT_SENT
+from bot.cluster.pbft.runner import PBFT_TOPIC
+from bot.cluster.untrusted.review import ALTERED_REFUSAL, EXECUTOR_ONLY_REFUSAL, NOT_SENT_REFUSAL
 from bot.errors import UserMistake
 from bot.frozen import replace
 from bot.github import reader
@@ -77,7 +77,7 @@ def with_changes(proposal: Proposal, **changes: object) -> Proposal:
 
 async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) -> None:
     async with parties(tmp_path, changed(TIMES, listed=0.05)) as group:
-        life, review = group.life, group.service("b")._review
+        life, review = group.life, group.service("b")._reviewer
         life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = life.world.due_webhooks(wall_clock())
         life.world.delivered(hook, 202, wall_clock())
@@ -86,8 +86,8 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
 
         for nth, (delivery, body, why) in enumerate(
             (
-                ("invented", hook.body, NOT_SENT),
-                (hook.guid, hook.body.replace(b"help", b"mute"), ALTERED),
+                ("invented", hook.body, NOT_SENT_REFUSAL),
+                (hook.guid, hook.body.replace(b"help", b"mute"), ALTERED_REFUSAL),
             ),
             1,
         ):
@@ -96,12 +96,14 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
             assert not group["c"].replica.has_received(
                 make_webhook_cause(APP_ID, DeliveryId(delivery))
             )
-            await group.until(partial(operator.contains, review.refused.values(), (nth, why)))
+            await group.until(
+                partial(operator.contains, review.refusals_by_origin.values(), (nth, why))
+            )
 
-        status = group.service("executor").status
+        status = group.service("executor").build_status
         await group.until(lambda: "refused 2 requests" in status().members[3].note)
         # A replica whose refusal was not needed may finish the first check after the second.
-        assert status().members[3].note.endswith((NOT_SENT, ALTERED))
+        assert status().members[3].note.endswith((NOT_SENT_REFUSAL, ALTERED_REFUSAL))
         await post(group, hook.guid, hook.body)
         await group.settled(replies=1)
         assert "/ecos link" in life.comments()[0]
@@ -129,7 +131,7 @@ async def test_forgeries_at_the_executor_do_not_keep_it_from_fetching_a_dropped_
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async with parties(tmp_path, changed(TIMES, sweep=0.05)) as group:
-        monkeypatch.setattr("bot.cluster.untrusted.intake.WAITING", 3)
+        monkeypatch.setattr("bot.cluster.untrusted.intake.MAX_PENDING_WEBHOOKS", 3)
         world = group.life.world
         world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = world.due_webhooks(wall_clock())
@@ -238,7 +240,7 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
             TokenChanged("0" * 64, Grant("liar", everything=True)),
             Erased((), "to hide it"),
         ):
-            assert await group.refusal("b", [codec.encode(payload, "key")]) == EXECUTORS
+            assert await group.refusal("b", [codec.encode(payload, "key")]) == EXECUTOR_ONLY_REFUSAL
         for garbage in (b"{", b"{}", b"[]", b'{"version":0,}', b"[" * 100_000):
             refusal = await group.refusal("b", [Proposal("decided", "key", garbage, term=Term(0))])
             assert "cannot read it" in str(refusal)
@@ -250,7 +252,7 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
             )
 
         group.service("b").mesh.send_message(
-            group.service("executor").mesh.me.replica, TOPIC, b"garbage"
+            group.service("executor").mesh.me.replica, PBFT_TOPIC, b"garbage"
         )
         send, issue = group["b"].github.send, f"{reader.build_repository_path(WAZAA)}/issues/29"
         more = {"permissions": {"issues": "write"}}

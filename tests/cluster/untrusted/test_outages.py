@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from bot.app import Adapters
-from bot.cluster.group.status import has_quorum
-from bot.cluster.pbft.engine import Pace
+from bot.cluster.group.status import has_pbft_quorum
+from bot.cluster.pbft.engine import PbftRunnerSettings
 from bot.cluster.untrusted import deliveries
 from bot.errors import Outage
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
@@ -19,7 +19,7 @@ from tests.cluster.pbft_group import NEVER
 from tests.cluster.untrusted.parties import NAMES, TIMES, parties
 
 pytestmark = pytest.mark.anyio
-RESTARTING = replace(TIMES, pace=Pace(timeout=NEVER))
+RESTARTING = replace(TIMES, pace=PbftRunnerSettings(timeout=NEVER))
 """With the usual view changes, for a batch that a restart interrupts."""
 
 
@@ -78,7 +78,7 @@ async def test_replicas_that_never_asked_github_agree_to_an_uninstall(tmp_path: 
 async def test_missed_webhooks_beyond_the_executors_list_are_read_and_checked(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(deliveries, "PAGES", 0)
+    monkeypatch.setattr(deliveries, "MAX_PAGES_PER_REFRESH", 0)
     async with parties(tmp_path, RESTARTING) as group:
         await group.kill("executor")
         group.life.box.webhook_url = None
@@ -127,11 +127,15 @@ async def test_the_status_names_a_replica_that_cannot_check_and_a_missing_quorum
         await group.kill("b")  # so that c must take part
 
         group.life.say("anna", "/ecos help")
-        await group.until(lambda: group.life.comments() and not executor.status().members[3].checks)
+        await group.until(
+            lambda: group.life.comments() and not executor.build_status().members[3].checks
+        )
 
-        assert "GitHub answered 500" in executor.status().members[3].note
+        assert "GitHub answered 500" in executor.build_status().members[3].note
         await group.kill("c")
-        await group.until(lambda: not has_quorum(executor.status()))
-        speak = executor.speaking(group["executor"].replica, lambda act: asyncio.sleep(0, act))
+        await group.until(lambda: not has_pbft_quorum(executor.build_status()))
+        speak = executor.wrap_terminal_handler(
+            group["executor"].replica, lambda act: asyncio.sleep(0, act)
+        )
         with pytest.raises(Outage, match=r"3 are needed\. The command was not sent"):
             await speak({"words": ["status"]})

@@ -66,7 +66,9 @@ async def test_an_executor_that_dies_after_a_write_does_not_repeat_it(tmp_path: 
         group.up["executor"] = died[0]
         await group.kill("executor")
         group.life.say("anna", "/ecos status")
-        await group.until(lambda: not group.service("b").status().acting and group.life.box.idle())
+        await group.until(
+            lambda: not group.service("b").build_status().acting and group.life.box.idle()
+        )
 
         await group.start("executor")
         await group.settled(replies=2)

@@ -120,7 +120,7 @@ async def test_a_ledger_becomes_a_group_that_outlives_its_leader(tmp_path: Path)
     for name in run.pids:
         assert "caught up" in (data / "logs" / f"{name}.log").read_text()
         with LedgerReader(
-            get_ledger_path(LocalGroup(get_local_group_path(data)).folder(name))
+            get_ledger_path(LocalGroup(get_local_group_path(data)).get_member_folder(name))
         ) as ledger:
             assert [*ledger.read(limit=len(before))] == before
 
@@ -207,7 +207,7 @@ async def test_agents_change_while_it_runs_and_between_runs(tmp_path: Path) -> N
             assert "c is added" in await run.ecos("orchestrate", "--add", "c")
             await run.says("c is up")
             assert "a is removed" in await run.ecos("orchestrate", "--remove", "a")
-            assert local.names() == ["b", "c"]
+            assert local.list_member_names() == ["b", "c"]
             assert not alive(run.pids["a"])
             await run.ecos("orchestrate", "--add", "a")
             await run.says("3/3 up  a is up", len(run.lines))
@@ -215,14 +215,14 @@ async def test_agents_change_while_it_runs_and_between_runs(tmp_path: Path) -> N
             assert "restart" not in "".join(run.lines)
         code, _, err = await ecos(life.environment, "orchestrate", "--agents", "d")
         assert (code, "would remove all of a, b, c" in err) == (2, True)
-        shutil.rmtree(local.folder("b"))
+        shutil.rmtree(local.get_member_folder("b"))
         async with orchestrated(life, "--agents b,d") as run:
             for line in ("continued", "b is up", "d is up", "a is removed", "c is removed"):
                 await run.says(line)
             await run.answers()
             await run.stop()
-        assert (local.names(), len(life.comments())) == (["b", "d"], 2)
-        local.files.certificate("d").unlink()
+        assert (local.list_member_names(), len(life.comments())) == (["b", "d"], 2)
+        local.group_folder.get_certificate_path("d").unlink()
         code, out, err = await ecos(life.environment, "orchestrate")
         assert re.search(r"d is not restarted: .*d\.pem", out)
         assert (code, "too few members" in err) == (2, True)
@@ -323,7 +323,9 @@ def test_mistakes_get_one_sentence(tmp_path: Path, capsys: pytest.CaptureFixture
         assert "members/NAME" in refused(capsys, given, "events --group g")
         with folder.lock_data_folder(data):
             assert "already runs" in said("")
-        file = read_group_file(LocalGroup(get_local_group_path(data)).files.file("a"))
+        file = read_group_file(
+            LocalGroup(get_local_group_path(data)).group_folder.get_config_path("a")
+        )
         with socket.create_server(file.listen):
             assert "where the others reach a, is taken" in said("")
         get_ledger_path(data).touch()

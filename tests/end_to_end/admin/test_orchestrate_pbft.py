@@ -37,13 +37,13 @@ async def test_a_ledger_becomes_a_group_that_outlives_each_process(tmp_path: Pat
             for name, pid in run.pids.items():
                 given = started_with(pid)
                 token = (
-                    get_operator_token_path(local.folder(name)).read_text()
+                    get_operator_token_path(local.get_member_folder(name)).read_text()
                     == get_operator_token_path(data).read_text()
                 )
                 shared = "--shared" in given
                 has = {"PRIVATE_KEY" in given, "of-the-model" in given, token, shared}
                 assert has == {name == "executor"}
-            at_b = {"ECOS_DATA_DIR": str(local.folder("b"))}
+            at_b = {"ECOS_DATA_DIR": str(local.get_member_folder("b"))}
             code, out, _ = await ecos(at_b, "doctor", "--all")
             assert (code, "the App is ecos" in out, "cannot be checked" in out) == (0, True, False)
             for name in ("a", "executor"):
@@ -54,7 +54,7 @@ async def test_a_ledger_becomes_a_group_that_outlives_each_process(tmp_path: Pat
             await run.says(r"is the primary \(view [1-9]")
             assert "WAZAA#29" in await run.ecos("claim", "WAZAA#29")
             await run.stop(SIGINT)
-        store_lie(local.folder("executor"), local.files.file("c"))
+        store_lie(local.get_member_folder("executor"), local.group_folder.get_config_path("c"))
         async with orchestrated(life, "") as run:
             for line in ("PBFT, continued", "c voted .* that is a lie", "5/5 up"):
                 await run.says(line)
@@ -67,7 +67,7 @@ async def test_a_ledger_becomes_a_group_that_outlives_each_process(tmp_path: Pat
             run.process.kill()
             await until(lambda: not any(map(alive, run.pids.values())))
         for names, sentence in (("cd", "too few members"), (["executor"], "executor cannot start")):
-            pems = [local.files.certificate(name) for name in names]
+            pems = [local.group_folder.get_certificate_path(name) for name in names]
             moved = [pem.rename(pem.with_suffix(".away")) for pem in pems]
             code, out, err = await ecos(life.environment, "orchestrate")
             assert re.search(rf"{names[0]} is not restarted: .*\.pem", out)

@@ -94,7 +94,7 @@ async def without_majority(ecos: Served, group: Bots, patch: pytest.MonkeyPatch)
     (ada := await ecos.editor("ada")).show({})
     await ada.until(lambda: ada.states)
     await asyncio.gather(group.stop("b", kill=True), group.stop("c", kill=True))
-    patch.setattr(member, "TIMEOUT", 0.1)
+    patch.setattr(member, "CATCH_UP_TIMEOUT_SECONDS", 0.1)
 
     async def ask(verb: str, **params: str) -> list[str]:
         answers = await asyncio.gather(

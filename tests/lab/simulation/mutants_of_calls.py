@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from bot.cluster.raft.driver import Answer, Driver
-from bot.cluster.raft.journal import Journal
+from bot.cluster.raft.driver import CallResult, RaftDriver
+from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft import leading, reading
 from bot.consensus.raft.member import Member
@@ -50,13 +50,13 @@ def _(patch: Patch) -> None:
 
 @mutant("a read is answered before what it covers is applied", range(3, 6), "linear registers")
 def _(patch: Patch) -> None:
-    def pass_barriers(self: Driver) -> None:
+    def pass_barriers(self: RaftDriver) -> None:
         for ticket, barrier in list(self._barriers.items()):
             if barrier.index is not None:
                 del self._barriers[ticket]
-                self._answers.append(Answer(ticket, index=barrier.index))
+                self._results.append(CallResult(ticket, index=barrier.index))
 
-    patch.setattr(Driver, "_pass_barriers", pass_barriers)
+    patch.setattr(RaftDriver, "_complete_reached_barriers", pass_barriers)
 
 
 @mutant("a proposal asked twice stands twice", range(1, 3), "linear log", "invariant of a member")
@@ -71,34 +71,34 @@ def _(patch: Patch) -> None:
 
 @mutant("each start of a member is its first", range(2, 3), "linear log", "liveness")
 def _(patch: Patch) -> None:
-    def start(self: Journal, me: NodeId, *, fresh: bool) -> int:
+    def start(self: RaftJournal, me: NodeId, *, fresh: bool) -> int:
         before(self, me, fresh=fresh)
         return 1
 
-    before = Journal.start
-    patch.setattr(Journal, "start", start)
+    before = RaftJournal.record_start
+    patch.setattr(RaftJournal, "record_start", start)
 
 
 @mutant("an append is answered before it is agreed on", range(1, 3), "linear log")
 def _(patch: Patch) -> None:
-    def append(self: Driver, batch: Any, now: Instant) -> int:
+    def append(self: RaftDriver, batch: Any, now: Instant) -> int:
         ticket = before(self, batch, now)
         last = self.node.member.log.last
         receipts = tuple(Receipt(last, Term(0)) for _ in batch)
         self._appends.pop(ticket, None)
-        self._waits.clear()
-        self._answers.append(Answer(ticket, receipts))
+        self._tickets_by_command.clear()
+        self._results.append(CallResult(ticket, receipts))
         return ticket
 
-    before = Driver.append
-    patch.setattr(Driver, "append", append)
+    before = RaftDriver.append
+    patch.setattr(RaftDriver, "append", append)
 
 
 @mutant("a proposal that nobody knows the end of is called refused", range(1, 3), "linear log")
 def _(patch: Patch) -> None:
-    def give_up(self: Driver, ticket: int, append: Any) -> None:
+    def give_up(self: RaftDriver, ticket: int, append: Any) -> None:
         append.tried = False
         before(self, ticket, append)
 
-    before = Driver._give_up
-    patch.setattr(Driver, "_give_up", give_up)
+    before = RaftDriver._give_up_append
+    patch.setattr(RaftDriver, "_give_up_append", give_up)

@@ -7,7 +7,7 @@ import asyncio
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster.raft.engine import Raft
+from bot.cluster.raft.engine import RaftEngine
 from bot.commands import catalogue
 from bot.commands.command import Command
 from bot.commands.row import CommandSpec
@@ -40,12 +40,12 @@ mutant = planting(MUTANTS)
 
 @mutant("an append is answered before it is agreed on", range(1, 6), "P1")
 def _(patch: Patch) -> None:
-    async def append(self: Raft, batch: Any) -> tuple[Receipt, ...]:
-        self._runner.answer(self._driver.append(batch, self._now()))
+    async def append(self: RaftEngine, batch: Any) -> tuple[Receipt, ...]:
+        self._runner.register_call(self._driver.append(batch, self._now()))
         await asyncio.sleep(0.01)
         return tuple(Receipt(self.get_status().committed, Term(0)) for _ in batch)
 
-    patch.setattr(Raft, "append", append)
+    patch.setattr(RaftEngine, "append", append)
 
 
 @mutant("an attempt is not written down", range(1, 3), "P3")

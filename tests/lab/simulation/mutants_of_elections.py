@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster.raft.journal import Journal
+from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import Joint, Majority, NodeId
 from bot.consensus.raft import election, step
 from bot.consensus.raft.entry import HardState, Position
@@ -28,17 +28,17 @@ mutant = planting(ELECTIONS)
 
 @mutant("a vote is not written down", range(1, 3), "disk before promise")
 def _(patch: Patch) -> None:
-    def vote(self: Journal, hard: HardState) -> Any:
+    def vote(self: RaftJournal, hard: HardState) -> Any:
         return replace(before(self, hard), candidate=None)
 
-    before = Journal._vote
-    patch.setattr(Journal, "_vote", vote)
+    before = RaftJournal._build_vote_record
+    patch.setattr(RaftJournal, "_build_vote_record", vote)
 
 
 @mutant("a vote is forgotten at a restart", range(8, 9), "one vote a term", "election safety")
 def _(patch: Patch) -> None:
-    before = Journal.hard
-    patch.setattr(Journal, "hard", lambda self: replace(before(self), vote=None))
+    before = RaftJournal.hard
+    patch.setattr(RaftJournal, "hard", lambda self: replace(before(self), vote=None))
 
 
 @mutant(
@@ -49,12 +49,12 @@ def _(patch: Patch) -> None:
     "invariant of a member",
 )
 def _(patch: Patch) -> None:
-    def hard(self: Journal) -> HardState:
+    def hard(self: RaftJournal) -> HardState:
         kept = before(self)
         return HardState(self.term(self.last()) or Term(0), None, kept.commit)
 
-    before = Journal.hard
-    patch.setattr(Journal, "hard", hard)
+    before = RaftJournal.hard
+    patch.setattr(RaftJournal, "hard", hard)
 
 
 @mutant("answers leave before the disk has what they promise", range(1, 3), "disk before promise")
@@ -89,11 +89,11 @@ def _(patch: Patch) -> None:
     tune=losing,
 )
 def _(patch: Patch) -> None:
-    def start(self: Journal, me: NodeId, *, fresh: bool) -> int:
+    def start(self: RaftJournal, me: NodeId, *, fresh: bool) -> int:
         return before(self, me, fresh=self._history.get_vote().member is None)
 
-    before = Journal.start
-    patch.setattr(Journal, "start", start)
+    before = RaftJournal.record_start
+    patch.setattr(RaftJournal, "record_start", start)
 
 
 # Elections

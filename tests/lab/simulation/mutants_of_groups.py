@@ -7,13 +7,13 @@ from dataclasses import replace
 from typing import Any
 
 from bot.cluster.group import changes, founding, member, ownership, versions
-from bot.cluster.group.checkpoints import Checkpoints
-from bot.cluster.group.member import Member
+from bot.cluster.group.checkpoints import StateCheckpoints
+from bot.cluster.group.member import GroupMember
 from bot.cluster.group.reports import Report
 from bot.cluster.group.roster import Roster
 from bot.cluster.raft import journal
-from bot.cluster.raft.engine import Raft
-from bot.cluster.raft.journal import Journal
+from bot.cluster.raft.engine import RaftEngine
+from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.raft import steering
 from bot.errors import Outage
 from bot.frozen import replace as changed
@@ -99,17 +99,17 @@ def _(patch: Patch) -> None:
     def assign(history: History, group: str, name: str, _: ReplicaId) -> None:
         before(history, group, name, ReplicaId(f"replica-{name}001"))
 
-    before = ownership.assign
-    patch.setattr(ownership, "assign", assign)
+    before = ownership.assign_ledger_owner
+    patch.setattr(ownership, "assign_ledger_owner", assign)
 
 
 @mutant("old entries are not copied byte for byte", FEW, "state machine safety", tune=small)
 def _(patch: Patch) -> None:
     def inherited(slot: Any) -> Any:
-        return journal.entry_of(slot) if slot.kind == "term-started" else before(slot)
+        return journal.slot_to_entry(slot) if slot.kind == "term-started" else before(slot)
 
-    before = journal._inherited
-    patch.setattr(journal, "_inherited", inherited)
+    before = journal._build_inherited_entry
+    patch.setattr(journal, "_build_inherited_entry", inherited)
 
 
 @mutant("the founding drops what is not known to be committed", SOME, "P1", tune=small)
@@ -118,8 +118,8 @@ def _(patch: Patch) -> None:
         history.write(Change(cut_after=history.get_head().index))
         return before(history, *rest)
 
-    before = founding.opening
-    patch.setattr(founding, "opening", opening)
+    before = founding.build_founding_write
+    patch.setattr(founding, "build_founding_write", opening)
 
 
 @mutant("the members of an earlier group count", SOME, "liveness", tune=small)
@@ -130,11 +130,11 @@ def _(patch: Patch) -> None:
 
 @mutant("a checkpoint has the voters of the founding", SOME, "membership", tune=upgrading)
 def _(patch: Patch) -> None:
-    def checkpoint(self: Journal, applied: Any) -> None:
+    def checkpoint(self: RaftJournal, applied: Any) -> None:
         before(self, changed(applied, configuration=self._founders))
 
-    before = Journal.checkpoint
-    patch.setattr(Journal, "checkpoint", checkpoint)
+    before = RaftJournal.stage_checkpoint
+    patch.setattr(RaftJournal, "stage_checkpoint", checkpoint)
 
 
 @mutant("a learner is promoted before it has caught up", FEW, "promotion", tune=changing)
@@ -144,25 +144,25 @@ def _(patch: Patch) -> None:
 
 @mutant("a new leader steers by an old roster", MANY, "steering", tune=lagging)
 def _(patch: Patch) -> None:
-    async def lead(self: Member) -> None:
+    async def lead(self: GroupMember) -> None:
         while True:
             if self.engine.fence is not None:
                 with suppress(Outage):
-                    await self._step()
-            await asyncio.sleep(member.ROUND)
+                    await self._take_leader_step()
+            await asyncio.sleep(member.REPORT_INTERVAL_SECONDS)
 
-    patch.setattr(Member, "_lead", lead)
+    patch.setattr(GroupMember, "_run_leader_loop", lead)
 
 
 @mutant("a removed member is cut off while it votes", FEW, "removal", tune=changing)
 def _(patch: Patch) -> None:
-    def connect(self: Member) -> None:
+    def connect(self: GroupMember) -> None:
         seats = (*self.roster.revoked.values(), *self.roster.seats.values())
         self.peers.set_expected_members(
             {one.name: one.address for one in seats}, self.roster.revoked
         )
 
-    patch.setattr(Member, "_connect", connect)
+    patch.setattr(GroupMember, "_update_expected_peers", connect)
 
 
 @mutant("a removed learner is cut off while it is promoted", MANY, "removal", tune=changing)
@@ -172,86 +172,88 @@ def _(patch: Patch) -> None:
             before(self, serial) and self.roster.replicas[serial] in self.engine.electorate.voters
         )
 
-    before = Member.needs
-    patch.setattr(Member, "needs", needs)
+    before = GroupMember.needs_removed_member
+    patch.setattr(GroupMember, "needs_removed_member", needs)
 
 
 @mutant("nobody connects to a removed voter", FEW, "connection", tune=changing)
 def _(patch: Patch) -> None:
-    def connect(self: Member) -> None:
+    def connect(self: GroupMember) -> None:
         addresses = {name: seat.address for name, seat in self.roster.seats.items()}
         self.peers.set_expected_members(
-            addresses, {one for one in self.roster.revoked if not self.needs(one)}
+            addresses, {one for one in self.roster.revoked if not self.needs_removed_member(one)}
         )
 
-    patch.setattr(Member, "_connect", connect)
+    patch.setattr(GroupMember, "_update_expected_peers", connect)
 
 
 @mutant("a removal is answered while the member votes", FEW, "removal", tune=changing)
 def _(patch: Patch) -> None:
-    patch.setattr(changes, "_soon", _true)
+    patch.setattr(changes, "_poll_until", _true)
 
 
 @mutant("a member keeps acting after it lost the lead", FEW, "P4", tune=pausing)
 def _(patch: Patch) -> None:
-    def act(self: Member, replica: Replica) -> None:
+    def act(self: GroupMember, replica: Replica) -> None:
         if self.engine.fence is not None:
             before(self, replica)
 
-    before = Member._act
-    patch.setattr(Member, "_act", act)
+    before = GroupMember._update_replica_leadership
+    patch.setattr(GroupMember, "_update_replica_leadership", act)
 
 
 @mutant("the lead is confirmed without asking", SOME, "P4", tune=pausing)
 def _(patch: Patch) -> None:
-    patch.setattr(Raft, "confirm_leadership", _true)
+    patch.setattr(RaftEngine, "confirm_leadership", _true)
 
 
 @mutant("a newer member acts before the agreed entry", FEW, "upgrade", tune=upgrading)
 def _(patch: Patch) -> None:
-    patch.setattr(Member, "able", property(lambda self: not self.starting))
+    patch.setattr(GroupMember, "can_act", property(lambda self: not self.starting))
 
 
 @mutant("a new kind is written before the agreed entry", FEW, "upgrade", tune=upgrading)
 def _(patch: Patch) -> None:
-    patch.setattr(versions, "kinds_in", lambda _: ())
+    patch.setattr(versions, "iter_kind_versions", lambda _: ())
 
 
 @mutant("the version is raised while a member is down", SOME, "upgrade", tune=upgrading)
 def _(patch: Patch) -> None:
-    def next_version(self: Member) -> ReleaseVersion | None:
-        common = versions.oldest([one.version for one in self.reports.current.values()])
+    def next_version(self: GroupMember) -> ReleaseVersion | None:
+        common = versions.find_common_version(
+            [one.version for one in self.reports.current.values()]
+        )
         agreed = self.roster.version
         return common if common and common != agreed and common.can_read(agreed) else None
 
-    patch.setattr(Member, "_next_version", next_version)
+    patch.setattr(GroupMember, "_find_upgrade_version", next_version)
 
 
 @mutant("the version is raised while a member is old", FEW, "upgrade", tune=upgrading)
 def _(patch: Patch) -> None:
-    patch.setattr(member, "oldest", lambda some: max(some, key=lambda one: one.fold))
+    patch.setattr(member, "find_common_version", lambda some: max(some, key=lambda one: one.fold))
 
 
 @mutant(
     "the version is raised in the entry that admits an old member", SOME, "upgrade", tune=restless
 )
 def _(patch: Patch) -> None:
-    async def change(self: Member, one: GroupChanged) -> None:
-        await before(self, changed(one, agreed=self._next_version()) if one.joined else one)
+    async def change(self: GroupMember, one: GroupChanged) -> None:
+        await before(self, changed(one, agreed=self._find_upgrade_version()) if one.joined else one)
 
-    before = Member.change
-    patch.setattr(Member, "change", change)
+    before = GroupMember.commit_group_change
+    patch.setattr(GroupMember, "commit_group_change", change)
 
 
 @mutant("the version is raised while a removed old member votes", SOME, "upgrade", tune=restless)
 def _(patch: Patch) -> None:
-    def next_version(self: Member) -> ReleaseVersion | None:
+    def next_version(self: GroupMember) -> ReleaseVersion | None:
         with patch.context() as meanwhile:
             meanwhile.setattr(self.roster, "revoked", {})
             return before(self)
 
-    before = Member._next_version
-    patch.setattr(Member, "_next_version", next_version)
+    before = GroupMember._find_upgrade_version
+    patch.setattr(GroupMember, "_find_upgrade_version", next_version)
 
 
 @mutant("hashes are compared across folds", SOME, "P5", tune=upgrading)
@@ -259,13 +261,13 @@ def _(patch: Patch) -> None:
     def agrees(self: Report, other: Report) -> bool | None:
         return before(self, changed(other, version=self.version))
 
-    before = Report.agrees
-    patch.setattr(Report, "agrees", agrees)
+    before = Report.has_same_state
+    patch.setattr(Report, "has_same_state", agrees)
 
 
 @mutant("hashes are never compared", SOME, "divergence", tune=diverging)
 def _(patch: Patch) -> None:
-    patch.setattr(Checkpoints, "folded", lambda *_: None)
+    patch.setattr(StateCheckpoints, "on_entry_folded", lambda *_: None)
 
 
 @mutant(
@@ -277,4 +279,4 @@ def _(patch: Patch) -> None:
 
 @mutant("a stale member answers 204", SOME, "P1", tune=cut_off)
 def _(patch: Patch) -> None:
-    patch.setattr(Member, "catch_up", _true)
+    patch.setattr(GroupMember, "catch_up", _true)

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from bot.cluster.pbft.journal import Journal
+from bot.cluster.pbft.journal import PbftJournal
 from bot.consensus.pbft import approving, executing, ordering, repair, views
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.member import Member
@@ -150,6 +150,6 @@ BUGS = {
         "progress", Lie.CENSOR, repair.assist, "0 <= status.executed < member.executed", "False"
     ),
     "a former executor may append": Bug(
-        "answers", Lie.CENSOR, Journal._add, "request.origin == EXECUTOR", "False"
+        "answers", Lie.CENSOR, PbftJournal._add_batch_entries, "request.origin == EXECUTOR", "False"
     ),
 }

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from bot.cluster.raft.journal import Journal
+from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import Joint, Majority
 from bot.consensus.raft import election, following, leading, reconfiguring, step
 from bot.consensus.raft.entry import Entry
@@ -156,9 +156,9 @@ def _(patch: Patch) -> None:
     "commit rule",
 )
 def _(patch: Patch) -> None:
-    def to_write(self: Journal, wanted: Any) -> Write:
+    def to_write(self: RaftJournal, wanted: Any) -> Write:
         made = before(self, wanted)
         return replace(made, commit_to=wanted.entries[-1].index) if wanted.entries else made
 
-    before = Journal.change
-    patch.setattr(Journal, "change", to_write)
+    before = RaftJournal.build_history_change
+    patch.setattr(RaftJournal, "build_history_change", to_write)

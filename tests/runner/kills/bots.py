@@ -53,7 +53,7 @@ class Processes:
     async def keep(self, name: str, settings: Settings) -> None:
         lab, shared = self.lab, self.listening.fileno()
         file = (
-            LocalGroup(get_local_group_path(lab.folder)).files.file(name)
+            LocalGroup(get_local_group_path(lab.folder)).group_folder.get_config_path(name)
             if settings.group
             else None
         )

@@ -115,7 +115,7 @@ class SessionService:
             return SessionContents(load_logged_notes(logged, self._words))
         await self.documents.sync_with_log()
         if self.gossip is not None:
-            await self.gossip.settle(session_id)
+            await self.gossip.wait_for_convergence(session_id)
         unheard = sum(
             not is_recently_heard(replica) or replica.ahead > 0
             for replica in self.list_replica_standings(session_id)
@@ -175,7 +175,7 @@ class SessionService:
 
     def list_replica_standings(self, session_id: SessionId) -> list[Standing]:
         """Return for each other replica how far it is ahead of or behind this one in the session."""
-        return self.gossip.standings(session_id) if self.gossip else []
+        return self.gossip.list_standings(session_id) if self.gossip else []
 
     async def add_note(self, session_id: SessionId, author: str, kind: NoteKind, text: str) -> Note:
         """Add a note to the session's document, and return it once it is on this replica's disk.
@@ -251,7 +251,7 @@ class SessionService:
         body = json.dumps((session_id, *cursor)).encode()
         self._handle_cursor_message(body)
         if self.gossip is not None:
-            self.gossip.notify(body)
+            self.gossip.broadcast_notification(body)
 
     def mark_present(self, session_id: SessionId, participant: str) -> None:
         self._last_call_times[session_id, participant] = monotonic()
@@ -259,7 +259,7 @@ class SessionService:
 
     def list_present_participants(self, session_id: SessionId) -> set[str]:
         """Return the names of those who are present in the session, on any replica."""
-        others = self.gossip.presence().values() if self.gossip else ()
+        others = self.gossip.get_presences().values() if self.gossip else ()
         lists = (
             json.loads(announcement)
             for announcement in (self._announced_presence, *others)
@@ -290,13 +290,13 @@ class SessionService:
         }
         body = json.dumps(sorted(pairs)[:MAX_ANNOUNCED_PARTICIPANTS]).encode()
         if body != self._announced_presence and self.gossip is not None:
-            self.gossip.announce(body)
+            self.gossip.announce_presence(body)
         self._announced_presence = body
 
     def _store_and_spread(self, session_id: SessionId, edits: Sequence[bytes]) -> None:
         self.documents.extend(session_id, self._origin, edits, own=True)
         if self.gossip is not None:
-            self.gossip.spread(session_id, self._origin)
+            self.gossip.disseminate(session_id, self._origin)
 
     def _handle_cursor_message(self, body: bytes) -> None:
         session_id, client, counter, state = json.loads(body)

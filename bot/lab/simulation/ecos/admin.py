@@ -100,7 +100,7 @@ class Admin:
     def transfer(self) -> None:
         name = f"{self._dice.choice(self.members)}"
         self._world.counts["transfers asked for"] += 1
-        self._ask(f"transfer {name}", lambda at: at.changes.transfer(name))
+        self._ask(f"transfer {name}", lambda at: at.changes.transfer_leadership(name))
 
     def _later(self, mean: int, act: Callable[[], None]) -> None:
         def due() -> None:
@@ -143,7 +143,7 @@ class Admin:
         seat = self.issue(self._dice.choice([*former, NodeId(max(self._issued) + 1)]))
 
         async def add(at: Pipeline) -> None:
-            await at.changes.add(seat)
+            await at.changes.add_member(seat)
             if seat.serial not in {*self._census.seats, *self._census.removed}:
                 raise Violated("addition", f"{seat.serial} is said to be added, and is no member")
 
@@ -152,7 +152,7 @@ class Admin:
     def _remove(self, seat: Seat) -> None:
         async def remove(at: Pipeline) -> None:
             try:
-                await at.changes.remove(seat.name)
+                await at.changes.remove_member(seat.name)
             except Outage:
                 at.do(partial(self.leaving.update, {seat: None}))
                 return

@@ -6,9 +6,9 @@ Releases are numbered from 0. All run this code, but each has its own version an
 from collections import defaultdict
 from functools import cache
 
-from bot.cluster.group.checkpoints import in_thread
-from bot.cluster.group.versions import own_version
-from bot.cluster.raft.journal import node_of
+from bot.cluster.group.checkpoints import hash_state_in_thread
+from bot.cluster.group.versions import get_own_version
+from bot.cluster.raft.journal import to_node_id
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.checks import Electorate, Violated
 from bot.lab.simulation.world import World
@@ -27,12 +27,12 @@ NOVELTY = codec.encode(InboxRead("nobody", Index(0), 0), "novelty")
 
 @cache
 def version_of(release: int) -> ReleaseVersion:
-    kinds = tuple(one for one in own_version().kinds if release or one[0] != NOVELTY.kind)
+    kinds = tuple(one for one in get_own_version().kinds if release or one[0] != NOVELTY.kind)
     return ReleaseVersion(release, release, kinds)
 
 
 async def digest(release: int, state: State) -> str:
-    return f"{release} {await in_thread(state)}"
+    return f"{release} {await hash_state_in_thread(state)}"
 
 
 GROUP = "simulated"
@@ -96,7 +96,7 @@ class Census:
             if not taken and seat.serial not in self.removed:
                 self.seats[seat.serial] = seat
         for serial, replica in change.joined:
-            self._nodes[serial], self._serials[node_of(replica)] = node_of(replica), serial
+            self._nodes[serial], self._serials[to_node_id(replica)] = to_node_id(replica), serial
         for serial in change.removed:
             if serial in self.seats and self.joined - {self._nodes.get(serial)}:
                 del self.seats[serial]

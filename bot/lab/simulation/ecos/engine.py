@@ -1,11 +1,11 @@
-"""A process with the ``Raft`` engine of production on a virtual event loop. The checks see each step and write."""
+"""A process with the ``RaftEngine`` engine of production on a virtual event loop. The checks see each step and write."""
 
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from bot.cluster.raft.engine import Membership, Pace, Raft
-from bot.cluster.raft.journal import entry_of, node_of
+from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
+from bot.cluster.raft.journal import slot_to_entry, to_node_id
 from bot.consensus.raft.member import Member
 from bot.lab.simulation.ecos.mesh import Connections
 from bot.lab.simulation.event_loop import virtual_loop
@@ -36,7 +36,7 @@ class EngineProcess(Program):
     """Its coroutines may run on for a moment after it has ended. They reach no disk, network or check then."""
 
     def __init__(
-        self, host: Host[Program], world: World, me: MemberIdentity, membership: Membership
+        self, host: Host[Program], world: World, me: MemberIdentity, membership: MemberBootstrap
     ) -> None:
         super().__init__(host, world)
         self.node = membership.me
@@ -45,17 +45,17 @@ class EngineProcess(Program):
         self._founded = membership.founded
         self._begun = False
         options = world.options
-        pace = Pace(
+        pace = RaftRunnerSettings(
             tick=host.clock.period / SECOND,
             options=options.raft,
             retry=options.patience,
             seed=host.dice.bits(),
-            checkpoint=options.compaction.every or Pace().checkpoint,
+            checkpoint=options.compaction.every or RaftRunnerSettings().checkpoint,
             write=self._write,
             observe=self._observe,
         )
         with self.events.running():
-            self.engine = Raft(host.disk, membership, self.peers, lambda: host.now, pace)
+            self.engine = RaftEngine(host.disk, membership, self.peers, lambda: host.now, pace)
         host.disk.sync()
 
     @property
@@ -105,8 +105,8 @@ class EngineProcess(Program):
     def _check(self, change: Change, run: tuple[CommittedEntry, ...]) -> None:
         checks, disk, vote = self._world.checks, self.host.disk, change.vote
         if vote is not None and vote.candidate is not None:
-            checks.voted(self.node, vote.term, node_of(vote.candidate))
-        if entries := [entry_of(one) for one in change.slots if one.index > self._founded]:
+            checks.voted(self.node, vote.term, to_node_id(vote.candidate))
+        if entries := [slot_to_entry(one) for one in change.slots if one.index > self._founded]:
             (before,) = disk.slots(Index(entries[0].index - 2), 1)
             checks.wrote(self.node, entries, before.term)
         if run:

@@ -3,8 +3,8 @@
 from collections import Counter
 from pathlib import Path
 
-from bot.cluster.group.ownership import enrolled
-from bot.cluster.raft.journal import node_of, replica_of
+from bot.cluster.group.ownership import ensure_ledger_owner
+from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.consensus.quorum import NodeId
 from bot.errors import NewerLedger
 from bot.lab.simulation.ecos.census import DISKS, GROUP
@@ -49,7 +49,7 @@ class Fleet(Hosts[Pipeline]):
         host = self.replicas[name]
         host.ended("and loses its disk")
         if (replica := host.disk.get_vote().member) is not None:
-            self._world.checks.disks[node_of(replica)] = None
+            self._world.checks.disks[to_node_id(replica)] = None
         self._world.counts["lost disks"] += 1
         self._losses[name] += 1
         host.wipe()
@@ -63,9 +63,9 @@ class Fleet(Hosts[Pipeline]):
             return
         self._clean_up()
         host.disk.failure = None
-        fresh = replica_of(NodeId(DISKS * name + self._losses[name] + 1))
-        replica = enrolled(host.disk, GROUP, f"{name}", Path(), lambda: fresh)
-        node, ran = node_of(replica), self._shared.census.ran
+        fresh = to_replica_id(NodeId(DISKS * name + self._losses[name] + 1))
+        replica = ensure_ledger_owner(host.disk, GROUP, f"{name}", Path(), lambda: fresh)
+        node, ran = to_node_id(replica), self._shared.census.ran
         self._world.checks.disks[node] = host.disk
         while host.process is None:
             try:

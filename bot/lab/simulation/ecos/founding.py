@@ -4,9 +4,9 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.cluster.group import founding
-from bot.cluster.group.ownership import assign
-from bot.cluster.group.roster import KEY
-from bot.cluster.raft.journal import replica_of
+from bot.cluster.group.ownership import assign_ledger_owner
+from bot.cluster.group.roster import GROUP_ENTRY_KEY
+from bot.cluster.raft.journal import to_replica_id
 from bot.config.policy import compute_policy_hash
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.simulation.ecos.census import FOUNDER, GROUP, version_of
@@ -36,7 +36,7 @@ def was_in_a_group(host: Host[Program]) -> None:
     _write(
         host,
         Proposal(TERM_STARTED, replica, b""),
-        codec.encode(GroupChanged("earlier", (seat,), ((seat.serial, replica),)), KEY),
+        codec.encode(GroupChanged("earlier", (seat,), ((seat.serial, replica),)), GROUP_ENTRY_KEY),
         codec.encode(MembershipChanged("auto: voter 8"), MEMBERSHIP_CHANGED),
     )
 
@@ -53,10 +53,10 @@ def received(host: Host[Program], webhook: Webhook) -> int:
 
 def found(host: Host[Program], seats: Sequence[Seat]) -> None:
     """What ``ecos group init`` does with the ledger."""
-    disk, founder = host.disk, replica_of(FOUNDER)
+    disk, founder = host.disk, to_replica_id(FOUNDER)
     first = GroupChanged(GROUP, tuple(seats), ((seats[0].serial, founder),), agreed=version_of(0))
-    disk.write(founding.opening(disk, first, "founding", host.now))
-    assign(disk, GROUP, seats[0].name, founder)
+    disk.write(founding.build_founding_write(disk, first, "founding", host.now))
+    assign_ledger_owner(disk, GROUP, seats[0].name, founder)
     disk.sync()
 
 

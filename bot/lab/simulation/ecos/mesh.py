@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from functools import partial
 
-from bot.cluster.mesh.mesh import ROUND, SILENCE
+from bot.cluster.mesh.mesh import MAX_SILENT_ROUNDS, PING_INTERVAL_SECONDS
 from bot.cluster.raft import wire
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import RequestVoteResponse
@@ -61,7 +61,7 @@ class Connections:
         if self.process.ended or to not in self._routes:
             return False
         self._send(self._routes[to], topic, body)
-        for message in wire.decode(body) if topic == wire.TOPIC else ():
+        for message in wire.decode(body) if topic == wire.RAFT_TOPIC else ():
             self._world.checks.promises(message)
             voted = isinstance(message, RequestVoteResponse) and message.granted and not message.pre
             if voted and self.process.dies(Point.VOTED):
@@ -128,10 +128,10 @@ class Connections:
 
     def _round(self) -> None:
         """There are no pings: the reports of members keep a connection open."""
-        self._events.call_later(ROUND, self._round)
+        self._events.call_later(PING_INTERVAL_SECONDS, self._round)
         for replica in [*self._routes]:
             self._silent[replica] += 1
-            if self._silent[replica] > SILENCE:
+            if self._silent[replica] > MAX_SILENT_ROUNDS:
                 self.drop(replica)
         busy = {self.me.name, *(one.name for one in self.connected)}
         for name, address in self._addresses.items():

@@ -11,11 +11,11 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from bot.cluster.group.changes import Changes
-from bot.cluster.group.member import Member, refuse_older
-from bot.cluster.group.roster import KEY, Roster
-from bot.cluster.raft.engine import Membership
-from bot.cluster.raft.journal import node_of, replica_of
+from bot.cluster.group.changes import GroupAdmin
+from bot.cluster.group.member import GroupMember, require_agreed_version
+from bot.cluster.group.roster import GROUP_ENTRY_KEY, Roster
+from bot.cluster.raft.engine import MemberBootstrap
+from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
 from bot.errors import Misconfigured, NewerLedger, Outage
@@ -146,7 +146,7 @@ class _Watched:
     async def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         dice, stalls = self._process.dice, self._shared.world.options.disks.stalls
         async for run in self._log.follow_entries(after):
-            if self._strikes(5 * stalls) and any(one.entry.key == KEY for one in run):
+            if self._strikes(5 * stalls) and any(one.entry.key == GROUP_ENTRY_KEY for one in run):
                 await asyncio.sleep(dice.between(1, _LATE))
             yield run
 
@@ -182,8 +182,10 @@ class Pipeline(EngineProcess):
     ) -> None:
         self.release = setup.release
         roster, version = Roster(GROUP, host.disk), version_of(self.release)
-        refuse_older(version, roster)
-        membership = Membership.of(me.replica, replica_of(FOUNDER), shared.census.founded)
+        require_agreed_version(version, roster)
+        membership = MemberBootstrap.from_replica_ids(
+            me.replica, to_replica_id(FOUNDER), shared.census.founded
+        )
         super().__init__(host, shared.world, me, membership)
         self.dice = Dice(host.dice.bits(), "process")
         self.diverged = self.stopping = False
@@ -191,8 +193,8 @@ class Pipeline(EngineProcess):
         self._tasks: set[asyncio.Task[None]] = set()
         with self.events.running():
             hashed = partial(digest, self.release)
-            self.member = member = Member(self.engine, self.peers, roster, version, hashed)
-            self.changes = Changes(member)
+            self.member = member = GroupMember(self.engine, self.peers, roster, version, hashed)
+            self.changes = GroupAdmin(member)
             way, crew = _Watched(self, shared), Crew(self.dice, self._started)
             ports = Ports(lambda: host.now, host.disk, way, way, crew, lambda _: None, self._folded)
             self.replica = Replica(
@@ -269,7 +271,7 @@ class Pipeline(EngineProcess):
                 return
 
     def _folded(self, before: State, after: State, payload: Payload | None) -> None:
-        self.member.folded(before, after, payload)
+        self.member.on_entry_folded(before, after, payload)
         census, acts = self._shared.census, self.replica.shell.is_leading
         if acts and self.leads is None:
             raise Violated("P4", f"{self.name} acts at {after.applied}, and does not lead")
@@ -280,7 +282,7 @@ class Pipeline(EngineProcess):
         """A member that is up to date must connect to every voter."""
         checks = self._world.checks
         if self.state.applied == len(checks.agreed):
-            for node in sorted(map(node_of, self.engine.electorate.voters)):
+            for node in sorted(map(to_node_id, self.engine.electorate.voters)):
                 if checks.disks[node] is not None and f"{node // DISKS}" not in addresses:
                     raise Violated("connection", f"{self.name} does not dial the voter {node}")
 

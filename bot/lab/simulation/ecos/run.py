@@ -155,7 +155,7 @@ class EcosSimulation(Simulation):
         if not admin.steady:
             return f"the members are {[*census.seats]}, the electorate is {census.electorate}"
         serving = [one for one in self._fleet.serving if one.release == census.release]
-        if late := {*admin.members} - {one.name for one in serving if one.member.able}:
+        if late := {*admin.members} - {one.name for one in serving if one.member.can_act}:
             return f"{sorted(late)} could not act with release {census.release}"
         return None if self._begun else "the owner is not listed, or its repositories are not found"
 

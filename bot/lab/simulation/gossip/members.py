@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Coroutine, Mapping, Sequence
 from typing import Any
 
-from bot.cluster.gossip import TICK, TOPIC, Gossip, decode
+from bot.cluster.gossip import GOSSIP_TOPIC, TICK_SECONDS, Gossip, decode
 from bot.consensus.gossip.messages import MESSAGE_LIMIT, Stream
 from bot.consensus.gossip.other import SUSPICION
 from bot.consensus.gossip.port import Health
@@ -113,15 +113,15 @@ class Gossiper(Program):
 
     def announce(self, text: str) -> None:
         self.announced = f"{self.origin} {text}".encode()
-        self.events.call_now(self.gossip.announce, self.announced)
+        self.events.call_now(self.gossip.announce_presence, self.announced)
 
     def notify(self, body: bytes) -> None:
         self.notified.add(body)
-        self.events.call_now(self.gossip.notify, body)
+        self.events.call_now(self.gossip.broadcast_notification, body)
 
     def write(self, topic: str, updates: list[bytes]) -> None:
         self.store.write(topic, self.origin, updates)
-        self.events.call_soon(self.gossip.spread, topic, self.origin)
+        self.events.call_soon(self.gossip.disseminate, topic, self.origin)
 
     def _done(self, task: "asyncio.Task[None]") -> None:
         self._tasks.remove(task)
@@ -139,8 +139,8 @@ class Gossiper(Program):
         seen: dict[str, Health] = {}
         alive: dict[str, int] = {}
         while True:
-            now, present = world.timeline.now // MILLI, self.gossip.presence()
-            for one in self.gossip.standings(""):
+            now, present = world.timeline.now // MILLI, self.gossip.get_presences()
+            for one in self.gossip.list_standings(""):
                 before, seen[one.name] = seen.get(one.name), one.health
                 found = f"{self.name} finds {one.name} {one.health}"
                 if before not in (None, one.health):
@@ -153,7 +153,7 @@ class Gossiper(Program):
                     raise Violated("suspicion before death", f"{found} too early")
                 if one.name in present and not present[one.name].startswith(one.name.encode()):
                     raise Violated("presence", f"{found} with {present[one.name]!r}")
-            await asyncio.sleep(TICK)
+            await asyncio.sleep(TICK_SECONDS)
 
 
 class Gossipers(Hosts[Gossiper]):
@@ -188,7 +188,7 @@ class Gossipers(Hosts[Gossiper]):
         if len(packet.body) > MESSAGE_LIMIT:
             raise Violated("bounded messages", f"{packet.source} sends {len(packet.body)} bytes")
         self._world.counts["bytes"] += len(packet.body)
-        if packet.topic == TOPIC:
+        if packet.topic == GOSSIP_TOPIC:
             self.kinds.add(type(decode(packet.body)).__name__)
         if process := self.replicas[packet.target].process:
             process.peers.arrive(packet)

@@ -64,7 +64,7 @@ class GossipRun(Simulation):
         if dice.chance(0.1):
             one.notify(unique.encode())
         if dice.chance(0.02):
-            one.start(one.gossip.settle(topic))
+            one.start(one.gossip.wait_for_convergence(topic))
         if dice.chance(0.02):
             one.store.topics.pop(TOPICS[-1], None)
 
@@ -97,7 +97,7 @@ class GossipRun(Simulation):
         others = {f"{each.name}": each for each in self._group.running if each is not one}
         for topic in TOPICS:
             own = Counter(one.store.topics.get(topic, {}))
-            for standing in one.gossip.standings(topic):
+            for standing in one.gossip.list_standings(topic):
                 other = others.get(standing.name)
                 if standing.health != (Health.ALIVE if other else Health.DEAD):
                     yield Violation("health", f"{one.name} reports {standing}")
@@ -110,7 +110,7 @@ class GossipRun(Simulation):
                 if (standing.ahead, standing.behind) != right or standing.heard is None:
                     yield Violation("standings", f"{one.name} reports {standing} in {topic}")
         announced = {name: each.announced for name, each in others.items() if each.announced}
-        if (seen := one.gossip.presence()) != announced:
+        if (seen := one.gossip.get_presences()) != announced:
             yield Violation("presence", f"{one.name} sees {seen}, not {announced}")
 
     def _idle(self) -> Iterator[Violation]:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from hashlib import blake2s
 
-from bot.cluster.pbft.requests import request_of
+from bot.cluster.pbft.requests import encode_request
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.member import Member
@@ -48,7 +48,7 @@ class Forger:
         """One that all honest checks refuse."""
         nonce = self._dice.bits() >> 1
         false = Proposal("note", f"{FALSE} {nonce}", b"{}")
-        return request_of([false], self._member.me, nonce, self._member.executed)
+        return encode_request([false], self._member.me, nonce, self._member.executed)
 
     def batch(self, seq: int) -> m.Hashed:
         return m.hashed(m.Batch(seq, self._member.clock, (self.request(),)))

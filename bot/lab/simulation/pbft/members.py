@@ -1,4 +1,4 @@
-"""Processes that run ``Pbft`` on a virtual event loop. The checker sees what the honest ones write and send."""
+"""Processes that run ``PbftEngine`` on a virtual event loop. The checker sees what the honest ones write and send."""
 
 import asyncio
 from collections.abc import Callable, Sequence
@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import cast
 
-from bot.cluster.pbft.engine import Pace, Pbft
-from bot.cluster.pbft.requests import replica_of
+from bot.cluster.pbft.engine import PbftEngine, PbftRunnerSettings
+from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.member import Member
 from bot.consensus.pbft.storage import Kind
@@ -57,10 +57,10 @@ class Process(Program):
         size, tick = self._setup.replicas, host.clock.period / SECOND
         committee = Committee("simulated", size, self.node, HashKeys(self.node, size))
         deadline = TIMEOUT * self._setup.timeout / SECOND
-        pace = Pace(tick, deadline, self._setup.pbft, self._write, self._observe)
+        pace = PbftRunnerSettings(tick, deadline, self._setup.pbft, self._write, self._observe)
         with self.events.running():
-            self.engine = Pbft(host.disk, committee, cast("Peers", self), self._now, pace)
-        self.engine.check_with(self._check)
+            self.engine = PbftEngine(host.disk, committee, cast("Peers", self), self._now, pace)
+        self.engine.set_request_check(self._check)
         host.disk.sync()
 
     @property
@@ -69,7 +69,7 @@ class Process(Program):
         return Term(member.view + 1) if member.leads else None
 
     def hurry(self) -> None:
-        self.events.call_now(self.engine.suspect)
+        self.events.call_now(self.engine.request_view_change)
 
     def end(self) -> None:
         self.act()
@@ -161,7 +161,9 @@ class Group(Hosts[Process]):
     def __init__(self, world: World, setup: Setup, liar: type[Process]) -> None:
         super().__init__(world)
         self.setup, self.checker, self.calm = setup, Checker(world, setup), False
-        self.nodes = {replica_of(one): one for one in map(NodeId, range(setup.replicas + 1))}
+        self.nodes = {
+            to_pbft_replica_id(one): one for one in map(NodeId, range(setup.replicas + 1))
+        }
         self.identities = {
             one: MemberIdentity(name, name, name) for name, one in self.nodes.items()
         }
