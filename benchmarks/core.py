@@ -11,12 +11,12 @@ from typing import Any
 from benchmarks.harness import machine
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
-from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Position, Snapshot
 from bot.consensus.raft.membership import Configuration
-from bot.consensus.raft.messages import Peer
-from bot.consensus.raft.node import Node
+from bot.consensus.raft.messages import RaftMessage
+from bot.consensus.raft.node import RaftNode
 from bot.vocabulary import Index, Term
 from tests.consensus.memory_storage import MemoryStorage
 
@@ -71,12 +71,14 @@ class Group:
 
     def __init__(self, members: int) -> None:
         voters = frozenset(NodeId(nth) for nth in range(1, members + 1))
-        begin = Snapshot(Position(Index(1), Term(1)), Configuration(Joint(Majority(voters))))
+        begin = Snapshot(
+            Position(Index(1), Term(1)), Configuration(JointMajority(Majority(voters)))
+        )
         self.disks = {node: MemoryStorage(begin) for node in sorted(voters)}
-        self.nodes = {node: Node(node, disk, seed=node) for node, disk in self.disks.items()}
-        self.wire: deque[Peer] = deque()
+        self.nodes = {node: RaftNode(node, disk, seed=node) for node, disk in self.disks.items()}
+        self.wire: deque[RaftMessage] = deque()
         self.delivered = 0
-        self.last: deque[Peer] = deque(maxlen=SAMPLE)
+        self.last: deque[RaftMessage] = deque(maxlen=SAMPLE)
         self.number = 0
         self.leader = self.nodes[NodeId(1)]
         self.leader.campaign()
@@ -105,7 +107,7 @@ class Group:
             for node, automaton in self.nodes.items():
                 if automaton.has_ready:
                     busy = True
-                    ready = automaton.ready()
+                    ready = automaton.take_ready()
                     self.wire += ready.early
                     self.disks[node].write(ready.persist)
                     self.wire += ready.late
@@ -119,9 +121,9 @@ class Group:
     def compact(self) -> None:
         for node, disk in self.disks.items():
             automaton = self.nodes[node]
-            if disk.last() - disk.first() >= 2 * KEPT:
-                disk.save(automaton.snapshot(b""))
-                disk.compact(Index(disk.last() - KEPT))
+            if disk.get_last_index() - disk.get_first_index() >= 2 * KEPT:
+                disk.save(automaton.create_snapshot(b""))
+                disk.compact(Index(disk.get_last_index() - KEPT))
 
 
 def _measured(group: Group, commits: int, batch: int) -> Measures:
@@ -140,14 +142,14 @@ def _measured(group: Group, commits: int, batch: int) -> Measures:
     }
 
 
-def _bare(messages: list[Peer], measures: Measures) -> Measures:
+def _bare(messages: list[RaftMessage], measures: Measures) -> Measures:
     """Decides nothing: each message goes through a queue to a function that counts it for its target."""
     taken: dict[NodeId, int] = {}
 
-    def take(message: Peer) -> None:
+    def take(message: RaftMessage) -> None:
         taken[message.target] = taken.get(message.target, 0) + 1
 
-    wire: deque[Peer] = deque()
+    wire: deque[RaftMessage] = deque()
     start = time.process_time()
     for _ in range(ROUNDS):
         for message in messages:

@@ -25,8 +25,8 @@ from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSetti
 from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.config.group import EtcdAddress
 from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.ed25519 import KEY_BYTES, Ed25519, public_key
-from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.pbft.ed25519 import KEY_BYTES, Ed25519Keys, derive_public_key
+from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Outage
 from bot.log.ledger import Ledger
@@ -113,7 +113,7 @@ class OfPbft(Proposer):
 
     async def leader(self) -> int | None:
         member = self._engine.member
-        return None if member.changing else member.primary
+        return None if member.in_view_change else member.primary
 
     async def commit(self) -> bool:
         return await _committed(self._engine)
@@ -124,7 +124,9 @@ def _pbft(
 ) -> tuple[Mesh, PbftEngine]:
     """The first process is the executor."""
     me, private = NodeId(position), [bytes([nth]) * KEY_BYTES for nth in range(len(addresses))]
-    keys = Ed25519(private[me], {NodeId(nth): public_key(one) for nth, one in enumerate(private)})
+    keys = Ed25519Keys(
+        private[me], {NodeId(nth): derive_public_key(one) for nth, one in enumerate(private)}
+    )
     mesh = _mesh(pbft_replica(me), folder / f"m{position}.pem", addresses)
     return mesh, PbftEngine(ledger, Committee("bench", len(addresses) - 1, me, keys), mesh, _now)
 
@@ -163,7 +165,7 @@ async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None
         mesh = _mesh(to_replica_id(me), folder / f"m{position}.pem", addresses)
         voters = Majority(frozenset(NodeId(nth + 1) for nth in range(len(ports))))
         membership = MemberBootstrap(
-            me, Configuration(Joint(voters)), fresh=ledger.get_vote().member is None
+            me, Configuration(JointMajority(voters)), fresh=ledger.get_vote().member is None
         )
         proposer = Member(
             RaftEngine(ledger, membership, mesh, _now, RaftRunnerSettings(seed=time.time_ns()))

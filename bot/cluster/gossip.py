@@ -9,10 +9,10 @@ from random import Random
 import msgspec
 import structlog
 
-from bot.consensus.gossip.messages import Message, Stream
-from bot.consensus.gossip.node import Node
-from bot.consensus.gossip.port import ITEM_LIMIT, Standing, Streams
-from bot.consensus.gossip.repair import Pieces
+from bot.consensus.gossip.messages import Message, StreamId
+from bot.consensus.gossip.node import GossipNode
+from bot.consensus.gossip.port import MAX_GOSSIP_ITEM_BYTES, Standing, Streams
+from bot.consensus.gossip.repair import PieceStore
 from bot.errors import Outage
 from bot.messaging.peers import MemberIdentity, Peers
 
@@ -48,8 +48,10 @@ class Gossip:
         self._members = members
         self._on_notification = notified
         random_bits = partial(Random(seed).getrandbits, 60)  # noqa: S311 - no secret
-        self._node = Node(peers.me.name, Pieces(streams, self._warn_of_stream_failure), random_bits)
-        self._extended_streams: dict[Stream, None] = {}
+        self._node = GossipNode(
+            peers.me.name, PieceStore(streams, self._warn_of_stream_failure), random_bits
+        )
+        self._extended_streams: dict[StreamId, None] = {}
         self._message_received = asyncio.Event()
         self._suppressed_until: dict[tuple[str, str], float] = {}
         self._running = False
@@ -82,7 +84,7 @@ class Gossip:
         """
         if self._check_item_size("presence", presence):
             with self._step_node() as node:
-                node.announce(presence)
+                node.announce_presence(presence)
 
     def broadcast_notification(self, body: bytes) -> None:
         """Send ``body`` to all other processes. Each gets it at most once, and never after a later notification.
@@ -91,17 +93,17 @@ class Gossip:
         """
         if self._check_item_size("notification", body):
             with self._step_node() as node:
-                node.notify(body)
+                node.broadcast_notification(body)
 
     def get_presences(self) -> Mapping[str, bytes]:
         """Return the presence data of the other members that have announced some and are not dead, by name."""
         with self._step_node() as node:
-            return node.presence()
+            return node.get_peer_presences()
 
     def list_standings(self, topic: str) -> list[Standing]:
         """Return each other member's health, and how far it is ahead of or behind this one in ``topic``."""
         with self._step_node() as node:
-            return node.standings(topic)
+            return node.list_standings(topic)
 
     async def wait_for_convergence(self, topic: str) -> None:
         """Wait until all live members have the updates of ``topic`` that this one has now, and it has theirs.
@@ -109,10 +111,12 @@ class Gossip:
         The wait ends after 0.5 s at the latest.
         """
         initial_lengths = dict(self._streams.lengths().get(topic, {}))
-        list_unsettled = partial(self._node.unsettled, topic, initial_lengths, self._node.ticket)
+        list_unsettled = partial(
+            self._node.list_unsynced_peers, topic, initial_lengths, self._node.ticket
+        )
         for seconds in _CONVERGENCE_WAIT_SECONDS:
             with self._step_node() as node:
-                node.exchange(list_unsettled())
+                node.sync_with_peers(list_unsettled())
             with suppress(TimeoutError):
                 async with asyncio.timeout(seconds):
                     while list_unsettled():
@@ -121,13 +125,15 @@ class Gossip:
                     return
 
     @contextmanager
-    def _step_node(self) -> Iterator[Node]:
+    def _step_node(self) -> Iterator[GossipNode]:
         """Give the node the time and the membership, yield it, and then send its messages and deliver its
         notifications.
         """
         node = self._node
         routes = {peer.name: peer.replica for peer in self._peers.connected}
-        node.observe(round(asyncio.get_running_loop().time() * 1_000), self._members(), routes)
+        node.update_time_and_members(
+            round(asyncio.get_running_loop().time() * 1_000), self._members(), routes
+        )
         yield node
         outbox, node.outbox = node.outbox, []
         for names, message in outbox:
@@ -142,7 +148,7 @@ class Gossip:
         if self._running:
             with self._step_node() as node:
                 for stream in extended:
-                    node.spread(stream)
+                    node.push_updates(stream)
 
     def _handle_message(self, sender: MemberIdentity, body: bytes) -> None:
         if not self._running:
@@ -160,12 +166,12 @@ class Gossip:
 
     def _check_item_size(self, item_kind: str, body: bytes) -> bool:
         """Return whether ``body`` is small enough for gossip, and log a warning if it is not."""
-        if len(body) > ITEM_LIMIT:
-            size = f"{len(body)} bytes; the limit is {ITEM_LIMIT}"
+        if len(body) > MAX_GOSSIP_ITEM_BYTES:
+            size = f"{len(body)} bytes; the limit is {MAX_GOSSIP_ITEM_BYTES}"
             self._warn_throttled(
                 f"a {item_kind} is too large for gossip", self._peers.me.name, size
             )
-        return len(body) <= ITEM_LIMIT
+        return len(body) <= MAX_GOSSIP_ITEM_BYTES
 
     def _warn_of_stream_failure(self, verb: str, error: Outage) -> None:
         self._warn_throttled(

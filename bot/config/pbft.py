@@ -108,9 +108,9 @@ def read_member_file(path: Path) -> GroupFile | PbftFile:
             "does not fit the rest of this file: undo the edit; only addresses may be changed"
         )
     key = bytes.fromhex(require_pattern(entries["signing_key"], _HEX_32_BYTES))
-    from bot.consensus.pbft.ed25519 import public_key  # noqa: PLC0415 only a PBFT member loads it
+    from bot.consensus.pbft.ed25519 import derive_public_key  # noqa: PLC0415 only a PBFT member loads it
 
-    own_identity = (entries["name"].value, public_key(key))
+    own_identity = (entries["name"].value, derive_public_key(key))
     own_id = next(
         (
             member_id

@@ -1,5 +1,6 @@
-"""Protocols by which replicas agree, as state machines without IO: they take messages and ticks, and return what to do.
+"""The protocols by which replicas agree, as state machines without IO.
 
-They must not use a clock, a socket, a disk or random numbers. The caller passes time in as ticks and carries out what
-is returned, so a simulation can run them. Protocols do not import one another.
+Each takes messages and ticks, and returns what to do. They must not use a clock, a socket, a disk or random
+numbers. The caller passes time in as ticks and carries out what is returned, so a simulation can run them.
+The protocols do not import one another.
 """

@@ -1,7 +1,7 @@
-"""The base of the types that members send to each other. Use it with ``dataclass`` of ``bot.frozen``.
+"""Defines the base class of the types that members send to each other. Use it with ``dataclass`` of ``bot.frozen``.
 
-Each is encoded as its class name followed by its fields. So names and order are part of the protocol between releases:
-add a field only at the end, with a default.
+Each type is encoded as its class name followed by its fields. So the names and the order are part of the
+protocol between releases: add a field only at the end, and with a default.
 """
 
 from typing import TYPE_CHECKING

@@ -12,7 +12,7 @@ from bot.cluster.pbft.engine import PbftEngine, PbftRunnerSettings, RequestCheck
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.cluster.pbft.runner import approve_everything
 from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.ed25519 import Ed25519, public_key
+from bot.consensus.pbft.ed25519 import Ed25519Keys, derive_public_key
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from bot.log.ledger import Ledger
@@ -26,8 +26,8 @@ CALM = PbftRunnerSettings(tick=0.005, timeout=NEVER, options=Options(timeout=NEV
 
 def committee(size: int, me: int, group: str = "group") -> Committee:
     private = {NodeId(one): bytes([one]) * 32 for one in range(size + 1)}
-    public = {one: public_key(key) for one, key in private.items()}
-    return Committee(group, size, NodeId(me), Ed25519(private[NodeId(me)], public))
+    public = {one: derive_public_key(key) for one, key in private.items()}
+    return Committee(group, size, NodeId(me), Ed25519Keys(private[NodeId(me)], public))
 
 
 @dataclass

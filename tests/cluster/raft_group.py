@@ -8,7 +8,7 @@ from typing import cast
 from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
 from bot.cluster.raft.journal import to_node_id, to_replica_id
-from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.log.history import History
 from bot.log.memory import MemoryHistory
@@ -86,7 +86,7 @@ class Group:
         self.now = Instant(now)
         self.wire = Wire()
         ids = [NodeId(number) for number in range(1, size + 1)]
-        self.founders = Configuration(Joint(Majority(frozenset(ids))))
+        self.founders = Configuration(JointMajority(Majority(frozenset(ids))))
         self.histories: dict[NodeId, History] = {node: disk(node) for node in ids}
         for node in ids:
             self.start(node, fresh=True)

@@ -11,7 +11,7 @@ from structlog.testing import capture_logs
 
 from bot.cluster.gossip import GOSSIP_TOPIC, Gossip, encode
 from bot.consensus.gossip.messages import Pull
-from bot.consensus.gossip.port import ITEM_LIMIT, Health, Standing
+from bot.consensus.gossip.port import MAX_GOSSIP_ITEM_BYTES, Health, Standing
 from bot.lab.simulation.gossip.members import Gossiper, Store, Written
 from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import MILLI, Wire, drawn
@@ -89,7 +89,9 @@ def test_a_gap_is_pulled_at_once(trio: Trio) -> None:
     assert trio.level
 
 
-@pytest.mark.parametrize(("count", "size"), [(64, ITEM_LIMIT), (60_000, 20), (100_000, 1)])
+@pytest.mark.parametrize(
+    ("count", "size"), [(64, MAX_GOSSIP_ITEM_BYTES), (60_000, 20), (100_000, 1)]
+)
 def test_a_backlog_does_not_wait_for_rounds(trio: Trio, count: int, size: int) -> None:
     trio.a.write("t", [bytes([n % 251]) * size for n in range(count)])
     trio.wait(130)
@@ -121,7 +123,7 @@ def test_many_streams_come_in_bounded_messages_and_are_forgotten(trio: Trio) -> 
 
     trio.a.store.topics = {"t": {}}
     assert trio.quiet()
-    assert not trio.a.gossip._node._changes._rows
+    assert not trio.a.gossip._node._length_changes._latest_changes
     with trio.b.events.running():
         assert trio.b.gossip.list_standings("7")[0].behind == 5
 
@@ -178,7 +180,7 @@ def test_a_removed_member_is_not_heard(trio: Trio) -> None:
 def test_problems_are_logged_once_and_end_nothing(tmp_path: Path) -> None:
     written: Written = {}
     stores = Store(written), Store(written)
-    stores[0].write("t", "a", [bytes(ITEM_LIMIT)] * 8)
+    stores[0].write("t", "a", [bytes(MAX_GOSSIP_ITEM_BYTES)] * 8)
     stores[1].write("t", "b", [b"1"])
     stores[1].failing = True
 
@@ -190,7 +192,7 @@ def test_problems_are_logged_once_and_end_nothing(tmp_path: Path) -> None:
             await asyncio.sleep(0)
             for body in (b"", b"\xc1", encode(["Newer"]), encode(Pull(1, [(("t", "b"), -1)]))):
                 group.all[0].send_message(group.all[1].me.replica, GOSSIP_TOPIC, body)
-                a.broadcast_notification(bytes(ITEM_LIMIT + 1))
+                a.broadcast_notification(bytes(MAX_GOSSIP_ITEM_BYTES + 1))
             a.broadcast_notification(b"fits")
             await until(lambda: len(problems()) >= 4)
             stores[1].failing = False

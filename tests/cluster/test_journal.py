@@ -2,17 +2,17 @@
 
 from bot.cluster.frame import encode_proposal
 from bot.cluster.raft.journal import RaftJournal
-from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry
 from bot.consensus.raft.membership import Configuration
-from bot.consensus.raft.ready import Persist
+from bot.consensus.raft.ready import PersistRequest
 from bot.log.history import ENTRIES_PER_PAGE, Slot
 from bot.log.memory import MemoryHistory
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Term
 
 ME = NodeId(1)
-FOUNDERS = Configuration(Joint(Majority(frozenset({ME}))))
+FOUNDERS = Configuration(JointMajority(Majority(frozenset({ME}))))
 LONG = ENTRIES_PER_PAGE * 2
 
 
@@ -32,9 +32,9 @@ def entry(index: int, term: int) -> Entry:
 def test_who_starts_again_reads_each_page_once_however_little_it_takes_at_a_time() -> None:
     history = Counting()
     entries = tuple(entry(index, 1) for index in range(1, LONG + 1))
-    RaftJournal(history, FOUNDERS).write(Persist(entries=entries))
+    RaftJournal(history, FOUNDERS).write(PersistRequest(entries=entries))
     again = RaftJournal(history, FOUNDERS)
-    found = [again.entries(Index(at), Index(LONG), 1) for at in range(LONG)]
+    found = [again.read_entries(Index(at), Index(LONG), 1) for at in range(LONG)]
 
     assert [one for run in found for one in run] == list(entries)
     assert history.pages == LONG // ENTRIES_PER_PAGE
@@ -42,10 +42,16 @@ def test_who_starts_again_reads_each_page_once_however_little_it_takes_at_a_time
 
 def test_what_was_cut_is_not_read_again() -> None:
     history = MemoryHistory()
-    RaftJournal(history, FOUNDERS).write(Persist(entries=tuple(entry(i, 1) for i in range(1, 6))))
+    RaftJournal(history, FOUNDERS).write(
+        PersistRequest(entries=tuple(entry(i, 1) for i in range(1, 6)))
+    )
     journal = RaftJournal(history, FOUNDERS)
-    journal.entries(Index(0), Index(5), 1)
-    journal.write(Persist(entries=(entry(3, 2),)))
+    journal.read_entries(Index(0), Index(5), 1)
+    journal.write(PersistRequest(entries=(entry(3, 2),)))
 
-    assert journal.entries(Index(0), Index(3), 2**20) == (entry(1, 1), entry(2, 1), entry(3, 2))
-    assert [journal.term(Index(at)) for at in range(5)] == [0, 1, 1, 2, None]
+    assert journal.read_entries(Index(0), Index(3), 2**20) == (
+        entry(1, 1),
+        entry(2, 1),
+        entry(3, 2),
+    )
+    assert [journal.find_term(Index(at)) for at in range(5)] == [0, 1, 1, 2, None]

@@ -109,7 +109,9 @@ def test_a_start_reads_only_the_end_of_the_log_and_knows_the_same(tmp_path: Path
             again = join(group, 1, ledger)
             assert ledger.read_slots < 2 * group.pace.checkpoint
             assert again.electorate == before.electorate
-            assert again._member.sessions.applied == before._member.sessions.applied
+            assert (
+                again._member.sessions.applied_sessions == before._member.sessions.applied_sessions
+            )
             await group.close()
 
     asyncio.run(story())

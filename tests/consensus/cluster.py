@@ -3,14 +3,14 @@
 from collections.abc import Iterable, Sequence
 from itertools import count
 
-from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Entry, Position, Snapshot
 from bot.consensus.raft.membership import Configuration, MembershipChange
-from bot.consensus.raft.messages import Peer, ReadId
-from bot.consensus.raft.node import Node
+from bot.consensus.raft.messages import RaftMessage, ReadId
+from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
-from bot.consensus.raft.ready import Dropped, Persist, ReadReady
+from bot.consensus.raft.ready import Dropped, PersistRequest, ReadReady
 from bot.vocabulary import Index, Term
 from tests.consensus.memory_storage import MemoryStorage
 
@@ -23,7 +23,7 @@ def ids(*numbers: int) -> frozenset[NodeId]:
 
 
 def members(voters: Iterable[int], learners: Iterable[int] = ()) -> Configuration:
-    return Configuration(Joint(Majority(ids(*voters))), ids(*learners))
+    return Configuration(JointMajority(Majority(ids(*voters))), ids(*learners))
 
 
 def proposal(number: int, origin: int = 1, *, settled: int = 0, data: bytes = b"") -> Command:
@@ -37,7 +37,7 @@ def disk_of(configuration: Configuration, terms: Sequence[int] = ()) -> MemorySt
         Entry(Index(1 + nth), Term(term), proposal(nth, origin=100 + term))
         for nth, term in enumerate(terms, 1)
     )
-    disk.write(Persist(entries=entries))
+    disk.write(PersistRequest(entries=entries))
     return disk
 
 
@@ -50,26 +50,26 @@ class Cluster:
         everybody = [*known, *(NodeId(len(known) + nth) for nth in range(1, strangers + 1))]
         self.options = options
         self.disks = {node: disk_of(configuration) for node in everybody}
-        self.nodes: dict[NodeId, Node] = {}
+        self.nodes: dict[NodeId, RaftNode] = {}
         self.cut: frozenset[NodeId] = frozenset()
-        self.wire: list[Peer] = []
-        self.delivered: list[Peer] = []
+        self.wire: list[RaftMessage] = []
+        self.delivered: list[RaftMessage] = []
         self.applied: dict[NodeId, list[Entry]] = {node: [] for node in everybody}
         self.answers: dict[NodeId, list[ReadReady | Dropped]] = {node: [] for node in everybody}
         self._reads = count(1)
         for node in everybody:
             self.start(node)
 
-    def __getitem__(self, node: int) -> Node:
+    def __getitem__(self, node: int) -> RaftNode:
         return self.nodes[NodeId(node)]
 
     def start(self, node: int) -> None:
         """Anew, with what is on its disk."""
         name = NodeId(node)
-        self.nodes[name] = Node(name, self.disks[name], self.options, seed=node)
+        self.nodes[name] = RaftNode(name, self.disks[name], self.options, seed=node)
         self.applied[name] = []
 
-    def lead(self, node: int) -> Node:
+    def lead(self, node: int) -> RaftNode:
         self.elect(node)
         self.settle()
         assert self[node].member.role is Role.LEADER
@@ -101,7 +101,7 @@ class Cluster:
     def work(self, node: int) -> None:
         """One outbox, in its order."""
         name = NodeId(node)
-        ready = self.nodes[name].ready()
+        ready = self.nodes[name].take_ready()
         self.wire += ready.early
         self.disks[name].write(ready.persist)
         self.wire += ready.late
@@ -129,7 +129,7 @@ class Cluster:
 
     def read(self, node: int) -> ReadId:
         name = ReadId(NodeId(node), 1, next(self._reads))
-        self[node].read_index(name)
+        self[node].request_read_index(name)
         return name
 
     def proposals(self, node: int) -> list[CommandId]:

@@ -1,8 +1,8 @@
 """A member's disk for tests and measurements that keep none."""
 
 from bot.consensus.raft.entry import Entry, HardState, Position, Snapshot
-from bot.consensus.raft.ready import Persist
-from bot.consensus.raft.storage import bounded
+from bot.consensus.raft.ready import PersistRequest
+from bot.consensus.raft.storage import limit_entries_by_size
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index, Term
 
@@ -17,32 +17,32 @@ class MemoryStorage:
         self._before = snapshot.last
         self._entries: list[Entry] = []
 
-    def hard(self) -> HardState:
+    def read_hard_state(self) -> HardState:
         return self._hard
 
-    def snapshot(self) -> Snapshot:
+    def read_snapshot(self) -> Snapshot:
         return self._snapshot
 
-    def first(self) -> Index:
+    def get_first_index(self) -> Index:
         return Index(self._before.index + 1)
 
-    def last(self) -> Index:
+    def get_last_index(self) -> Index:
         return Index(self._before.index + len(self._entries))
 
-    def term(self, index: Index) -> Term | None:
+    def find_term(self, index: Index) -> Term | None:
         if index == self._before.index:
             return self._before.term
-        if self._before.index < index <= self.last():
+        if self._before.index < index <= self.get_last_index():
             return self._entries[index - self._before.index - 1].term
         return None
 
-    def entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
+    def read_entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
         start = after - self._before.index
         if start < 0:
             raise BrokenInvariant(f"entries after {after} are compacted up to {self._before.index}")
-        return bounded(self._entries[start : upto - self._before.index], size)
+        return limit_entries_by_size(self._entries[start : upto - self._before.index], size)
 
-    def write(self, wanted: Persist) -> None:
+    def write(self, wanted: PersistRequest) -> None:
         self._hard = wanted.hard or self._hard
         if wanted.snapshot is not None:
             self._snapshot, self._before = wanted.snapshot, wanted.snapshot.last
@@ -57,7 +57,7 @@ class MemoryStorage:
 
     def compact(self, upto: Index) -> None:
         """Forget the entries up to ``upto``, which the snapshot must cover."""
-        term = self.term(upto)
+        term = self.find_term(upto)
         if term is None or upto > self._snapshot.last.index:
             raise BrokenInvariant(f"{upto} is not there, or in no snapshot")
         del self._entries[: upto - self._before.index]

@@ -7,8 +7,8 @@ from bot.cluster.pbft.journal import PbftJournal
 from bot.cluster.pbft.requests import encode_request
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.member import Member
-from bot.consensus.pbft.node import Node
+from bot.consensus.pbft.member import PbftMember
+from bot.consensus.pbft.node import PbftNode
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.pbft.forgery import HashKeys
@@ -38,17 +38,17 @@ class Nodes:
         self.passes: Passes = lambda *_: True
         self.sent: list[tuple[int, int, m.Message]] = []
         self.disks = {one: MemoryHistory() for one in range(SIZE + 1) if one != liar}
-        self.nodes: dict[int, Node] = {}
+        self.nodes: dict[int, PbftNode] = {}
         self._options, self._nonces = options, count()
         for one in self.disks:
             self.start(one)
 
-    def __getitem__(self, name: int) -> Member:
+    def __getitem__(self, name: int) -> PbftMember:
         return self.nodes[name].member
 
     def start(self, name: int) -> None:
         journal = PbftJournal(self.disks[name], NodeId(name))
-        self.nodes[name] = Node(committee(name), journal, self._options)
+        self.nodes[name] = PbftNode(committee(name), journal, self._options)
 
     def request(self, origin: int, base: int = 0, key: str = "key") -> m.Request:
         return encode_request(
@@ -56,12 +56,12 @@ class Nodes:
         )
 
     def submit(self, origin: int) -> m.Digest:
-        digest = self.nodes[origin].submit(self.request(origin, self[origin].executed))
+        digest = self.nodes[origin].submit(self.request(origin, self[origin].last_executed))
         self.settle()
         return digest
 
     def tell(self, sender: int, to: int, *messages: m.Message) -> None:
-        self.nodes[to].hear(m.encode(messages), NodeId(sender))
+        self.nodes[to].receive_messages(m.encode(messages), NodeId(sender))
 
     def tell_all(self, sender: int, *messages: m.Message) -> None:
         for to in self.nodes:
@@ -80,7 +80,7 @@ class Nodes:
 
     def _turn(self, name: int) -> bool:
         node = self.nodes[name]
-        if (ready := node.ready()) is None:
+        if (ready := node.take_ready()) is None:
             return False
         self.disks[name].write(
             PbftJournal(self.disks[name], NodeId(name)).build_history_change(ready)[0]
@@ -92,5 +92,5 @@ class Nodes:
                     if one in self.nodes and self.passes(name, one, message):
                         self.tell(name, one, message)
         for digest, request in ready.checks:
-            node.checked(digest, None if b"\xa3key" in request.body else "it is false")
+            node.record_check_result(digest, None if b"\xa3key" in request.body else "it is false")
         return True

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Mapping
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.progress import Progress
+from bot.consensus.raft.progress import FollowerProgress
 from bot.vocabulary import Index
 
 
@@ -21,14 +21,14 @@ def picture(voters: Collection[NodeId], acked: Mapping[NodeId, Index]) -> str:
     return "\n".join(lines)
 
 
-def followed(progress: Progress) -> str:
+def followed(progress: FollowerProgress) -> str:
     """What a leader knows of one follower."""
-    parts = [f"{progress.flow} match={progress.match} next={progress.next}"]
+    parts = [f"{progress.state} match={progress.match} next={progress.next}"]
     parts += ["learner"] if progress.learner else []
-    parts += ["paused"] if progress.paused else []
+    parts += ["paused"] if progress.is_paused else []
     parts += [f"pendingSnap={progress.pending_snapshot}"] if progress.pending_snapshot else []
     parts += [] if progress.active else ["inactive"]
     if progress.inflights:
-        full = "[full]" * progress.inflights.full
+        full = "[full]" * progress.inflights.is_full
         parts.append(f"inflight={len(progress.inflights)}{full}")
     return " ".join(parts)

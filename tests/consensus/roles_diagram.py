@@ -2,7 +2,7 @@
 
 import sys
 
-from bot.consensus.raft.automaton import AUTOMATON, Role
+from bot.consensus.raft.automaton import ROLE_TRANSITIONS, Role
 
 _HEAD = """\
 <!-- Written by `python -m tests.consensus.roles_diagram`; a test fails when it is stale. -->
@@ -16,7 +16,7 @@ def automaton_markdown() -> str:
     roles = "".join(f'    state "{role}" as {_name(role)}\n' for role in Role)
     ways = "".join(
         f"    {_name(before)} --> {_name(after)}: {why}\n"
-        for (before, why), after in AUTOMATON.items()
+        for (before, why), after in ROLE_TRANSITIONS.items()
     )
     return f"{_HEAD}{roles}    [*] --> {_name(Role.FOLLOWER)}\n{ways}```\n"
 

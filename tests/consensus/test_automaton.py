@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.consensus.raft.automaton import AUTOMATON, Role, Why, after
+from bot.consensus.raft.automaton import ROLE_TRANSITIONS, Role, RoleChangeReason, get_next_role
 from bot.errors import BrokenInvariant
 from tests.consensus.roles_diagram import automaton_markdown
 
@@ -29,16 +29,16 @@ def test_the_picture_of_the_automaton_is_fresh(
 def test_the_picture_shows_every_way_once() -> None:
     arrows = re.findall(r"^    (\w+) --> (\w+): (.+)$", automaton_markdown(), re.MULTILINE)
 
-    shown = {(Role[a.upper()], Why(why)): Role[b.upper()] for a, b, why in arrows}
-    assert shown == AUTOMATON
-    assert len(arrows) == len(AUTOMATON)
+    shown = {(Role[a.upper()], RoleChangeReason(why)): Role[b.upper()] for a, b, why in arrows}
+    assert shown == ROLE_TRANSITIONS
+    assert len(arrows) == len(ROLE_TRANSITIONS)
 
 
 def test_every_role_is_left_and_come_to_and_every_reason_leads_somewhere() -> None:
-    assert {role for role, _ in AUTOMATON} == set(AUTOMATON.values()) == set(Role)
-    assert {why for _, why in AUTOMATON} == set(Why)
+    assert {role for role, _ in ROLE_TRANSITIONS} == set(ROLE_TRANSITIONS.values()) == set(Role)
+    assert {why for _, why in ROLE_TRANSITIONS} == set(RoleChangeReason)
 
 
 def test_a_way_that_is_not_there_stops_the_replica() -> None:
     with pytest.raises(BrokenInvariant, match="no way leads from leader because of: would win"):
-        after(Role.LEADER, Why.PRE_WON)
+        get_next_role(Role.LEADER, RoleChangeReason.PRE_WON)

@@ -24,7 +24,7 @@ def test_a_leader_whose_proposals_are_too_many_leaves_a_joint_configuration() ->
     cluster.deliver()
     for _ in range(3):
         cluster.work(1)
-    waiting = cluster[1].member.uncommitted
+    waiting = cluster[1].member.uncommitted_bytes
     cluster.wire += of_the_proposal
     cluster.settle()
 

@@ -27,10 +27,10 @@ def test_a_transfer_to_the_leader_calls_off_a_transfer() -> None:
     cluster = Cluster(members([1, 2, 3]))
     leader = cluster.lead(1)
     cluster.isolate(3)
-    leader.transfer(THREE)
+    leader.transfer_leadership(THREE)
     cluster.propose(1, proposal(1))
 
-    leader.transfer(ONE)
+    leader.transfer_leadership(ONE)
     cluster.propose(1, proposal(2))
 
     assert cluster.proposals(1) == [proposal(2).id]
@@ -39,9 +39,9 @@ def test_a_transfer_to_the_leader_calls_off_a_transfer() -> None:
 @pytest.mark.parametrize("transition", [Transition.IMPLICIT, Transition.EXPLICIT])
 def test_a_joint_configuration_without_a_change_is_refused(transition: Transition) -> None:
     cluster = Cluster(members([1, 2, 3]))
-    last = cluster.lead(1).member.log.last
+    last = cluster.lead(1).member.log.last_index
 
     cluster.propose(1, MembershipChange((), transition))
 
-    assert cluster[1].member.log.last == last
+    assert cluster[1].member.log.last_index == last
     assert cluster.reasons(1) == ["a joint configuration needs at least one change"]

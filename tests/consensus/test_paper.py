@@ -13,14 +13,14 @@ from bot.consensus.raft.messages import (
     AppendEntriesResponse,
     Heartbeat,
     InstallSnapshot,
-    Peer,
+    RaftMessage,
     RequestVote,
     RequestVoteResponse,
     TimeoutNow,
 )
-from bot.consensus.raft.node import Node
+from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
-from bot.consensus.raft.ready import Persist
+from bot.consensus.raft.ready import PersistRequest
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index, Term
 from tests.consensus.cluster import START, Cluster, disk_of, members, proposal
@@ -32,9 +32,9 @@ LONG = 2 * Options().election_ticks
 """Ticks after which whoever hears of no leader has started an election."""
 
 
-def owed(node: Node, disk: MemoryStorage) -> tuple[Peer, ...]:
+def owed(node: RaftNode, disk: MemoryStorage) -> tuple[RaftMessage, ...]:
     """Everything that leaves, once the disk has what is written."""
-    ready = node.ready()
+    ready = node.take_ready()
     disk.write(ready.persist)
     node.advance()
     return (*ready.early, *ready.late)
@@ -48,9 +48,9 @@ def asks(source: int, target: int, term: int, last: Position, *, pre: bool = Fal
     return RequestVote(NodeId(source), NodeId(target), Term(term), last, pre)
 
 
-def entries_of(node: Node) -> list[tuple[int, int]]:
+def entries_of(node: RaftNode) -> list[tuple[int, int]]:
     log = node.member.log
-    return [(one.index, one.term) for one in log.entries(START.index, 2**62)]
+    return [(one.index, one.term) for one in log.read_entries(START.index, 2**62)]
 
 
 def changes(
@@ -65,13 +65,13 @@ def changes(
 
 def test_a_member_votes_once_a_term_also_across_a_restart() -> None:
     disk = disk_of(THREE)
-    node = Node(THIRD, disk)
+    node = RaftNode(THIRD, disk)
     node.step(asks(1, 3, 5, START))
     assert owed(node, disk) == (
         RequestVoteResponse(THIRD, ONE, Term(5), granted=True, commit=START),
     )
 
-    node = Node(THIRD, disk)
+    node = RaftNode(THIRD, disk)
     for source, granted in ((2, False), (1, True)):
         node.step(asks(source, 3, 5, START))
         told = RequestVoteResponse(THIRD, NodeId(source), Term(5), granted=granted, commit=START)
@@ -79,10 +79,10 @@ def test_a_member_votes_once_a_term_also_across_a_restart() -> None:
 
 
 def test_a_vote_leaves_only_when_it_is_on_disk() -> None:
-    node = Node(THIRD, disk_of(THREE))
+    node = RaftNode(THIRD, disk_of(THREE))
     node.step(asks(1, 3, 5, START))
 
-    ready = node.ready()
+    ready = node.take_ready()
 
     assert ready.early == ()
     assert ready.persist.hard == HardState(Term(5), ONE, START.index)
@@ -97,7 +97,7 @@ def test_a_vote_leaves_only_when_it_is_on_disk() -> None:
 )
 def test_a_vote_goes_only_to_a_log_that_is_as_up_to_date(last: Position, granted: bool) -> None:
     disk = disk_of(THREE, terms=(2, 2))
-    node = Node(THIRD, disk)
+    node = RaftNode(THIRD, disk)
 
     node.step(asks(1, 3, 5, last))
 
@@ -133,7 +133,7 @@ def test_a_partitioned_member_raises_nobodys_term() -> None:
 def test_whoever_hears_a_leader_ignores_a_stranger_who_wants_votes() -> None:
     cluster = Cluster(THREE)
     term = cluster.lead(1).member.term
-    end = cluster[2].member.log.end
+    end = cluster[2].member.log.last_position
 
     for node in (1, 2):
         cluster[node].step(asks(9, node, term + 5, end))
@@ -162,7 +162,7 @@ def test_a_leader_that_hears_no_majority_steps_down() -> None:
 def test_a_leader_opens_its_term_with_an_entry_of_its_own() -> None:
     leader = Cluster(THREE).lead(2)
 
-    (opening,) = leader.member.log.entries(START.index, 2**62)
+    (opening,) = leader.member.log.read_entries(START.index, 2**62)
 
     assert opening == Entry(Index(2), leader.member.term, Opening(TWO))
     assert leader.member.log.committed == 2
@@ -172,8 +172,8 @@ def test_a_leader_commits_what_earlier_terms_left_only_with_an_entry_of_its_own(
     """Figure 3.7: an entry of term 2 on a majority can still be overwritten by the server of term 3."""
     five = members((1, 2, 3, 4, 5))
     disk = disk_of(five, terms=(2,))
-    disk.write(Persist(hard=HardState(Term(3), None, START.index)))
-    leader = Node(ONE, disk)
+    disk.write(PersistRequest(hard=HardState(Term(3), None, START.index)))
+    leader = RaftNode(ONE, disk)
     leader.campaign()
     for pre in (True, False):
         owed(leader, disk)
@@ -212,7 +212,7 @@ def test_a_conflicting_suffix_is_overwritten() -> None:
 
 def test_a_conflicting_suffix_is_overwritten_before_it_is_on_disk() -> None:
     disk = disk_of(THREE)
-    node = Node(THIRD, disk)
+    node = RaftNode(THIRD, disk)
     old = tuple(Entry(Index(nth), Term(2), proposal(nth)) for nth in (2, 3, 4))
     new = (Entry(Index(3), Term(3), proposal(1, origin=2)),)
     node.step(AppendEntries(ONE, THIRD, Term(2), START, old, START.index))
@@ -221,13 +221,13 @@ def test_a_conflicting_suffix_is_overwritten_before_it_is_on_disk() -> None:
     owed(node, disk)
 
     assert entries_of(node) == [(2, 2), (3, 3)]
-    assert disk.entries(START.index, Index(9), 2**62) == (old[0], *new)
+    assert disk.read_entries(START.index, Index(9), 2**62) == (old[0], *new)
 
 
 def test_an_old_short_append_does_not_cut_what_matches() -> None:
     disk = disk_of(THREE, terms=(1, 1, 1, 1))
-    node = Node(THIRD, disk)
-    first = disk.entries(START.index, Index(2), 2**62)
+    node = RaftNode(THIRD, disk)
+    first = disk.read_entries(START.index, Index(2), 2**62)
 
     node.step(AppendEntries(ONE, THIRD, Term(1), START, first, START.index))
 
@@ -237,7 +237,7 @@ def test_an_old_short_append_does_not_cut_what_matches() -> None:
 
 def test_a_follower_without_what_comes_before_takes_nothing() -> None:
     disk = disk_of(THREE, terms=(1,))
-    node = Node(THIRD, disk)
+    node = RaftNode(THIRD, disk)
     beyond = (Entry(Index(5), Term(1), proposal(1)),)
 
     node.step(AppendEntries(ONE, THIRD, Term(1), at(4, 1), beyond, START.index))
@@ -271,7 +271,7 @@ def test_a_leaders_own_word_counts_when_its_disk_is_done() -> None:
     leader = cluster.lead(1)
     leader.propose(proposal(1))
 
-    ready = leader.ready()
+    ready = leader.take_ready()
     assert [one.index for one in ready.persist.entries] == [3]
     assert leader.member.log.committed == 2
 
@@ -286,13 +286,13 @@ def test_followers_may_commit_while_the_leaders_disk_works() -> None:
     leader = cluster.lead(1)
     leader.propose(proposal(1))
 
-    cluster.wire += leader.ready().early
+    cluster.wire += leader.take_ready().early
     cluster.deliver()
     for node in (2, 3):
         cluster.work(node)
     cluster.deliver()
 
-    assert leader.member.log.durable == 2
+    assert leader.member.log.durable_index == 2
     assert leader.member.log.committed == 3
 
 
@@ -355,7 +355,7 @@ def test_a_read_waits_until_the_term_has_committed_something() -> None:
 
     read = cluster.read(2)
     assert cluster[2].member.log.committed == old
-    assert not any(isinstance(one, Heartbeat) for one in cluster[2].member.early)
+    assert not any(isinstance(one, Heartbeat) for one in cluster[2].member.early_messages)
     cluster.settle()
 
     assert cluster.heard(read, 2) == [old + 1]
@@ -384,7 +384,7 @@ def test_a_transfer_makes_the_successor_lead_the_next_term() -> None:
     cluster.propose(1, proposal(1))
     cluster.isolate()
 
-    cluster[1].transfer(THIRD)
+    cluster[1].transfer_leadership(THIRD)
     cluster.settle()
 
     assert cluster[3].member.role is Role.LEADER
@@ -398,7 +398,7 @@ def test_a_transfer_lets_nothing_in_and_is_given_up_after_a_timeout() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
     cluster.isolate(3)
-    cluster[1].transfer(THIRD)
+    cluster[1].transfer_leadership(THIRD)
 
     cluster.propose(1, proposal(1))
     assert cluster.reasons(1) == ["leadership is being transferred"]
@@ -463,7 +463,7 @@ def test_a_learner_gets_everything_and_neither_votes_nor_counts() -> None:
     cluster.lead(1)
     cluster.isolate(2)
     cluster.propose(1, proposal(1))
-    assert cluster[3].member.log.last == 3
+    assert cluster[3].member.log.last_index == 3
     assert cluster.proposals(1) == []
 
     cluster.isolate(1, 2)
@@ -582,17 +582,17 @@ def test_a_snapshot_brings_the_configuration_and_who_proposed_what(restarted: bo
     cluster.isolate(3)
     cluster.propose(1, proposal(1), changes((ChangeKind.LEARNER, 4)))
     end = cluster[1].member.log.applied
-    cluster.disks[ONE].save(cluster[1].snapshot(b"state"))
+    cluster.disks[ONE].save(cluster[1].create_snapshot(b"state"))
     cluster.disks[ONE].compact(end)
     cluster.isolate()
     cluster.tick(2, 1)
 
     assert any(isinstance(one, InstallSnapshot) for one in cluster.delivered if one.target == 3)
-    assert cluster.disks[THIRD].snapshot().data == b"state"
+    assert cluster.disks[THIRD].read_snapshot().data == b"state"
     assert cluster[3].member.configuration == members((1, 2, 3), learners=(4,))
     if restarted:
         cluster.start(3)
-    cluster[1].transfer(THIRD)
+    cluster[1].transfer_leadership(THIRD)
     cluster.settle()
     assert cluster[3].member.role is Role.LEADER
     cluster.propose(3, proposal(1), proposal(2))
@@ -601,8 +601,8 @@ def test_a_snapshot_brings_the_configuration_and_who_proposed_what(restarted: bo
 
 def test_a_snapshot_of_what_is_there_already_cuts_nothing() -> None:
     disk = disk_of(THREE, terms=(1, 1, 1))
-    node = Node(THIRD, disk)
-    snapshot = replace(disk.snapshot(), last=at(3, 1))
+    node = RaftNode(THIRD, disk)
+    snapshot = replace(disk.read_snapshot(), last=at(3, 1))
 
     node.step(InstallSnapshot(ONE, THIRD, Term(1), snapshot))
 

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from bot.consensus.pbft.committee import faulty, quorum
+from bot.consensus.pbft.committee import compute_max_faulty, compute_quorum_size
 from bot.consensus.pbft.messages import GENESIS, Certificate, Phase, Proof, Requests, Vote
 from tests.cluster.pbft_group import committee
 
@@ -14,7 +14,7 @@ READER = committee(4, 4)
 
 
 def commit(signer: int, digest: bytes = DIGEST, group: str = "group") -> Vote:
-    return committee(4, signer, group).vote(Phase.COMMIT, 5, 9, digest)
+    return committee(4, signer, group).sign_vote(Phase.COMMIT, 5, 9, digest)
 
 
 def certificate(*votes: Vote) -> Certificate:
@@ -24,7 +24,7 @@ def certificate(*votes: Vote) -> Certificate:
 
 @pytest.mark.parametrize(("size", "liars", "needed"), [(4, 1, 3), (5, 1, 4), (6, 1, 4), (7, 2, 5)])
 def test_two_quorums_share_an_honest_replica(size: int, liars: int, needed: int) -> None:
-    assert (faulty(size), quorum(size)) == (liars, needed)
+    assert (compute_max_faulty(size), compute_quorum_size(size)) == (liars, needed)
     assert 2 * needed - size > liars
     assert needed <= size - liars, "the honest replicas are a quorum"
 
@@ -34,35 +34,35 @@ def test_two_quorums_share_an_honest_replica(size: int, liars: int, needed: int)
     [{"phase": Phase.PREPARE}, {"view": 6}, {"seq": 8}, {"digest": bytes(32)}, {"signer": 2}],
 )
 def test_a_signature_covers_the_whole_vote(other: dict[str, Any]) -> None:
-    assert READER.authentic(commit(1))
-    assert not READER.authentic(replace(commit(1), **other))
+    assert READER.is_authentic(commit(1))
+    assert not READER.is_authentic(replace(commit(1), **other))
 
 
 def test_a_signature_is_worthless_in_another_group() -> None:
-    assert READER.authentic(committee(4, 1).sign(Requests()))
-    assert not READER.authentic(committee(4, 1, "another").sign(Requests()))
-    assert not READER.authentic(commit(1, group="another"))
+    assert READER.is_authentic(committee(4, 1).sign_statement(Requests()))
+    assert not READER.is_authentic(committee(4, 1, "another").sign_statement(Requests()))
+    assert not READER.is_authentic(commit(1, group="another"))
 
 
 @pytest.mark.parametrize("signers", [(), (1, 2), (1, 2, 2), (0, 1, 2)])
 def test_a_certificate_needs_a_quorum_of_different_replicas(signers: tuple[int, ...]) -> None:
-    assert not READER.certifies(certificate(*map(commit, signers)), Phase.COMMIT)
+    assert not READER.is_valid_certificate(certificate(*map(commit, signers)), Phase.COMMIT)
 
 
 def test_a_certificate_holds_for_one_phase_and_digest() -> None:
     right = certificate(commit(1), commit(2), commit(3))
     mixed = certificate(commit(1), commit(2), commit(3, bytes(32)))
 
-    assert READER.certifies(right, Phase.COMMIT)
-    assert not READER.certifies(mixed, Phase.COMMIT)
-    assert not READER.certifies(right, Phase.CHECKPOINT)
-    assert not READER.certifies(GENESIS, Phase.COMMIT)
+    assert READER.is_valid_certificate(right, Phase.COMMIT)
+    assert not READER.is_valid_certificate(mixed, Phase.COMMIT)
+    assert not READER.is_valid_certificate(right, Phase.CHECKPOINT)
+    assert not READER.is_valid_certificate(GENESIS, Phase.COMMIT)
 
 
 def test_a_proof_needs_two_digests_for_one_place() -> None:
-    later = committee(4, 1).vote(Phase.COMMIT, 6, 9, bytes(32))
+    later = committee(4, 1).sign_vote(Phase.COMMIT, 6, 9, bytes(32))
     forged = replace(commit(1), digest=bytes(32))
 
-    assert READER.proves(Proof(commit(1), commit(1, bytes(32))))
+    assert READER.is_valid_proof(Proof(commit(1), commit(1, bytes(32))))
     for second in (commit(1), commit(2, bytes(32)), later, forged):
-        assert not READER.proves(Proof(commit(1), second))
+        assert not READER.is_valid_proof(Proof(commit(1), second))

@@ -38,8 +38,8 @@ def size_of(root: object) -> int:
 def test_long_digests_are_not_kept() -> None:
     nodes, long = Nodes(SMALL, liar=1), bytes(100_000)
 
-    nodes.tell_all(1, LIAR.vote(Phase.COMMIT, 0, 1, long))
-    nodes.tell_all(1, LIAR.sign(m.Requests(approved=(long,))))
+    nodes.tell_all(1, LIAR.sign_vote(Phase.COMMIT, 0, 1, long))
+    nodes.tell_all(1, LIAR.sign_statement(m.Requests(approved=(long,))))
 
     assert size_of(nodes[2]) < len(long)
 
@@ -47,29 +47,29 @@ def test_long_digests_are_not_kept() -> None:
 def test_a_refusal_is_sent_once_for_many_copies_of_a_request() -> None:
     nodes = Nodes(SMALL, liar=1)
     false = nodes.request(1, key="false")
-    nodes.tell_all(1, LIAR.sign(m.Requests((false,))))
+    nodes.tell_all(1, LIAR.sign_statement(m.Requests((false,))))
     nodes.sent.clear()
 
-    nodes.tell_all(1, LIAR.sign(m.Requests((false,) * 100)))
+    nodes.tell_all(1, LIAR.sign_statement(m.Requests((false,) * 100)))
 
     answers = [said(one) for _, _, one in nodes.sent]
     assert {len(one.refused) for one in answers if isinstance(one, m.Requests)} == {1}
 
 
 def test_a_flood_fills_only_a_bounded_share(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pool, "APPROVALS", 16)
+    monkeypatch.setattr(pool, "MAX_APPROVALS_PER_REPLICA", 16)
     nodes, sizes = Nodes(SMALL, liar=1), []
     for nth in range(1, 601):
         view, seq = 4 * nth, nth % 9 if nth % 2 else nth
-        made = m.hashed(m.Batch(seq, nth, (nodes.request(1, key="false"),)))
-        votes = [LIAR.vote(phase, view, seq, made.digest) for phase in Phase]
+        made = m.hash_batch(m.Batch(seq, nth, (nodes.request(1, key="false"),)))
+        votes = [LIAR.sign_vote(phase, view, seq, made.digest) for phase in Phase]
         certificate = m.Certificate(Phase.COMMIT, view, nth + 1, made.digest)
         statements: list[m.Statement] = [
             m.Requests(made.batch.requests, (made.digest,), ((made.digest, "no"),)),
             m.ViewChange(view + 1, m.GENESIS, ()),
             m.Transfer(((certificate, made.batch),)),
         ]
-        nodes.tell(1, 2, *votes, made.batch, *map(LIAR.sign, statements))
+        nodes.tell(1, 2, *votes, made.batch, *map(LIAR.sign_statement, statements))
         nodes.settle()
         if nth % 200 == 0:
             sizes.append(size_of(nodes[2]))
@@ -79,9 +79,9 @@ def test_a_flood_fills_only_a_bounded_share(monkeypatch: pytest.MonkeyPatch) -> 
 
 @pytest.mark.parametrize("copies", [0, 1, 3])
 def test_a_new_view_needs_the_view_changes_of_a_quorum(copies: int) -> None:
-    nodes, own = Nodes(SMALL, liar=1), LIAR.sign(m.ViewChange(4, m.GENESIS, ()))
+    nodes, own = Nodes(SMALL, liar=1), LIAR.sign_statement(m.ViewChange(4, m.GENESIS, ()))
 
-    nodes.tell_all(1, LIAR.sign(m.NewView(4, (own,) * copies, ())))
+    nodes.tell_all(1, LIAR.sign_statement(m.NewView(4, (own,) * copies, ())))
 
     assert {nodes[one].view for one in nodes.nodes} == {0}
 
@@ -92,10 +92,10 @@ def some(of: st.SearchStrategy[Any]) -> st.SearchStrategy[tuple[Any, ...]]:
 
 NUMBERS = st.sampled_from([0, 1, 2, 3, 4, 5, -1, -(2**63), 2**63, 2**64 - 1])
 BYTES, PHASES = st.binary(max_size=4), st.sampled_from(Phase)
-DIGESTS = st.sampled_from([bytes(32), m.hash_of(b""), m.hashed(m.Batch(2)).digest])
+DIGESTS = st.sampled_from([bytes(32), m.hash_bytes(b""), m.hash_batch(m.Batch(2)).digest])
 REQUESTS = st.builds(m.Request, NUMBERS, NUMBERS, NUMBERS, BYTES, some(DIGESTS), some(BYTES))
 BATCHES = st.builds(m.Batch, NUMBERS, NUMBERS, some(REQUESTS))
-VOTES = st.builds(LIAR.vote, PHASES, NUMBERS, NUMBERS, DIGESTS) | st.builds(
+VOTES = st.builds(LIAR.sign_vote, PHASES, NUMBERS, NUMBERS, DIGESTS) | st.builds(
     m.Vote, PHASES, NUMBERS, NUMBERS, DIGESTS, NUMBERS, BYTES
 )
 CERTIFICATES = st.just(m.GENESIS) | st.builds(
@@ -107,17 +107,19 @@ STATEMENTS = st.one_of(
     st.builds(m.Requests, some(REQUESTS), some(DIGESTS), some(st.tuples(DIGESTS, st.just("no")))),
     st.builds(m.Status, NUMBERS, FLAGS, NUMBERS, NUMBERS, CERTIFICATES, FLAGS, some(NUMBERS)),
     CHANGES,
-    st.builds(m.NewView, NUMBERS, some(CHANGES.map(LIAR.sign)), some(VOTES)),
+    st.builds(m.NewView, NUMBERS, some(CHANGES.map(LIAR.sign_statement)), some(VOTES)),
     st.builds(m.Transfer, some(st.tuples(CERTIFICATES, BATCHES))),
 )
 
 
 def proposed(batch: m.Batch) -> m.PrePrepare:
-    return m.PrePrepare(LIAR.vote(Phase.PREPARE, 0, batch.seq, m.hashed(batch).digest), batch)
+    return m.PrePrepare(
+        LIAR.sign_vote(Phase.PREPARE, 0, batch.seq, m.hash_batch(batch).digest), batch
+    )
 
 
 MESSAGES = st.one_of(
-    STATEMENTS.map(LIAR.sign),
+    STATEMENTS.map(LIAR.sign_statement),
     BATCHES.map(proposed),
     VOTES,
     st.builds(m.Prepare, VOTES, VOTES),
@@ -140,7 +142,7 @@ def test_no_message_raises_or_stops_the_group(bodies: list[bytes]) -> None:
 
     for body in bodies:
         for node in nodes.nodes.values():
-            node.hear(body, NodeId(1))
+            node.receive_messages(body, NodeId(1))
         nodes.tick()
     nodes.submit(0)
     nodes.tick(3 * TICKS)

@@ -35,7 +35,7 @@ def test_a_replica_votes_for_a_request_that_it_has_withdrawn() -> None:
     nodes.passes = everything
     nodes.tick(3)
 
-    assert nodes[0].executed == 2
+    assert nodes[0].last_executed == 2
 
 
 def test_a_replica_that_has_restarted_votes_with_f_plus_1_others() -> None:
@@ -47,14 +47,14 @@ def test_a_replica_that_has_restarted_votes_with_f_plus_1_others() -> None:
     nodes.passes = everything
     nodes.tick(3)
 
-    assert nodes[0].executed == 1
+    assert nodes[0].last_executed == 1
 
 
 def test_a_replayed_heartbeat_does_not_keep_its_signer_behind() -> None:
     nodes = Nodes(CALM, liar=4)
     nodes.passes = not_to_the_executor
     nodes.submit(1)
-    old = committee(0).sign(m.Status(0, False, 0, 0, m.GENESIS, False))
+    old = committee(0).sign_statement(m.Status(0, False, 0, 0, m.GENESIS, False))
 
     def after_the_replay(sender: int, to: int, message: m.Message) -> bool:
         if sender == 0 and isinstance(said(message), m.Status):
@@ -64,7 +64,7 @@ def test_a_replayed_heartbeat_does_not_keep_its_signer_behind() -> None:
     nodes.passes = after_the_replay
     nodes.tick(3)
 
-    assert nodes[0].executed == 1
+    assert nodes[0].last_executed == 1
 
 
 def test_a_member_that_gets_one_batch_at_a_time_asks_for_the_rest() -> None:
@@ -82,15 +82,15 @@ def test_a_member_that_gets_one_batch_at_a_time_asks_for_the_rest() -> None:
         nodes.settle()
         nodes.tick()
 
-    assert nodes[0].executed == 12
+    assert nodes[0].last_executed == 12
 
 
 def test_a_primary_that_lets_a_request_expire_is_replaced() -> None:
     nodes = Nodes(replace(CALM, again=1, lifetime=8), liar=1)
     nodes.submit(0)
 
-    for empty in (m.hashed(m.Batch(seq, 1)) for seq in range(1, 10)):
-        proposal = committee(1).vote(Phase.PREPARE, 0, empty.batch.seq, empty.digest)
+    for empty in (m.hash_batch(m.Batch(seq, 1)) for seq in range(1, 10)):
+        proposal = committee(1).sign_vote(Phase.PREPARE, 0, empty.batch.seq, empty.digest)
         nodes.tell_all(1, m.PrePrepare(proposal, empty.batch))
         nodes.tick()
 
@@ -102,33 +102,33 @@ def test_a_request_is_not_proposed_after_its_lifetime() -> None:
     nodes.submit(0)
     nodes.passes = no_commits
     nodes.submit(0)
-    nodes.tell_all(4, committee(4).sign(m.Requests((nodes.request(4, base=0),))))
+    nodes.tell_all(4, committee(4).sign_statement(m.Requests((nodes.request(4, base=0),))))
 
     nodes.passes = lambda _, __, one: not isinstance(one, m.PrePrepare) or one.batch.seq < 9
     nodes.tick(3)
 
-    assert nodes[1].executed == 2
+    assert nodes[1].last_executed == 2
 
 
 def test_a_liar_cannot_hide_a_request_from_the_primary_by_filling_its_share() -> None:
     nodes, liar = Nodes(replace(CALM, again=1, waiting=1), liar=4), committee(4)
-    nodes.tell(4, 1, liar.sign(m.Requests((nodes.request(4, key="false"),))))
+    nodes.tell(4, 1, liar.sign_statement(m.Requests((nodes.request(4, key="false"),))))
     request = nodes.request(4)
-    nodes.tell_all(4, liar.sign(m.Requests((request,), (m.digest_of(request),))))
+    nodes.tell_all(4, liar.sign_statement(m.Requests((request,), (m.hash_request(request),))))
 
     nodes.tick(3)
 
-    assert nodes[0].executed == 1
+    assert nodes[0].last_executed == 1
 
 
 def test_a_padded_view_change_does_not_enlarge_the_new_view() -> None:
     nodes, liar = Nodes(CALM, liar=4), NodeId(4)
     padded = m.Signed(liar, m.encode(("ViewChange", 1, m.GENESIS, (), bytes(100_000))), b"")
-    signature = HashKeys(liar, SIZE).sign(committee(4).covered(padded))
+    signature = HashKeys(liar, SIZE).sign(committee(4).encode_for_signing(padded))
     nodes.tell_all(4, replace(padded, signature=signature))
 
     for one in (1, 3):
-        nodes.nodes[one].suspect()
+        nodes.nodes[one].request_view_change()
     nodes.tick()
 
     assert nodes[0].new_view is not None

@@ -2,15 +2,15 @@
 
 from pathlib import Path
 
-from bot.consensus.quorum import INFINITE, Joint, Majority, NodeId, Poll
+from bot.consensus.quorum import INFINITE_INDEX, JointMajority, Majority, NodeId, VoteResult
 from bot.consensus.raft.membership import Change, ChangeKind, Configuration
-from bot.consensus.raft.progress import Progress, Window, reconciled
+from bot.consensus.raft.progress import FollowerProgress, InflightLimit, reconcile_progress
 from bot.errors import UserMistake
 from bot.vocabulary import Index
 from tests.consensus.datadriven import Case, cases, folder
 from tests.consensus.pictures import followed, picture
 
-POLLS = {Poll.PENDING: "VotePending", Poll.LOST: "VoteLost", Poll.WON: "VoteWon"}
+POLLS = {VoteResult.PENDING: "VotePending", VoteResult.LOST: "VoteLost", VoteResult.WON: "VoteWon"}
 KINDS = {
     "v": ChangeKind.VOTER,
     "l": ChangeKind.LEARNER,
@@ -24,8 +24,8 @@ def majority(case: Case, name: str) -> Majority:
     return Majority(frozenset(NodeId(int(one)) for one in given if one != "zero"))
 
 
-def joint(case: Case) -> Joint:
-    return Joint(majority(case, "cfg"), majority(case, "cfgj"))
+def joint(case: Case) -> JointMajority:
+    return JointMajority(majority(case, "cfg"), majority(case, "cfgj"))
 
 
 def in_order(case: Case) -> list[NodeId]:
@@ -38,12 +38,14 @@ def quorum_case(case: Case) -> str:
     voters = joint(case)
     if case.command == "vote":
         given = dict(zip(in_order(case), case.arguments.get("votes", ()), strict=True))
-        return POLLS[voters.poll({node: one == "y" for node, one in given.items() if one != "_"})]
+        return POLLS[
+            voters.tally_votes({node: one == "y" for node, one in given.items() if one != "_"})
+        ]
     given = dict(zip(in_order(case), case.arguments.get("idx", ()), strict=True))
     acked = {node: Index(int(one)) for node, one in given.items() if one != "_"}
-    index = voters.committed(acked)
+    index = voters.compute_commit_index(acked)
     shown = picture(voters.voters, acked)
-    return f"{shown}∞" if index == INFINITE else f"{shown}\n{index}"
+    return f"{shown}∞" if index == INFINITE_INDEX else f"{shown}\n{index}"
 
 
 def changes(case: Case) -> list[Change]:
@@ -56,7 +58,7 @@ class Members:
 
     def __init__(self) -> None:
         self.configuration = Configuration()
-        self.progress: dict[NodeId, Progress] = {}
+        self.progress: dict[NodeId, FollowerProgress] = {}
         self.count = 0
 
     def case(self, case: Case) -> str:
@@ -64,19 +66,19 @@ class Members:
         try:
             match case.command:
                 case "simple":
-                    after = before.simply(changes(case))
+                    after = before.apply_simple_change(changes(case))
                 case "enter-joint":
                     leave = case.arguments.get("autoleave") == ("true",)
-                    after = before.entered(changes(case), auto_leave=leave)
+                    after = before.enter_joint(changes(case), auto_leave=leave)
                 case _:
-                    after = before.left()
+                    after = before.leave_joint()
         except UserMistake as mistake:
             return str(mistake)
         finally:
             self.count += 1
-        last, window = Index(self.count - 1), Window(10, 2**62)
+        last, window = Index(self.count - 1), InflightLimit(10, 2**62)
         self.configuration = after
-        self.progress = reconciled(self.progress, after, last, window)
+        self.progress = reconcile_progress(self.progress, after, last, window)
         shown = [f"{node}: {followed(progress)}" for node, progress in self.progress.items()]
         return "\n".join([str(after), *shown])
 

@@ -2,14 +2,14 @@
 
 import pytest
 
-from bot.consensus.raft.invariants import FORMULAS
+from bot.consensus.raft.invariants import INVARIANTS
 from tests.consensus.datadriven import cases, folder
 from tests.consensus.transcript import Group, compared
 
 
 def test_ours_says_what_etcds_says(monkeypatch: pytest.MonkeyPatch) -> None:
     # these nodes start with a log of term 1 and the promise of term 0, which no node of ours can come to
-    monkeypatch.delitem(FORMULAS, "the term is not below its last entry's")
+    monkeypatch.delitem(INVARIANTS, "the term is not below its last entry's")
     lines = count = files = 0
     for file in sorted(folder("interaction").glob("*.txt")):
         group = Group()

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 
-from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Entry, HardState, Position, Snapshot
 from bot.consensus.raft.membership import Change, Configuration, MembershipChange, Transition
@@ -14,13 +14,13 @@ from bot.consensus.raft.messages import (
     Heartbeat,
     HeartbeatResponse,
     InstallSnapshot,
-    Peer,
+    RaftMessage,
     RequestVote,
     RequestVoteResponse,
 )
-from bot.consensus.raft.node import Node
+from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
-from bot.consensus.raft.progress import Window
+from bot.consensus.raft.progress import InflightLimit
 from bot.consensus.raft.ready import Ready
 from bot.vocabulary import Index, Term
 from tests.consensus.datadriven import Case
@@ -41,7 +41,7 @@ UNLIMITED = Options(
     message_size=NEVER,
     apply_size=NEVER,
     uncommitted_size=NEVER,
-    window=Window(NEVER, NEVER),
+    window=InflightLimit(NEVER, NEVER),
 )
 """No size holds anything back."""
 TOLD_OF_ITSELF = ("INFO", "DEBUG", "WARN", "ERROR")
@@ -58,9 +58,9 @@ def compared(lines: Iterable[str]) -> list[str]:
 class Group:
     """Nodes, what is on its way between them, and whether anything is written down."""
 
-    nodes: dict[NodeId, Node] = field(default_factory=dict)
+    nodes: dict[NodeId, RaftNode] = field(default_factory=dict)
     disks: dict[NodeId, MemoryStorage] = field(default_factory=dict)
-    wire: list[Peer] = field(default_factory=list)
+    wire: list[RaftMessage] = field(default_factory=list)
     quiet: bool = False
     said: list[str] = field(default_factory=list)
     proposals: int = 0
@@ -76,22 +76,22 @@ class Group:
             frozenset(NodeId(int(one)) for one in case.arguments.get(name, ()))
             for name in ("voters", "learners")
         )
-        members = Configuration(Joint(Majority(voters)), learners)
+        members = Configuration(JointMajority(Majority(voters)), learners)
         index = Index(int(case.arguments.get("index", ("0",))[0]))
         for _ in range(int(case.words[0])):
             node = NodeId(len(self.nodes) + 1)
             last = Position(index, Term(1 if index else 0))
             disk = MemoryStorage(Snapshot(last, members), HardState(commit=index))
             self.disks[node] = disk
-            self.nodes[node] = Node(node, disk, options(case), seed=node)
+            self.nodes[node] = RaftNode(node, disk, options(case), seed=node)
 
     def process(self, node: NodeId) -> None:
-        ready = self.nodes[node].ready()
-        self.said += shown(ready, self.nodes[node].member.hard)
+        ready = self.nodes[node].take_ready()
+        self.said += shown(ready, self.nodes[node].member.hard_state)
         self.disks[node].write(ready.persist)
         self.wire += (*ready.early, *ready.late)
         self.nodes[node].advance()
-        self.disks[node].save(self.nodes[node].snapshot(b""))
+        self.disks[node].save(self.nodes[node].create_snapshot(b""))
 
     def deliver(self, node: NodeId, *, drop: bool = False, kind: str = "") -> None:
         for message in self.waiting(node, kind):
@@ -100,7 +100,7 @@ class Group:
             if not drop:
                 self.nodes[node].step(message)
 
-    def waiting(self, node: NodeId, kind: str = "") -> list[Peer]:
+    def waiting(self, node: NodeId, kind: str = "") -> list[RaftMessage]:
         mine = [one for one in self.wire if one.target == node]
         return [one for one in mine if not kind or spelled(one).split()[1] == kind]
 
@@ -122,7 +122,9 @@ class Group:
 
 def options(case: Case) -> Options:
     given = case.arguments
-    window = Window(int(given["inflight"][0]), NEVER) if "inflight" in given else UNLIMITED.window
+    window = (
+        InflightLimit(int(given["inflight"][0]), NEVER) if "inflight" in given else UNLIMITED.window
+    )
     return replace(
         UNLIMITED,
         election_ticks=3,
@@ -170,7 +172,7 @@ def compact(group: Group, case: Case) -> None:
 def send_snapshot(group: Group, case: Case) -> None:
     source, target = ids(case.words)
     term = group.nodes[source].member.term
-    group.wire.append(InstallSnapshot(source, target, term, group.disks[source].snapshot()))
+    group.wire.append(InstallSnapshot(source, target, term, group.disks[source].read_snapshot()))
     group.said += [spelled(group.wire[-1])]
 
 
@@ -212,7 +214,7 @@ COMMANDS: dict[str, Callable[[Group, Case], None]] = {
     "propose-conf-change": propose_change,
     "raft-log": lambda group, case: group.said.extend(log_of(group.disks[one(case)])),
     "raft-state": states,
-    "report-unreachable": lambda group, case: group.nodes[one(case)].unreachable(
+    "report-unreachable": lambda group, case: group.nodes[one(case)].report_unreachable(
         ids(case.words)[1]
     ),
     "send-snapshot": send_snapshot,
@@ -224,8 +226,10 @@ COMMANDS: dict[str, Callable[[Group, Case], None]] = {
 
 
 def log_of(disk: MemoryStorage) -> list[str]:
-    entries = disk.entries(Index(disk.first() - 1), disk.last(), 2**62)
-    empty = f"log is empty: first index={disk.first()}, last index={disk.last()}"
+    entries = disk.read_entries(Index(disk.get_first_index() - 1), disk.get_last_index(), 2**62)
+    empty = (
+        f"log is empty: first index={disk.get_first_index()}, last index={disk.get_last_index()}"
+    )
     return [entry(one) for one in entries] or [empty]
 
 
@@ -278,7 +282,7 @@ def described(snapshot: Snapshot) -> str:
     )
 
 
-def spelled(message: Peer) -> str:
+def spelled(message: RaftMessage) -> str:
     head = f"{message.source}->{message.target}"
     term = f" Term:{message.term}" if message.term else ""
     knows = isinstance(message, AppendEntries | Heartbeat) and message.commit

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from bot.cluster.etcd.engine import EtcdEngine
-from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Misconfigured
 from bot.log.admission import MAX_KEY_CHARACTERS, MAX_WAITING_PROPOSALS
@@ -337,7 +337,7 @@ def test_a_group_on_real_disks_has_one_log_that_holds(tmp_path: Path) -> None:
 
     async def second_life() -> None:
         group = Group(0)
-        group.founders = Configuration(Joint(Majority(frozenset(map(NodeId, (1, 2, 3))))))
+        group.founders = Configuration(JointMajority(Majority(frozenset(map(NodeId, (1, 2, 3))))))
         for node in map(NodeId, (1, 2, 3)):
             group.histories[node] = disk(node)
             group.start(node)

@@ -74,7 +74,7 @@ SENT: dict[str, Any] = {
     "pbft message": pbft.Message,
     "pbft statement": pbft.Statement,
     "pbft stored": pbft_storage.Hard | pbft_storage.Promise | pbft_storage.Done,
-    "raft": raft.Peer,
+    "raft": raft.RaftMessage,
     "raft checkpoint": Snapshot,
     "sandbox faults": FaultPlan,
     "sandbox journal": journal.Entry,

@@ -35,8 +35,8 @@ class Replicas(click.IntRange):
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
         size = int(click.INT.convert(value, param, ctx))
-        minimum = committee.SMALLEST
-        maximum = committee.LARGEST
+        minimum = committee.MIN_REPLICAS
+        maximum = committee.MAX_REPLICAS
         if ctx and ctx.params.get("above") == PBFT and not minimum <= size <= maximum:
             self.fail(f"PBFT needs {minimum} to {maximum} replicas, not {size}.", param, ctx)
         return int(super().convert(size, param, ctx))

@@ -13,7 +13,7 @@ from bot.cli.orchestrate.supervisor import (
 from bot.cluster.group.status import render_group_summary
 from bot.config.crews import INHERITED_VARIABLES
 from bot.config.pbft import EXECUTOR_NAME
-from bot.consensus.pbft.committee import quorum
+from bot.consensus.pbft.committee import compute_quorum_size
 from bot.errors import Misconfigured
 
 _REPLICA_VARIABLES = (
@@ -71,7 +71,7 @@ class PbftSupervisor(GroupSupervisor):
         self._report_faults(failed)
         if executor.fault:
             raise Misconfigured("the executor cannot start: correct that, and run this again")
-        if size - len(failed) < quorum(size):
+        if size - len(failed) < compute_quorum_size(size):
             raise Misconfigured(TOO_FEW_MEMBERS_MESSAGE)
         status = executor.status
         if status:

@@ -7,7 +7,7 @@ from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
 from bot.cluster.group.member import GroupMember
-from bot.consensus.pbft.committee import quorum
+from bot.consensus.pbft.committee import compute_quorum_size
 from bot.record.group import Seat
 
 ACTIVE_ROLES = ("leader", "follower", "primary", "backup", "executor")
@@ -134,7 +134,7 @@ def render_group_summary(status: GroupStatus) -> str:
 def has_pbft_quorum(status: GroupStatus) -> bool:
     """Return whether a quorum of a PBFT group's replicas is up. The first member is the executor and does not count."""
     replicas = status.members[1:]
-    return sum(row.role in ACTIVE_ROLES for row in replicas) >= quorum(len(replicas))
+    return sum(row.role in ACTIVE_ROLES for row in replicas) >= compute_quorum_size(len(replicas))
 
 
 def _render_pbft_summary(status: GroupStatus) -> str:
@@ -142,7 +142,7 @@ def _render_pbft_summary(status: GroupStatus) -> str:
     up_count = sum(row.role in ACTIVE_ROLES for row in replicas)
     replicas_up, quorum_size = (
         f"{up_count} of {len(replicas)} replicas are up",
-        quorum(len(replicas)),
+        compute_quorum_size(len(replicas)),
     )
     liar_notes = "".join(f" {lie.name} has lied." for lie in status.lies)
     if not has_pbft_quorum(status):

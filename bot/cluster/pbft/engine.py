@@ -44,7 +44,7 @@ class PbftEngine:
     def guarantees(self) -> Guarantees:
         committee = self.member.committee
         return Guarantees(
-            self._history.is_durable, committee.quorum, committee.faulty, byzantine=True
+            self._history.is_durable, committee.quorum_size, committee.max_faulty, byzantine=True
         )
 
     @property
@@ -66,12 +66,12 @@ class PbftEngine:
 
     def request_view_change(self) -> None:
         """Ask for another primary. The view changes once f + 1 replicas have asked."""
-        self._runner.step_protocol(self._runner.node.suspect)
+        self._runner.step_protocol(self._runner.node.request_view_change)
 
     async def claim_leadership(self) -> Fence:
         """Start a new term of the executor, and wait until a quorum answers."""
         self._tail.raise_if_stopped()
-        if self.member.votes:
+        if self.member.is_voter:
             raise NotCommitted("only the executor acts")
         (receipt,) = await self._runner.submit_term_start()
         return Fence(receipt.term, to_pbft_replica_id(self.member.me))
@@ -111,7 +111,7 @@ class PbftEngine:
         No other member is asked, since an action begins with an entry that is bound to its term.
         """
         self._tail.raise_if_stopped()
-        if self.member.votes or fence.term != self._history.get_tip().term:
+        if self.member.is_voter or fence.term != self._history.get_tip().term:
             raise NotCommitted("only the newest executor acts")
 
     def get_status(self) -> Status:
@@ -122,10 +122,10 @@ class PbftEngine:
             role=ReplicaRole.STOPPED
             if stopped
             else ReplicaRole.LEADER
-            if member.leads
+            if member.is_active_primary
             else ReplicaRole.FOLLOWER,
             term=self._history.get_tip().term,
-            leader=None if member.changing or stopped else to_pbft_replica_id(member.primary),
+            leader=None if member.in_view_change or stopped else to_pbft_replica_id(member.primary),
             committed=self._tail.head_index,
             last_recorded_at=self._tail.last_recorded_at,
             waiting=len(self._runner.pending_calls),

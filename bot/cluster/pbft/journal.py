@@ -9,8 +9,8 @@ from collections.abc import Sequence
 from bot.cluster.frame import encode_text
 from bot.cluster.pbft.requests import decode_proposals
 from bot.consensus.pbft.committee import EXECUTOR
-from bot.consensus.pbft.messages import Batch, Digest, decode, encode, hash_of
-from bot.consensus.pbft.storage import Executed, Kind, Ready
+from bot.consensus.pbft.messages import Batch, Digest, decode, encode, hash_bytes
+from bot.consensus.pbft.storage import ExecutedBatch, Ready, RecordKind
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
 from bot.log.admission import find_required_term
@@ -49,19 +49,19 @@ class PbftJournal:
         self._history.write(Change(replace(vote, starts=vote.starts + 1)))
         return vote.starts + 1
 
-    def records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
+    def read_records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
         return self._history.read_records(kind, after, limit)
 
-    def batch(self, seq: int) -> Batch:
+    def read_batch(self, seq: int) -> Batch:
         """Load the executed batch ``seq``, and restore its attachments from the texts that are not erased."""
-        ((_, record),) = self.records(Kind.BATCH.value, seq - 1, 1)
+        ((_, record),) = self.read_records(RecordKind.BATCH.value, seq - 1, 1)
         stored: _StoredBatch = decode(record, _StoredBatch)
         after, upto, batch = stored
         texts: dict[Digest, bytes] = {}
         while after < upto and any(request.hashes for request in batch.requests):
             slots = self._history.slots(Index(after), upto - after)
             encoded = (encode_text(text) for slot in slots for text in slot.texts)
-            texts |= {hash_of(data): data for data in encoded}
+            texts |= {hash_bytes(data): data for data in encoded}
             after = slots[-1].index
         requests = (
             replace(
@@ -86,7 +86,7 @@ class PbftJournal:
                 [replace(request, attachments=()) for request in executed.batch.requests]
             )
             stored = (after, start + len(slots), replace(executed.batch, requests=bare_requests))
-            records.append((Kind.BATCH.value, executed.batch.seq, encode(stored)))
+            records.append((RecordKind.BATCH.value, executed.batch.seq, encode(stored)))
         end = slots[-1].index if slots else None
         return Change(
             slots=slots, commit_to=end, sync=ready.sync, records=records
@@ -94,7 +94,7 @@ class PbftJournal:
 
     def _add_batch_entries(
         self,
-        executed: Executed,
+        executed: ExecutedBatch,
         slots: list[Slot],
         receipts_by_request: ReceiptsByRequest,
         webhook_receipts: dict[str, Receipt],

@@ -8,7 +8,7 @@ from itertools import islice
 
 from bot.cluster.frame import decode_text, encode_text
 from bot.consensus.pbft.committee import EXECUTOR
-from bot.consensus.pbft.messages import Malformed, Request, decode, encode, hash_of
+from bot.consensus.pbft.messages import Malformed, Request, decode, encode, hash_bytes
 from bot.consensus.quorum import NodeId
 from bot.errors import BrokenInvariant
 from bot.record.entry import Proposal
@@ -32,7 +32,7 @@ def encode_request(batch: Sequence[Proposal], origin: NodeId, nonce: int, base: 
         ]
     )
     texts = tuple([encode_text(text) for proposal in batch for text in proposal.texts])
-    return Request(origin, nonce, base, body, tuple(map(hash_of, texts)), texts)
+    return Request(origin, nonce, base, body, tuple(map(hash_bytes, texts)), texts)
 
 
 def decode_proposals(request: Request) -> list[Proposal]:

@@ -14,11 +14,11 @@ from bot.cluster.pbft.requests import (
 )
 from bot.cluster.turns import ProtocolDriver, WriteFunction
 from bot.consensus.pbft.committee import EXECUTOR, Committee
-from bot.consensus.pbft.member import Member
+from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Digest, Malformed, Message, Request, encode
-from bot.consensus.pbft.node import Node
+from bot.consensus.pbft.node import PbftNode
 from bot.consensus.pbft.options import Options
-from bot.consensus.pbft.storage import Outgoing
+from bot.consensus.pbft.storage import OutgoingMessage
 from bot.consensus.quorum import NodeId
 from bot.frozen import dataclass, field
 from bot.log.admission import validate_batch
@@ -53,7 +53,7 @@ class PbftRunnerSettings:
     options: Options = field(default_factory=Options)
     write: WriteFunction | None = None
     """If set, this function replaces the call of ``History.write``."""
-    observe: Callable[[Member], None] = lambda _: None
+    observe: Callable[[PbftMember], None] = lambda _: None
     """A function that is called with the member at the start and after each step."""
 
 
@@ -84,7 +84,7 @@ class PbftRunner(ProtocolDriver):
         self._peers, self._now, self._settings = peers, now, settings
         self._journal = PbftJournal(history, committee.me)
         self._nonces = count((now() + self._journal.record_start()) << 20)  # new also on a new disk
-        self.node = Node(committee, self._journal, settings.options)
+        self.node = PbftNode(committee, self._journal, settings.options)
         self.member = self.node.member
         # the key of a log's first entry hides the ids of events, so it must be hard to guess
         self._term_start_batch = [Proposal(TERM_STARTED, committee.group, b"")]
@@ -99,7 +99,7 @@ class PbftRunner(ProtocolDriver):
         peers.register_message_handler(
             PBFT_TOPIC,
             lambda sender, body: self.step_protocol(
-                self.node.hear, body, nodes.get(sender.replica)
+                self.node.receive_messages, body, nodes.get(sender.replica)
             ),
         )
         peers.on_member_lost(self._on_peer_lost)
@@ -123,7 +123,7 @@ class PbftRunner(ProtocolDriver):
 
     def _submit_request(self, call: _PendingCall) -> None:
         member = self.member
-        request = encode_request(call.batch, member.me, next(self._nonces), member.executed)
+        request = encode_request(call.batch, member.me, next(self._nonces), member.last_executed)
         if request.size > (limit := member.options.batch_size):
             raise Refused(
                 f"a batch has {request.size} bytes with its texts, {limit} at most with PBFT"
@@ -134,8 +134,8 @@ class PbftRunner(ProtocolDriver):
 
     def _on_peer_lost(self, replica: ReplicaId) -> None:
         """Ask for a view change if the connection to the primary was lost."""
-        if replica == to_pbft_replica_id(self.member.primary) and not self.member.changing:
-            self.step_protocol(self.node.suspect)
+        if replica == to_pbft_replica_id(self.member.primary) and not self.member.in_view_change:
+            self.step_protocol(self.node.request_view_change)
 
     def _set_clock(self) -> None:
         self.member.clock = self._now()
@@ -151,11 +151,11 @@ class PbftRunner(ProtocolDriver):
                     self._fail_call(digest, OutcomeUnknown("no quorum has answered in time"))
 
     async def _run_turn(self) -> bool:
-        if checks := self.node.checks():
+        if checks := self.node.take_startable_checks():
             self._start_checks(checks)
             await asyncio.sleep(0)
         self._set_clock()
-        if (ready := self.node.ready()) is None:
+        if (ready := self.node.take_ready()) is None:
             return False
         self._send_messages(ready.early)
         if ready.records:
@@ -192,9 +192,9 @@ class PbftRunner(ProtocolDriver):
             refusal = f"the log cannot store it: {error}"
         else:
             refusal = await self.check(request.origin, batch)
-        self.step_protocol(self.node.checked, digest, refusal)
+        self.step_protocol(self.node.record_check_result, digest, refusal)
 
-    def _send_messages(self, outgoing: Sequence[Outgoing]) -> None:
+    def _send_messages(self, outgoing: Sequence[OutgoingMessage]) -> None:
         messages_by_target: dict[NodeId, list[Message]] = defaultdict(list)
         for to, message in outgoing:
             for target in self._other_nodes if to is None else (to,):
@@ -232,7 +232,7 @@ class PbftRunner(ProtocolDriver):
     def _update_fence(self) -> None:
         member = self.member
         self._settings.observe(member)
-        leads = member.leads and not self.tail.ended.is_set()
+        leads = member.is_active_primary and not self.tail.ended.is_set()
         if leads != (self.fence is not None) or (self.fence and self.fence.term != member.view):
             self._set_fence(
                 Fence(Term(member.view), to_pbft_replica_id(member.me)) if leads else None

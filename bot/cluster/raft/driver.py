@@ -11,9 +11,9 @@ from bot.cluster.frame import encode_proposal
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Entry
-from bot.consensus.raft.messages import Peer, ReadId
-from bot.consensus.raft.node import Node
-from bot.consensus.raft.ready import Dropped, Persist, ReadReady, Ready
+from bot.consensus.raft.messages import RaftMessage, ReadId
+from bot.consensus.raft.node import RaftNode
+from bot.consensus.raft.ready import Dropped, PersistRequest, ReadReady, Ready
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.log.admission import find_required_term
@@ -54,15 +54,15 @@ class Turn:
     :meth:`RaftDriver.finish_turn`.
     """
 
-    early: tuple[Peer, ...]
-    write: Persist
+    early: tuple[RaftMessage, ...]
+    write: PersistRequest
 
 
 @dataclass(frozen=True, slots=True)
 class FinishedTurn:
     """What the caller must do after the write of a turn is on disk."""
 
-    late: tuple[Peer, ...]
+    late: tuple[RaftMessage, ...]
     """The messages to send now."""
     run: tuple[CommittedEntry, ...]
     """The newly committed entries, to be passed to those who follow the log."""
@@ -103,7 +103,7 @@ class RaftDriver:
     ``incarnation`` is the number of this start, as returned by :meth:`RaftJournal.record_start`.
     """
 
-    def __init__(self, node: Node, incarnation: int, retry: RetryTicks = RetryTicks()) -> None:
+    def __init__(self, node: RaftNode, incarnation: int, retry: RetryTicks = RetryTicks()) -> None:
         self.node = node
         self._incarnation = incarnation
         self._retry = retry
@@ -176,10 +176,10 @@ class RaftDriver:
         if member.leader is None:
             self.node.campaign()
         elif member.leader != member.me:
-            self.node.transfer(member.me)
+            self.node.transfer_leadership(member.me)
         self._drain_responses()
 
-    def receive_message(self, message: Peer, now: Instant) -> None:
+    def receive_message(self, message: RaftMessage, now: Instant) -> None:
         self.node.member.clock = now
         self.node.step(message)
         self._drain_responses()
@@ -190,7 +190,7 @@ class RaftDriver:
             self.node.forget_leader()
             self._leadership = (None, Term(0))
         else:
-            self.node.unreachable(peer)
+            self.node.report_unreachable(peer)
 
     def tick(self, now: Instant, elapsed_ticks: int = 1) -> None:
         """Advance the timers for elections and heartbeats by one tick, and retry or give up the calls that are due.
@@ -222,7 +222,7 @@ class RaftDriver:
         self._submit_due_calls()
         if not (self._results or self.node.has_ready):
             return None
-        self._ready_in_progress = ready = self.node.ready()
+        self._ready_in_progress = ready = self.node.take_ready()
         return Turn(ready.early, ready.persist)
 
     def finish_turn(self, committed: tuple[CommittedEntry, ...]) -> FinishedTurn:
@@ -263,7 +263,7 @@ class RaftDriver:
                 size += append.size
             elif (barrier := self._barriers.get(ticket)) and barrier.index is None:
                 barrier.again_at = self._current_tick + self._retry.again
-                self.node.read_index(barrier.read)
+                self.node.request_read_index(barrier.read)
                 self._drain_responses()
         if bundle:
             self._propose_appends(bundle)

@@ -83,14 +83,14 @@ class RaftEngine:
             self._member.me,
             *wire.get_connected_nodes(self._peers),
         }:
-            self._runner.step_protocol(self._driver.node.transfer, to_node_id(to))
+            self._runner.step_protocol(self._driver.node.transfer_leadership, to_node_id(to))
 
     def step_towards_voters(self, target_voters: frozenset[ReplicaId]) -> None:
         """Take the next safe step towards the wanted voters, if this member leads."""
         if self.fence is None or self._tail.closing:
             return
         nodes = frozenset(map(to_node_id, target_voters)) - {NO_NODE}
-        step = steering.next_step(self._member, nodes, wire.get_connected_nodes(self._peers))
+        step = steering.plan_next_step(self._member, nodes, wire.get_connected_nodes(self._peers))
         if isinstance(step, MembershipChange):
             self._runner.step_protocol(self._driver.node.propose, step)
         elif step is not None:
@@ -189,7 +189,7 @@ class RaftEngine:
     async def _resign_leadership(self) -> None:
         """Hand the leadership to a successor, and wait until it leads, since it may need this member's vote."""
         member = self._member
-        successor = member.successor or steering.successor(
+        successor = member.successor or steering.choose_successor(
             member, wire.get_connected_nodes(self._peers)
         )
         if successor is None or not self._driver.is_leader:

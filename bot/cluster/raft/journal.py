@@ -27,7 +27,7 @@ from bot.consensus.raft.membership import (
     MembershipChange,
     Transition,
 )
-from bot.consensus.raft.ready import Persist
+from bot.consensus.raft.ready import PersistRequest
 from bot.errors import BrokenInvariant, Misconfigured
 from bot.frozen import replace
 from bot.log.history import START_INDEX, History, Slot, Vote
@@ -95,12 +95,12 @@ class RaftJournal:
         self._history.write(Write(vote=new_vote))
         return new_vote.starts
 
-    def hard(self) -> HardState:
+    def read_hard_state(self) -> HardState:
         vote, head = self._history.get_vote(), self._history.get_head()
         candidate = None if vote.candidate is None else to_node_id(vote.candidate)
         return HardState(vote.term, candidate, head.index)
 
-    def snapshot(self) -> Snapshot:
+    def read_snapshot(self) -> Snapshot:
         """Return the snapshot from which this member starts: its checkpoint, unless that belongs to an earlier group.
 
         This snapshot is never sent to another member.
@@ -116,7 +116,7 @@ class RaftJournal:
             if self._founded < checkpoint.last.index <= head:
                 return checkpoint
         index = min(self._founded, head)
-        return Snapshot(Position(index, self.term(index) or Term(0)), self._founders)
+        return Snapshot(Position(index, self.find_term(index) or Term(0)), self._founders)
 
     def needs_checkpoint(self, applied: Index, interval: int) -> bool:
         """Return whether ``interval`` entries were applied, or too many bytes written, since the last checkpoint."""
@@ -129,16 +129,16 @@ class RaftJournal:
         self._checkpoint = msgpack.encode(snapshot)
         self._checkpoint_index, self._bytes_since_checkpoint = snapshot.last.index, 0
 
-    def first(self) -> Index:
+    def get_first_index(self) -> Index:
         return Index(1)
 
-    def last(self) -> Index:
+    def get_last_index(self) -> Index:
         return self._history.get_tip().index
 
-    def term(self, index: Index) -> Term | None:
+    def find_term(self, index: Index) -> Term | None:
         if index == 0:
             return Term(0)
-        if not 0 < index <= self.last():
+        if not 0 < index <= self.get_last_index():
             return None
         newest_start, newest_term = self._term_starts[-1]
         if index >= newest_start:
@@ -146,7 +146,7 @@ class RaftJournal:
         position = bisect_right(self._term_starts, index, key=lambda term_start: term_start[0])
         return self._term_starts[position - 1][1]
 
-    def entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
+    def read_entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
         entries: list[Entry] = []
         total_bytes, last_read = 0, after
         while last_read < upto:
@@ -158,7 +158,7 @@ class RaftJournal:
             last_read = entries[-1].index
         return tuple(entries)
 
-    def write(self, persist: Persist) -> tuple[CommittedEntry, ...]:
+    def write(self, persist: PersistRequest) -> tuple[CommittedEntry, ...]:
         """Make ``persist`` durable in one atomic step, and return the entries that it committed.
 
         It raises the same errors as ``History.write``.
@@ -167,13 +167,13 @@ class RaftJournal:
         self.update_cache(persist)
         return committed
 
-    def build_history_change(self, persist: Persist) -> Write:
+    def build_history_change(self, persist: PersistRequest) -> Write:
         """Convert the write that Raft asks for to a change of the history."""
         if persist.snapshot is not None:
             raise BrokenInvariant("a snapshot of a log that nobody truncates")
-        last = self.last()
+        last = self.get_last_index()
         first = persist.entries[0].index if persist.entries else Index(last + 1)
-        vote = self._build_vote_record(persist.hard or self.hard())
+        vote = self._build_vote_record(persist.hard or self.read_hard_state())
         return Write(
             vote=None if vote == self._history.get_vote() else vote,
             cut_after=Index(first - 1) if first <= last else None,
@@ -182,7 +182,7 @@ class RaftJournal:
             sync=persist.sync,
         )
 
-    def update_cache(self, persist: Persist) -> None:
+    def update_cache(self, persist: PersistRequest) -> None:
         """Update the cached entries and terms after ``persist`` has reached the disk."""
         entries = persist.entries
         if not entries:
@@ -232,7 +232,7 @@ class RaftJournal:
         Terms never decrease, so a binary search finds the end of each without reading the whole log.
         """
         terms: list[tuple[Index, Term]] = []
-        start, last = 1, int(self.last())
+        start, last = 1, int(self.get_last_index())
         while start <= last:
             term = self._read_term_at(start)
             terms.append((Index(start), term))

@@ -13,8 +13,8 @@ from bot.cluster.raft.settings import MemberBootstrap, RaftRunnerSettings
 from bot.cluster.turns import ProtocolDriver
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
-from bot.consensus.raft.messages import Forward, Peer
-from bot.consensus.raft.node import Node
+from bot.consensus.raft.messages import Forward, RaftMessage
+from bot.consensus.raft.node import RaftNode
 from bot.log.history import History
 from bot.log.outcome import OutcomeUnknown
 from bot.log.port import Fence
@@ -45,7 +45,7 @@ class RaftRunner(ProtocolDriver):
         self._settings = settings
         self._journal = RaftJournal(history, bootstrap.founders, bootstrap.founded)
         incarnation = self._journal.record_start(bootstrap.me, fresh=bootstrap.fresh)
-        node = Node(bootstrap.me, self._journal, settings.options, settings.seed)
+        node = RaftNode(bootstrap.me, self._journal, settings.options, settings.seed)
         self.driver = RaftDriver(node, incarnation, settings.retry)
         while self.driver.begin_turn() is not None:  # apply what was committed after the checkpoint
             self.driver.finish_turn(())
@@ -74,14 +74,14 @@ class RaftRunner(ProtocolDriver):
         for message in wire.decode_received_messages(self._member.me, sender, body):
             self.step_protocol(self.driver.receive_message, message, self._now())
             if isinstance(message, Forward):
-                self._outbox.awaited_commits[message.source] = self._member.log.last
+                self._outbox.awaited_commits[message.source] = self._member.log.last_index
 
     def _on_peer_lost(self, replica: ReplicaId) -> None:
         peer = to_node_id(replica)
         if peer == self._member.leader and not self.tail.ended.is_set():
             self._spawn_task(self._campaign_after_leader_loss, peer)
         if peer == self._member.successor:
-            self.step_protocol(self.driver.node.transfer, self._member.me)
+            self.step_protocol(self.driver.node.transfer_leadership, self._member.me)
         self.step_protocol(self.driver.on_peer_lost, peer)
 
     async def _campaign_after_leader_loss(self, leader: NodeId) -> None:
@@ -133,7 +133,7 @@ class RaftRunner(ProtocolDriver):
         committed: tuple[CommittedEntry, ...] = ()
         if turn.write:
             if self._journal.needs_checkpoint(self.driver.applied_index, self._settings.checkpoint):
-                self._journal.stage_checkpoint(self.driver.node.snapshot(b""))
+                self._journal.stage_checkpoint(self.driver.node.create_snapshot(b""))
             committed = await self._write_change(self._journal.build_history_change(turn.write))
             self._journal.update_cache(turn.write)
         finished = self.driver.finish_turn(committed)
@@ -145,10 +145,10 @@ class RaftRunner(ProtocolDriver):
             self._deliver_result(answer)
         return True
 
-    def _send_messages(self, messages: tuple[Peer, ...]) -> None:
+    def _send_messages(self, messages: tuple[RaftMessage, ...]) -> None:
         if messages:
             for peer in self._outbox.send(messages):
-                self.driver.node.unreachable(peer)
+                self.driver.node.report_unreachable(peer)
 
     def _deliver_result(self, result: CallResult) -> None:
         future = self.pending_calls.pop(result.ticket)
@@ -167,7 +167,7 @@ class RaftRunner(ProtocolDriver):
         if self.fence is not None:
             if not is_leader or self.fence.term != member.term:
                 self._set_fence(None)
-        elif is_leader and member.log.term(self.driver.applied_index) == member.term:
+        elif is_leader and member.log.find_term(self.driver.applied_index) == member.term:
             self._set_fence(Fence(member.term, to_replica_id(member.me)))
 
     def _fail_pending_calls(self, reason: str) -> None:

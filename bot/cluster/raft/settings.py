@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.cluster.turns import WriteFunction
-from bot.consensus.quorum import Joint, Majority, NodeId
-from bot.consensus.raft.member import Member
+from bot.consensus.quorum import JointMajority, Majority, NodeId
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.options import Options
-from bot.consensus.raft.progress import Window
+from bot.consensus.raft.progress import InflightLimit
 from bot.errors import Misconfigured
 from bot.log.history import START_INDEX
 from bot.vocabulary import Index, ReplicaId
@@ -22,7 +22,7 @@ DEFAULT_RAFT_OPTIONS = Options(
     entry_size=48 * MIB,
     message_size=128 * KIB,
     apply_size=64 * MIB,
-    window=Window(256, 512 * KIB),
+    window=InflightLimit(256, 512 * KIB),
 )
 """The protocol options with which a member runs by default.
 
@@ -55,7 +55,7 @@ class MemberBootstrap:
             if not 0 < to_node_id(replica) < 2**64 or to_replica_id(to_node_id(replica)) != replica:
                 raise Misconfigured(f"{replica}: name a member replica-N, with 0 < N < 2^64")
         voters = Majority(frozenset({to_node_id(founder)}))
-        return cls(to_node_id(me), Configuration(Joint(voters)), founded=founded)
+        return cls(to_node_id(me), Configuration(JointMajority(voters)), founded=founded)
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +75,7 @@ class RaftRunnerSettings:
 
     That call runs in a thread if the history is durable, and otherwise in the event loop.
     """
-    observe: Callable[[Member], None] = lambda _: None
+    observe: Callable[[RaftMember], None] = lambda _: None
     """A function that is called with the member at the start and after each step."""
 
     @property

@@ -11,13 +11,13 @@ import structlog
 
 from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.messages import AppendEntries, Peer
+from bot.consensus.raft.messages import AppendEntries, RaftMessage
 from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity, Peers
 from bot.vocabulary import Index
 
 RAFT_TOPIC = "raft"
 encode = msgspec.msgpack.Encoder().encode
-decode = msgspec.msgpack.Decoder(list[Peer]).decode
+decode = msgspec.msgpack.Decoder(list[RaftMessage]).decode
 _log = structlog.get_logger()
 
 
@@ -32,12 +32,12 @@ class RaftOutbox:
         """For each member that has proposed something, the index up to which it is told of commits at once."""
         self._peers = peers
         self._delay_seconds = delay_seconds
-        self._delayed: dict[NodeId, Peer] = {}
+        self._delayed: dict[NodeId, RaftMessage] = {}
         self._timer: asyncio.TimerHandle | None = None
 
-    def send(self, messages: Iterable[Peer]) -> list[NodeId]:
+    def send(self, messages: Iterable[RaftMessage]) -> list[NodeId]:
         """Send or delay ``messages``, and return the members for which something was dropped."""
-        messages_by_target: dict[NodeId, list[Peer]] = {}
+        messages_by_target: dict[NodeId, list[RaftMessage]] = {}
         for message in messages:
             target = message.target
             delayed = self._delayed.pop(target, None)
@@ -69,17 +69,17 @@ class RaftOutbox:
         for target, message in delayed.items():
             self._send_to_member(target, [message])
 
-    def _send_to_member(self, target: NodeId, messages: list[Peer]) -> bool:
+    def _send_to_member(self, target: NodeId, messages: list[RaftMessage]) -> bool:
         return all(
             self._peers.send_message(to_replica_id(target), RAFT_TOPIC, body)
             for body in _encode_bodies(messages)
         )
 
 
-def decode_received_messages(me: NodeId, sender: MemberIdentity, body: bytes) -> list[Peer]:
+def decode_received_messages(me: NodeId, sender: MemberIdentity, body: bytes) -> list[RaftMessage]:
     """Return the messages in ``body`` that are from ``sender`` and for ``me``. An unreadable body gives none."""
     try:
-        messages: list[Peer] = decode(body)
+        messages: list[RaftMessage] = decode(body)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
         _log.warning(
             "cannot read a member; check its version", member=sender.name, error=str(error)
@@ -95,7 +95,7 @@ def get_connected_nodes(peers: Peers) -> frozenset[NodeId]:
     return frozenset(to_node_id(peer.replica) for peer in peers.connected)
 
 
-def _encode_bodies(messages: list[Peer]) -> Iterator[bytes]:
+def _encode_bodies(messages: list[RaftMessage]) -> Iterator[bytes]:
     """Yield ``messages`` as one encoded body, or as one body each if they are too large together."""
     body = encode(messages)
     if len(body) <= MAX_MESSAGE_BYTES // 16 or len(messages) == 1:

@@ -18,8 +18,8 @@ from bot.config.pbft import (
     compute_group_name,
     read_member_file,
 )
-from bot.consensus.pbft.committee import EXECUTOR, LARGEST, SMALLEST
-from bot.consensus.pbft.ed25519 import KEY_BYTES, public_key
+from bot.consensus.pbft.committee import EXECUTOR, MAX_REPLICAS, MIN_REPLICAS
+from bot.consensus.pbft.ed25519 import KEY_BYTES, derive_public_key
 from bot.errors import Misconfigured
 from bot.log.history import Change, Head, History
 from bot.record.group import Seat
@@ -32,10 +32,10 @@ def validate_replica_names(names: Sequence[str]) -> None:
         raise Misconfigured(
             f"the name {EXECUTOR_NAME} is reserved for the process with the App's key: give the replica another one"
         )
-    if not SMALLEST <= len(names) <= LARGEST:
+    if not MIN_REPLICAS <= len(names) <= MAX_REPLICAS:
         raise Misconfigured(
-            f"PBFT needs {SMALLEST} to {LARGEST} replicas besides the executor, not {len(names)}: "
-            f"give {'more' if len(names) < SMALLEST else 'fewer'} names"
+            f"PBFT needs {MIN_REPLICAS} to {MAX_REPLICAS} replicas besides the executor, not {len(names)}: "
+            f"give {'more' if len(names) < MIN_REPLICAS else 'fewer'} names"
         )
 
 
@@ -68,7 +68,7 @@ def write_member_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head
     """
     keys = [secrets.token_bytes(KEY_BYTES) for _ in seats]
     members = [
-        PbftMember(member.name, member.address, public_key(key))
+        PbftMember(member.name, member.address, derive_public_key(key))
         for member, key in zip(seats, keys, strict=True)
     ]
     group = compute_group_name(members, founded.index, founded.hash)

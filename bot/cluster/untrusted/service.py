@@ -28,7 +28,7 @@ from bot.cluster.untrusted.watchdog import watch_primary
 from bot.config.pbft import PbftFile
 from bot.config.settings import Settings
 from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.ed25519 import Ed25519
+from bot.consensus.pbft.ed25519 import Ed25519Keys
 from bot.consensus.quorum import NodeId
 from bot.errors import Outage, UserMistake
 from bot.frozen import replace as changed
@@ -96,7 +96,7 @@ class PbftService:
         ids = {party.name: to_pbft_replica_id(node) for node, party in members.items()}
         self.mesh = Mesh(file.group, to_pbft_replica_id(file.me), credentials, ids)
         self.mesh.set_expected_members({party.name: party.address for party in file.members}, ())
-        keys = Ed25519(file.key, {node: party.public_key for node, party in members.items()})
+        keys = Ed25519Keys(file.key, {node: party.public_key for node, party in members.items()})
         committee = Committee(file.group, len(members) - 1, file.me, keys)
         self.engine = PbftEngine(history, committee, self.mesh, now, timeouts.pace)
         self.engine.set_request_check(self._check_request)

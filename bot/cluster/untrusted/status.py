@@ -17,7 +17,7 @@ from bot.cluster.group.status import (
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.config.pbft import PbftFile
 from bot.consensus.pbft.committee import EXECUTOR, Committee
-from bot.consensus.pbft.member import Member
+from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Phase, Proof, Vote
 from bot.consensus.quorum import NodeId
 from bot.vocabulary import ReplicaId
@@ -41,7 +41,7 @@ class DroppedMessagesCollector(Collector):
 
 
 def build_pbft_status(
-    file: PbftFile, member: Member, reports: ReportsByReplica, problems: Mapping[str, str]
+    file: PbftFile, member: PbftMember, reports: ReportsByReplica, problems: Mapping[str, str]
 ) -> GroupStatus:
     """Return the status of a PBFT group as ``member`` sees it.
 
@@ -57,7 +57,7 @@ def build_pbft_status(
     executor_report, own_report = (
         reports.get(to_pbft_replica_id(node)) for node in (EXECUTOR, file.me)
     )
-    can_decide = len(replicas_up) >= committee.quorum and not member.changing
+    can_decide = len(replicas_up) >= committee.quorum_size and not member.in_view_change
     acting = can_decide and executor_report is not None and executor_report.able
     return GroupStatus(
         group=file.group,
@@ -66,7 +66,7 @@ def build_pbft_status(
         leader=file.members[member.primary].name if can_decide else None,
         term=member.view,
         acting=acting,
-        spare=max(0, sum(not row.lied for row in replicas_up) - committee.quorum),
+        spare=max(0, sum(not row.lied for row in replicas_up) - committee.quorum_size),
         healthy=acting and all(row.healthy for row in rows),
         version=str(own_report.version) if own_report else None,
         members=rows,
@@ -79,7 +79,7 @@ def build_pbft_status(
 
 def _build_member_status(
     file: PbftFile,
-    member: Member,
+    member: PbftMember,
     reports: ReportsByReplica,
     problems: Mapping[str, str],
     node: NodeId,
@@ -106,7 +106,7 @@ def _build_member_status(
         refusal_note: refusal_note,
         "waits for a quorum": report.starting,
     }
-    is_primary = node == member.primary and not member.changing
+    is_primary = node == member.primary and not member.in_view_change
     return replace(
         row,
         role="executor" if node == EXECUTOR else "primary" if is_primary else "backup",
@@ -120,7 +120,7 @@ def _build_member_status(
 
 
 def _describe_refusals(
-    file: PbftFile, member: Member, reports: ReportsByReplica, node: NodeId
+    file: PbftFile, member: PbftMember, reports: ReportsByReplica, node: NodeId
 ) -> str:
     """Return a note on how many requests of ``node`` the replicas refused, or an empty string if none.
 
@@ -133,7 +133,7 @@ def _describe_refusals(
             refusal[1:] for refusal in (report.refused if report else ()) if refusal[0] == node
         )
         refusal_rows.append((*next(refusals, (0, "")), file.members[replica].name))
-    count, reason, reporter = sorted(refusal_rows)[-member.committee.faulty - 1]
+    count, reason, reporter = sorted(refusal_rows)[-member.committee.max_faulty - 1]
     if count <= 0:
         return ""
     requests = "1 request" if count == 1 else f"{count} requests"
@@ -144,13 +144,15 @@ def _describe_refusals(
 
 def _build_lie_evidence(file: PbftFile, committee: Committee, proof: Proof) -> LieEvidence:
     def to_signed_vote(vote: Vote) -> SignedVote:
-        return SignedVote(vote.digest.hex(), committee.covered(vote).hex(), vote.signature.hex())
+        return SignedVote(
+            vote.digest.hex(), committee.encode_for_signing(vote).hex(), vote.signature.hex()
+        )
 
     vote, party = proof.first, file.members[proof.first.signer]
     if vote.phase is Phase.CHECKPOINT:
         description = f"signed two different checkpoints for batch {vote.seq}"
     else:
-        proposed = vote.phase is Phase.PREPARE and vote.signer == committee.primary(vote.view)
+        proposed = vote.phase is Phase.PREPARE and vote.signer == committee.get_primary(vote.view)
         verb = "proposed" if proposed else f"voted to {vote.phase.name.lower()}"
         description = f"{verb} two different batches as number {vote.seq} in view {vote.view}"
     votes = to_signed_vote(proof.first), to_signed_vote(proof.second)

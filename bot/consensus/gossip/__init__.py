@@ -1,1 +1,1 @@
-"""Gossip among replicas, without IO. It spreads updates, presence and notifications, and decides nothing."""
+"""A gossip protocol among replicas, without IO. It spreads updates, presence and notifications, and decides nothing."""

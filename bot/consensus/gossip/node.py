@@ -1,223 +1,291 @@
-"""One member's side of gossip."""
+"""The state machine of one member in the gossip protocol."""
 
 from collections.abc import Collection, Mapping
 from typing import assert_never
 
 from bot.consensus.gossip import messages as m
-from bot.consensus.gossip.lengths import Changes, lacking
-from bot.consensus.gossip.other import ROUND, Other
+from bot.consensus.gossip.lengths import LengthChangeLog, count_missing_updates
+from bot.consensus.gossip.other import HEARTBEAT_INTERVAL_MS, PeerState
 from bot.consensus.gossip.port import Health, Standing
-from bot.consensus.gossip.repair import Dice, Pieces, Repair
+from bot.consensus.gossip.repair import PieceStore, PullTracker, RandomBits
 from bot.vocabulary import Duration
 
 
-class Node:
-    """Call :meth:`observe` before each other call. After it, empty ``outbox`` and ``notifications``."""
+class GossipNode:
+    """Runs the gossip protocol for one member: heartbeats, failure detection, rumors and repair.
 
-    def __init__(self, name: str, pieces: Pieces, dice: Dice) -> None:
+    Call :meth:`update_time_and_members` before every other call. After each call, empty ``outbox`` and
+    ``notifications``.
+    """
+
+    def __init__(self, name: str, piece_store: PieceStore, random_bits: RandomBits) -> None:
         self.outbox: list[tuple[list[str], m.Message]] = []
         self.notifications: list[bytes] = []
         self._name = name
-        self._pieces = pieces
-        self._dice = dice
-        self._process = self.ticket = dice()
-        self._incarnation = self._counter = self._now = self._due = 0
-        self._changes = Changes(self._process)
-        self._repair = Repair(pieces, dice)
-        self._presence = m.Presence(name, m.NEVER, b"")
-        self._others: dict[str, Other] = {}
-        self._links: list[str] = []
-        self._pushed: dict[m.Stream, int] = {}
-        self._notified: dict[int, int] = {}
+        self._piece_store = piece_store
+        self._random_bits = random_bits
+        self._process_id = self.ticket = random_bits()
+        self._incarnation = self._counter = self._now = self._next_round_at = 0
+        self._length_changes = LengthChangeLog(self._process_id)
+        self._pulls = PullTracker(piece_store, random_bits)
+        self._presence = m.Presence(name, m.NO_STAMP, b"")
+        self._peers: dict[str, PeerState] = {}
+        self._connected_names: list[str] = []
+        self._pushed_lengths: dict[m.StreamId, int] = {}
+        self._last_notification_numbers: dict[int, int] = {}
 
-    def observe(self, now: int, members: Collection[str], connected: Collection[str]) -> None:
+    def update_time_and_members(
+        self, now: int, members: Collection[str], connected: Collection[str]
+    ) -> None:
+        """Set the current time, the members and the connections. Newly connected members get a heartbeat at once."""
         self._now = now
         names = sorted(name for name in members if name != self._name)
-        self._others = {name: self._others.get(name) or Other(name, now) for name in names}
-        before, self._links = self._links, [name for name in names if name in connected]
-        if new := [name for name in self._links if name not in before]:
-            self._beat(new)
+        self._peers = {name: self._peers.get(name) or PeerState(name, now) for name in names}
+        previously_connected, self._connected_names = (
+            self._connected_names,
+            [name for name in names if name in connected],
+        )
+        if newly_connected := [
+            name for name in self._connected_names if name not in previously_connected
+        ]:
+            self._send_heartbeat(newly_connected)
 
     def tick(self) -> None:
-        """Call it several times in a round."""
-        self._repair.expire(self._links, self._now)
-        for other in self._others.values():
-            other.judge(self._now)
-        if self._now >= self._due:
-            self._due = self._now + ROUND
-            self._beat(self._links)
-            self._pushed = {one: n for one, n in self._pushed.items() if self._pieces.length(one)}
-            for name in sorted(self._links, key=lambda _: self._dice()):
-                self._pull(self._others[name])
+        """Run the timers, and send heartbeats and pulls when a new round begins. Call it several times in
+        each round.
+        """
+        self._pulls.expire_pulls(self._connected_names, self._now)
+        for peer in self._peers.values():
+            peer.update_health(self._now)
+        if self._now >= self._next_round_at:
+            self._next_round_at = self._now + HEARTBEAT_INTERVAL_MS
+            self._send_heartbeat(self._connected_names)
+            self._pushed_lengths = {
+                stream: length
+                for stream, length in self._pushed_lengths.items()
+                if self._piece_store.get_length(stream)
+            }
+            for name in sorted(self._connected_names, key=lambda _: self._random_bits()):
+                self._pull_missing_updates(self._peers[name])
 
-    def spread(self, stream: m.Stream) -> None:
-        """Push one piece. The others pull the rest."""
-        if pieces := self._pieces.read([(stream, self._pushed.get(stream, 0))]):
-            self._pushed[stream] = pieces[0].length
-            self._pass_on(m.Push(pieces))
+    def push_updates(self, stream: m.StreamId) -> None:
+        """Push one piece with new updates of ``stream`` to the other members. They pull the rest."""
+        if pieces := self._piece_store.read([(stream, self._pushed_lengths.get(stream, 0))]):
+            self._pushed_lengths[stream] = pieces[0].length
+            self._spread_rumor(m.Push(pieces))
 
-    def announce(self, body: bytes) -> None:
-        self._presence = m.Presence(self._name, self._stamp(), body)
-        self._pass_on(self._presence)
+    def announce_presence(self, body: bytes) -> None:
+        self._presence = m.Presence(self._name, self._make_next_stamp(), body)
+        self._spread_rumor(self._presence)
 
-    def notify(self, body: bytes) -> None:
-        self._notified[self._process] = number = self._stamp()[2]
-        self._pass_on(m.Notification(self._process, number, body))
+    def broadcast_notification(self, body: bytes) -> None:
+        self._last_notification_numbers[self._process_id] = number = self._make_next_stamp()[2]
+        self._spread_rumor(m.Notification(self._process_id, number, body))
 
-    def presence(self) -> dict[str, bytes]:
-        return {name: one.presence.body for name, one in self._others.items() if one.present}
+    def get_peer_presences(self) -> dict[str, bytes]:
+        """Return what each other member that is present has announced, by name."""
+        return {name: peer.presence.body for name, peer in self._peers.items() if peer.is_present}
 
-    def standings(self, topic: str) -> list[Standing]:
-        own = self._pieces.lengths().get(topic, {})
-        found = []
-        for name, one in self._others.items():
-            theirs = one.copy.topics.get(topic, {})
-            ago = None if one.copy.heard is None else Duration(self._now - one.copy.heard)
-            found.append(
-                Standing(name, one.health, lacking(own, theirs), lacking(theirs, own), ago)
+    def list_standings(self, topic: str) -> list[Standing]:
+        """Return for each other member its health, and how far it is ahead of and behind this one in ``topic``."""
+        own_lengths = self._piece_store.lengths().get(topic, {})
+        standings = []
+        for name, peer in self._peers.items():
+            peer_lengths = peer.lengths.topics.get(topic, {})
+            age = (
+                None
+                if peer.lengths.confirmed_at is None
+                else Duration(self._now - peer.lengths.confirmed_at)
             )
-        return found
+            standings.append(
+                Standing(
+                    name,
+                    peer.health,
+                    count_missing_updates(own_lengths, peer_lengths),
+                    count_missing_updates(peer_lengths, own_lengths),
+                    age,
+                )
+            )
+        return standings
 
-    def unsettled(self, topic: str, had: Mapping[str, int], ticket: int) -> list[str]:
-        """Live members that have answered no question after ``ticket``, lack some of ``had``, or are ahead."""
-        own = self._pieces.lengths().get(topic)
-        found = []
-        for name, one in self._others.items():
-            theirs = one.copy.topics.get(topic, {})
-            differs = own is not None and (lacking(theirs, had) or lacking(own, theirs))
-            new = one.stamp == m.NEVER and one.health == Health.SUSPECT
-            live = (one.health == Health.ALIVE or new) and self._route(one)
-            if live and (differs or not ticket < one.copy.ticket <= self.ticket):
-                found.append(name)
-        return found
+    def list_unsynced_peers(
+        self, topic: str, required_lengths: Mapping[str, int], ticket: int
+    ) -> list[str]:
+        """Return the live members that are not known to be in sync with this one in ``topic``.
 
-    def exchange(self, names: Collection[str]) -> None:
-        """Compare lengths with these members now. Each side then pulls what it lacks."""
-        self._changes.refresh(self._pieces.lengths())
+        These are members that have answered no question after ``ticket``, lack some of ``required_lengths``,
+        or are ahead of this member.
+        """
+        own_lengths = self._piece_store.lengths().get(topic)
+        names = []
+        for name, peer in self._peers.items():
+            peer_lengths = peer.lengths.topics.get(topic, {})
+            differs = own_lengths is not None and (
+                count_missing_updates(peer_lengths, required_lengths)
+                or count_missing_updates(own_lengths, peer_lengths)
+            )
+            is_new = peer.stamp == m.NO_STAMP and peer.health == Health.SUSPECT
+            is_reachable = (peer.health == Health.ALIVE or is_new) and self._choose_next_hop(peer)
+            if is_reachable and (differs or not ticket < peer.lengths.ticket <= self.ticket):
+                names.append(name)
+        return names
+
+    def sync_with_peers(self, names: Collection[str]) -> None:
+        """Compare stream lengths with the members in ``names`` now. Each side then pulls what it lacks."""
+        self._length_changes.refresh(self._piece_store.lengths())
         for name in names:
-            self._ask(self._others[name], self._changes.version)
+            self._ask_for_lengths(self._peers[name], self._length_changes.version)
 
     def receive(self, sender: str, message: m.Message) -> None:
-        if (other := self._others.get(sender)) is None:
+        if (peer := self._peers.get(sender)) is None:
             return
-        other.spoke = self._now
+        peer.last_message_at = self._now
         match message:
             case m.Beat():
                 for pulse in message.pulses:
-                    self._take_pulse(sender, pulse)
+                    self._handle_pulse(sender, pulse)
             case m.Ask() | m.Report():
-                self._compare(other, message)
+                self._handle_lengths_message(peer, message)
             case m.Relay():
-                if message.target in self._others:
-                    self._send(self._others[message.target], message.message, message.path)
-                elif message.target == self._name and message.path[0] in self._others:
-                    self._compare(self._others[message.path[0]], message.message)
+                if message.target in self._peers:
+                    self._send_or_relay(self._peers[message.target], message.message, message.path)
+                elif message.target == self._name and message.path[0] in self._peers:
+                    self._handle_lengths_message(self._peers[message.path[0]], message.message)
             case m.Pull():
-                pieces = self._pieces.read(message.rows)
+                pieces = self._piece_store.read(message.rows)
                 self.outbox.append(([sender], m.Pulled(message.ticket, pieces)))
             case m.Pulled():
-                self._repair.answered(sender, message.ticket)
-                if self._take_pieces(other, message.pieces):
-                    self._pull(other)
+                self._pulls.mark_answered(sender, message.ticket)
+                if self._store_pieces(peer, message.pieces):
+                    self._pull_missing_updates(peer)
             case m.Rumor():
-                if self._take_news(other, message.news):
-                    self._pass_on(message.news, message.reached)
+                if self._handle_news(peer, message.news):
+                    self._spread_rumor(message.news, message.reached)
             case _:
                 assert_never(message)
 
-    def _stamp(self) -> m.Stamp:
+    def _make_next_stamp(self) -> m.Stamp:
         self._counter += 1
-        return self._incarnation, self._process, self._counter
+        return self._incarnation, self._process_id, self._counter
 
-    def _beat(self, to: list[str]) -> None:
-        self._changes.refresh(self._pieces.lengths())
-        own = m.Pulse(self._name, self._stamp(), 0, self._changes.version, self._presence.stamp)
-        pulses = [one.pulse(self._now) for one in self._others.values()]
-        self.outbox.append((to, m.Beat([own, *pulses])))
+    def _send_heartbeat(self, recipients: list[str]) -> None:
+        self._length_changes.refresh(self._piece_store.lengths())
+        own_pulse = m.Pulse(
+            self._name,
+            self._make_next_stamp(),
+            0,
+            self._length_changes.version,
+            self._presence.stamp,
+        )
+        pulses = [peer.build_pulse(self._now) for peer in self._peers.values()]
+        self.outbox.append((recipients, m.Beat([own_pulse, *pulses])))
 
-    def _take_pulse(self, sender: str, pulse: m.Pulse) -> None:
+    def _handle_pulse(self, sender: str, pulse: m.Pulse) -> None:
         if pulse.name == self._name:
-            self._refute(max(pulse.stamp, pulse.presence))
-            self._offer(sender, self._presence, pulse)
-        elif other := self._others.get(pulse.name):
-            if other.take(pulse, sender, self._now) and pulse.version != other.copy.version:
-                self._ask(other)
-            if other.present and other.name != sender:
-                self._offer(sender, other.presence, pulse)
+            self._refute_higher_stamp(max(pulse.stamp, pulse.presence))
+            self._send_presence_if_newer(sender, self._presence, pulse)
+        elif peer := self._peers.get(pulse.name):
+            if peer.apply_pulse(pulse, sender, self._now) and pulse.version != peer.lengths.version:
+                self._ask_for_lengths(peer)
+            if peer.is_present and peer.name != sender:
+                self._send_presence_if_newer(sender, peer.presence, pulse)
 
-    def _offer(self, to: str, presence: m.Presence, theirs: m.Pulse) -> None:
-        if presence.stamp > theirs.presence:
-            self.outbox.append(([to], m.Rumor([self._name, *self._others], presence)))
+    def _send_presence_if_newer(self, recipient: str, presence: m.Presence, pulse: m.Pulse) -> None:
+        """Send ``presence`` to ``recipient`` if its ``pulse`` shows that it has an older one."""
+        if presence.stamp > pulse.presence:
+            self.outbox.append(([recipient], m.Rumor([self._name, *self._peers], presence)))
 
-    def _refute(self, stamp: m.Stamp) -> None:
-        """The others ignore this process while they know a higher stamp of an earlier one."""
-        if stamp > (self._incarnation, self._process, self._counter):
+    def _refute_higher_stamp(self, stamp: m.Stamp) -> None:
+        """Begin a new incarnation if another member knows a higher stamp of this member than its current one.
+
+        The others ignore this process for as long as they know a higher stamp of an earlier process.
+        """
+        if stamp > (self._incarnation, self._process_id, self._counter):
             self._incarnation = stamp[0] + 1
-            if self._presence.stamp != m.NEVER:
-                self.announce(self._presence.body)
-            self._beat(self._links)
+            if self._presence.stamp != m.NO_STAMP:
+                self.announce_presence(self._presence.body)
+            self._send_heartbeat(self._connected_names)
 
-    def _ask(self, other: Other, own: m.Version | None = None) -> None:
+    def _ask_for_lengths(
+        self, peer: PeerState, own_version: m.LengthsVersion | None = None
+    ) -> None:
         self.ticket += 1
-        self._send(other, m.Ask(self.ticket, other.copy.version, own))
+        self._send_or_relay(peer, m.Ask(self.ticket, peer.lengths.version, own_version))
 
-    def _compare(self, other: Other, message: m.Ask | m.Report) -> None:
+    def _handle_lengths_message(self, peer: PeerState, message: m.Ask | m.Report) -> None:
+        """Answer a request for stream lengths or apply a report of them, and then pull what is missing."""
         if isinstance(message, m.Ask):
-            self._changes.refresh(self._pieces.lengths())
-            self._send(other, self._changes.report(message))
-            if message.own not in (None, other.copy.version):
-                self._ask(other)
-        elif other.copy.take(message, self._now) and message.more:
-            self._ask(other)
-        self._pull(other)
+            self._length_changes.refresh(self._piece_store.lengths())
+            self._send_or_relay(peer, self._length_changes.build_report(message))
+            if message.own not in (None, peer.lengths.version):
+                self._ask_for_lengths(peer)
+        elif peer.lengths.apply_report(message, self._now) and message.more:
+            self._ask_for_lengths(peer)
+        self._pull_missing_updates(peer)
 
-    def _pull(self, other: Other) -> None:
-        direct = other.name in self._links and other.near(self._now)
-        if direct and (pull := self._repair.pull(other, self._changes.version, self._now)):
-            self.outbox.append(([other.name], pull))
+    def _pull_missing_updates(self, peer: PeerState) -> None:
+        is_direct = peer.name in self._connected_names and peer.is_directly_reachable(self._now)
+        if is_direct and (
+            pull := self._pulls.start_pull(peer, self._length_changes.version, self._now)
+        ):
+            self.outbox.append(([peer.name], pull))
 
-    def _take_pieces(self, other: Other, pieces: list[m.Piece]) -> bool:
+    def _store_pieces(self, peer: PeerState, pieces: list[m.Piece]) -> bool:
+        """Store ``pieces``, note the streams of which ``peer`` has more, and return whether any stream grew."""
         grown = False
         for piece in pieces:
-            grown |= self._pieces.add(piece)
-            if self._pieces.lacks(piece.stream, piece.length):
-                other.offered[piece.stream] = piece.length
+            grown |= self._piece_store.add(piece)
+            if self._piece_store.is_missing_updates(piece.stream, piece.length):
+                peer.offered_lengths[piece.stream] = piece.length
         return grown
 
-    def _take_news(self, sender: Other, news: m.Push | m.Presence | m.Notification) -> bool:
-        """Returns whether it was new."""
+    def _handle_news(self, sender: PeerState, news: m.Push | m.Presence | m.Notification) -> bool:
+        """Apply the content of a rumor, and return whether it was new to this member."""
         if isinstance(news, m.Push):
-            grown = self._take_pieces(sender, news.pieces)
-            if sender.offered:
-                self._pull(sender)
+            grown = self._store_pieces(sender, news.pieces)
+            if sender.offered_lengths:
+                self._pull_missing_updates(sender)
             return grown
         if isinstance(news, m.Presence):
-            other = self._others.get(news.name)
-            if other is None or news.stamp <= other.presence.stamp:
+            peer = self._peers.get(news.name)
+            if peer is None or news.stamp <= peer.presence.stamp:
                 return False
-            other.presence = news
+            peer.presence = news
             return True
-        if news.number <= self._notified.get(news.process, 0):
+        if news.number <= self._last_notification_numbers.get(news.process, 0):
             return False
-        self._notified[news.process] = news.number
+        self._last_notification_numbers[news.process] = news.number
         self.notifications.append(news.body)
         return True
 
-    def _pass_on(
+    def _spread_rumor(
         self, news: m.Push | m.Presence | m.Notification, reached: Collection[str] = ()
     ) -> None:
-        """A member behind a silent connection does not count as reached, so the others try too."""
-        if to := [name for name in self._links if name not in reached]:
-            near = [name for name in to if self._others[name].near(self._now)]
-            self.outbox.append((to, m.Rumor(sorted({self._name, *reached, *near}), news)))
+        """Send ``news`` to the connected members that it has not reached yet.
 
-    def _route(self, to: Other) -> str | None:
-        ways = (to.name, to.via) if to.near(self._now) else (to.via, to.name)
-        return next((name for name in ways if name in self._links), None)
+        A member behind a silent connection does not count as reached, so the other members try to reach it
+        too.
+        """
+        if recipients := [name for name in self._connected_names if name not in reached]:
+            near = [
+                name for name in recipients if self._peers[name].is_directly_reachable(self._now)
+            ]
+            self.outbox.append((recipients, m.Rumor(sorted({self._name, *reached, *near}), news)))
 
-    def _send(self, to: Other, message: m.Ask | m.Report, path: Collection[str] = ()) -> None:
-        step = self._route(to)
-        if step == to.name and not path:
-            self.outbox.append(([to.name], message))
-        elif step is not None and step not in path:
-            self.outbox.append(([step], m.Relay([*path, self._name], to.name, message)))
+    def _choose_next_hop(self, peer: PeerState) -> str | None:
+        """Return the connected member through which ``peer`` is best reached, which may be ``peer`` itself, or None."""
+        candidates = (
+            (peer.name, peer.via)
+            if peer.is_directly_reachable(self._now)
+            else (peer.via, peer.name)
+        )
+        return next((name for name in candidates if name in self._connected_names), None)
+
+    def _send_or_relay(
+        self, peer: PeerState, message: m.Ask | m.Report, path: Collection[str] = ()
+    ) -> None:
+        next_hop = self._choose_next_hop(peer)
+        if next_hop == peer.name and not path:
+            self.outbox.append(([peer.name], message))
+        elif next_hop is not None and next_hop not in path:
+            self.outbox.append(([next_hop], m.Relay([*path, self._name], peer.name, message)))

@@ -1,4 +1,4 @@
-"""What gossip needs from its user, and what it reports."""
+"""The interface that gossip needs from its user, and the types in which it reports."""
 
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
@@ -7,24 +7,38 @@ from typing import Protocol
 from bot.frozen import dataclass
 from bot.vocabulary import Duration
 
-ITEM_LIMIT = 128 * 1024
-"""Bytes of one update, of one notification, and of the presence of one replica."""
+MAX_GOSSIP_ITEM_BYTES = 128 * 1024
+"""The largest size of one update, of one notification, and of the presence of one replica."""
 
 
 class Streams(Protocol):
-    """A topic has one stream of updates for each origin. Only that origin adds new ones, at the end."""
+    """The store of the updates that gossip spreads.
+
+    A topic has one stream of updates for each origin. Only that origin adds new updates, and only at the end.
+    """
 
     def lengths(self) -> Mapping[str, Mapping[str, int]]:
-        """By topic and origin. Other topics are not wanted here: they are deleted, or not known yet."""
+        """Return the length of each stream, by topic and origin.
+
+        Topics that are missing from the result are not wanted here: they are deleted, or not known yet.
+        """
 
     def read(self, topic: str, origin: str, start: int, size: int) -> Sequence[bytes]:
-        """The updates from number ``start`` on, counted from 0: at least one, and more while they fit into ``size``."""
+        """Return the updates of a stream from number ``start`` on, counted from 0.
+
+        The result has at least one update, and more for as long as they fit into ``size`` bytes.
+        """
 
     def extend(self, topic: str, origin: str, updates: Sequence[bytes]) -> None:
-        """Add the next updates of a stream. Raises Outage, as does :meth:`read`; then none was added."""
+        """Append the next updates to a stream.
+
+        It raises Outage, as does :meth:`read`. In that case no update was added.
+        """
 
 
 class Health(StrEnum):
+    """What the failure detector believes about a member, in the terms of SWIM."""
+
     ALIVE = "alive"
     SUSPECT = "suspect"
     DEAD = "dead"
@@ -32,13 +46,13 @@ class Health(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """Another replica in one topic, as last heard: it has ``ahead`` updates that this one lacks, and lacks ``behind``.
-
-    ``heard``: how long ago; ``None`` if never, and then the two numbers mean nothing.
-    """
+    """How another replica compares with this one in one topic, according to the last news of it."""
 
     name: str
     health: Health
     ahead: int
+    """The number of updates that it has and this replica lacks."""
     behind: int
+    """The number of updates that it lacks and this replica has."""
     heard: Duration | None
+    """The age of these numbers. It is None if the replica never reported them, and then they mean nothing."""

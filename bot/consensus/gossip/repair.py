@@ -1,118 +1,153 @@
-"""Pulls what is missing, in pieces that fit into a message.
+"""Pulls missing updates from other members, in pieces that fit into a message.
 
-One pull at a time from each member, and each stream from only one.
+At most one pull is open with each member, and each stream is pulled from only one member at a time.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import NamedTuple
 
-from bot.consensus.gossip.messages import ROOM, Piece, Pull, Row, Stream, Version, weight
-from bot.consensus.gossip.other import ROUND, Other
+from bot.consensus.gossip.messages import (
+    MAX_CONTENT_BYTES,
+    LengthsVersion,
+    Piece,
+    Pull,
+    StreamId,
+    StreamLength,
+    estimate_row_bytes,
+)
+from bot.consensus.gossip.other import HEARTBEAT_INTERVAL_MS, PeerState
 from bot.consensus.gossip.port import Streams
 from bot.errors import Outage
 
-_HEADER = 5
-"""Bytes that the encoding adds to an update, at most."""
+_UPDATE_OVERHEAD_BYTES = 5
+"""The most bytes that the encoding adds to an update."""
 
 
-class Pieces:
-    """``failed`` is told of each outage, with what was tried."""
+class PieceStore:
+    """Reads and stores the updates of streams in pieces that fit into a message.
 
-    def __init__(self, streams: Streams, failed: Callable[[str, Outage], None]) -> None:
+    ``on_outage`` is called for each outage of the streams, with the name of the operation that was tried.
+    """
+
+    def __init__(self, streams: Streams, on_outage: Callable[[str, Outage], None]) -> None:
         self.lengths = streams.lengths
         self._streams = streams
-        self._failed = failed
+        self._on_outage = on_outage
 
-    def length(self, stream: Stream) -> int:
+    def get_length(self, stream: StreamId) -> int:
         return self.lengths().get(stream[0], {}).get(stream[1], 0)
 
-    def lacks(self, stream: Stream, length: int) -> bool:
-        return stream[0] in self.lengths() and self.length(stream) < length
+    def is_missing_updates(self, stream: StreamId, length: int) -> bool:
+        """Return whether the topic of ``stream`` is wanted here, and the stream is shorter than ``length``."""
+        return stream[0] in self.lengths() and self.get_length(stream) < length
 
-    def read(self, rows: Iterable[Row]) -> list[Piece]:
-        """What follows after ``rows``, as far as it fits."""
+    def read(self, rows: Iterable[StreamLength]) -> list[Piece]:
+        """Return the updates that follow the lengths in ``rows``, as many as fit into a message."""
         pieces: list[Piece] = []
-        room = ROOM
+        bytes_left = MAX_CONTENT_BYTES
         for stream, start in rows:
-            room -= weight(stream)
-            if room <= 0 or start >= self.length(stream):
+            bytes_left -= estimate_row_bytes(stream)
+            if bytes_left <= 0 or start >= self.get_length(stream):
                 continue
             try:
-                found = self._streams.read(*stream, start, room)
+                stored_updates = self._streams.read(*stream, start, bytes_left)
             except Outage as error:
-                self._failed("read", error)
+                self._on_outage("read", error)
                 continue
             updates = []
-            for update in found:
-                room -= len(update) + _HEADER
-                if room < 0:
+            for update in stored_updates:
+                bytes_left -= len(update) + _UPDATE_OVERHEAD_BYTES
+                if bytes_left < 0:
                     break
                 updates.append(update)
-            pieces.append(Piece(stream, start, updates, self.length(stream)))
+            pieces.append(Piece(stream, start, updates, self.get_length(stream)))
         return pieces
 
     def add(self, piece: Piece) -> bool:
-        """Returns whether the stream grew."""
-        known = self.length(piece.stream) - piece.start
-        if known < 0 or not self.lacks(piece.stream, piece.start + len(piece.updates)):
+        """Store the updates of ``piece`` that continue its stream, and return whether the stream grew."""
+        overlap = self.get_length(piece.stream) - piece.start
+        if overlap < 0 or not self.is_missing_updates(
+            piece.stream, piece.start + len(piece.updates)
+        ):
             return False
         try:
-            self._streams.extend(*piece.stream, piece.updates[known:])
+            self._streams.extend(*piece.stream, piece.updates[overlap:])
         except Outage as error:
-            self._failed("store", error)
+            self._on_outage("store", error)
             return False
         return True
 
 
-Dice = Callable[[], int]
-"""Returns 60 random bits."""
+RandomBits = Callable[[], int]
+"""A function that returns 60 random bits."""
 
 
-class _Open(NamedTuple):
+class _OpenPull(NamedTuple):
+    """A pull that waits for its answer."""
+
     pull: Pull
     until: int
+    """The time at which the pull is given up."""
 
 
-class Repair:
-    def __init__(self, pieces: Pieces, dice: Dice) -> None:
-        self._pieces = pieces
-        self._dice = dice
-        self._open: dict[str, _Open] = {}
+class PullTracker:
+    """Decides which streams to pull from which member, and tracks the pulls that wait for an answer."""
 
-    def expire(self, links: Collection[str], now: int) -> None:
-        self._open = {
-            name: one for name, one in self._open.items() if name in links and now < one.until
+    def __init__(self, piece_store: PieceStore, random_bits: RandomBits) -> None:
+        self._piece_store = piece_store
+        self._random_bits = random_bits
+        self._open_pulls: dict[str, _OpenPull] = {}
+
+    def expire_pulls(self, connected_names: Collection[str], now: int) -> None:
+        """Forget the pulls that have timed out, or whose member is no longer connected."""
+        self._open_pulls = {
+            name: open_pull
+            for name, open_pull in self._open_pulls.items()
+            if name in connected_names and now < open_pull.until
         }
 
-    def answered(self, name: str, ticket: int) -> None:
-        if name in self._open and self._open[name].pull.ticket == ticket:
-            del self._open[name]
+    def mark_answered(self, name: str, ticket: int) -> None:
+        if name in self._open_pulls and self._open_pulls[name].pull.ticket == ticket:
+            del self._open_pulls[name]
 
-    def pull(self, other: Other, own: Version, now: int) -> Pull | None:
-        versions = own, other.copy.version
-        if other.name in self._open or (other.compared == versions and not other.offered):
+    def start_pull(self, peer: PeerState, own_version: LengthsVersion, now: int) -> Pull | None:
+        """Return a request for the updates that only ``peer`` has, or None if nothing should be pulled from it now."""
+        versions = own_version, peer.lengths.version
+        if peer.name in self._open_pulls or (
+            peer.synced_versions == versions and not peer.offered_lengths
+        ):
             return None
-        missing = dict.fromkeys(self._missing(other))
-        other.offered, other.compared = {}, None if missing else versions
-        taken = {stream for one in self._open.values() for stream, _ in one.pull.rows}
-        free = [stream for stream in missing if stream not in taken]
-        if not free:
+        missing = dict.fromkeys(self._iter_missing_streams(peer))
+        peer.offered_lengths, peer.synced_versions = {}, None if missing else versions
+        being_pulled = {
+            stream for open_pull in self._open_pulls.values() for stream, _ in open_pull.pull.rows
+        }
+        available = [stream for stream in missing if stream not in being_pulled]
+        if not available:
             return None
         # A random start, so that a stream that cannot be stored does not block the rest.
-        first = self._dice() % len(free)
-        rows: list[Row] = []
-        room = ROOM // 4
-        for stream in free[first:] + free[:first]:
-            rows.append((stream, self._pieces.length(stream)))
-            if (room := room - weight(stream)) < 0:
+        first = self._random_bits() % len(available)
+        rows: list[StreamLength] = []
+        bytes_left = MAX_CONTENT_BYTES // 4
+        for stream in available[first:] + available[:first]:
+            rows.append((stream, self._piece_store.get_length(stream)))
+            if (bytes_left := bytes_left - estimate_row_bytes(stream)) < 0:
                 break
-        pull = Pull(self._dice(), rows)
-        self._open[other.name] = _Open(pull, now + 2 * ROUND)
+        pull = Pull(self._random_bits(), rows)
+        self._open_pulls[peer.name] = _OpenPull(pull, now + 2 * HEARTBEAT_INTERVAL_MS)
         return pull
 
-    def _missing(self, other: Other) -> Iterator[Stream]:
-        yield from (one for one, length in other.offered.items() if self._pieces.lacks(one, length))
-        for topic, own in self._pieces.lengths().items():
-            theirs = other.copy.topics.get(topic, own)
-            if theirs != own:
-                yield from ((topic, one) for one in theirs if theirs[one] > own.get(one, 0))
+    def _iter_missing_streams(self, peer: PeerState) -> Iterator[StreamId]:
+        yield from (
+            stream
+            for stream, length in peer.offered_lengths.items()
+            if self._piece_store.is_missing_updates(stream, length)
+        )
+        for topic, own_lengths in self._piece_store.lengths().items():
+            peer_lengths = peer.lengths.topics.get(topic, own_lengths)
+            if peer_lengths != own_lengths:
+                yield from (
+                    (topic, origin)
+                    for origin in peer_lengths
+                    if peer_lengths[origin] > own_lengths.get(origin, 0)
+                )

@@ -1,4 +1,4 @@
-"""Who is in a group, how many of them make a quorum, and whether their signatures hold."""
+"""Defines who is in a PBFT group, how many replicas make a quorum, and how their signatures are made and verified."""
 
 from collections.abc import Sequence
 from typing import Protocol
@@ -13,90 +13,125 @@ from bot.consensus.pbft.messages import (
     Statement,
     Vote,
     encode,
-    hash_of,
+    hash_bytes,
 )
 from bot.consensus.quorum import NodeId
 
 EXECUTOR = NodeId(0)
-"""It submits requests and executes batches, but never votes. The replicas are 1 to n."""
-SMALLEST, LARGEST = 4, 7
-_DOMAIN = "ecos pbft 1"
+"""The node id of the executor, which submits requests and executes batches but never votes. The replicas are 1 to n."""
+MIN_REPLICAS, MAX_REPLICAS = 4, 7
+_SIGNATURE_DOMAIN = "ecos pbft 1"
 
 
-class Keys(Protocol):
-    """One private key, and the public keys of all."""
+class SigningKeys(Protocol):
+    """Signs with this member's private key, and verifies with the public keys of all members."""
 
     def sign(self, data: bytes) -> bytes: ...
 
     def verify(self, signer: NodeId, data: bytes, signature: bytes) -> bool:
-        """False for an unknown ``signer``."""
+        """Return whether ``signer`` has signed ``data`` with ``signature``. It is False for an unknown signer."""
 
 
-def faulty(size: int) -> int:
-    """How many of ``size`` replicas may lie."""
+def compute_max_faulty(size: int) -> int:
+    """Return f, the number of replicas that may lie in a group of ``size`` replicas."""
     return (size - 1) // 3
 
 
-def quorum(size: int) -> int:
-    """Any two quorums share an honest replica. For 5 and 6 replicas, that takes more than 2f + 1."""
-    return (size + faulty(size) + 2) // 2
+def compute_quorum_size(size: int) -> int:
+    """Return how many of ``size`` replicas make a quorum, so that any two quorums share an honest replica.
+
+    For 5 and 6 replicas, that takes more than 2f + 1.
+    """
+    return (size + compute_max_faulty(size) + 2) // 2
 
 
 class Committee:
-    """The group as ``me`` sees it. Each signature covers ``group``, so it is worthless in another one."""
+    """The replicas of a PBFT group as the member ``me`` sees them. It signs and verifies votes and statements.
 
-    def __init__(self, group: str, size: int, me: NodeId, keys: Keys) -> None:
+    Each signature covers the name of the group, so it is worthless in another group.
+    """
+
+    def __init__(self, group: str, size: int, me: NodeId, keys: SigningKeys) -> None:
         self.group, self.me = group, me
         self.replicas = tuple(map(NodeId, range(1, size + 1)))
-        self.faulty, self.quorum = faulty(size), quorum(size)
+        self.max_faulty, self.quorum_size = compute_max_faulty(size), compute_quorum_size(size)
         self._keys = keys
 
-    def primary(self, view: int) -> NodeId:
+    def get_primary(self, view: int) -> NodeId:
         return self.replicas[view % len(self.replicas)]
 
-    def vote(self, phase: Phase, view: int, seq: int, digest: Digest) -> Vote:
+    def sign_vote(self, phase: Phase, view: int, seq: int, digest: Digest) -> Vote:
         unsigned = Vote(phase, view, seq, digest, self.me, b"")
-        return Vote(phase, view, seq, digest, self.me, self._keys.sign(self.covered(unsigned)))
+        return Vote(
+            phase, view, seq, digest, self.me, self._keys.sign(self.encode_for_signing(unsigned))
+        )
 
-    def sign(self, statement: Statement) -> Signed:
+    def sign_statement(self, statement: Statement) -> Signed:
         body = encode(statement)
-        return Signed(self.me, body, self._keys.sign(self.covered(Signed(self.me, body, b""))))
+        return Signed(
+            self.me, body, self._keys.sign(self.encode_for_signing(Signed(self.me, body, b"")))
+        )
 
-    def covered(self, one: Vote | Signed) -> bytes:
-        """The bytes that the signature of ``one`` covers."""
-        if isinstance(one, Signed):
-            return encode((_DOMAIN, self.group, "statement", one.signer, hash_of(one.body)))
-        parts = (one.phase.name.lower(), one.signer, one.view, one.seq, one.digest)
-        return encode((_DOMAIN, self.group, *parts))
+    def encode_for_signing(self, message: Vote | Signed) -> bytes:
+        """Return the bytes that the signature of ``message`` covers."""
+        if isinstance(message, Signed):
+            return encode(
+                (
+                    _SIGNATURE_DOMAIN,
+                    self.group,
+                    "statement",
+                    message.signer,
+                    hash_bytes(message.body),
+                )
+            )
+        parts = (
+            message.phase.name.lower(),
+            message.signer,
+            message.view,
+            message.seq,
+            message.digest,
+        )
+        return encode((_SIGNATURE_DOMAIN, self.group, *parts))
 
-    def authentic(self, one: Vote | Signed) -> bool:
-        if isinstance(one, Vote) and one.signer not in self.replicas:
+    def is_authentic(self, message: Vote | Signed) -> bool:
+        """Return whether the signature of ``message`` is valid. A vote must also come from a replica."""
+        if isinstance(message, Vote) and message.signer not in self.replicas:
             return False
-        return self._keys.verify(one.signer, self.covered(one), one.signature)
+        return self._keys.verify(
+            message.signer, self.encode_for_signing(message), message.signature
+        )
 
-    def certificate(self, votes: Sequence[Vote]) -> Certificate | None:
-        """From equal votes of different replicas, if they are a quorum."""
-        if len(votes) < self.quorum:
+    def build_certificate(self, votes: Sequence[Vote]) -> Certificate | None:
+        """Combine equal votes of different replicas into a certificate, or return None if they are not a quorum."""
+        if len(votes) < self.quorum_size:
             return None
-        signatures = sorted((one.signer, one.signature) for one in votes[: self.quorum])
-        one = votes[0]
-        return Certificate(one.phase, one.view, one.seq, one.digest, tuple(signatures))
+        signatures = sorted((vote.signer, vote.signature) for vote in votes[: self.quorum_size])
+        vote = votes[0]
+        return Certificate(vote.phase, vote.view, vote.seq, vote.digest, tuple(signatures))
 
-    def certifies(self, certificate: Certificate, *phases: Phase) -> bool:
+    def is_valid_certificate(self, certificate: Certificate, *phases: Phase) -> bool:
+        """Return whether ``certificate`` is for one of ``phases``, and is ``GENESIS`` or validly signed by a quorum."""
         if certificate.phase not in phases:
             return False
         signers = {signer for signer, _ in certificate.signatures}
-        if not len(signers) == len(certificate.signatures) == self.quorum:
+        if not len(signers) == len(certificate.signatures) == self.quorum_size:
             return certificate == GENESIS
-        return all(map(self.authentic, certificate.votes))
+        return all(map(self.is_authentic, certificate.votes))
 
-    def proves(self, proof: Proof) -> bool:
-        one, other = proof.first, proof.second
-        return conflict(one, other) and self.authentic(one) and self.authentic(other)
+    def is_valid_proof(self, proof: Proof) -> bool:
+        """Return whether ``proof`` holds two authentic votes that contradict each other."""
+        first, second = proof.first, proof.second
+        return (
+            are_conflicting_votes(first, second)
+            and self.is_authentic(first)
+            and self.is_authentic(second)
+        )
 
 
-def conflict(one: Vote, other: Vote) -> bool:
-    place = (one.signer, one.phase, one.view, one.seq)
+def are_conflicting_votes(first: Vote, second: Vote) -> bool:
+    """Return whether one signer voted for two different digests in the same phase, view and sequence number."""
+    place = (first.signer, first.phase, first.view, first.seq)
     return (
-        place == (other.signer, other.phase, other.view, other.seq) and one.digest != other.digest
+        place == (second.signer, second.phase, second.view, second.seq)
+        and first.digest != second.digest
     )

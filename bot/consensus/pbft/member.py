@@ -1,4 +1,4 @@
-"""The whole state of one member, and how it is written to disk and read again."""
+"""Holds the whole state of one PBFT member, and writes it to disk and reads it again."""
 
 from collections import Counter, deque
 from collections.abc import Iterator
@@ -17,160 +17,218 @@ from bot.consensus.pbft.messages import (
     Vote,
     decode,
     encode,
-    hashed,
+    hash_batch,
 )
 from bot.consensus.pbft.options import Options
-from bot.consensus.pbft.pool import Pool
-from bot.consensus.pbft.storage import Done, Hard, Kind, Outgoing, Promise, Ready, Storage
+from bot.consensus.pbft.pool import RequestPool
+from bot.consensus.pbft.storage import (
+    Done,
+    Hard,
+    OutgoingMessage,
+    PbftStorage,
+    Promise,
+    Ready,
+    RecordKind,
+)
 from bot.consensus.quorum import NodeId
 from bot.frozen import dataclass, field
 
-_ALL = 2**31
+_NO_LIMIT = 2**31
 
 
 @dataclass(slots=True)
-class Slot:
-    """One seq. ``votes``: the newest of each replica in each phase. ``held``: the ``batches`` that are on disk."""
+class SequenceSlot:
+    """The votes, batches and certificates that a member has for one sequence number."""
 
     seq: int
     votes: dict[tuple[Phase, NodeId], Vote] = field(default_factory=dict)
+    """The newest vote of each replica in each phase."""
     batches: dict[Digest, Hashed] = field(default_factory=dict)
     held: list[Digest] = field(default_factory=list)
+    """The digests of those ``batches`` that are on disk."""
     accepted: Vote | None = None
+    """The primary's proposal that this replica has voted to prepare."""
     prepared: Certificate | None = None
     committed: Certificate | None = None
 
-    def like(self, vote: Vote) -> list[Vote]:
-        """The votes for the same thing."""
-        same = (vote.phase, vote.view, vote.digest)
-        return [one for one in self.votes.values() if (one.phase, one.view, one.digest) == same]
+    def list_matching_votes(self, vote: Vote) -> list[Vote]:
+        """Return the votes with the same phase, view and digest as ``vote``."""
+        subject = (vote.phase, vote.view, vote.digest)
+        return [
+            other
+            for other in self.votes.values()
+            if (other.phase, other.view, other.digest) == subject
+        ]
 
 
-class Member:
-    """``changing``: it has left the view before ``view``, and waits for the new primary. ``clock``: in milliseconds."""
+class PbftMember:
+    """The protocol state of one member of a PBFT group.
 
-    def __init__(self, committee: Committee, storage: Storage, options: Options) -> None:
+    ``clock`` is the current time in milliseconds.
+    """
+
+    def __init__(self, committee: Committee, storage: PbftStorage, options: Options) -> None:
         self.committee, self.storage, self.options = committee, storage, options
         self.me = committee.me
-        hard = next((decode(data, Hard) for _, data in self._read(Kind.HARD)), Hard())
-        self.view: int = hard.view
-        self.changing: bool = hard.changing
-        self.stable: Certificate = hard.stable
-        self.executed: int = hard.executed
-        self.chain: Digest = hard.chain
-        self.slots: dict[int, Slot] = {}
-        self.pool = Pool(options)
-        self.recent: set[Digest] = set()
-        """The requests that counted in the last ``lifetime`` batches."""
-        self._recent: deque[tuple[Digest, ...]] = deque()
+        hard_state = next(
+            (decode(data, Hard) for _, data in self._read_records(RecordKind.HARD)), Hard()
+        )
+        self.view: int = hard_state.view
+        self.in_view_change: bool = hard_state.changing
+        """Whether the member has left the view before ``view``, and waits for the new primary."""
+        self.stable_checkpoint: Certificate = hard_state.stable
+        self.last_executed: int = hard_state.executed
+        """The sequence number of the last batch that this member has executed."""
+        self.chain_digest: Digest = hard_state.chain
+        """The digest of all batches up to ``last_executed``."""
+        self.slots: dict[int, SequenceSlot] = {}
+        self.pool = RequestPool(options)
+        self.recently_executed: set[Digest] = set()
+        """The digests of the requests that took effect in the last ``lifetime`` batches."""
+        self._recent_batches: deque[tuple[Digest, ...]] = deque()
         self.proofs: dict[NodeId, Proof] = {
-            NodeId(liar): decode(data, Proof) for liar, data in self._read(Kind.PROOF)
+            NodeId(liar): decode(data, Proof) for liar, data in self._read_records(RecordKind.PROOF)
         }
         self.new_view: Signed | None = next(
-            (decode(data, Signed) for _, data in self._read(Kind.NEW_VIEW)), None
+            (decode(data, Signed) for _, data in self._read_records(RecordKind.NEW_VIEW)), None
         )
-        self.wants = dict.fromkeys(committee.replicas, 0)
+        self.requested_views = dict.fromkeys(committee.replicas, 0)
         """The highest view that each replica has asked for."""
-        self.changes: dict[NodeId, tuple[Signed, ViewChange]] = {}
-        self.offers: dict[NodeId, dict[int, tuple[Certificate, Batch]]] = {}
-        """The last transfer of each replica."""
+        self.view_changes: dict[NodeId, tuple[Signed, ViewChange]] = {}
+        self.transfer_offers: dict[NodeId, dict[int, tuple[Certificate, Batch]]] = {}
+        """The batches in the last state transfer from each replica, by sequence number."""
         self.clock = self.ticks = 0
-        self.failures = 0
-        """Views in a row in which nothing was executed."""
-        self.watched: tuple[object, int] = (None, 0)
-        """What the timer runs for, and since which tick."""
-        self.primary_heard = self.entered_at = 0
-        """The tick of the primary's last heartbeat, and the last executed seq when its view began."""
+        self.failed_views = 0
+        """The number of views in a row in which nothing was executed."""
+        self.view_timer: tuple[object, int] = (None, 0)
+        """What the view-change timer is waiting for, and the tick at which it began to wait."""
+        self.primary_heard_at = self.view_start_seq = 0
+        """The tick of the primary's last heartbeat, and the last executed sequence number when its view began."""
         self.dropped: Counter[str] = Counter()
-        """Messages that no honest member sends, by what is wrong with them."""
-        self.out = Ready()
-        self._restore()
+        """Counts the received messages that no honest member sends, by what is wrong with them."""
+        self.output = Ready()
+        """What the driver must send, write and check next."""
+        self._restore_from_storage()
 
     @property
-    def votes(self) -> bool:
+    def is_voter(self) -> bool:
+        """Whether this member is a replica. The executor does not vote."""
         return self.me != EXECUTOR
 
     @property
     def primary(self) -> NodeId:
-        return self.committee.primary(self.view)
+        return self.committee.get_primary(self.view)
 
     @property
-    def leads(self) -> bool:
-        return self.primary == self.me and not self.changing
+    def is_active_primary(self) -> bool:
+        """Whether this member is the primary, and no view change is under way."""
+        return self.primary == self.me and not self.in_view_change
 
-    def in_window(self, seq: int) -> bool:
-        """Whether a view change would report ``seq``. A replica votes on no other."""
-        return self.stable.seq < seq <= self.stable.seq + self.options.window
+    def is_in_window(self, seq: int) -> bool:
+        """Return whether ``seq`` lies between the watermarks, so that a view change would report it.
 
-    def collects(self, seq: int) -> bool:
-        """Whether votes on ``seq`` are kept. This bounds the memory that a liar can fill."""
-        return min(self.stable.seq, self.executed) < seq <= self.executed + 2 * self.options.window
+        A replica votes on no other sequence number.
+        """
+        return self.stable_checkpoint.seq < seq <= self.stable_checkpoint.seq + self.options.window
 
-    def slot(self, seq: int) -> Slot:
-        return self.slots.get(seq) or self.slots.setdefault(seq, Slot(seq))
+    def should_keep_votes(self, seq: int) -> bool:
+        """Return whether votes on ``seq`` are kept. This bounds the memory that a liar can fill."""
+        return (
+            min(self.stable_checkpoint.seq, self.last_executed)
+            < seq
+            <= self.last_executed + 2 * self.options.window
+        )
 
-    def pending(self) -> list[Slot]:
-        """The slots that are not executed, in order."""
-        return [self.slots[seq] for seq in sorted(self.slots) if seq > self.executed]
+    def get_or_create_slot(self, seq: int) -> SequenceSlot:
+        return self.slots.get(seq) or self.slots.setdefault(seq, SequenceSlot(seq))
 
-    def remember(self, requests: tuple[Digest, ...]) -> None:
-        """Call it for each executed batch."""
-        self._recent.append(requests)
-        self.recent.update(requests)
-        if len(self._recent) > self.options.lifetime:
-            self.recent.difference_update(self._recent.popleft())
+    def list_pending_slots(self) -> list[SequenceSlot]:
+        """Return the slots that are not executed yet, in order."""
+        return [self.slots[seq] for seq in sorted(self.slots) if seq > self.last_executed]
 
-    def sign(self, phase: Phase, view: int, seq: int, digest: Digest) -> Vote:
-        """Make a vote, and count it."""
-        vote = self.slot(seq).votes[phase, self.me] = self.committee.vote(phase, view, seq, digest)
+    def remember_executed_requests(self, requests: tuple[Digest, ...]) -> None:
+        """Record the requests that took effect in a batch, so that none does so twice. Call it for each
+        executed batch.
+        """
+        self._recent_batches.append(requests)
+        self.recently_executed.update(requests)
+        if len(self._recent_batches) > self.options.lifetime:
+            self.recently_executed.difference_update(self._recent_batches.popleft())
+
+    def cast_vote(self, phase: Phase, view: int, seq: int, digest: Digest) -> Vote:
+        """Sign a vote, record it in its slot, and return it. The vote is not sent."""
+        vote = self.get_or_create_slot(seq).votes[phase, self.me] = self.committee.sign_vote(
+            phase, view, seq, digest
+        )
         return vote
 
     def send(self, message: Message, to: NodeId | None = None) -> None:
-        """It leaves after all that was stored before is on disk."""
-        self.out.late.append((to, message))
+        """Queue ``message`` for the member ``to``, or for all others.
 
-    def to_replicas(self, message: Message) -> list[Outgoing]:
-        """Addresses ``message`` to the other replicas, without the executor."""
-        return [(one, message) for one in self.committee.replicas if one != self.me]
+        It leaves only after everything that was stored before is on disk.
+        """
+        self.output.late.append((to, message))
 
-    def store(self, kind: Kind, number: int, value: object, *, sync: bool = True) -> None:
-        """``None`` deletes the record."""
-        self.out.records[kind.value, number] = None if value is None else encode(value)
-        self.out.sync |= sync
+    def address_to_replicas(self, message: Message) -> list[OutgoingMessage]:
+        """Return ``message`` addressed to each other replica, but not to the executor."""
+        return [(replica, message) for replica in self.committee.replicas if replica != self.me]
 
-    def store_hard(self, *, sync: bool) -> None:
-        hard = Hard(self.view, self.changing, self.stable, self.executed, self.chain)
-        self.store(Kind.HARD, 0, hard, sync=sync)
+    def store_record(
+        self, kind: RecordKind, number: int, value: object, *, sync: bool = True
+    ) -> None:
+        """Queue a record for the next write. A ``value`` of None deletes the record."""
+        self.output.records[kind.value, number] = None if value is None else encode(value)
+        self.output.sync |= sync
 
-    def store_promise(self, slot: Slot) -> None:
-        """With the batch, if it is known: others may need it after a view change."""
+    def store_hard_state(self, *, sync: bool) -> None:
+        hard_state = Hard(
+            self.view,
+            self.in_view_change,
+            self.stable_checkpoint,
+            self.last_executed,
+            self.chain_digest,
+        )
+        self.store_record(RecordKind.HARD, 0, hard_state, sync=sync)
+
+    def store_promise(self, slot: SequenceSlot) -> None:
+        """Store what this replica has voted for in ``slot``.
+
+        The batch is stored too if it is known, since others may need it after a view change.
+        """
         assert slot.accepted is not None
-        self.store(Kind.PROMISE, slot.seq, Promise(slot.accepted, slot.prepared))
+        self.store_record(RecordKind.PROMISE, slot.seq, Promise(slot.accepted, slot.prepared))
         if slot.accepted.digest in slot.batches and slot.accepted.digest not in slot.held:
             slot.held.append(slot.accepted.digest)
-            self.store(Kind.HELD, slot.seq, [slot.batches[one].batch for one in slot.held])
+            self.store_record(
+                RecordKind.HELD, slot.seq, [slot.batches[digest].batch for digest in slot.held]
+            )
 
-    def _restore(self) -> None:
-        """Signatures are deterministic, so the votes of before are made again."""
-        oldest = min(self.stable.seq, self.executed - self.options.lifetime)
-        for seq, data in self._read(Kind.DONE, oldest):
+    def _restore_from_storage(self) -> None:
+        """Rebuild the slots and the recently executed requests from the stored records.
+
+        Signatures are deterministic, so this member's earlier votes are simply signed again.
+        """
+        oldest = min(self.stable_checkpoint.seq, self.last_executed - self.options.lifetime)
+        for seq, data in self._read_records(RecordKind.DONE, oldest):
             done: Done = decode(data, Done)
-            self.remember(done.requests)
-            if seq > self.stable.seq:
-                self.slot(seq).committed = done.certificate
-                if self.votes and seq % self.options.checkpoint == 0:
-                    self.sign(Phase.CHECKPOINT, 0, seq, done.chain)
-        for seq, data in self._read(Kind.PROMISE):
-            slot, promise = self.slot(seq), decode(data, Promise)
+            self.remember_executed_requests(done.requests)
+            if seq > self.stable_checkpoint.seq:
+                self.get_or_create_slot(seq).committed = done.certificate
+                if self.is_voter and seq % self.options.checkpoint == 0:
+                    self.cast_vote(Phase.CHECKPOINT, 0, seq, done.chain)
+        for seq, data in self._read_records(RecordKind.PROMISE):
+            slot, promise = self.get_or_create_slot(seq), decode(data, Promise)
             slot.accepted, slot.prepared = promise.accepted, promise.prepared
             slot.votes[Phase.PREPARE, promise.accepted.signer] = promise.accepted
-            self.sign(Phase.PREPARE, promise.accepted.view, seq, promise.accepted.digest)
+            self.cast_vote(Phase.PREPARE, promise.accepted.view, seq, promise.accepted.digest)
             if slot.prepared is not None:
-                self.sign(Phase.COMMIT, slot.prepared.view, seq, slot.prepared.digest)
-        for seq, data in self._read(Kind.HELD):
-            slot = self.slot(seq)
-            slot.batches = {one.digest: one for one in map(hashed, decode(data, list[Batch]))}
+                self.cast_vote(Phase.COMMIT, slot.prepared.view, seq, slot.prepared.digest)
+        for seq, data in self._read_records(RecordKind.HELD):
+            slot = self.get_or_create_slot(seq)
+            slot.batches = {
+                batch.digest: batch for batch in map(hash_batch, decode(data, list[Batch]))
+            }
             slot.held = [*slot.batches]
 
-    def _read(self, kind: Kind, after: int = -1) -> Iterator[tuple[int, bytes]]:
-        yield from self.storage.records(kind.value, after, _ALL)
+    def _read_records(self, kind: RecordKind, after: int = -1) -> Iterator[tuple[int, bytes]]:
+        yield from self.storage.read_records(kind.value, after, _NO_LIMIT)

@@ -1,4 +1,7 @@
-"""What members send and store, its encoding, and its digests. A message proves its author by signatures alone."""
+"""The messages that PBFT members send and store, with their encoding and their digests.
+
+A message proves its author by signatures alone.
+"""
 
 from enum import IntEnum
 from functools import cache
@@ -12,16 +15,17 @@ from bot.consensus.sent import Sent
 from bot.frozen import dataclass
 
 Digest = Annotated[bytes, Meta(min_length=32, max_length=32)]
-"""The decoder refuses another length: members keep the digests that others send."""
-_FIELDS = 64
-"""Bytes that are counted for the other fields of a request, and for each hash."""
+"""A SHA-256 digest. The decoder refuses any other length, since members keep the digests that others send."""
+_FIELD_OVERHEAD_BYTES = 64
+"""The bytes that are counted for the small fields of a request, and again for each of its hashes."""
 
 
 @dataclass(frozen=True, slots=True)
 class Request(Sent):
-    """It counts once, and only in the batches after ``base``, up to ``Options.lifetime`` of them.
+    """An operation that a member asks the group to order and execute.
 
-    Its digest covers the ``hashes`` of the ``attachments``, so that these can be erased later. An erased one is empty.
+    It takes effect at most once, and only in the ``Options.lifetime`` batches after the sequence number
+    ``base``.
     """
 
     origin: NodeId
@@ -29,27 +33,37 @@ class Request(Sent):
     base: int
     body: bytes
     hashes: tuple[Digest, ...] = ()
+    """The hashes of the attachments. The request's digest covers only these, so that attachments can be
+    erased later.
+    """
     attachments: tuple[bytes, ...] = ()
+    """The data that belongs to ``hashes``. An erased attachment is empty."""
 
     @property
     def size(self) -> int:
         if not (self.hashes or self.attachments):
-            return len(self.body) + _FIELDS
-        return len(self.body) + _FIELDS * (1 + len(self.hashes)) + sum(map(len, self.attachments))
+            return len(self.body) + _FIELD_OVERHEAD_BYTES
+        return (
+            len(self.body)
+            + _FIELD_OVERHEAD_BYTES * (1 + len(self.hashes))
+            + sum(map(len, self.attachments))
+        )
 
     @property
-    def complete(self) -> bool:
+    def is_complete(self) -> bool:
+        """Whether the attachments are exactly those that ``hashes`` names."""
         return not (self.hashes or self.attachments) or self.hashes == tuple(
-            map(hash_of, self.attachments)
+            map(hash_bytes, self.attachments)
         )
 
 
 @dataclass(frozen=True, slots=True)
 class Batch(Sent):
-    """``stamp``: the primary's clock, in milliseconds. ``Batch(seq)`` is the null batch, which fills a gap."""
+    """The requests that are ordered under one sequence number. ``Batch(seq)`` is the null batch, which fills a gap."""
 
     seq: int
     stamp: int = 0
+    """The primary's clock, in milliseconds."""
     requests: tuple[Request, ...] = ()
 
 
@@ -61,7 +75,11 @@ class Phase(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Vote(Sent):
-    """An honest replica signs one digest for each phase, view and seq. Checkpoints have view 0."""
+    """A replica's signed prepare, commit or checkpoint vote for a digest.
+
+    An honest replica signs only one digest for each phase, view and sequence number. Checkpoint votes have
+    view 0.
+    """
 
     phase: Phase
     view: int
@@ -73,7 +91,7 @@ class Vote(Sent):
 
 @dataclass(frozen=True, slots=True)
 class Certificate(Sent):
-    """The same vote by a quorum."""
+    """The signatures of a quorum of replicas for the same vote."""
 
     phase: Phase
     view: int
@@ -83,7 +101,10 @@ class Certificate(Sent):
 
     @property
     def votes(self) -> list[Vote]:
-        return [Vote(self.phase, self.view, self.seq, self.digest, *one) for one in self.signatures]
+        return [
+            Vote(self.phase, self.view, self.seq, self.digest, *signer_and_signature)
+            for signer_and_signature in self.signatures
+        ]
 
 
 GENESIS = Certificate(Phase.CHECKPOINT, 0, 0, bytes(32))
@@ -92,7 +113,7 @@ GENESIS = Certificate(Phase.CHECKPOINT, 0, 0, bytes(32))
 
 @dataclass(frozen=True, slots=True)
 class PrePrepare(Sent):
-    """``proposal`` is also the primary's own prepare vote."""
+    """The primary's proposal of a batch. ``proposal`` is also the primary's own prepare vote."""
 
     proposal: Vote
     batch: Batch
@@ -100,7 +121,10 @@ class PrePrepare(Sent):
 
 @dataclass(frozen=True, slots=True)
 class Prepare(Sent):
-    """It repeats the primary's ``proposal``, so that backups notice if they got different ones."""
+    """A backup's prepare vote.
+
+    It repeats the primary's ``proposal``, so that backups notice if they got different proposals.
+    """
 
     vote: Vote
     proposal: Vote
@@ -108,7 +132,7 @@ class Prepare(Sent):
 
 @dataclass(frozen=True, slots=True)
 class Proof(Sent):
-    """Two votes that no honest replica signs both."""
+    """The proof that a replica has lied: two votes of which no honest replica signs both."""
 
     first: Vote
     second: Vote
@@ -116,56 +140,63 @@ class Proof(Sent):
 
 @dataclass(frozen=True, slots=True)
 class Signed(Sent):
-    """``body`` is an encoded ``Statement``."""
+    """A statement together with its author's signature."""
 
     signer: NodeId
     body: bytes
+    """An encoded ``Statement``."""
     signature: bytes
 
 
 @dataclass(frozen=True, slots=True)
 class Requests(Sent):
-    """Requests for all to check, and the results of the signer's checks. A refusal has its reason."""
+    """New requests for all replicas to check, and the results of the signer's own checks."""
 
     submitted: tuple[Request, ...] = ()
     approved: tuple[Digest, ...] = ()
     refused: tuple[tuple[Digest, str], ...] = ()
+    """The digest of each refused request, with the reason."""
 
 
 @dataclass(frozen=True, slots=True)
 class Status(Sent):
-    """The heartbeat. ``wants``: the view that it asks for. ``stalled``: it asks for what it may have missed."""
+    """A member's heartbeat, which tells how far it has got."""
 
     view: int
     changing: bool
     wants: int
+    """The view that the member asks for."""
     executed: int
     stable: Certificate
     stalled: bool
+    """Whether the member asks for the messages that it may have missed."""
     liars: tuple[NodeId, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class ViewChange(Sent):
-    """``prepared``: for each seq after ``stable``, its newest prepare certificate or its commit certificate."""
+    """A replica's announcement that it moves to ``view``, with what the new primary must carry over."""
 
     view: int
     stable: Certificate
     prepared: tuple[Certificate, ...]
+    """For each sequence number after ``stable``, its newest prepare certificate or its commit certificate."""
 
 
 @dataclass(frozen=True, slots=True)
 class NewView(Sent):
-    """``changes``: view changes of a quorum. ``proposals``: what follows from them."""
+    """The message with which a new primary starts its view."""
 
     view: int
     changes: tuple[Signed, ...]
+    """The signed view changes of a quorum."""
     proposals: tuple[Vote, ...]
+    """The primary's proposals that follow from those view changes."""
 
 
 @dataclass(frozen=True, slots=True)
 class Transfer(Sent):
-    """Executed batches with their commit certificates, for a member that is behind."""
+    """A state transfer: executed batches with their commit certificates, for a member that is behind."""
 
     batches: tuple[tuple[Certificate, Batch], ...]
 
@@ -176,7 +207,7 @@ Message = PrePrepare | Prepare | Vote | Batch | Proof | Signed
 
 @dataclass(frozen=True, slots=True)
 class Hashed:
-    """A batch with its digest, and those of its requests."""
+    """A batch together with its digest and the digests of its requests."""
 
     batch: Batch
     digest: Digest
@@ -184,33 +215,41 @@ class Hashed:
 
 
 class Malformed(Exception):
-    """The bytes are no message."""
+    """Raised for bytes that are not a valid message."""
 
 
 encode = msgpack.Encoder().encode
 
 
-def decode(data: bytes, shape: Any) -> Any:
-    """Raises Malformed."""
+def decode(data: bytes, message_type: Any) -> Any:
+    """Decode msgpack ``data`` as ``message_type``. Raises Malformed."""
     try:
-        return _decoder(shape).decode(data)
+        return _get_decoder(message_type).decode(data)
     except (MsgspecError, UnicodeDecodeError, RecursionError) as error:
         raise Malformed(str(error)) from error
 
 
 @cache
-def _decoder(shape: Any) -> msgpack.Decoder[Any]:
-    return msgpack.Decoder(shape)
+def _get_decoder(message_type: Any) -> msgpack.Decoder[Any]:
+    return msgpack.Decoder(message_type)
 
 
-def hash_of(data: bytes) -> Digest:
+def hash_bytes(data: bytes) -> Digest:
     return sha256(data).digest()
 
 
-def digest_of(one: Request) -> Digest:
-    return hash_of(encode(("request", one.origin, one.nonce, one.base, one.body, one.hashes)))
+def hash_request(request: Request) -> Digest:
+    return hash_bytes(
+        encode(
+            ("request", request.origin, request.nonce, request.base, request.body, request.hashes)
+        )
+    )
 
 
-def hashed(batch: Batch) -> Hashed:
-    requests = tuple(map(digest_of, batch.requests))
-    return Hashed(batch, hash_of(encode(("batch", batch.seq, batch.stamp, requests))), requests)
+def hash_batch(batch: Batch) -> Hashed:
+    request_digests = tuple(map(hash_request, batch.requests))
+    return Hashed(
+        batch,
+        hash_bytes(encode(("batch", batch.seq, batch.stamp, request_digests))),
+        request_digests,
+    )

@@ -1,4 +1,4 @@
-"""Times and sizes of the protocol. All members of a group must have the same sizes."""
+"""The times and sizes of the PBFT protocol. All members of a group must have the same sizes."""
 
 from bot.frozen import dataclass
 
@@ -7,34 +7,37 @@ MIB = 2**20
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """Times are in ticks, except for ``clocks``."""
+    """The timeouts and size limits of a PBFT member. Times are in ticks, except for ``clocks``."""
 
     heartbeat: int = 5
-    """Between two status messages."""
+    """The ticks between two status messages."""
     timeout: int = 40
-    """For the primary to execute the oldest request. It doubles with each view in which nothing is executed."""
+    """The ticks that the primary has to execute the oldest request.
+
+    The timeout doubles with each view in which nothing is executed.
+    """
     again: int = 10
-    """Until a request or an approval is sent again. It doubles each time."""
+    """The ticks until a request or an approval is sent again. The pause doubles each time."""
     forget: int = 1_200
-    """Until a request is dropped that its origin does not repeat."""
+    """The ticks after which a request is dropped if its origin does not repeat it."""
     clocks: int = 30_000
-    """Milliseconds by which the stamp of a batch may differ from a backup's clock."""
+    """The milliseconds by which the stamp of a batch may differ from a backup's clock."""
     checkpoint: int = 32
-    """Batches between two checkpoints."""
+    """The number of batches between two checkpoints."""
     pipeline: int = 2
-    """Batches that a primary has proposed and not executed."""
+    """How many batches a primary may have proposed and not yet executed."""
     lifetime: int = 1_024
-    """Batches in which a request may be executed. For so long, its digest is remembered."""
+    """The number of batches in which a request may be executed. Its digest is remembered for as long."""
     batch: int = 256
-    """Requests of a batch."""
+    """The most requests in one batch."""
     batch_size: int = 4 * MIB
-    """Bytes of a batch, and so of a request."""
+    """The most bytes in one batch, and so in one request."""
     waiting: int = 4_096
-    """Requests of one origin that wait."""
+    """How many requests of one origin may wait in the pool."""
     waiting_size: int = 64 * MIB
-    """Their bytes."""
+    """How many bytes the waiting requests of one origin may have."""
 
     @property
     def window(self) -> int:
-        """Batches after the stable checkpoint on which a replica votes."""
+        """The number of batches after the stable checkpoint on which a replica votes."""
         return 2 * self.checkpoint

@@ -1,10 +1,10 @@
-"""The normal case (§4.2): pre-prepare, prepare and commit. Each vote is stored before it is sent."""
+"""The normal case of PBFT (§4.2): pre-prepare, prepare and commit. Each vote is stored before it is sent."""
 
 from itertools import islice
 
 from bot.consensus.pbft import approving, executing
-from bot.consensus.pbft.committee import conflict
-from bot.consensus.pbft.member import Member, Slot
+from bot.consensus.pbft.committee import are_conflicting_votes
+from bot.consensus.pbft.member import PbftMember, SequenceSlot
 from bot.consensus.pbft.messages import (
     Batch,
     Digest,
@@ -14,159 +14,214 @@ from bot.consensus.pbft.messages import (
     PrePrepare,
     Proof,
     Vote,
-    hashed,
+    hash_batch,
 )
-from bot.consensus.pbft.storage import Kind
+from bot.consensus.pbft.storage import RecordKind
 
 
-def propose(member: Member) -> None:
-    """If this is the primary: put the requests that are ready into batches."""
-    while member.leads and member.pool.ready:
-        flying = [one for one in member.pending() if accepted_now(member, one)]
-        seq = 1 + max(member.executed, member.stable.seq, *(one.seq for one in flying))
-        if seq > member.executed + member.options.pipeline or not member.in_window(seq):
+def propose_batches(member: PbftMember) -> None:
+    """If this member is the primary, put the requests that are ready into batches and send their pre-prepares."""
+    while member.is_active_primary and member.pool.ready:
+        in_flight = [
+            pending_slot
+            for pending_slot in member.list_pending_slots()
+            if is_accepted_in_current_view(member, pending_slot)
+        ]
+        seq = 1 + max(
+            member.last_executed,
+            member.stable_checkpoint.seq,
+            *(pending_slot.seq for pending_slot in in_flight),
+        )
+        if seq > member.last_executed + member.options.pipeline or not member.is_in_window(seq):
             return
-        taken = {digest for one in flying for digest in _requests_of(one)}
-        oldest, ready = seq - member.options.lifetime, member.pool.ready.items()
-        free = (one for digest, one in ready if digest not in taken and one.base >= oldest)
-        if not (requests := [*islice(free, member.options.batch)]):
+        proposed_digests = {
+            digest
+            for pending_slot in in_flight
+            for digest in _get_accepted_request_digests(pending_slot)
+        }
+        oldest_base, ready = seq - member.options.lifetime, member.pool.ready.items()
+        unproposed = (
+            request
+            for digest, request in ready
+            if digest not in proposed_digests and request.base >= oldest_base
+        )
+        if not (requests := [*islice(unproposed, member.options.batch)]):
             return
-        count = approving.fitting(requests, member)
-        made, slot = hashed(Batch(seq, member.clock, tuple(requests[:count]))), member.slot(seq)
-        slot.batches[made.digest] = made
-        slot.accepted = member.sign(Phase.PREPARE, member.view, seq, made.digest)
+        count = approving.count_fitting_requests(requests, member)
+        batch, slot = (
+            hash_batch(Batch(seq, member.clock, tuple(requests[:count]))),
+            member.get_or_create_slot(seq),
+        )
+        slot.batches[batch.digest] = batch
+        slot.accepted = member.cast_vote(Phase.PREPARE, member.view, seq, batch.digest)
         member.store_promise(slot)
-        member.send(PrePrepare(slot.accepted, made.batch))
+        member.send(PrePrepare(slot.accepted, batch.batch))
 
 
-def hear_vote(member: Member, vote: Vote) -> None:
-    if not member.collects(vote.seq):
+def handle_vote(member: PbftMember, vote: Vote) -> None:
+    """Verify and count a received vote. If it contradicts an earlier vote of its signer, record the proof."""
+    if not member.should_keep_votes(vote.seq):
         return
-    slot = member.slot(vote.seq)
-    known = slot.votes.get((vote.phase, vote.signer))
-    if known is not None and conflict(known, vote):
-        hear_proof(member, Proof(known, vote))
-    elif (known is None or known.view < vote.view) and _is_needed(member, slot, vote):
-        if not member.committee.authentic(vote):
+    slot = member.get_or_create_slot(vote.seq)
+    previous_vote = slot.votes.get((vote.phase, vote.signer))
+    if previous_vote is not None and are_conflicting_votes(previous_vote, vote):
+        handle_proof(member, Proof(previous_vote, vote))
+    elif (previous_vote is None or previous_vote.view < vote.view) and _is_vote_needed(
+        member, slot, vote
+    ):
+        if not member.committee.is_authentic(vote):
             member.dropped["a wrong signature"] += 1
             return
         slot.votes[vote.phase, vote.signer] = vote
-        _tally(member, slot, vote)
+        _tally_votes(member, slot, vote)
 
 
-def hear_batch(member: Member, batch: Batch) -> None:
-    """Keep it if a primary or a certificate has named its digest."""
+def handle_batch(member: PbftMember, batch: Batch) -> None:
+    """Keep a received batch if a primary or a certificate has named its digest."""
     slot, options = member.slots.get(batch.seq), member.options
-    if slot is None or batch.seq <= member.executed:
+    if slot is None or batch.seq <= member.last_executed:
         return
-    found, named = hashed(batch), _named(member, slot)
-    if found.digest in slot.batches or found.digest not in named:
+    hashed_batch, expected_digests = hash_batch(batch), _collect_expected_digests(member, slot)
+    if hashed_batch.digest in slot.batches or hashed_batch.digest not in expected_digests:
         return
-    size = sum(one.size for one in batch.requests)
-    large = len(batch.requests) > options.batch or size > options.batch_size
-    if large or not all(one.complete for one in batch.requests):
+    size = sum(request.size for request in batch.requests)
+    is_too_large = len(batch.requests) > options.batch or size > options.batch_size
+    if is_too_large or not all(request.is_complete for request in batch.requests):
         member.dropped["a batch that is too large, or has wrong attachments"] += 1
         return
-    slot.batches = {digest: one for digest, one in slot.batches.items() if digest in named}
-    slot.batches[found.digest] = found
+    slot.batches = {
+        digest: known_batch
+        for digest, known_batch in slot.batches.items()
+        if digest in expected_digests
+    }
+    slot.batches[hashed_batch.digest] = hashed_batch
 
 
-def hear_proof(member: Member, proof: Proof) -> None:
+def handle_proof(member: PbftMember, proof: Proof) -> None:
+    """Verify, store and pass on the first proof that a replica has lied."""
     liar = proof.first.signer
     if liar in member.proofs:
         return
-    if not member.committee.proves(proof):
+    if not member.committee.is_valid_proof(proof):
         member.dropped["a wrong signature"] += 1
         return
     member.proofs[liar] = proof
-    member.store(Kind.PROOF, liar, proof)
+    member.store_record(RecordKind.PROOF, liar, proof)
     member.send(proof)
 
 
-def advance(member: Member) -> None:
-    """Cast the votes that are due, and execute what is committed."""
-    executing.execute(member)
-    if member.votes and not member.changing:
-        for slot in member.pending():
-            if member.in_window(slot.seq):
-                _prepare(member, slot)
-                _commit(member, slot)
-        executing.execute(member)
+def vote_and_execute(member: PbftMember) -> None:
+    """Cast the votes that are due, and execute the batches that are committed."""
+    executing.execute_committed_batches(member)
+    if member.is_voter and not member.in_view_change:
+        for slot in member.list_pending_slots():
+            if member.is_in_window(slot.seq):
+                _try_to_prepare(member, slot)
+                _try_to_commit(member, slot)
+        executing.execute_committed_batches(member)
 
 
-def accept(member: Member, slot: Slot, proposal: Vote) -> None:
-    """Vote to prepare what the primary proposes."""
+def accept_proposal(member: PbftMember, slot: SequenceSlot, proposal: Vote) -> None:
+    """Store the primary's proposal as accepted, and vote to prepare it."""
     slot.accepted = slot.votes[Phase.PREPARE, proposal.signer] = proposal
     member.store_promise(slot)
     if proposal.signer != member.me:
-        vote = member.sign(Phase.PREPARE, proposal.view, slot.seq, proposal.digest)
-        member.out.late += member.to_replicas(Prepare(vote, proposal))
+        vote = member.cast_vote(Phase.PREPARE, proposal.view, slot.seq, proposal.digest)
+        member.output.late += member.address_to_replicas(Prepare(vote, proposal))
 
 
-def accepted_now(member: Member, slot: Slot) -> bool:
+def is_accepted_in_current_view(member: PbftMember, slot: SequenceSlot) -> bool:
     return slot.accepted is not None and slot.accepted.view == member.view
 
 
-def _prepare(member: Member, slot: Slot) -> None:
+def _try_to_prepare(member: PbftMember, slot: SequenceSlot) -> None:
+    """Accept the primary's proposal for ``slot`` once its batch is known, timely and approved."""
     proposal = slot.votes.get((Phase.PREPARE, member.primary))
-    if proposal is None or proposal.view != member.view or accepted_now(member, slot):
+    if (
+        proposal is None
+        or proposal.view != member.view
+        or is_accepted_in_current_view(member, slot)
+    ):
         return
-    found = slot.batches.get(proposal.digest)
-    if found is None or not _is_timely(member, found.batch):
+    batch = slot.batches.get(proposal.digest)
+    if batch is None or not _has_plausible_stamp(member, batch.batch):
         return
     # one of f + 1 prepare votes is honest, and stands for approvals that a restart has lost
-    if _is_approved(member, found) or len(slot.like(proposal)) > member.committee.faulty:
-        accept(member, slot, proposal)
+    if (
+        _is_batch_approved(member, batch)
+        or len(slot.list_matching_votes(proposal)) > member.committee.max_faulty
+    ):
+        accept_proposal(member, slot, proposal)
 
 
-def _is_timely(member: Member, batch: Batch) -> bool:
+def _has_plausible_stamp(member: PbftMember, batch: Batch) -> bool:
+    """Return whether the stamp of ``batch`` is close enough to this member's clock."""
     return abs(batch.stamp - member.clock) <= member.options.clocks
 
 
-def _is_approved(member: Member, batch: Hashed) -> bool:
-    """A request that is executed already will not count again."""
+def _is_batch_approved(member: PbftMember, batch: Hashed) -> bool:
+    """Return whether this replica has approved every request of ``batch``.
+
+    A request that is executed already needs no approval, since it will not take effect again.
+    """
     pool, me = member.pool, member.me
-    return all(pool.approves(one, me) or one in member.recent for one in batch.requests)
+    return all(
+        pool.is_approved_by(digest, me) or digest in member.recently_executed
+        for digest in batch.requests
+    )
 
 
-def _commit(member: Member, slot: Slot) -> None:
-    if slot.accepted is None or not accepted_now(member, slot):
+def _try_to_commit(member: PbftMember, slot: SequenceSlot) -> None:
+    """Vote to commit ``slot`` once a quorum has prepared it in the current view."""
+    if slot.accepted is None or not is_accepted_in_current_view(member, slot):
         return
     if slot.prepared is not None and slot.prepared.view == member.view:
         return
-    if prepared := member.committee.certificate(slot.like(slot.accepted)):
+    if prepared := member.committee.build_certificate(slot.list_matching_votes(slot.accepted)):
         slot.prepared = prepared
         member.store_promise(slot)
-        vote = member.sign(Phase.COMMIT, member.view, slot.seq, prepared.digest)
+        vote = member.cast_vote(Phase.COMMIT, member.view, slot.seq, prepared.digest)
         member.send(vote)
-        _tally(member, slot, vote)
+        _tally_votes(member, slot, vote)
 
 
-def _tally(member: Member, slot: Slot, vote: Vote) -> None:
-    """A commit certificate counts whatever its view, and whether or not this member has voted."""
+def _tally_votes(member: PbftMember, slot: SequenceSlot, vote: Vote) -> None:
+    """Build the commit or checkpoint certificate if ``vote`` completes a quorum.
+
+    A commit certificate counts whatever its view, and whether or not this member has voted.
+    """
     if vote.phase is Phase.COMMIT:
-        slot.committed = slot.committed or member.committee.certificate(slot.like(vote))
+        slot.committed = slot.committed or member.committee.build_certificate(
+            slot.list_matching_votes(vote)
+        )
     elif vote.phase is Phase.CHECKPOINT and (
-        stable := member.committee.certificate(slot.like(vote))
+        stable := member.committee.build_certificate(slot.list_matching_votes(vote))
     ):
-        executing.stabilize(member, stable)
+        executing.adopt_stable_checkpoint(member, stable)
 
 
-def _is_needed(member: Member, slot: Slot, vote: Vote) -> bool:
-    """Whether it is worth the check of its signature: not beyond a quorum, nor a backup's prepare at the executor."""
-    if vote.phase is Phase.PREPARE and vote.signer == member.committee.primary(vote.view):
+def _is_vote_needed(member: PbftMember, slot: SequenceSlot, vote: Vote) -> bool:
+    """Return whether ``vote`` is worth the check of its signature.
+
+    Votes beyond a quorum are not needed, and the executor does not need a backup's prepare vote.
+    """
+    if vote.phase is Phase.PREPARE and vote.signer == member.committee.get_primary(vote.view):
         return True
-    if vote.phase is Phase.PREPARE and not member.votes:
+    if vote.phase is Phase.PREPARE and not member.is_voter:
         return False
-    return len(slot.like(vote)) < member.committee.quorum
+    return len(slot.list_matching_votes(vote)) < member.committee.quorum_size
 
 
-def _named(member: Member, slot: Slot) -> set[Digest]:
-    primary = member.committee.primary
-    votes = (one for one in slot.votes.values() if one.signer == primary(one.view))
-    return {*slot.held, *(one.digest for one in (*votes, slot.accepted, slot.committed) if one)}
+def _collect_expected_digests(member: PbftMember, slot: SequenceSlot) -> set[Digest]:
+    """Return the digests of the batches for ``slot`` that are on disk, or that a primary or a certificate has named."""
+    get_primary = member.committee.get_primary
+    votes = (vote for vote in slot.votes.values() if vote.signer == get_primary(vote.view))
+    return {
+        *slot.held,
+        *(source.digest for source in (*votes, slot.accepted, slot.committed) if source),
+    }
 
 
-def _requests_of(slot: Slot) -> tuple[Digest, ...]:
-    found = slot.batches.get(slot.accepted.digest) if slot.accepted else None
-    return found.requests if found else ()
+def _get_accepted_request_digests(slot: SequenceSlot) -> tuple[Digest, ...]:
+    batch = slot.batches.get(slot.accepted.digest) if slot.accepted else None
+    return batch.requests if batch else ()

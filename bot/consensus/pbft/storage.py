@@ -1,4 +1,4 @@
-"""What a member keeps on disk, and what it asks its driver to do."""
+"""Defines what a PBFT member keeps on disk, and what it asks its driver to do."""
 
 from collections.abc import Sequence
 from enum import StrEnum
@@ -10,39 +10,40 @@ from bot.consensus.sent import Sent
 from bot.frozen import dataclass, field
 
 
-class Kind(StrEnum):
-    """Each record has a kind and a number."""
+class RecordKind(StrEnum):
+    """The kinds of stored records. Each record has a kind and a number."""
 
     HARD = "hard"
-    """0: ``Hard``."""
+    """The member's ``Hard`` state, under number 0."""
     NEW_VIEW = "new-view"
-    """0: the signed ``NewView`` of the last view that was entered."""
+    """The signed ``NewView`` of the last view that was entered, under number 0."""
     PROOF = "proof"
-    """By liar: a ``Proof``."""
+    """A ``Proof``, under the id of the liar."""
     PROMISE = "promise"
-    """By seq, until it is executed: a ``Promise``."""
+    """A ``Promise``, under its sequence number, until that is executed."""
     HELD = "held"
-    """By seq, until it is executed: each batch that the replica has voted for."""
+    """Each batch that the replica has voted for, under its sequence number, until that is executed."""
     DONE = "done"
-    """By seq: ``Done``."""
+    """A ``Done``, under its sequence number."""
     BATCH = "batch"
-    """By seq: an executed batch, as the ``Storage`` keeps it."""
+    """An executed batch in the form that the ``PbftStorage`` chooses, under its sequence number."""
 
 
 @dataclass(frozen=True, slots=True)
 class Hard(Sent):
-    """``chain``: the digest of all batches up to ``executed``."""
+    """The state that a member must keep across a restart: its view, its stable checkpoint and its progress."""
 
     view: int = 0
     changing: bool = False
     stable: Certificate = GENESIS
     executed: int = 0
     chain: Digest = GENESIS.digest
+    """The digest of all batches up to ``executed``."""
 
 
 @dataclass(frozen=True, slots=True)
 class Promise(Sent):
-    """The replica has voted to prepare ``accepted``, and to commit ``prepared``."""
+    """The stored record that a replica has voted to prepare ``accepted``, and to commit ``prepared``."""
 
     accepted: Vote
     prepared: Certificate | None
@@ -50,46 +51,55 @@ class Promise(Sent):
 
 @dataclass(frozen=True, slots=True)
 class Done(Sent):
-    """``requests``: those that counted."""
+    """The stored record that a batch was executed."""
 
     certificate: Certificate
     chain: Digest
     requests: tuple[Digest, ...]
+    """The digests of the requests that took effect."""
 
 
-class Storage(Protocol):
-    def records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
-        """Those with a number above ``after``, in order."""
+class PbftStorage(Protocol):
+    """What the protocol reads from a member's disk."""
 
-    def batch(self, seq: int) -> Batch:
-        """An executed one, with the attachments that are not erased."""
+    def read_records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
+        """Return up to ``limit`` records of ``kind`` whose numbers are above ``after``, in order."""
+
+    def read_batch(self, seq: int) -> Batch:
+        """Return the executed batch ``seq``, with the attachments that are not erased."""
 
 
 @dataclass(frozen=True, slots=True)
-class Executed:
-    """``requests``: those of ``batch`` that count, by digest. The others are repeated or expired."""
+class ExecutedBatch:
+    """A batch that was just executed."""
 
     batch: Batch
     requests: dict[Digest, Request]
+    """The requests of ``batch`` that take effect, by digest. The others are repeated or expired."""
 
 
-Outgoing = tuple[NodeId | None, Message]
-"""For ``None``: to all other members."""
+OutgoingMessage = tuple[NodeId | None, Message]
+"""A recipient and a message. A recipient of None means all other members."""
 
 
 @dataclass(slots=True)
 class Ready:
-    """In this order: send ``early``; write ``records`` and ``executed`` in one step; do the rest.
+    """The work that the driver must carry out for a PBFT member.
 
-    ``sync``: the write must survive a power loss. ``checks``: each needs a call of ``Node.checked``. Of this member's
-    own requests, ``disputed`` were refused by an honest replica, and ``expired`` will never be executed.
+    First it sends ``early``, then it writes ``records`` and ``executed`` in one step, and then it does the
+    rest.
     """
 
-    early: list[Outgoing] = field(default_factory=list)
+    early: list[OutgoingMessage] = field(default_factory=list)
     records: dict[tuple[str, int], bytes | None] = field(default_factory=dict)
-    executed: list[Executed] = field(default_factory=list)
+    executed: list[ExecutedBatch] = field(default_factory=list)
     sync: bool = False
-    late: list[Outgoing] = field(default_factory=list)
+    """Whether the write must survive a power loss."""
+    late: list[OutgoingMessage] = field(default_factory=list)
+    """The messages to send after the write."""
     checks: list[tuple[Digest, Request]] = field(default_factory=list)
+    """The requests to check. Each needs a call of ``PbftNode.record_check_result``."""
     disputed: list[tuple[Digest, str]] = field(default_factory=list)
+    """This member's own requests that an honest replica has refused, each with a reason."""
     expired: list[Digest] = field(default_factory=list)
+    """This member's own requests that will never be executed."""

@@ -1,6 +1,7 @@
-"""Raft: one log, agreed by a majority of replicas. They may crash and lose messages, but must not send false ones.
+"""Raft keeps one log that a majority of replicas agree on. They may crash and lose messages, but must not lie.
 
-``node.Node`` is the state machine: call ``step`` with a message, ``tick`` or ``propose``, carry out what ``ready``
-returns, in order, then call ``advance``. ``step.py`` lists the rules. Sections (§) are those of Ongaro's dissertation,
-"Consensus: Bridging Theory and Practice" (2014); when which message is sent follows etcd/raft.
+``node.RaftNode`` is the state machine. Call ``step`` with a message, or ``tick`` or ``propose``. Then carry
+out what ``take_ready`` returns, in order, and call ``advance``. ``step.py`` lists the rules. Sections (§) are
+those of Ongaro's dissertation, "Consensus: Bridging Theory and Practice" (2014). The timing of messages
+follows etcd/raft.
 """

@@ -1,4 +1,4 @@
-"""The roles of a member and every transition between them (§3.2, Figure 3.3; §9.6 for pre-candidates)."""
+"""The roles of a Raft member and every transition between them (§3.2, Figure 3.3; §9.6 for pre-candidates)."""
 
 from enum import StrEnum
 
@@ -12,8 +12,8 @@ class Role(StrEnum):
     LEADER = "leader"
 
 
-class Why(StrEnum):
-    """What makes a member change its role."""
+class RoleChangeReason(StrEnum):
+    """The event that makes a member change its role."""
 
     TIMEOUT = "election timeout"
     ASKED = "told to by the leader"
@@ -27,31 +27,34 @@ class Why(StrEnum):
     CHANGED = "membership has changed"
 
 
-AUTOMATON: dict[tuple[Role, Why], Role] = {
-    (Role.FOLLOWER, Why.TIMEOUT): Role.PRE_CANDIDATE,
-    (Role.FOLLOWER, Why.ASKED): Role.CANDIDATE,
-    (Role.FOLLOWER, Why.NEWER_TERM): Role.FOLLOWER,
-    (Role.PRE_CANDIDATE, Why.TIMEOUT): Role.PRE_CANDIDATE,
-    (Role.PRE_CANDIDATE, Why.PRE_WON): Role.CANDIDATE,
-    (Role.PRE_CANDIDATE, Why.LOST): Role.FOLLOWER,
-    (Role.PRE_CANDIDATE, Why.LEADER_SEEN): Role.FOLLOWER,
-    (Role.PRE_CANDIDATE, Why.NEWER_TERM): Role.FOLLOWER,
-    (Role.PRE_CANDIDATE, Why.CHANGED): Role.FOLLOWER,
-    (Role.CANDIDATE, Why.TIMEOUT): Role.PRE_CANDIDATE,
-    (Role.CANDIDATE, Why.WON): Role.LEADER,
-    (Role.CANDIDATE, Why.LOST): Role.FOLLOWER,
-    (Role.CANDIDATE, Why.LEADER_SEEN): Role.FOLLOWER,
-    (Role.CANDIDATE, Why.NEWER_TERM): Role.FOLLOWER,
-    (Role.CANDIDATE, Why.CHANGED): Role.FOLLOWER,
-    (Role.LEADER, Why.NEWER_TERM): Role.FOLLOWER,
-    (Role.LEADER, Why.NO_QUORUM): Role.FOLLOWER,
-    (Role.LEADER, Why.REMOVED): Role.FOLLOWER,
+ROLE_TRANSITIONS: dict[tuple[Role, RoleChangeReason], Role] = {
+    (Role.FOLLOWER, RoleChangeReason.TIMEOUT): Role.PRE_CANDIDATE,
+    (Role.FOLLOWER, RoleChangeReason.ASKED): Role.CANDIDATE,
+    (Role.FOLLOWER, RoleChangeReason.NEWER_TERM): Role.FOLLOWER,
+    (Role.PRE_CANDIDATE, RoleChangeReason.TIMEOUT): Role.PRE_CANDIDATE,
+    (Role.PRE_CANDIDATE, RoleChangeReason.PRE_WON): Role.CANDIDATE,
+    (Role.PRE_CANDIDATE, RoleChangeReason.LOST): Role.FOLLOWER,
+    (Role.PRE_CANDIDATE, RoleChangeReason.LEADER_SEEN): Role.FOLLOWER,
+    (Role.PRE_CANDIDATE, RoleChangeReason.NEWER_TERM): Role.FOLLOWER,
+    (Role.PRE_CANDIDATE, RoleChangeReason.CHANGED): Role.FOLLOWER,
+    (Role.CANDIDATE, RoleChangeReason.TIMEOUT): Role.PRE_CANDIDATE,
+    (Role.CANDIDATE, RoleChangeReason.WON): Role.LEADER,
+    (Role.CANDIDATE, RoleChangeReason.LOST): Role.FOLLOWER,
+    (Role.CANDIDATE, RoleChangeReason.LEADER_SEEN): Role.FOLLOWER,
+    (Role.CANDIDATE, RoleChangeReason.NEWER_TERM): Role.FOLLOWER,
+    (Role.CANDIDATE, RoleChangeReason.CHANGED): Role.FOLLOWER,
+    (Role.LEADER, RoleChangeReason.NEWER_TERM): Role.FOLLOWER,
+    (Role.LEADER, RoleChangeReason.NO_QUORUM): Role.FOLLOWER,
+    (Role.LEADER, RoleChangeReason.REMOVED): Role.FOLLOWER,
 }
 
 
-def after(role: Role, why: Why) -> Role:
-    """Raises ``BrokenInvariant`` for a transition that is not in the table."""
-    to = AUTOMATON.get((role, why))
-    if to is None:
-        raise BrokenInvariant(f"no way leads from {role} because of: {why}")
-    return to
+def get_next_role(role: Role, reason: RoleChangeReason) -> Role:
+    """Return the role that follows ``role`` for ``reason``.
+
+    Raises ``BrokenInvariant`` for a transition that is not in the table.
+    """
+    next_role = ROLE_TRANSITIONS.get((role, reason))
+    if next_role is None:
+        raise BrokenInvariant(f"no way leads from {role} because of: {reason}")
+    return next_role

@@ -1,4 +1,7 @@
-"""Entries of the log, and what a replica must keep on disk. The protocol does not read the commands' bytes."""
+"""The entries of the Raft log, and the state that a replica must keep on disk.
+
+The protocol does not read the bytes of the commands.
+"""
 
 from collections.abc import Mapping
 
@@ -8,28 +11,28 @@ from bot.consensus.sent import Sent
 from bot.frozen import dataclass, field
 from bot.vocabulary import Index, Term
 
-OVERHEAD = 64
-"""Bytes that count for an entry besides its command."""
+ENTRY_OVERHEAD_BYTES = 64
+"""The bytes that are counted for an entry in addition to its command."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class CommandId(Sent):
-    """Identifies one proposal permanently, however often it is sent: the ``number``-th since ``origin`` started.
-
-    ``incarnation`` counts the starts of ``origin``. It is on disk before the first proposal is sent.
-    """
+    """Identifies one proposal permanently, however often it is sent."""
 
     origin: NodeId
     incarnation: int
+    """Counts the starts of ``origin``. It is on disk before the first proposal is sent."""
     number: int
+    """The number of the proposal since ``origin`` started."""
 
 
 @dataclass(frozen=True, slots=True)
 class Command(Sent):
-    """A proposal. Its incarnation will not send those with a number below ``settled`` again (§6.3)."""
+    """A proposal as the log stores it: opaque data with an id by which duplicates are recognized."""
 
     id: CommandId
     settled: int
+    """The same incarnation will not send proposals with a number below this one again (§6.3)."""
     data: bytes
 
 
@@ -40,58 +43,68 @@ class Opening(Sent):
     leader: NodeId
 
 
-Content = Command | MembershipChange | Opening
+EntryContent = Command | MembershipChange | Opening
 
 
 @dataclass(frozen=True, slots=True)
 class Position(Sent):
-    """Index and term of an entry, to compare two logs (§3.6.1): the later term wins, then the longer log."""
+    """The index and term of an entry, by which two logs are compared (§3.6.1).
+
+    The later term wins, and after that the longer log.
+    """
 
     index: Index
     term: Term
 
-    def up_to_date_with(self, other: "Position") -> bool:
+    def is_up_to_date_with(self, other: "Position") -> bool:
+        """Return whether a log that ends here is at least as up to date as one that ends at ``other``."""
         return (self.term, self.index) >= (other.term, other.index)
 
 
 @dataclass(frozen=True, slots=True)
 class Entry(Sent):
-    """``stamp`` is the clock of the leader that appended it; the protocol never reads it."""
+    """One entry of the Raft log."""
 
     index: Index
     term: Term
-    content: Content
+    content: EntryContent
     stamp: int = 0
+    """The clock of the leader that appended the entry. The protocol never reads it."""
 
     @property
     def size(self) -> int:
-        return OVERHEAD + (len(self.content.data) if isinstance(self.content, Command) else 0)
+        return ENTRY_OVERHEAD_BYTES + (
+            len(self.content.data) if isinstance(self.content, Command) else 0
+        )
 
 
 @dataclass(frozen=True, slots=True)
 class HardState:
-    """What a replica has promised its peers (§3.3). ``commit`` may be behind on disk, since peers send it again."""
+    """The term, vote and commit index that a replica keeps on disk, as its promise to its peers (§3.3)."""
 
     term: Term = Term(0)
     vote: NodeId | None = None
     commit: Index = Index(0)
+    """The commit index. It may be behind on disk, since peers send it again."""
 
     def needs_sync(self, before: "HardState") -> bool:
+        """Return whether the term or the vote differs from ``before``, so that the write must be synced."""
         return (self.term, self.vote) != (before.term, before.vote)
 
 
 @dataclass(frozen=True, slots=True)
 class Session:
-    """Those proposals of an incarnation that are in the log and may be sent again; ``placed`` maps number to index."""
+    """The proposals of one incarnation of a member that are in the log and may be sent again."""
 
     incarnation: int = 0
     settled: int = 0
     placed: Mapping[int, Index] = field(default_factory=dict)
+    """Maps the number of each such proposal to its index in the log."""
 
 
 @dataclass(frozen=True, slots=True)
 class Snapshot:
-    """The state as of ``last``, in place of the entries up to it (§5). It includes who votes."""
+    """The state as of the position ``last``, which replaces the entries up to it (§5). It includes who votes."""
 
     last: Position = Position(Index(0), Term(0))
     configuration: Configuration = Configuration()

@@ -1,122 +1,155 @@
-"""The whole state of one member (Figure 3.1), its outgoing messages, and its changes of role."""
+"""Holds the whole state of one Raft member (Figure 3.1), its outgoing messages, and its changes of role."""
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.automaton import Role, Why, after
-from bot.consensus.raft.entry import Content, Entry, HardState, Position, Snapshot
-from bot.consensus.raft.log import Log
+from bot.consensus.raft.automaton import Role, RoleChangeReason, get_next_role
+from bot.consensus.raft.entry import Entry, EntryContent, HardState, Position, Snapshot
+from bot.consensus.raft.log import RaftLog
 from bot.consensus.raft.membership import Configuration
-from bot.consensus.raft.messages import ANSWERS_OF_THE_DISK, Peer
+from bot.consensus.raft.messages import DurableResponse, RaftMessage
 from bot.consensus.raft.options import Options
-from bot.consensus.raft.progress import Progress, reconciled
-from bot.consensus.raft.reads import Reads
+from bot.consensus.raft.progress import FollowerProgress, reconcile_progress
+from bot.consensus.raft.reads import PendingReads
 from bot.consensus.raft.ready import Dropped, ReadReady
-from bot.consensus.raft.sessions import Sessions
-from bot.consensus.raft.storage import Storage
+from bot.consensus.raft.sessions import SessionTable
+from bot.consensus.raft.storage import RaftStorage
 from bot.vocabulary import Index, Term
 
 
-class Member:
-    """The comments give each field's invariant; ``invariants.py`` asserts them."""
+class RaftMember:
+    """The protocol state of one member of a Raft group.
 
-    def __init__(self, me: NodeId, storage: Storage, options: Options, seed: int) -> None:
-        hard, snapshot = storage.hard(), storage.snapshot()
+    The comments give the invariant of each field, and ``invariants.py`` asserts them.
+    """
+
+    def __init__(self, me: NodeId, storage: RaftStorage, options: Options, seed: int) -> None:
+        hard_state, snapshot = storage.read_hard_state(), storage.read_snapshot()
         self.me = me
         self.options = options
-        self.term: Term = hard.term  # never decreases; ≥ the term of every entry
-        self.vote: NodeId | None = hard.vote  # changes at most once within a term
-        self.log = Log(storage, max(hard.commit, snapshot.last.index))
+        self.term: Term = hard_state.term  # never decreases; ≥ the term of every entry
+        self.vote: NodeId | None = hard_state.vote  # changes at most once within a term
+        self.log = RaftLog(storage, max(hard_state.commit, snapshot.last.index))
         self.role = Role.FOLLOWER
         self.leader: NodeId | None = None  # role is LEADER ⇔ leader = me
         self.configuration: Configuration = snapshot.configuration  # as of log.applied
-        self.progress: dict[NodeId, Progress] = {}  # of exactly the configuration's members
+        self.progress: dict[NodeId, FollowerProgress] = {}  # of exactly the configuration's members
         self.votes: dict[NodeId, bool] = {}  # the first answer of each voter in this election
         self.successor: NodeId | None = None  # set ⇒ leader, and no proposal is accepted
-        self.last_change = Index(0)  # at most one membership change is beyond log.applied
-        self.uncommitted = 0  # bytes appended by this leader and not yet applied
-        self.reads = Reads()
-        self.sessions = Sessions(snapshot.sessions, self.log.entries(self.log.applied, 2**62))
-        self.elapsed = 0  # ticks since the last message of the leader, or the last election
-        self.beat = 0  # ticks since this leader's last heartbeat
+        self.last_membership_change = Index(
+            0
+        )  # at most one membership change is beyond log.applied
+        self.uncommitted_bytes = 0  # bytes appended by this leader and not yet applied
+        self.reads = PendingReads()
+        self.sessions = SessionTable(
+            snapshot.sessions, self.log.read_entries(self.log.applied, 2**62)
+        )
+        self.election_elapsed = (
+            0  # ticks since the last message of the leader, or the last election
+        )
+        self.heartbeat_elapsed = 0  # ticks since this leader's last heartbeat
         # The ticks of silence that start an election: election_ticks ≤ it < 2 · election_ticks.
         self.election_timeout = 0
         self.clock = 0  # the driver's clock, stored with entries; the protocol never reads it
-        self.early: list[Peer] = []
-        self.late: list[Peer] = []  # sent once the disk is done; includes messages to itself
+        self.early_messages: list[RaftMessage] = []
+        self.late_messages: list[
+            RaftMessage
+        ] = []  # sent once the disk is done; includes messages to itself
         self.responses: list[ReadReady | Dropped] = []
-        self._dice = seed
-        self.adopt(self.configuration)
-        self.begin_term(self.term)
+        self._random_state = seed
+        self.adopt_configuration(self.configuration)
+        self.reset_for_term(self.term)
 
     @property
-    def hard(self) -> HardState:
+    def hard_state(self) -> HardState:
         return HardState(self.term, self.vote, self.log.committed)
 
     @property
-    def promotable(self) -> bool:
-        """False for a learner, a node that is not a member, and a member that waits for a snapshot."""
-        own = self.progress.get(self.me)
-        return own is not None and not own.learner and self.log.pending_snapshot is None
+    def is_promotable(self) -> bool:
+        """Whether this member may become the leader.
+
+        It is False for a learner, for a node that is not a member, and for a member that waits for a
+        snapshot.
+        """
+        own_progress = self.progress.get(self.me)
+        return (
+            own_progress is not None
+            and not own_progress.learner
+            and self.log.pending_snapshot is None
+        )
 
     @property
-    def in_lease(self) -> bool:
-        """A majority may still follow the leader, so candidates are ignored (§4.2.3, §6.4.1)."""
-        heard = self.leader is not None and self.elapsed < self.options.election_ticks
-        return self.options.check_quorum and heard
+    def is_in_leader_lease(self) -> bool:
+        """Whether a majority may still follow the current leader, so that candidates are ignored (§4.2.3, §6.4.1)."""
+        heard_recently = (
+            self.leader is not None and self.election_elapsed < self.options.election_ticks
+        )
+        return self.options.check_quorum and heard_recently
 
-    def send(self, message: Peer) -> None:
-        (self.late if isinstance(message, ANSWERS_OF_THE_DISK) else self.early).append(message)
+    def send(self, message: RaftMessage) -> None:
+        """Queue ``message``. If it promises something, it is sent only after the next write is on disk."""
+        (
+            self.late_messages if isinstance(message, DurableResponse) else self.early_messages
+        ).append(message)
 
-    def drop(self, contents: tuple[Content, ...], reason: str) -> None:
+    def drop_proposals(self, contents: tuple[EntryContent, ...], reason: str) -> None:
+        """Tell the caller that ``contents`` did not reach the log."""
         self.responses.append(Dropped(contents, reason))
 
-    def become(self, why: Why) -> None:
-        """Raises ``BrokenInvariant`` if the table of roles has no such transition."""
-        self.role = after(self.role, why)
+    def change_role(self, reason: RoleChangeReason) -> None:
+        """Take the role that follows for ``reason``. Raises ``BrokenInvariant`` if there is no such transition."""
+        self.role = get_next_role(self.role, reason)
 
-    def follow(self, why: Why, term: Term, leader: NodeId | None) -> None:
-        self.become(why)
-        self.begin_term(term)
+    def become_follower(self, reason: RoleChangeReason, term: Term, leader: NodeId | None) -> None:
+        self.change_role(reason)
+        self.reset_for_term(term)
         self.leader = leader
 
-    def begin_term(self, term: Term) -> None:
-        """Reset everything that belongs to one role or term."""
+    def reset_for_term(self, term: Term) -> None:
+        """Enter ``term``, which may be the current one, and reset everything that belongs to one role or term."""
         if term != self.term:
             self.term, self.vote = term, None
         self.leader = self.successor = None
-        self.elapsed = self.beat = 0
-        self.election_timeout = self.options.election_ticks + self._roll(
+        self.election_elapsed = self.heartbeat_elapsed = 0
+        self.election_timeout = self.options.election_ticks + self._draw_random_below(
             self.options.election_ticks
         )
-        self.votes, self.last_change, self.uncommitted = {}, Index(0), 0
-        self.reads = Reads()
-        following = Index(self.log.last + 1)
-        for node, before in self.progress.items():
-            fresh = Progress(following, self.options.window, learner=before.learner)
-            fresh.active = False
-            self.progress[node] = fresh
+        self.votes, self.last_membership_change, self.uncommitted_bytes = {}, Index(0), 0
+        self.reads = PendingReads()
+        next_index = Index(self.log.last_index + 1)
+        for node, old_progress in self.progress.items():
+            new_progress = FollowerProgress(
+                next_index, self.options.window, learner=old_progress.learner
+            )
+            new_progress.active = False
+            self.progress[node] = new_progress
         if self.me in self.progress:
-            self.progress[self.me].match = self.log.durable
+            self.progress[self.me].match = self.log.durable_index
 
-    def adopt(self, configuration: Configuration) -> None:
+    def adopt_configuration(self, configuration: Configuration) -> None:
         self.configuration = configuration
-        self.progress = reconciled(self.progress, configuration, self.log.last, self.options.window)
+        self.progress = reconcile_progress(
+            self.progress, configuration, self.log.last_index, self.options.window
+        )
 
-    def append(self, entries: tuple[Entry, ...]) -> None:
-        """Append to the log and to the record of known proposals."""
-        self.sessions.cut(self.log.append(entries))
-        self.sessions.appended(entries)
+    def append_entries(self, entries: tuple[Entry, ...]) -> None:
+        """Append ``entries`` to the log, and update the record of known proposals."""
+        self.sessions.forget_truncated(self.log.append(entries))
+        self.sessions.record_appended(entries)
 
-    def restore(self, snapshot: Snapshot) -> None:
+    def restore_snapshot(self, snapshot: Snapshot) -> None:
         self.log.restore(snapshot)
-        self.sessions = Sessions(snapshot.sessions, ())
-        self.adopt(snapshot.configuration)
+        self.sessions = SessionTable(snapshot.sessions, ())
+        self.adopt_configuration(snapshot.configuration)
 
-    def position(self, index: Index) -> Position:
-        return Position(index, self.log.sure_term(index))
+    def get_position(self, index: Index) -> Position:
+        return Position(index, self.log.require_term(index))
 
-    def _roll(self, sides: int) -> int:
-        """Splitmix64 (Steele, Lea, Flood 2014): the same seed gives the same numbers on every machine."""
-        self._dice = (self._dice + 0x9E3779B97F4A7C15) % 2**64
-        mixed = (self._dice ^ self._dice >> 30) * 0xBF58476D1CE4E5B9 % 2**64
+    def _draw_random_below(self, limit: int) -> int:
+        """Return a pseudo-random number from 0 to ``limit`` - 1.
+
+        It uses Splitmix64 (Steele, Lea, Flood 2014), so the same seed gives the same numbers on every
+        machine.
+        """
+        self._random_state = (self._random_state + 0x9E3779B97F4A7C15) % 2**64
+        mixed = (self._random_state ^ self._random_state >> 30) * 0xBF58476D1CE4E5B9 % 2**64
         mixed = (mixed ^ mixed >> 27) * 0x94D049BB133111EB % 2**64
-        return (mixed ^ mixed >> 31) % sides
+        return (mixed ^ mixed >> 31) % limit

@@ -1,4 +1,4 @@
-"""The messages between members. Each contains the term of its sender."""
+"""The messages between Raft members. Each contains the term of its sender."""
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, Entry, Position, Snapshot
@@ -8,9 +8,9 @@ from bot.frozen import dataclass
 from bot.vocabulary import Index, Term
 
 NO_TERM = Term(0)
-"""For messages that are valid in any term, such as a proposal on its way to the leader."""
-NOWHERE = Position(Index(0), Term(0))
-"""The position before the first entry: nothing is known to be committed."""
+"""The term of messages that are valid in any term, such as a proposal on its way to the leader."""
+START_POSITION = Position(Index(0), Term(0))
+"""The position before the first entry. As a commit position, it says that nothing is known to be committed."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -24,6 +24,8 @@ class ReadId(Sent):
 
 @dataclass(frozen=True, slots=True)
 class Message(Sent):
+    """The fields that all Raft messages share."""
+
     source: NodeId
     target: NodeId
     term: Term
@@ -31,26 +33,29 @@ class Message(Sent):
 
 @dataclass(frozen=True, slots=True)
 class RequestVote(Message):
-    """``pre``: would you vote for me in ``term``? ``transfer``: the leader itself asked for this election.
-
-    ``commit``: how far the sender's log is committed, whatever the term; the same in the response.
-    """
+    """A candidate's request for a vote or a pre-vote."""
 
     last: Position
+    """The position of the candidate's last entry."""
     pre: bool = False
+    """Whether this only asks if the receiver would vote for the sender in ``term``."""
     transfer: bool = False
-    commit: Position = NOWHERE
+    """Whether the leader itself asked for this election."""
+    commit: Position = START_POSITION
+    """How far the sender's log is committed, whatever the term. The response has the same field."""
 
 
 @dataclass(frozen=True, slots=True)
 class RequestVoteResponse(Message):
     granted: bool
     pre: bool = False
-    commit: Position = NOWHERE
+    commit: Position = START_POSITION
 
 
 @dataclass(frozen=True, slots=True)
 class AppendEntries(Message):
+    """The leader's request to append ``entries`` after the position ``previous``, with its commit index."""
+
     previous: Position
     entries: tuple[Entry, ...]
     commit: Index
@@ -58,25 +63,25 @@ class AppendEntries(Message):
 
 @dataclass(frozen=True, slots=True)
 class AppendEntriesResponse(Message):
-    """``index``: the last entry that the log now shares with the leader's, or the ``previous`` that it does not have.
-
-    ``hint`` is set only in the second case, the rejection: a position that may match.
-    """
+    """A follower's acknowledgement or rejection of the leader's entries."""
 
     index: Index
+    """The last entry that the log now shares with the leader's, or in a rejection the ``previous`` that it lacks."""
     hint: Position | None = None
+    """A position that may match. It is set only in a rejection."""
 
     @property
-    def rejected(self) -> bool:
+    def is_rejection(self) -> bool:
         return self.hint is not None
 
 
 @dataclass(frozen=True, slots=True)
 class Heartbeat(Message):
-    """``read``: the answer confirms the leader for the read with this number and all earlier ones."""
+    """The leader's regular sign of life, with the commit index."""
 
     commit: Index
     read: int | None = None
+    """If set, the response confirms the leader for the read with this number and for all earlier reads."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,13 +96,15 @@ class InstallSnapshot(Message):
 
 @dataclass(frozen=True, slots=True)
 class Forward(Message):
-    """Proposals on their way to the leader, to be appended next to each other."""
+    """Proposals on their way to the leader, which appends them next to each other."""
 
     contents: tuple[Command | MembershipChange, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class ReadIndex(Message):
+    """A request to the leader for an index at which a read is linearizable (§6.4)."""
+
     read: ReadId
 
 
@@ -109,7 +116,7 @@ class ReadIndexResponse(Message):
 
 @dataclass(frozen=True, slots=True)
 class TransferLeadership(Message):
-    """A request that ``to`` becomes the leader, sent to the present one."""
+    """A request to the current leader that the member ``to`` becomes the leader."""
 
     to: NodeId
 
@@ -119,7 +126,7 @@ class TimeoutNow(Message):
     """The leader tells its successor to start an election at once (§3.10)."""
 
 
-Peer = (
+RaftMessage = (
     RequestVote
     | RequestVoteResponse
     | AppendEntries
@@ -134,7 +141,7 @@ Peer = (
     | TimeoutNow
 )
 
-FROM_LEADER = AppendEntries | Heartbeat | InstallSnapshot
-ANSWERS = AppendEntriesResponse | HeartbeatResponse | RequestVoteResponse
-ANSWERS_OF_THE_DISK = AppendEntriesResponse | RequestVoteResponse
-"""Promises: they are sent once the promised data is on disk."""
+LeaderMessage = AppendEntries | Heartbeat | InstallSnapshot
+ResponseMessage = AppendEntriesResponse | HeartbeatResponse | RequestVoteResponse
+DurableResponse = AppendEntriesResponse | RequestVoteResponse
+"""The responses that make a promise. They are sent only once the promised data is on disk."""

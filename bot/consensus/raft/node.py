@@ -1,62 +1,62 @@
-"""The interface of the protocol: messages, ticks and proposals go in, and ``ready`` returns what to do, in order.
+"""The interface of the Raft protocol: messages, ticks and proposals go in, and ``take_ready`` returns what to do.
 
-Use it from one thread only, and call ``advance`` only after everything in ``ready`` is done.
+Use it from one thread only. Call ``advance`` only after everything in the ``Ready`` is done, in order.
 """
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft import election, following, leading, reconfiguring
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, Position, Snapshot
-from bot.consensus.raft.invariants import hold
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.invariants import check_invariants
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.messages import (
     NO_TERM,
     Forward,
-    Peer,
+    RaftMessage,
     ReadId,
     ReadIndex,
     TransferLeadership,
 )
 from bot.consensus.raft.options import Options
-from bot.consensus.raft.ready import Outlook, Persist, Ready
-from bot.consensus.raft.step import step
-from bot.consensus.raft.storage import Storage
+from bot.consensus.raft.ready import PersistRequest, Ready, SoftState
+from bot.consensus.raft.step import handle_message
+from bot.consensus.raft.storage import RaftStorage
 from bot.errors import BrokenInvariant
 
 
-class Node:
-    """One member of a group. ``member`` is its state, to be read only."""
+class RaftNode:
+    """The Raft state machine of one member. ``member`` is its state, which callers may only read."""
 
     def __init__(
-        self, me: NodeId, storage: Storage, options: Options = Options(), seed: int = 0
+        self, me: NodeId, storage: RaftStorage, options: Options = Options(), seed: int = 0
     ) -> None:
         """Continue from what ``storage`` contains. ``seed`` determines the random election timeouts."""
-        self.member = Member(me, storage, options, seed)
-        self._hard = self.member.hard
-        self._outlook = self._look()
-        self._doing: Ready | None = None
-        self._to_itself: list[Peer] = []
+        self.member = RaftMember(me, storage, options, seed)
+        self._last_hard_state = self.member.hard_state
+        self._last_soft_state = self._get_soft_state()
+        self._ready_in_progress: Ready | None = None
+        self._messages_to_self: list[RaftMessage] = []
 
-    def step(self, message: Peer) -> None:
+    def step(self, message: RaftMessage) -> None:
         """Handle a message from a peer."""
-        step(self.member, message)
-        hold(self.member)
+        handle_message(self.member, message)
+        check_invariants(self.member)
 
     def tick(self) -> None:
-        """One unit of time has passed (§3.4)."""
+        """Advance time by one tick, which may start an election or send heartbeats (§3.4)."""
         member, options = self.member, self.member.options
-        member.elapsed += 1
+        member.election_elapsed += 1
         if member.role is not Role.LEADER:
-            if member.promotable and member.elapsed >= member.election_timeout:
-                member.elapsed = 0
-                election.timed_out(member)
+            if member.is_promotable and member.election_elapsed >= member.election_timeout:
+                member.election_elapsed = 0
+                election.start_election(member)
         else:
             self._tick_leader(member, options)
-        hold(member)
+        check_invariants(member)
 
     def propose(self, *contents: Command | MembershipChange) -> None:
-        """Propose entries, to be appended next to each other. ``Dropped`` is returned if this try failed."""
+        """Propose entries, to be appended next to each other. If this try fails, a ``Dropped`` response follows."""
         limit = self.member.options.entry_size
         for content in contents:
             if isinstance(content, Command) and len(content.data) > limit:
@@ -64,122 +64,145 @@ class Node:
         me = self.member.me
         self.step(Forward(me, me, NO_TERM, contents))
 
-    def read_index(self, read: ReadId) -> None:
-        """``ReadReady`` follows once a majority has confirmed the leader. If it does not come, ask again."""
+    def request_read_index(self, read: ReadId) -> None:
+        """Start a linearizable read.
+
+        A ``ReadReady`` response follows once a majority has confirmed the leader. If it does not come, ask
+        again.
+        """
         self.step(ReadIndex(self.member.me, self.member.me, NO_TERM, read))
 
-    def transfer(self, to: NodeId) -> None:
-        """Ask for ``to`` to become the leader; given up after an election timeout."""
+    def transfer_leadership(self, to: NodeId) -> None:
+        """Ask for the member ``to`` to become the leader. The transfer is given up after an election timeout."""
         me = self.member.me
         self.step(TransferLeadership(me, me, self.member.term, to))
 
     def remind_successor(self) -> None:
-        """A successor ignores the request to lead while it has a membership change to apply."""
+        """Tell the successor again to start its election, if a leadership transfer is under way.
+
+        A successor ignores that request while it has a membership change to apply.
+        """
         if self.member.successor is not None:
-            leading.hand_over(self.member, self.member.successor)
+            leading.send_timeout_now_if_ready(self.member, self.member.successor)
 
     def campaign(self) -> None:
         """Start an election, as after an election timeout."""
-        election.timed_out(self.member)
-        hold(self.member)
+        election.start_election(self.member)
+        check_invariants(self.member)
 
     def forget_leader(self) -> None:
-        """The connection to the leader broke: vote for others before the timeout."""
+        """Forget the leader after the connection to it broke, so that this member votes for others before the
+        timeout.
+        """
         following.forget_leader(self.member)
-        hold(self.member)
+        check_invariants(self.member)
 
-    def unreachable(self, peer: NodeId) -> None:
-        """A message to ``peer`` did not arrive."""
+    def report_unreachable(self, peer: NodeId) -> None:
+        """Tell the protocol that a message to ``peer`` did not arrive."""
         if self.member.role is Role.LEADER:
-            leading.unreachable(self.member, peer)
+            leading.handle_unreachable_follower(self.member, peer)
 
-    def snapshot_sent(self, peer: NodeId, *, arrived: bool) -> None:
+    def report_snapshot_status(self, peer: NodeId, *, arrived: bool) -> None:
+        """Tell the protocol whether the snapshot for ``peer`` has arrived."""
         if self.member.role is Role.LEADER:
-            leading.snapshot_sent(self.member, peer, arrived=arrived)
+            leading.handle_snapshot_status(self.member, peer, arrived=arrived)
 
-    def snapshot(self, data: bytes) -> Snapshot:
-        """A snapshot of everything applied so far; ``data`` is the state made from it."""
+    def create_snapshot(self, data: bytes) -> Snapshot:
+        """Return a snapshot of everything that is applied so far. ``data`` is the state that was made from it."""
         member = self.member
-        last = member.position(member.log.applied)
-        return Snapshot(last, member.configuration, member.sessions.applied, data)
+        last = member.get_position(member.log.applied)
+        return Snapshot(last, member.configuration, member.sessions.applied_sessions, data)
 
     @property
     def has_ready(self) -> bool:
+        """Whether ``take_ready`` would return any work."""
         member, log = self.member, self.member.log
         return bool(
-            member.early
-            or member.late
+            member.early_messages
+            or member.late_messages
             or member.responses
-            or log.has_to_write
-            or log.has_to_apply
+            or log.has_entries_to_write
+            or log.has_entries_to_apply
             or log.pending_snapshot
-            or member.hard != self._hard
-            or self._look() != self._outlook
+            or member.hard_state != self._last_hard_state
+            or self._get_soft_state() != self._last_soft_state
         )
 
-    def ready(self) -> Ready:
-        """What to do next. Call it again only after ``advance``."""
-        if self._doing is not None:
+    def take_ready(self) -> Ready:
+        """Return what the caller must send, write and apply next. Call it again only after ``advance``."""
+        if self._ready_in_progress is not None:
             raise BrokenInvariant("the last ready is not done yet")
         member, log = self.member, self.member.log
-        entries, outlook, hard = log.to_write(), self._look(), member.hard
-        persist = Persist(
-            hard=hard if hard != self._hard else None,
+        entries, soft_state, hard_state = (
+            log.get_entries_to_write(),
+            self._get_soft_state(),
+            member.hard_state,
+        )
+        persist = PersistRequest(
+            hard=hard_state if hard_state != self._last_hard_state else None,
             snapshot=log.pending_snapshot,
             entries=entries,
-            sync=bool(entries or log.pending_snapshot or hard.needs_sync(self._hard)),
+            sync=bool(
+                entries or log.pending_snapshot or hard_state.needs_sync(self._last_hard_state)
+            ),
         )
-        self._to_itself = [one for one in member.late if one.target == member.me]
+        self._messages_to_self = [
+            message for message in member.late_messages if message.target == member.me
+        ]
         ready = Ready(
-            outlook=outlook if outlook != self._outlook else None,
-            early=tuple(member.early),
+            outlook=soft_state if soft_state != self._last_soft_state else None,
+            early=tuple(member.early_messages),
             persist=persist,
-            late=tuple(one for one in member.late if one.target != member.me),
-            apply=log.to_apply(member.options.apply_size),
+            late=tuple(message for message in member.late_messages if message.target != member.me),
+            apply=log.get_entries_to_apply(member.options.apply_size),
             respond=tuple(member.responses),
         )
-        member.early, member.late, member.responses = [], [], []
-        log.handed_to_disk()
+        member.early_messages, member.late_messages, member.responses = [], [], []
+        log.mark_writing()
         if ready.apply:
-            log.handed_out(ready.apply[-1].index)
-        self._hard, self._outlook, self._doing = hard, outlook, ready
+            log.mark_applying(ready.apply[-1].index)
+        self._last_hard_state, self._last_soft_state, self._ready_in_progress = (
+            hard_state,
+            soft_state,
+            ready,
+        )
         return ready
 
     def advance(self) -> None:
-        """Everything in the last ``ready`` is done, including the write to disk."""
-        done, self._doing = self._doing, None
-        if done is None:
+        """Tell the protocol that everything in the last ``Ready`` is done, including the write to disk."""
+        ready, self._ready_in_progress = self._ready_in_progress, None
+        if ready is None:
             raise BrokenInvariant("nothing was handed out")
         member = self.member
         # a snapshot that was received meanwhile includes these entries, so they are not applied again
-        applied = () if member.log.pending_snapshot is not None else done.apply
+        applied = () if member.log.pending_snapshot is not None else ready.apply
         for entry in applied:
             if isinstance(entry.content, MembershipChange):
                 reconfiguring.change_membership(member, entry.content)
-        for message in self._to_itself:
-            step(member, message)
-        self._written(done.persist)
-        reconfiguring.applied(member, applied)
-        hold(member)
+        for message in self._messages_to_self:
+            handle_message(member, message)
+        self._mark_persisted(ready.persist)
+        reconfiguring.record_applied_entries(member, applied)
+        check_invariants(member)
 
-    def _written(self, persist: Persist) -> None:
+    def _mark_persisted(self, persist: PersistRequest) -> None:
         log = self.member.log
         last = persist.entries[-1] if persist.entries else None
-        log.written(Position(last.index, last.term) if last else None, persist.snapshot)
+        log.mark_written(Position(last.index, last.term) if last else None, persist.snapshot)
         if persist.snapshot is not None:
-            log.apply(persist.snapshot.last.index)
+            log.mark_applied(persist.snapshot.last.index)
 
-    def _tick_leader(self, member: Member, options: Options) -> None:
-        member.beat += 1
-        if member.elapsed >= options.election_ticks:
-            member.elapsed = 0
+    def _tick_leader(self, member: RaftMember, options: Options) -> None:
+        member.heartbeat_elapsed += 1
+        if member.election_elapsed >= options.election_ticks:
+            member.election_elapsed = 0
             if options.check_quorum:
                 leading.check_quorum(member)
             member.successor = None
-            reconfiguring.leave_joint(member)
-        if member.role is Role.LEADER and member.beat >= options.heartbeat_ticks:
-            member.beat = 0
-            leading.beat(member)
+            reconfiguring.leave_joint_if_due(member)
+        if member.role is Role.LEADER and member.heartbeat_elapsed >= options.heartbeat_ticks:
+            member.heartbeat_elapsed = 0
+            leading.send_heartbeats(member)
 
-    def _look(self) -> Outlook:
-        return Outlook(self.member.leader, self.member.role)
+    def _get_soft_state(self) -> SoftState:
+        return SoftState(self.member.leader, self.member.role)

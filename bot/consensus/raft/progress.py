@@ -1,8 +1,4 @@
-"""What a leader knows about one follower's log, and how much it may send ahead (§3.5, §10.2.1).
-
-Probe: one message at a time, until one matches. Replicate: several messages in flight, up to a limit. Snapshot:
-nothing, until the follower has it.
-"""
+"""Tracks what a leader knows about one follower's log, and how much it may send ahead (§3.5, §10.2.1)."""
 
 from collections import deque
 from collections.abc import Mapping
@@ -14,52 +10,63 @@ from bot.consensus.raft.membership import Configuration
 from bot.vocabulary import Index
 
 
-class Flow(StrEnum):
+class ReplicationState(StrEnum):
+    """How the leader currently sends entries to a follower."""
+
     PROBE = "StateProbe"
+    """The leader sends one message at a time, until one matches."""
     REPLICATE = "StateReplicate"
+    """Several messages may be in flight, up to a limit."""
     SNAPSHOT = "StateSnapshot"
+    """The leader sends nothing until the follower has the snapshot."""
 
 
 @dataclass(frozen=True, slots=True)
-class Window:
-    """How much may be in flight to one follower."""
+class InflightLimit:
+    """How many messages and bytes may be in flight to one follower."""
 
     messages: int
     size: int
 
 
 class Inflights:
-    """Messages in flight, oldest first: the last index of each, and its size."""
+    """The messages in flight to one follower, oldest first, each with its last index and its size."""
 
-    def __init__(self, window: Window) -> None:
+    def __init__(self, window: InflightLimit) -> None:
         self._window = window
-        self._sent: deque[tuple[Index, int]] = deque()
-        self._size = 0  # the bytes of all messages in flight
+        self._messages: deque[tuple[Index, int]] = deque()
+        self._total_bytes = 0  # the bytes of all messages in flight
 
     def __len__(self) -> int:
-        return len(self._sent)
+        return len(self._messages)
 
     @property
-    def full(self) -> bool:
-        return len(self._sent) >= self._window.messages or self._size >= self._window.size
+    def is_full(self) -> bool:
+        return (
+            len(self._messages) >= self._window.messages or self._total_bytes >= self._window.size
+        )
 
     def add(self, last: Index, size: int) -> None:
-        self._sent.append((last, size))
-        self._size += size
+        self._messages.append((last, size))
+        self._total_bytes += size
 
-    def free_to(self, index: Index) -> None:
-        while self._sent and self._sent[0][0] <= index:
-            self._size -= self._sent.popleft()[1]
+    def release_up_to(self, index: Index) -> None:
+        """Remove the messages whose entries are acknowledged up to ``index``."""
+        while self._messages and self._messages[0][0] <= index:
+            self._total_bytes -= self._messages.popleft()[1]
 
 
-class Progress:
-    """Progress of one follower, or of the leader itself. Invariant: match < next ≤ the leader's last + 1."""
+class FollowerProgress:
+    """How far one follower, or the leader itself, has replicated the leader's log.
 
-    def __init__(self, following: Index, window: Window, *, learner: bool) -> None:
+    It always holds that match < next ≤ the leader's last index + 1.
+    """
+
+    def __init__(self, next_index: Index, window: InflightLimit, *, learner: bool) -> None:
         self.match = Index(0)  # known to be in the follower's log; never decreases within a term
-        self.next = following  # the first entry not sent yet
+        self.next = next_index  # the first entry not sent yet
         self.sent_commit = Index(0)  # highest commit index sent to it, or less
-        self.flow = Flow.PROBE
+        self.state = ReplicationState.PROBE
         self.pending_snapshot = Index(0)  # above 0 only in the state SNAPSHOT
         self.paused_sending = False
         self.active = True  # has answered since the last check of the quorum
@@ -68,38 +75,42 @@ class Progress:
         self.inflights = Inflights(window)
 
     @property
-    def paused(self) -> bool:
-        return self.flow is Flow.SNAPSHOT or self.paused_sending
+    def is_paused(self) -> bool:
+        return self.state is ReplicationState.SNAPSHOT or self.paused_sending
 
-    def probe(self) -> None:
-        following = Index(max(self.match, self.pending_snapshot) + 1)
-        self._become(Flow.PROBE)
-        self.next = following
-        self.sent_commit = min(self.sent_commit, Index(following - 1))
+    def become_probe(self) -> None:
+        """Switch to sending one message at a time, from after the last match or the pending snapshot."""
+        next_index = Index(max(self.match, self.pending_snapshot) + 1)
+        self._reset_state(ReplicationState.PROBE)
+        self.next = next_index
+        self.sent_commit = min(self.sent_commit, Index(next_index - 1))
 
-    def replicate(self) -> None:
-        self._become(Flow.REPLICATE)
+    def become_replicate(self) -> None:
+        """Switch to sending several messages ahead, from after the last match."""
+        self._reset_state(ReplicationState.REPLICATE)
         self.next = Index(self.match + 1)
 
-    def await_snapshot(self, index: Index) -> None:
-        self._become(Flow.SNAPSHOT)
+    def become_snapshot(self, index: Index) -> None:
+        """Send nothing more until the follower has the snapshot that ends at ``index``."""
+        self._reset_state(ReplicationState.SNAPSHOT)
         self.pending_snapshot, self.next, self.sent_commit = index, Index(index + 1), index
 
-    def sent(self, count: int, size: int) -> None:
-        """``count`` entries of ``size`` bytes were sent."""
-        if self.flow is Flow.REPLICATE:
+    def record_sent_entries(self, count: int, size: int) -> None:
+        """Record that ``count`` entries with ``size`` bytes in all were sent, and pause if no more may follow."""
+        if self.state is ReplicationState.REPLICATE:
             if count:
                 self.next = Index(self.next + count)
                 self.inflights.add(Index(self.next - 1), size)
-            self.paused_sending = self.inflights.full
+            self.paused_sending = self.inflights.is_full
         elif count:
             self.paused_sending = True
 
-    def may_tell_commit(self, commit: Index) -> bool:
+    def can_advance_follower_commit(self, commit: Index) -> bool:
+        """Return whether sending the commit index ``commit`` could raise the follower's commit index."""
         return commit > self.sent_commit and self.sent_commit < self.next - 1
 
-    def acknowledged(self, index: Index) -> bool:
-        """Return whether ``index`` is higher than what was known."""
+    def record_acknowledgement(self, index: Index) -> bool:
+        """Record that the follower has the log up to ``index``, and return whether that is more than was known."""
         if index <= self.match:
             return False
         self.match = index
@@ -107,9 +118,12 @@ class Progress:
         self.paused_sending = False
         return True
 
-    def rejected(self, index: Index, hint: Index) -> bool:
-        """The follower does not have ``index``; ``hint`` may match. Returns False if this answers an old message."""
-        if self.flow is Flow.REPLICATE:
+    def record_rejection(self, index: Index, hint: Index) -> bool:
+        """Move ``next`` back, because the follower lacks the entry ``index``. ``hint`` is an index that may match.
+
+        Returns False, and changes nothing, if the rejection answers an old message.
+        """
+        if self.state is ReplicationState.REPLICATE:
             if index <= self.match:
                 return False
             self.next = Index(self.match + 1)
@@ -121,20 +135,26 @@ class Progress:
         self.sent_commit = min(self.sent_commit, Index(self.next - 1))
         return True
 
-    def _become(self, flow: Flow) -> None:
-        self.flow, self.pending_snapshot, self.paused_sending = flow, Index(0), False
+    def _reset_state(self, state: ReplicationState) -> None:
+        self.state, self.pending_snapshot, self.paused_sending = state, Index(0), False
         self.inflights = Inflights(self._window)
 
 
-def reconciled(
-    before: Mapping[NodeId, Progress], members: Configuration, last: Index, window: Window
-) -> dict[NodeId, Progress]:
-    """Progress of exactly the members: the old one where it exists, else one that starts after ``last``."""
-    following = max(last, Index(1))
-    after = {
-        node: before.get(node) or Progress(following, window, learner=False)
-        for node in sorted(members.members)
+def reconcile_progress(
+    old_progress: Mapping[NodeId, FollowerProgress],
+    configuration: Configuration,
+    last: Index,
+    window: InflightLimit,
+) -> dict[NodeId, FollowerProgress]:
+    """Return the progress of exactly the members of ``configuration``.
+
+    A known member keeps its progress. A new member gets one that is first sent the entry ``last``.
+    """
+    next_index = max(last, Index(1))
+    new_progress = {
+        node: old_progress.get(node) or FollowerProgress(next_index, window, learner=False)
+        for node in sorted(configuration.members)
     }
-    for node, progress in after.items():
-        progress.learner = node in members.learners
-    return after
+    for node, progress in new_progress.items():
+        progress.learner = node in configuration.learners
+    return new_progress

@@ -1,32 +1,33 @@
-"""What the caller must do for the protocol, in the order in which it must be done."""
+"""Describes what the caller must do for the Raft protocol, in the order in which it must be done."""
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
-from bot.consensus.raft.entry import Content, Entry, HardState, Snapshot
-from bot.consensus.raft.messages import Peer, ReadId
+from bot.consensus.raft.entry import Entry, EntryContent, HardState, Snapshot
+from bot.consensus.raft.messages import RaftMessage, ReadId
 from bot.frozen import dataclass, field
 from bot.vocabulary import Index
 
 
 @dataclass(frozen=True, slots=True)
-class Persist:
-    """One atomic write: the promise, ``snapshot`` instead of the log, ``entries`` instead of those from their index on.
-
-    ``sync`` is false if none of it was promised to anybody, so that it may be lost.
-    """
+class PersistRequest:
+    """The data that the caller must write to disk in one atomic step."""
 
     hard: HardState | None = None
+    """The new term, vote and commit index, if they have changed."""
     snapshot: Snapshot | None = None
+    """A snapshot that replaces the log."""
     entries: tuple[Entry, ...] = ()
+    """Entries that replace the stored ones from their first index on."""
     sync: bool = False
+    """False if none of the data was promised to anybody, so that it may be lost."""
 
     def __bool__(self) -> bool:
         return bool(self.hard or self.snapshot or self.entries)
 
 
 @dataclass(frozen=True, slots=True)
-class Outlook:
-    """The leader, as far as this member knows, and the member's own role."""
+class SoftState:
+    """The member's own role, and the leader as far as this member knows."""
 
     leader: NodeId | None
     role: Role
@@ -34,7 +35,10 @@ class Outlook:
 
 @dataclass(frozen=True, slots=True)
 class ReadReady:
-    """A read at ``index`` or later sees everything that anybody had seen when the read was requested (§6.4)."""
+    """The response that a linearizable read may proceed.
+
+    A read at ``index`` or later sees everything that anybody had seen when the read was requested (§6.4).
+    """
 
     read: ReadId
     index: Index
@@ -42,23 +46,30 @@ class ReadReady:
 
 @dataclass(frozen=True, slots=True)
 class Dropped:
-    """This try did not reach the log: no leader is known, or it accepts nothing at the moment. Try again."""
+    """The response that proposals did not reach the log in this try, and should be tried again.
 
-    contents: tuple[Content, ...]
+    Either no leader is known, or the leader accepts nothing at the moment.
+    """
+
+    contents: tuple[EntryContent, ...]
     reason: str
 
 
 @dataclass(frozen=True, slots=True)
 class Ready:
-    """Do, in this order: send ``early``; persist; send ``late``; apply; answer. Then call ``advance``.
+    """The work that the caller must carry out for a Raft member.
 
-    ``early`` may be sent during the write: it promises nothing that is not on disk (§10.2.1). ``late`` must not be
-    sent, and the effects of ``apply`` must not be visible, before the write is done.
+    In this order, the caller sends ``early``, writes ``persist``, sends ``late``, applies ``apply`` and
+    delivers ``respond``. Then it calls ``advance``.
     """
 
-    outlook: Outlook | None = None
-    early: tuple[Peer, ...] = ()
-    persist: Persist = field(default_factory=Persist)
-    late: tuple[Peer, ...] = ()
+    outlook: SoftState | None = None
+    """The new leader and role, if either has changed."""
+    early: tuple[RaftMessage, ...] = ()
+    """Messages that may be sent during the write, since they promise nothing that is not on disk (§10.2.1)."""
+    persist: PersistRequest = field(default_factory=PersistRequest)
+    late: tuple[RaftMessage, ...] = ()
+    """Messages that must not be sent before the write is done."""
     apply: tuple[Entry, ...] = ()
+    """Committed entries to apply. Their effects must not be visible before the write is done."""
     respond: tuple[ReadReady | Dropped, ...] = ()

@@ -1,24 +1,29 @@
-"""What happens when entries are applied: proposals are recorded as known, and membership changes (§4, §6.3)."""
+"""Handles applied entries: it records their proposals as known, and changes the membership (§4, §6.3)."""
 
-from bot.consensus.raft.automaton import Role, Why
+from bot.consensus.raft.automaton import Role, RoleChangeReason
 from bot.consensus.raft.entry import Command, Entry
-from bot.consensus.raft.leading import broadcast, commit, let_in, send_append
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.leading import (
+    advance_commit_index,
+    broadcast_append,
+    handle_proposals,
+    send_append,
+)
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.messages import NO_TERM, Forward
 
 
-def change_membership(member: Member, change: MembershipChange) -> None:
+def change_membership(member: RaftMember, change: MembershipChange) -> None:
     """Apply a membership change. A leader that is not a voter any more steps down (§4.2.2)."""
-    member.adopt(member.configuration.changed(change))
+    member.adopt_configuration(member.configuration.apply_change(change))
     if member.role is not Role.LEADER:
         return
-    own = member.progress.get(member.me)
-    if own is None or own.learner:
-        member.follow(Why.REMOVED, member.term, None)
+    own_progress = member.progress.get(member.me)
+    if own_progress is None or own_progress.learner:
+        member.become_follower(RoleChangeReason.REMOVED, member.term, None)
         return
-    if commit(member):
-        broadcast(member)
+    if advance_commit_index(member):
+        broadcast_append(member)
     else:
         for node in member.progress:
             if node != member.me:
@@ -27,18 +32,24 @@ def change_membership(member: Member, change: MembershipChange) -> None:
         member.successor = None
 
 
-def applied(member: Member, entries: tuple[Entry, ...]) -> None:
+def record_applied_entries(member: RaftMember, entries: tuple[Entry, ...]) -> None:
+    """Update the sessions and the log after ``entries`` were applied, and leave a joint configuration if that
+    is due.
+    """
     for entry in entries:
-        member.sessions.apply(entry)
-        if member.uncommitted and isinstance(entry.content, Command):
-            member.uncommitted = max(0, member.uncommitted - len(entry.content.data))
+        member.sessions.record_applied(entry)
+        if member.uncommitted_bytes and isinstance(entry.content, Command):
+            member.uncommitted_bytes = max(0, member.uncommitted_bytes - len(entry.content.data))
     if entries:
-        member.log.apply(entries[-1].index)
-    leave_joint(member)
+        member.log.mark_applied(entries[-1].index)
+    leave_joint_if_due(member)
 
 
-def leave_joint(member: Member) -> None:
-    """Leave a joint configuration as soon as it is in force, unless it must be left on request (§4.3)."""
-    due = member.configuration.auto_leave and member.last_change <= member.log.applied
-    if due and member.role is Role.LEADER and member.successor is None:
-        let_in(member, Forward(member.me, member.me, NO_TERM, (MembershipChange(),)))
+def leave_joint_if_due(member: RaftMember) -> None:
+    """As the leader, propose to leave a joint configuration as soon as it is in force.
+
+    Nothing happens if the configuration must be left on request (§4.3).
+    """
+    is_due = member.configuration.auto_leave and member.last_membership_change <= member.log.applied
+    if is_due and member.role is Role.LEADER and member.successor is None:
+        handle_proposals(member, Forward(member.me, member.me, NO_TERM, (MembershipChange(),)))

@@ -1,62 +1,86 @@
-"""The next safe step of a leader towards the voters that are wanted (§4.2.1, §4.2.2). Nothing here changes a member."""
+"""Plans a leader's next safe step towards the wanted set of voters (§4.2.1, §4.2.2).
+
+Nothing here changes the state of a member.
+"""
 
 from collections.abc import Iterator
 
-from bot.consensus.quorum import NodeId, Poll
+from bot.consensus.quorum import NodeId, VoteResult
 from bot.consensus.raft.automaton import Role
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Change, ChangeKind, Configuration, MembershipChange
-from bot.consensus.raft.progress import Flow
+from bot.consensus.raft.progress import ReplicationState
 
-Nodes = frozenset[NodeId]
-LAG = 1_024
-"""Committed entries that a member may lack and still count as caught up: under load it never has all."""
+NodeSet = frozenset[NodeId]
+MAX_LAG_ENTRIES = 1_024
+"""How many committed entries a member may lack and still count as caught up. Under load it never has them all."""
 
 
-def next_step(member: Member, wanted: Nodes, connected: Nodes) -> MembershipChange | NodeId | None:
-    """A change to propose, a member to hand the lead to, or None if there is nothing to do now."""
-    now = member.configuration
-    busy = member.successor is not None or member.last_change > member.log.applied or now.joint
+def plan_next_step(
+    member: RaftMember, wanted: NodeSet, connected: NodeSet
+) -> MembershipChange | NodeId | None:
+    """Return a membership change to propose, a member to hand the leadership to, or None if there is nothing
+    to do now.
+    """
+    configuration = member.configuration
+    busy = (
+        member.successor is not None
+        or member.last_membership_change > member.log.applied
+        or configuration.is_joint
+    )
     if member.role is not Role.LEADER or busy or not wanted:
         return None
-    fit = _fit(member, connected)
-    if not _has_quorum(now, fit):
+    healthy = _find_healthy_nodes(member, connected)
+    if not _has_quorum(configuration, healthy):
         return None
-    if member.me not in wanted and (to := successor(member, fit & wanted)) is not None:
-        return to
-    for kind, nodes in _changes(now, wanted, fit):
+    if (
+        member.me not in wanted
+        and (new_leader := choose_successor(member, healthy & wanted)) is not None
+    ):
+        return new_leader
+    for kind, nodes in _iter_candidate_changes(configuration, wanted, healthy):
         for node in sorted(nodes - {member.me}):
             change = MembershipChange((Change(kind, node),))
-            if _has_quorum(now.changed(change), fit):
+            if _has_quorum(configuration.apply_change(change), healthy):
                 return change
     return None
 
 
-def successor(member: Member, among: Nodes) -> NodeId | None:
-    """The other voter that has most of this leader's log."""
-    others = sorted(among & member.configuration.voters.voters - {member.me})
+def choose_successor(member: RaftMember, candidates: NodeSet) -> NodeId | None:
+    """Return the other voter among ``candidates`` that has most of this leader's log, or None if there is none."""
+    voters = sorted(candidates & member.configuration.voters.voters - {member.me})
     progress = member.progress
-    return max(others, key=lambda one: (progress[one].match, progress[one].active), default=None)
+    return max(voters, key=lambda node: (progress[node].match, progress[node].active), default=None)
 
 
-def _changes(now: Configuration, wanted: Nodes, fit: Nodes) -> Iterator[tuple[ChangeKind, Nodes]]:
-    """A voter that still works is removed last, since it helps to commit the other changes."""
-    yield ChangeKind.REMOVE, now.members - wanted - fit
-    yield ChangeKind.LEARNER, wanted - now.members
-    yield ChangeKind.VOTER, now.learners & wanted & fit
-    yield ChangeKind.REMOVE, now.members - wanted
+def _iter_candidate_changes(
+    configuration: Configuration, wanted: NodeSet, healthy: NodeSet
+) -> Iterator[tuple[ChangeKind, NodeSet]]:
+    """Yield each kind of change with the nodes that need it, in the order in which the changes should be made.
+
+    A voter that still works is removed last, since it helps to commit the other changes.
+    """
+    yield ChangeKind.REMOVE, configuration.members - wanted - healthy
+    yield ChangeKind.LEARNER, wanted - configuration.members
+    yield ChangeKind.VOTER, configuration.learners & wanted & healthy
+    yield ChangeKind.REMOVE, configuration.members - wanted
 
 
-def _fit(member: Member, connected: Nodes) -> Nodes:
-    """The leader, and the members that answer it and have caught up."""
-    needed = max(member.log.committed - LAG, member.last_change)
+def _find_healthy_nodes(member: RaftMember, connected: NodeSet) -> NodeSet:
+    """Return the leader, and the members that answer it and have caught up."""
+    required_index = max(member.log.committed - MAX_LAG_ENTRIES, member.last_membership_change)
     return frozenset(
         node
-        for node, one in member.progress.items()
+        for node, progress in member.progress.items()
         if node == member.me
-        or (node in connected and one.active and one.flow is Flow.REPLICATE and one.match >= needed)
+        or (
+            node in connected
+            and progress.active
+            and progress.state is ReplicationState.REPLICATE
+            and progress.match >= required_index
+        )
     )
 
 
-def _has_quorum(configuration: Configuration, fit: Nodes) -> bool:
-    return configuration.voters.poll(dict.fromkeys(fit, True)) is Poll.WON
+def _has_quorum(configuration: Configuration, healthy: NodeSet) -> bool:
+    return configuration.voters.tally_votes(dict.fromkeys(healthy, True)) is VoteResult.WON

@@ -1,13 +1,14 @@
-"""The protocol as one table: what a member does with a message, depending on its role. Most cases quote the paper."""
+"""The Raft protocol as one table: what a member does with a message, depending on its role.
+
+Most cases quote the paper.
+"""
 
 from typing import assert_never
 
 from bot.consensus.raft import election, following, leading, reading
-from bot.consensus.raft.automaton import Role, Why
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.automaton import Role, RoleChangeReason
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import (
-    ANSWERS,
-    FROM_LEADER,
     NO_TERM,
     AppendEntries,
     AppendEntriesResponse,
@@ -15,74 +16,76 @@ from bot.consensus.raft.messages import (
     Heartbeat,
     HeartbeatResponse,
     InstallSnapshot,
-    Peer,
+    LeaderMessage,
+    RaftMessage,
     ReadIndex,
     ReadIndexResponse,
     RequestVote,
     RequestVoteResponse,
+    ResponseMessage,
     TimeoutNow,
     TransferLeadership,
 )
 from bot.errors import BrokenInvariant
 
 
-def step(member: Member, message: Peer) -> None:
-    """Handle one message. Never waits; the results are in the member's outbox."""
+def handle_message(member: RaftMember, message: RaftMessage) -> None:
+    """Handle one Raft message. It never waits, and leaves its results in the member's outgoing queues."""
     if isinstance(message, RequestVote | RequestVoteResponse):
-        election.learn(member, message)
+        election.adopt_sender_commit_index(member, message)
     # a removed member must not end a term with its answer (§4.2.3)
-    if message.source not in member.progress and isinstance(message, ANSWERS):
+    if message.source not in member.progress and isinstance(message, ResponseMessage):
         return
-    if not _of_this_term(member, message):
+    if not _reconcile_term(member, message):
         return
     match member.role, message:
         # "grants its vote … if candidate's log is at least as up-to-date" (Fig. 3.1, RequestVote 2; §9.6 for pre)
         case _, RequestVote():
-            election.consider(member, message)
+            election.handle_vote_request(member, message)
         # "If votes received from majority of servers: become leader" (Fig. 3.1, Candidates)
         case ((Role.PRE_CANDIDATE | Role.CANDIDATE), RequestVoteResponse(pre=pre)):
             if pre == (member.role is Role.PRE_CANDIDATE):
-                election.count(member, message)
+                election.handle_vote_response(member, message)
         # "If AppendEntries RPC received from new leader: convert to follower" (Fig. 3.1, Candidates)
         case (
             (Role.PRE_CANDIDATE | Role.CANDIDATE),
             (AppendEntries() | Heartbeat() | InstallSnapshot()),
         ):
-            member.follow(Why.LEADER_SEEN, message.term, message.source)
-            _obey(member, message)
+            member.become_follower(RoleChangeReason.LEADER_SEEN, message.term, message.source)
+            _handle_leader_message(member, message)
         # "Respond to RPCs from candidates and leaders" (Fig. 3.1, Followers)
         case Role.FOLLOWER, (AppendEntries() | Heartbeat() | InstallSnapshot()):
-            following.heard_leader(member, message)
-            _obey(member, message)
+            following.record_leader_contact(member, message)
+            _handle_leader_message(member, message)
         # "If successful: update nextIndex and matchIndex; if fails because of log inconsistency: decrement nextIndex
         # and retry" (Fig. 3.1, Leaders)
         case Role.LEADER, AppendEntriesResponse():
-            leading.appended(member, message)
+            leading.handle_append_response(member, message)
         # "exchanges a round of heartbeats with a majority" (§6.4 3)
         case Role.LEADER, HeartbeatResponse():
-            leading.heard(member, message)
+            leading.handle_heartbeat_response(member, message)
         # "If command received from client: append entry to local log" (Fig. 3.1, Leaders)
         case Role.LEADER, Forward():
-            leading.let_in(member, message)
+            leading.handle_proposals(member, message)
         # a follower passes proposals on to the leader (§6.2); without one it drops them
         case _, Forward():
-            following.forward(member, message)
+            following.forward_proposals(member, message)
         # "saves its current commit index in readIndex" (§6.4 2)
         case Role.LEADER, ReadIndex():
-            reading.asked(member, message)
+            reading.handle_read_index(member, message)
         # "followers … issue a request to the leader that just asks for readIndex" (§6.4)
         case _, ReadIndex():
-            reading.forward(member, message)
+            reading.forward_read_index(member, message)
         case _, ReadIndexResponse():
-            reading.answered(member, message)
+            reading.handle_read_index_response(member, message)
         # "prior leader stops accepting new client requests, … brings the target's log up to date" (§3.10 1, 2)
         case Role.LEADER, TransferLeadership():
-            leading.transfer(member, message)
+            leading.start_leadership_transfer(member, message)
         case Role.FOLLOWER, TransferLeadership():
-            following.forward_transfer(member, message)
+            following.forward_leadership_transfer(member, message)
         # "the target server … starts a new election" (§3.10 3)
         case Role.FOLLOWER, TimeoutNow():
-            election.asked_to_lead(member)
+            election.handle_timeout_now(member)
         # Too late: an answer to a role that this member has left, or a request that it cannot pass on.
         case _, (RequestVoteResponse() | AppendEntriesResponse() | HeartbeatResponse()):
             pass
@@ -97,46 +100,49 @@ def step(member: Member, message: Peer) -> None:
             assert_never(message)
 
 
-def _obey(member: Member, message: FROM_LEADER) -> None:
+def _handle_leader_message(member: RaftMember, message: LeaderMessage) -> None:
     match message:
         case AppendEntries():
-            following.append(member, message)
+            following.handle_append_entries(member, message)
         case Heartbeat():
-            following.beat(member, message)
+            following.handle_heartbeat(member, message)
         case InstallSnapshot():
-            following.install(member, message)
+            following.handle_install_snapshot(member, message)
 
 
-def _of_this_term(member: Member, message: Peer) -> bool:
-    """Adopt a newer term; return whether the message is still valid (§3.3)."""
+def _reconcile_term(member: RaftMember, message: RaftMessage) -> bool:
+    """Adopt the term of ``message`` if it is newer, and return whether the message should still be handled (§3.3)."""
     if message.term in (NO_TERM, member.term):
         return True
     if message.term < member.term:
-        _tell_newer_term(member, message)
+        _notify_stale_sender(member, message)
         return False
     match message:
         # "does not … grant its vote" within the minimum election timeout of hearing from a current leader (§4.2.3)
-        case RequestVote(transfer=False) if member.in_lease:
+        case RequestVote(transfer=False) if member.is_in_leader_lease:
             return False
         # a pre-vote request, and a yes to it, are about a term that nobody is in yet (§9.6)
         case RequestVote(pre=True) | RequestVoteResponse(pre=True, granted=True):
             return True
         case AppendEntries() | Heartbeat() | InstallSnapshot():
-            member.follow(Why.NEWER_TERM, message.term, message.source)
+            member.become_follower(RoleChangeReason.NEWER_TERM, message.term, message.source)
         # "If RPC request or response contains term T > currentTerm: convert to follower" (Fig. 3.1, All Servers)
         case _:
-            member.follow(Why.NEWER_TERM, message.term, None)
+            member.become_follower(RoleChangeReason.NEWER_TERM, message.term, None)
     return True
 
 
-def _tell_newer_term(member: Member, message: Peer) -> None:
-    """Tell a sender that is behind. A pre-vote raises no term, so without this both sides could be stuck forever."""
-    me, to, term = member.me, message.source, member.term
+def _notify_stale_sender(member: RaftMember, message: RaftMessage) -> None:
+    """Tell the sender of a message from an older term about the current term.
+
+    A pre-vote raises no term, so without this both sides could be stuck forever.
+    """
+    me, sender, term = member.me, message.source, member.term
     match message:
         case Heartbeat() | AppendEntries():
             if member.options.check_quorum or member.options.pre_vote:
-                member.send(AppendEntriesResponse(me, to, term, member.log.committed))
+                member.send(AppendEntriesResponse(me, sender, term, member.log.committed))
         case RequestVote(pre=True):
-            election.answer(member, message, term, granted=False)
+            election.send_vote_response(member, message, term, granted=False)
         case _:
             pass

@@ -1,4 +1,4 @@
-"""What the protocol reads from its disk. It never writes: the caller does, as ``Ready`` says."""
+"""Defines what the Raft protocol reads from its disk. It never writes: the caller does that, as ``Ready`` says."""
 
 from typing import Protocol
 
@@ -6,33 +6,33 @@ from bot.consensus.raft.entry import Entry, HardState, Snapshot
 from bot.vocabulary import Index, Term
 
 
-class Storage(Protocol):
+class RaftStorage(Protocol):
     """The log on disk: a snapshot, and the entries after it without a gap. Both may be empty."""
 
-    def hard(self) -> HardState:
-        """The last promise that was written."""
+    def read_hard_state(self) -> HardState:
+        """Return the term, vote and commit index that were last written."""
 
-    def snapshot(self) -> Snapshot:
-        """The newest snapshot; it is sent to followers that are too far behind."""
+    def read_snapshot(self) -> Snapshot:
+        """Return the newest snapshot. It is sent to followers that are too far behind."""
 
-    def first(self) -> Index:
-        """The first index that is not compacted, whether or not it has an entry."""
+    def get_first_index(self) -> Index:
+        """Return the first index that is not compacted, whether or not it has an entry."""
 
-    def last(self) -> Index:
-        """The last entry, or the snapshot's last if there is none."""
+    def get_last_index(self) -> Index:
+        """Return the index of the last entry, or the snapshot's last index if there are no entries."""
 
-    def term(self, index: Index) -> Term | None:
-        """None if ``index`` is neither in the log nor right before its first entry."""
+    def find_term(self, index: Index) -> Term | None:
+        """Return the term at ``index``, or None if that is neither in the log nor right before its first entry."""
 
-    def entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
-        """Entries ``after < index <= upto``, up to ``size`` bytes, but at least one."""
+    def read_entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
+        """Return the entries with ``after < index <= upto``: as many as fit into ``size`` bytes, but at least one."""
 
 
-def bounded(entries: list[Entry], size: int) -> tuple[Entry, ...]:
-    """The first entries, up to ``size`` bytes, but at least one."""
-    total = 0
+def limit_entries_by_size(entries: list[Entry], max_bytes: int) -> tuple[Entry, ...]:
+    """Return as many of the first ``entries`` as fit into ``max_bytes``, but at least one."""
+    total_bytes = 0
     for count, entry in enumerate(entries):
-        total += entry.size
-        if total > size and count:
+        total_bytes += entry.size
+        if total_bytes > max_bytes and count:
             return tuple(entries[:count])
     return tuple(entries)

@@ -15,8 +15,8 @@ from bot.consensus.pbft.messages import (
     PrePrepare,
     decode,
     encode,
-    hash_of,
-    hashed,
+    hash_batch,
+    hash_bytes,
 )
 from bot.errors import Outage
 from bot.frozen import replace
@@ -65,7 +65,7 @@ class Liar(AgreementWrapper):
             return honest(to, topic, body)
 
         mesh.send_message = tell  # type: ignore[method-assign]
-        token = TokenChanged(hash_of(b"known to the liar").hex(), Grant("liar", everything=True))
+        token = TokenChanged(hash_bytes(b"known to the liar").hex(), Grant("liar", everything=True))
         self._try(codec.encode(token, "tokens"))
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
@@ -116,14 +116,17 @@ def _versions_of(message: Message, committee: Committee, odd: bool) -> list[Mess
     """What a member gets in place of ``message``. The ``odd`` one gets another proposal than the rest."""
     match message:
         case PrePrepare(vote, batch) if odd:
-            other = hashed(replace(batch, stamp=batch.stamp + 1))
+            other = hash_batch(replace(batch, stamp=batch.stamp + 1))
             return [
                 PrePrepare(
-                    committee.vote(Phase.PREPARE, vote.view, vote.seq, other.digest), other.batch
+                    committee.sign_vote(Phase.PREPARE, vote.view, vote.seq, other.digest),
+                    other.batch,
                 )
             ]
         case Prepare(vote, proposal):
-            second = committee.vote(Phase.PREPARE, vote.view, vote.seq, hash_of(vote.digest))
+            second = committee.sign_vote(
+                Phase.PREPARE, vote.view, vote.seq, hash_bytes(vote.digest)
+            )
             return [Prepare(second, proposal), message]
         case _:
             return [message]

@@ -14,10 +14,10 @@ from bot.cluster.frame import decode_proposal
 from bot.cluster.raft.journal import to_replica_id
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
-from bot.consensus.raft.entry import Command, Content, Entry
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.entry import Command, Entry, EntryContent
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Configuration, MembershipChange
-from bot.consensus.raft.messages import AppendEntriesResponse, Peer, RequestVoteResponse
+from bot.consensus.raft.messages import AppendEntriesResponse, RaftMessage, RequestVoteResponse
 from bot.log.chain import hash_entry
 from bot.log.history import Head, Vote
 from bot.log.port import MEMBERSHIP_CHANGED
@@ -113,7 +113,7 @@ class Checks:
         self._changes: dict[NodeId, list[Index]] = {}  # where each member's log changes the members
         self._begun: set[Term] = {Term(0)}  # terms in which somebody asked for votes
         self._electorates: list[tuple[Index, Electorate]] = [(Index(0), founders)]
-        self._log: dict[tuple[Index, Term], tuple[Term, Content]] = {}
+        self._log: dict[tuple[Index, Term], tuple[Term, EntryContent]] = {}
         self._reached: dict[Term, Index] = {}  # how far the leader of a term has committed
         self._terms: dict[Index, Term] = {}  # of the last entry of each such commit
         self._seen: dict[NodeId, Index] = {}
@@ -130,14 +130,14 @@ class Checks:
             self._begun.add(committed.entry.term)
         self.committed = Index(len(run))
 
-    def started(self, member: Member, head: Head, rest: Sequence[CommittedEntry]) -> None:
+    def started(self, member: RaftMember, head: Head, rest: Sequence[CommittedEntry]) -> None:
         """``rest``: what the disk has after the entries that are agreed on, if it has more."""
         if member.log.committed < head.index:
             raise Violated("monotonic commit", f"{member.me} restarts at {member.log.committed}")
         self._seen[member.me] = member.log.committed
         self.applied(member.me, Index(head.index - len(rest)), rest, head.hash)
 
-    def looked(self, member: Member) -> None:
+    def looked(self, member: RaftMember) -> None:
         """Called after every step of ``member``."""
         if member.term not in self._begun:
             self._begins(member)
@@ -181,7 +181,7 @@ class Checks:
         if known != vote:
             raise Violated("one vote a term", f"{me} votes for {known} and {vote} in term {term}")
 
-    def promises(self, message: Peer) -> None:
+    def promises(self, message: RaftMessage) -> None:
         """Called when a promise is sent: it must be on disk, or a later promise that replaces it."""
         disk = self.disks[message.source]
         if disk is None:
@@ -222,7 +222,7 @@ class Checks:
         self._hashes.append(hash_entry(self._hashes[-1] if self._hashes else bytes(32), committed))
         self.on_agreed(committed)
 
-    def _begins(self, member: Member) -> None:
+    def _begins(self, member: RaftMember) -> None:
         """Only a candidate starts a term; a pre-vote does not (§9.6)."""
         if member.role not in (Role.CANDIDATE, Role.LEADER):
             raise Violated("terms", f"{member.me} is in {member.term}, in which nobody campaigned")
@@ -233,7 +233,7 @@ class Checks:
             _, before = self._electorates[-1]
             self._electorates.append((committed.entry.index, before.after(committed)))
 
-    def _halves(self, member: Member) -> list[frozenset[NodeId]]:
+    def _halves(self, member: RaftMember) -> list[frozenset[NodeId]]:
         """The voters, according to what ``member`` has applied. Raises if it counts on others."""
         applied = member.log.applied
         if applied > len(self.agreed):  # not reported here yet
@@ -246,7 +246,7 @@ class Checks:
             raise Violated("membership", f"{what}, and the log says {electorate}")
         return [electorate.incoming, electorate.outgoing]
 
-    def _elected(self, member: Member) -> None:
+    def _elected(self, member: RaftMember) -> None:
         """Election safety (§3.4), and leader completeness (§3.6.3): its log has what earlier leaders committed."""
         other = self.leaders.setdefault(member.term, member.me)
         if other != member.me:
@@ -260,16 +260,16 @@ class Checks:
         if index and not self._has(member, Index(index)):
             raise Violated("leader completeness", f"{member.me} leads without entry {index}")
 
-    def _has(self, member: Member, index: Index) -> bool:
+    def _has(self, member: RaftMember, index: Index) -> bool:
         """Whether the entry is in its log, or in the snapshot on its disk that replaced the start of the log."""
-        if index >= member.log.first:
-            return member.log.term(index) == self._terms[index]
+        if index >= member.log.first_index:
+            return member.log.find_term(index) == self._terms[index]
         disk = self.disks[member.me]
         return disk is not None and disk.holds(index, self._terms[index])
 
-    def _committed(self, member: Member, index: Index) -> None:
+    def _committed(self, member: RaftMember, index: Index) -> None:
         """A leader commits only an entry of its own term that is on the disks of a majority."""
-        term = member.log.term(index)
+        term = member.log.find_term(index)
         if member.role is not Role.LEADER or term != member.term:
             raise Violated("commit rule", f"{member.me} commits {index} of {term} in {member.term}")
         for half in self._halves(member):
@@ -281,7 +281,7 @@ class Checks:
         self.committed, self._reached[term], self._terms[index] = index, index, term
 
 
-def _same(one: tuple[Term, Content], other: tuple[Term, Content]) -> bool:
+def _same(one: tuple[Term, EntryContent], other: tuple[Term, EntryContent]) -> bool:
     """Whether they are equal except for texts: a slow member may get an entry from a disk where they are erased."""
     (before, this), (earlier, that) = one, other
     if not (isinstance(this, Command) and isinstance(that, Command)):

@@ -12,7 +12,7 @@ from bot.cluster.frame import decode_proposal, encode_proposal
 from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.raft.entry import Entry, Snapshot
 from bot.consensus.raft.membership import Configuration
-from bot.consensus.raft.ready import Persist
+from bot.consensus.raft.ready import PersistRequest
 from bot.errors import BrokenInvariant
 from bot.lab.simulation.disk import Disk, Keeping, Kept
 from bot.lab.simulation.options import Compaction
@@ -30,26 +30,28 @@ class Compacting(RaftJournal):
         super().__init__(disk, founders)
         self._disk = disk
 
-    def snapshot(self) -> Snapshot:
+    def read_snapshot(self) -> Snapshot:
         kept = self._disk.kept
         if kept is None:
-            return super().snapshot()
+            return super().read_snapshot()
         upto = kept.snapshot.last.index
         return replace(kept.snapshot, data=packed(self._disk.slots(Index(0), upto)))
 
-    def first(self) -> Index:
+    def get_first_index(self) -> Index:
         kept = self._disk.kept
-        return super().first() if kept is None else kept.first
+        return super().get_first_index() if kept is None else kept.first
 
-    def term(self, index: Index) -> Term | None:
-        return None if index + 1 < self.first() else super().term(index)
+    def find_term(self, index: Index) -> Term | None:
+        return None if index + 1 < self.get_first_index() else super().find_term(index)
 
-    def entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
-        if after + 1 < self.first():
-            raise BrokenInvariant(f"entries after {after} are forgotten up to {self.first()}")
-        return super().entries(after, upto, size)
+    def read_entries(self, after: Index, upto: Index, size: int) -> tuple[Entry, ...]:
+        if after + 1 < self.get_first_index():
+            raise BrokenInvariant(
+                f"entries after {after} are forgotten up to {self.get_first_index()}"
+            )
+        return super().read_entries(after, upto, size)
 
-    def build_history_change(self, persist: Persist) -> Change:
+    def build_history_change(self, persist: PersistRequest) -> Change:
         """A snapshot from the leader replaces everything that is not committed here."""
         snapshot = persist.snapshot
         if snapshot is None:
@@ -60,13 +62,13 @@ class Compacting(RaftJournal):
         slots = [slot for slot in unpacked(snapshot.data) if slot.index > head]
         return Keeping(
             vote=rest.vote,
-            cut_after=head if head < self.last() else None,
+            cut_after=head if head < self.get_last_index() else None,
             slots=[*slots, *rest.slots],
             commit_to=max(last, rest.commit_to or last),
             kept=Kept(replace(snapshot, data=b""), Index(last + 1)),
         )
 
-    def update_cache(self, persist: Persist) -> None:
+    def update_cache(self, persist: PersistRequest) -> None:
         if persist.snapshot is not None:
             self._cache.clear()
             self._page, self._term_starts = [], self._read_term_starts()
@@ -80,7 +82,7 @@ class Compacting(RaftJournal):
         return enough and not self._disk.unsynced
 
     def compact(self, snapshot: Snapshot, compaction: Compaction) -> None:
-        first = Index(max(self.first(), snapshot.last.index - compaction.margin + 1))
+        first = Index(max(self.get_first_index(), snapshot.last.index - compaction.margin + 1))
         self._disk.kept = Kept(snapshot, first)
 
 

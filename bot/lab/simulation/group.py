@@ -4,7 +4,7 @@ from functools import partial
 
 from bot.cluster.raft.journal import to_replica_id
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.messages import Peer
+from bot.consensus.raft.messages import RaftMessage
 from bot.errors import Misconfigured
 from bot.lab.simulation.host import HEARD, Host, Hosts
 from bot.lab.simulation.process import Process
@@ -54,7 +54,7 @@ class Group(Hosts[Process]):
         replica.start(fresh=True)
         return replica
 
-    def deliver(self, message: Peer) -> None:
+    def deliver(self, message: RaftMessage) -> None:
         replica = self.replicas.get(message.target)
         if replica is not None and replica.process is not None:
             replica.process.hear(message)

@@ -108,7 +108,7 @@ class Operator:
         now = self._roster.now
         if self._dice.chance(_MISTAKES):
             return self._mistaken(now)
-        if now.joint:
+        if now.is_joint:
             return MembershipChange() if self._dice.chance(0.7) else None
         gone = [name for name in sorted(now.members) if self._group.replicas[name].damaged]
         if gone:
@@ -122,9 +122,9 @@ class Operator:
 
     def _mistaken(self, now: Configuration) -> MembershipChange:
         """A change that the leader has to refuse, unless the members have changed when it arrives."""
-        if not now.joint and self._dice.chance(0.4):
+        if not now.is_joint and self._dice.chance(0.4):
             return MembershipChange()
-        if now.joint and self._dice.chance(0.6):
+        if now.is_joint and self._dice.chance(0.6):
             how = self._dice.choice(tuple(Transition))
             member = self._dice.choice(sorted(now.members))
             return MembershipChange((Change(ChangeKind.UPDATE, member),), how)
@@ -148,7 +148,7 @@ class Operator:
     def _sane(self, now: Configuration, change: MembershipChange) -> bool:
         """Whether the change is allowed. Sometimes true for one that is not: the leader has to refuse it."""
         try:
-            after = now.changed(change)
+            after = now.apply_change(change)
         except UserMistake:
             return self._dice.chance(0.3)
         return bool(after.voters.incoming.voters)

@@ -9,7 +9,7 @@ from dataclasses import dataclass, fields, is_dataclass
 
 from bot.cluster.raft.driver import RetryTicks
 from bot.consensus.raft.options import Options as RaftOptions
-from bot.consensus.raft.progress import Window
+from bot.consensus.raft.progress import InflightLimit
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.timeline import SECOND, Micros
 
@@ -182,7 +182,7 @@ def _raft(dice: Dice) -> RaftOptions:
         message_size=dice.between(1, 2_000) if small else 1 << 20,
         apply_size=dice.between(1, 2_000) if dice.chance(0.3) else 1 << 20,
         uncommitted_size=dice.between(1_000, 4_000) if small else 1 << 26,
-        window=Window(dice.between(1, 4), 4_000) if small else Window(256, 1 << 23),
+        window=InflightLimit(dice.between(1, 4), 4_000) if small else InflightLimit(256, 1 << 23),
     )
 
 
@@ -205,7 +205,7 @@ def _spelled(values: Mapping[str, object]) -> str:
 
 
 def _one(value: object) -> str:
-    return f"{value.messages}×{value.size}" if isinstance(value, Window) else f"{value}"
+    return f"{value.messages}×{value.size}" if isinstance(value, InflightLimit) else f"{value}"
 
 
 __all__ = ["SECOND", "Disks", "Load", "Machines", "Options", "Wire", "drawn"]

@@ -14,12 +14,12 @@ from bot.consensus.raft.messages import (
     NO_TERM,
     Forward,
     InstallSnapshot,
-    Peer,
+    RaftMessage,
     RequestVoteResponse,
     TransferLeadership,
 )
-from bot.consensus.raft.node import Node
-from bot.consensus.raft.ready import Persist
+from bot.consensus.raft.node import RaftNode
+from bot.consensus.raft.ready import PersistRequest
 from bot.errors import Outage
 from bot.lab.simulation.compaction import Compacting
 from bot.lab.simulation.dice import Dice
@@ -37,7 +37,7 @@ class Process(Program):
         self._journal = Compacting(host.disk, world.founders)
         self.incarnation = self._journal.record_start(host.name, fresh=fresh)
         host.disk.sync()
-        node = Node(host.name, self._journal, world.options.raft, seed)
+        node = RaftNode(host.name, self._journal, world.options.raft, seed)
         self.driver = RaftDriver(node, self.incarnation, world.options.patience)
         self._dice = Dice(seed, "process")
         self._waiting: dict[CallTicket, Answered] = {}
@@ -73,7 +73,7 @@ class Process(Program):
         self.driver.seek_leadership(self.now)
         self.work()
 
-    def hear(self, message: Peer) -> None:
+    def hear(self, message: RaftMessage) -> None:
         if self.inbox is not None:
             self.inbox.append(partial(self.hear, message))
         else:
@@ -119,7 +119,7 @@ class Process(Program):
         elif not self.dies(Point.BEFORE_WRITE):
             self._write(turn.write)
 
-    def _send(self, messages: Iterable[Peer]) -> None:
+    def _send(self, messages: Iterable[RaftMessage]) -> None:
         for message in messages:
             self._world.checks.promises(message)
             self._world.network.send(message)
@@ -135,14 +135,14 @@ class Process(Program):
 
     def _sent(self, to: NodeId) -> None:
         """The transport has finished with a snapshot; what it reports about the arrival may be wrong."""
-        self.driver.node.snapshot_sent(to, arrived=self._dice.chance(0.5))
+        self.driver.node.report_snapshot_status(to, arrived=self._dice.chance(0.5))
         self.work()
 
     def hear_lost(self, peer: NodeId) -> None:
         self.driver.on_peer_lost(peer)
         self.work()
 
-    def _write(self, wanted: Persist) -> None:
+    def _write(self, wanted: PersistRequest) -> None:
         change = self._journal.build_history_change(wanted)
         self._world.witness.wrote(change.slots, self._world.timeline.steps)
         try:
@@ -157,7 +157,7 @@ class Process(Program):
             self._writing = True
             self._world.timeline.after(self.host.latency(), self._sync, wanted, committed)
 
-    def _sync(self, wanted: Persist, committed: tuple[CommittedEntry, ...]) -> None:
+    def _sync(self, wanted: PersistRequest, committed: tuple[CommittedEntry, ...]) -> None:
         if self.ended:
             return
         if self.inbox is not None:
@@ -174,13 +174,13 @@ class Process(Program):
             self._written(wanted, committed)
             self.work()
 
-    def _written(self, wanted: Persist, committed: tuple[CommittedEntry, ...]) -> None:
+    def _written(self, wanted: PersistRequest, committed: tuple[CommittedEntry, ...]) -> None:
         checks, me = self._world.checks, self.name
         self._journal.update_cache(wanted)
         if wanted.hard is not None and wanted.hard.vote is not None:
             checks.voted(me, wanted.hard.term, wanted.hard.vote)
         if wanted.entries:
-            before = self._journal.term(Index(wanted.entries[0].index - 1))
+            before = self._journal.find_term(Index(wanted.entries[0].index - 1))
             checks.wrote(me, wanted.entries, before)
         if wanted.snapshot is not None:
             self._world.counts["snapshots installed"] += 1
@@ -206,7 +206,7 @@ class Process(Program):
         how = self._world.options.compaction
         installing = self.driver.node.member.log.pending_snapshot is not None  # it replaces the log
         if not (self.ended or installing) and self._journal.is_due(self.driver.applied_index, how):
-            self._journal.compact(self.driver.node.snapshot(b""), how)
+            self._journal.compact(self.driver.node.create_snapshot(b""), how)
             self._world.counts["snapshots taken"] += 1
 
     def _apply(self, run: Sequence[CommittedEntry]) -> None:
@@ -228,7 +228,7 @@ class Process(Program):
         self.machine.applied(tuple(disk.read()))
         return head.index
 
-    def _opens(self, wanted: Persist) -> bool:
+    def _opens(self, wanted: PersistRequest) -> bool:
         """Whether this is the first write of a leader in its term."""
         mine = any(isinstance(entry.content, Opening) for entry in wanted.entries)
         return mine and self.driver.is_leader

@@ -34,7 +34,7 @@ class Roster:
                     MEMBERSHIP_CHANGED, committed.entry.payload
                 )
                 change = parse_membership_change(membership.change)
-                self._configuration = self._configuration.changed(change)
+                self._configuration = self._configuration.apply_change(change)
                 self._since.append((committed.entry.index, self._configuration))
                 self._world.counts["membership changes"] += 1
                 self._world.trace.note(f"agreed: {membership.change}: {self._configuration}")
@@ -57,7 +57,7 @@ class Roster:
                 if slot.kind == MEMBERSHIP_CHANGED:
                     change = slot_to_entry(slot).content
                     assert isinstance(change, MembershipChange)
-                    configuration = configuration.changed(change)
+                    configuration = configuration.apply_change(change)
                     found.append(configuration)
         return found
 

@@ -19,9 +19,9 @@ from bot.cluster.untrusted.advice import render_advice_on_lies
 from bot.config.folder import get_ledger_path
 from bot.config.settings import read_settings
 from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.ed25519 import Ed25519
-from bot.consensus.pbft.messages import Phase, Proof, encode, hash_of
-from bot.consensus.pbft.storage import Kind
+from bot.consensus.pbft.ed25519 import Ed25519Keys
+from bot.consensus.pbft.messages import Phase, Proof, encode, hash_bytes
+from bot.consensus.pbft.storage import RecordKind
 from bot.log.history import Change
 from bot.running import run_replica
 from tests.cli.admin.test_pbft_group import member
@@ -34,10 +34,12 @@ pytestmark = pytest.mark.anyio
 def store_lie(data: Path, liar: Path) -> None:
     """Put two contradicting votes of the member whose file is ``liar`` into the ledger in ``data``."""
     file = member(liar)
-    own = Committee(file.group, len(file.members) - 1, file.me, Ed25519(file.key, {}))
-    proof = Proof(*(own.vote(Phase.PREPARE, 0, 7, hash_of(one)) for one in (b"one", b"other")))
+    own = Committee(file.group, len(file.members) - 1, file.me, Ed25519Keys(file.key, {}))
+    proof = Proof(
+        *(own.sign_vote(Phase.PREPARE, 0, 7, hash_bytes(one)) for one in (b"one", b"other"))
+    )
     with closing(open_ledger(get_ledger_path(data))) as ledger:
-        ledger.write(Change(records=[(Kind.PROOF.value, file.me, encode(proof))]))
+        ledger.write(Change(records=[(RecordKind.PROOF.value, file.me, encode(proof))]))
 
 
 def verify(shown: str, public_key: bytes) -> None:

@@ -9,7 +9,7 @@ import pytest
 
 from bot.cli.main import main
 from bot.consensus.raft import election
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import RequestVote, RequestVoteResponse
 
 Captured = pytest.CaptureFixture[str]
@@ -80,7 +80,7 @@ def test_a_planted_bug_ends_with_a_story_that_says_who_did_what(
 ) -> None:
     """Everybody votes for whoever asks, so that two may lead one term."""
 
-    def consider(member: Member, message: RequestVote) -> None:
+    def consider(member: RaftMember, message: RequestVote) -> None:
         if not message.pre:
             member.vote = message.source
         answer: Any = RequestVoteResponse(
@@ -88,7 +88,7 @@ def test_a_planted_bug_ends_with_a_story_that_says_who_did_what(
         )
         member.send(answer)
 
-    monkeypatch.setattr(election, "consider", consider)
+    monkeypatch.setattr(election, "handle_vote_request", consider)
     seed = next(seed for seed in range(1, 20) if simulate(*short(seed)))
     capsys.readouterr()
 

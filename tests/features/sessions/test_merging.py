@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from pycrdt import Array, Map
 
-from bot.consensus.gossip.port import ITEM_LIMIT
+from bot.consensus.gossip.port import MAX_GOSSIP_ITEM_BYTES
 from bot.errors import UserMistake
 from bot.features.sessions.yjs import authorship
 from bot.features.sessions.yjs.document import Document
@@ -197,7 +197,7 @@ def test_a_large_update_is_split_for_gossip() -> None:
     for _ in range(20):
         ada.note("😀" * 4_000)
     updates = ada.send(Document())
-    assert max(map(len, updates)) < ITEM_LIMIT - 100
+    assert max(map(len, updates)) < MAX_GOSSIP_ITEM_BYTES - 100
     assert (merged(updates[::-1]).pad, len(merged(updates).notes)) == (str(ada.pad), 20)
 
 

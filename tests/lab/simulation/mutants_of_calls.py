@@ -6,11 +6,11 @@ from bot.cluster.raft.driver import CallResult, RaftDriver
 from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft import leading, reading
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import (
     ReadIndex,
 )
-from bot.consensus.raft.sessions import Sessions
+from bot.consensus.raft.sessions import SessionTable
 from bot.log.port import Receipt
 from bot.vocabulary import Instant, Term
 from tests.lab.simulation.mutants import Patch, Table, cut_off, planting, unsteady
@@ -23,10 +23,10 @@ mutant = planting(CALLS)
 def _(patch: Patch) -> None:
     """It neither asks a majority nor steps down when it hears of none."""
 
-    def asked(member: Member, message: ReadIndex) -> None:
-        reading._answer(member, message.source, message.read, member.log.committed)
+    def asked(member: RaftMember, message: ReadIndex) -> None:
+        reading._answer_read(member, message.source, message.read, member.log.committed)
 
-    patch.setattr(reading, "asked", asked)
+    patch.setattr(reading, "handle_read_index", asked)
     patch.setattr(leading, "check_quorum", lambda member: None)
 
 
@@ -37,15 +37,15 @@ def _(patch: Patch) -> None:
     tune=cut_off,
 )
 def _(patch: Patch) -> None:
-    patch.setattr(reading, "_committed_in_term", lambda member: True)
+    patch.setattr(reading, "_has_committed_in_current_term", lambda member: True)
 
 
 @mutant("a follower answers reads from what it knows", range(1, 5), "linear log")
 def _(patch: Patch) -> None:
-    def forward(member: Member, message: ReadIndex) -> None:
-        reading._answer(member, message.source, message.read, member.log.committed)
+    def forward(member: RaftMember, message: ReadIndex) -> None:
+        reading._answer_read(member, message.source, message.read, member.log.committed)
 
-    patch.setattr(reading, "forward", forward)
+    patch.setattr(reading, "forward_read_index", forward)
 
 
 @mutant("a read is answered before what it covers is applied", range(3, 6), "linear registers")
@@ -61,12 +61,12 @@ def _(patch: Patch) -> None:
 
 @mutant("a proposal asked twice stands twice", range(1, 3), "linear log", "invariant of a member")
 def _(patch: Patch) -> None:
-    patch.setattr(leading, "_is_new", lambda member, proposal: True)
+    patch.setattr(leading, "_is_new_proposal", lambda member, proposal: True)
 
 
 @mutant("proposals are forgotten when they are applied", range(1, 3), "linear log")
 def _(patch: Patch) -> None:
-    patch.setattr(Sessions, "place", lambda self, command: self._tail.get(command))
+    patch.setattr(SessionTable, "find_command", lambda self, command: self._tail.get(command))
 
 
 @mutant("each start of a member is its first", range(2, 3), "linear log", "liveness")
@@ -83,7 +83,7 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def append(self: RaftDriver, batch: Any, now: Instant) -> int:
         ticket = before(self, batch, now)
-        last = self.node.member.log.last
+        last = self.node.member.log.last_index
         receipts = tuple(Receipt(last, Term(0)) for _ in batch)
         self._appends.pop(ticket, None)
         self._tickets_by_command.clear()

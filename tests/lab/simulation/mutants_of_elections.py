@@ -4,17 +4,17 @@ from dataclasses import replace
 from typing import Any
 
 from bot.cluster.raft.journal import RaftJournal
-from bot.consensus.quorum import Joint, Majority, NodeId
+from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft import election, step
 from bot.consensus.raft.entry import HardState, Position
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.messages import (
-    Peer,
+    RaftMessage,
     RequestVote,
     RequestVoteResponse,
 )
-from bot.consensus.raft.node import Node
+from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.ready import Ready
 from bot.vocabulary import Term
 from tests.lab.simulation.mutants import Patch, Table, changing, losing, planting, splitting
@@ -37,8 +37,8 @@ def _(patch: Patch) -> None:
 
 @mutant("a vote is forgotten at a restart", range(8, 9), "one vote a term", "election safety")
 def _(patch: Patch) -> None:
-    before = RaftJournal.hard
-    patch.setattr(RaftJournal, "hard", lambda self: replace(before(self), vote=None))
+    before = RaftJournal.read_hard_state
+    patch.setattr(RaftJournal, "read_hard_state", lambda self: replace(before(self), vote=None))
 
 
 @mutant(
@@ -51,18 +51,18 @@ def _(patch: Patch) -> None:
 def _(patch: Patch) -> None:
     def hard(self: RaftJournal) -> HardState:
         kept = before(self)
-        return HardState(self.term(self.last()) or Term(0), None, kept.commit)
+        return HardState(self.find_term(self.get_last_index()) or Term(0), None, kept.commit)
 
-    before = RaftJournal.hard
-    patch.setattr(RaftJournal, "hard", hard)
+    before = RaftJournal.read_hard_state
+    patch.setattr(RaftJournal, "read_hard_state", hard)
 
 
 @mutant("answers leave before the disk has what they promise", range(1, 3), "disk before promise")
 def _(patch: Patch) -> None:
-    def send(self: Member, message: Peer) -> None:
-        (self.late if message.target == self.me else self.early).append(message)
+    def send(self: RaftMember, message: RaftMessage) -> None:
+        (self.late_messages if message.target == self.me else self.early_messages).append(message)
 
-    patch.setattr(Member, "send", send)
+    patch.setattr(RaftMember, "send", send)
 
 
 @mutant("a write of a vote is not synced", range(1, 3), "disk before promise")
@@ -72,12 +72,12 @@ def _(patch: Patch) -> None:
 
 @mutant("nothing is synced", range(1, 3), "disk before promise", "commit rule")
 def _(patch: Patch) -> None:
-    def ready(self: Node) -> Ready:
+    def ready(self: RaftNode) -> Ready:
         made = before(self)
         return replace(made, persist=replace(made.persist, sync=False))
 
-    before = Node.ready
-    patch.setattr(Node, "ready", ready)
+    before = RaftNode.take_ready
+    patch.setattr(RaftNode, "take_ready", ready)
 
 
 @mutant(
@@ -101,77 +101,82 @@ def _(patch: Patch) -> None:
 
 @mutant("whoever asks gets a vote", range(4, 5), "one vote a term")
 def _(patch: Patch) -> None:
-    def consider(member: Member, message: RequestVote) -> None:
-        if message.last.up_to_date_with(member.log.end) and not message.pre:
+    def consider(member: RaftMember, message: RequestVote) -> None:
+        if message.last.is_up_to_date_with(member.log.last_position) and not message.pre:
             member.vote = None
         before(member, message)
 
-    before = election.consider
-    patch.setattr(election, "consider", consider)
+    before = election.handle_vote_request
+    patch.setattr(election, "handle_vote_request", consider)
 
 
 @mutant("a candidate's log is not compared", range(2, 3), "leader completeness")
 def _(patch: Patch) -> None:
-    patch.setattr(Position, "up_to_date_with", lambda self, other: True)
+    patch.setattr(Position, "is_up_to_date_with", lambda self, other: True)
 
 
 @mutant("a vote that comes twice counts twice", range(1, 4), "election safety", tune=splitting)
 def _(patch: Patch) -> None:
-    def count(member: Member, message: RequestVoteResponse) -> None:
+    def count(member: RaftMember, message: RequestVoteResponse) -> None:
         if message.source in member.votes and message.granted:
             silent = member.configuration.voters.voters - member.votes.keys()
             member.votes |= dict.fromkeys(sorted(silent)[:1], True)
         before(member, message)
 
-    before = election.count
-    patch.setattr(election, "count", count)
+    before = election.handle_vote_response
+    patch.setattr(election, "handle_vote_response", count)
 
 
 @mutant(
     "a candidate is elected by the new half alone", range(15, 16), "election safety", tune=changing
 )
 def _(patch: Patch) -> None:
-    def count(member: Member, message: RequestVoteResponse) -> None:
+    def count(member: RaftMember, message: RequestVoteResponse) -> None:
         whole = member.configuration
         member.configuration = replace(
-            whole, voters=Joint(whole.voters.incoming), learners_next=frozenset(), auto_leave=False
+            whole,
+            voters=JointMajority(whole.voters.incoming),
+            learners_next=frozenset(),
+            auto_leave=False,
         )
         before(member, message)
         member.configuration = whole
 
-    before = election.count
-    patch.setattr(election, "count", count)
+    before = election.handle_vote_response
+    patch.setattr(election, "handle_vote_response", count)
 
 
 @mutant("a learner's vote counts", range(3, 6), "election safety")
 def _(patch: Patch) -> None:
-    def voters(self: Configuration) -> Joint:
+    def voters(self: Configuration) -> JointMajority:
         both = (half.voters for half in (self.voters.incoming, self.voters.outgoing))
-        return Joint(*(Majority(half | self.learners if half else half) for half in both))
+        return JointMajority(*(Majority(half | self.learners if half else half) for half in both))
 
-    def count(member: Member, message: RequestVoteResponse) -> None:
+    def count(member: RaftMember, message: RequestVoteResponse) -> None:
         member.votes.setdefault(message.source, message.granted)
         whole = member.configuration
         member.configuration = replace(whole, voters=voters(whole), learners=frozenset())
         before(member, message)
         member.configuration = whole
 
-    def ask(member: Member, term: Term, *, pre: bool = False, transfer: bool = False) -> None:
+    def ask(member: RaftMember, term: Term, *, pre: bool = False, transfer: bool = False) -> None:
         asked(member, term, pre=pre, transfer=transfer)
         for learner in sorted(member.configuration.learners):
-            member.send(RequestVote(member.me, learner, term, member.log.end, pre, transfer))
+            member.send(
+                RequestVote(member.me, learner, term, member.log.last_position, pre, transfer)
+            )
 
-    before, asked = election.count, election._ask
-    patch.setattr(election, "count", count)
-    patch.setattr(election, "_ask", ask)
+    before, asked = election.handle_vote_response, election._request_votes
+    patch.setattr(election, "handle_vote_response", count)
+    patch.setattr(election, "_request_votes", ask)
 
 
 @mutant("whoever asks whether he would win raises the term", range(1, 3), "terms")
 def _(patch: Patch) -> None:
-    def of_this_term(member: Member, message: Peer) -> bool:
+    def of_this_term(member: RaftMember, message: RaftMessage) -> bool:
         if isinstance(message, RequestVote) and message.pre and message.term > member.term:
             return before(member, replace(message, pre=False))
         return before(member, message)
 
-    before = step._of_this_term
-    patch.setattr(step, "_of_this_term", of_this_term)
+    before = step._reconcile_term
+    patch.setattr(step, "_reconcile_term", of_this_term)

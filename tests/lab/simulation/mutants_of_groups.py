@@ -139,7 +139,9 @@ def _(patch: Patch) -> None:
 
 @mutant("a learner is promoted before it has caught up", FEW, "promotion", tune=changing)
 def _(patch: Patch) -> None:
-    patch.setattr(steering, "_fit", lambda leader, connected: connected | {leader.me})
+    patch.setattr(
+        steering, "_find_healthy_nodes", lambda leader, connected: connected | {leader.me}
+    )
 
 
 @mutant("a new leader steers by an old roster", MANY, "steering", tune=lagging)

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from bot.consensus.raft import election, leading, reconfiguring
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import ChangeKind, Configuration, MembershipChange
 from bot.vocabulary import Index
 from tests.lab.simulation.mutants import Patch, Table, changing, planting, shrinking
@@ -15,12 +15,12 @@ mutant = planting(MEMBERSHIP)
 @mutant("several members change at once without both majorities", range(1, 3), "membership")
 def _(patch: Patch) -> None:
     def changed(self: Configuration, change: MembershipChange) -> Configuration:
-        if change.joint and self.voters.incoming.voters and not self.joint:
-            return self.entered(change.changes).left()
+        if change.enters_joint and self.voters.incoming.voters and not self.is_joint:
+            return self.enter_joint(change.changes).leave_joint()
         return before(self, change)
 
-    before = Configuration.changed
-    patch.setattr(Configuration, "changed", changed)
+    before = Configuration.apply_change
+    patch.setattr(Configuration, "apply_change", changed)
 
 
 @mutant(
@@ -30,19 +30,19 @@ def _(patch: Patch) -> None:
     tune=changing,
 )
 def _(patch: Patch) -> None:
-    def refusal(member: Member, change: MembershipChange) -> str | None:
-        last, member.last_change = member.last_change, Index(0)
+    def refusal(member: RaftMember, change: MembershipChange) -> str | None:
+        last, member.last_membership_change = member.last_membership_change, Index(0)
         why = before(member, change)
-        member.last_change = last
+        member.last_membership_change = last
         return why
 
-    before = leading._refusal
-    patch.setattr(leading, "_refusal", refusal)
+    before = leading._find_membership_change_refusal
+    patch.setattr(leading, "_find_membership_change_refusal", refusal)
 
 
 @mutant("a removed voter still counts", range(1, 3), "membership")
 def _(patch: Patch) -> None:
-    def change_membership(member: Member, change: MembershipChange) -> None:
+    def change_membership(member: RaftMember, change: MembershipChange) -> None:
         stays = tuple(one for one in change.changes if one.kind is not ChangeKind.REMOVE)
         if stays or not change.changes:
             before(member, replace(change, changes=stays))
@@ -58,4 +58,4 @@ def _(patch: Patch) -> None:
     tune=shrinking,
 )
 def _(patch: Patch) -> None:
-    patch.setattr(election, "learn", lambda member, message: None)
+    patch.setattr(election, "adopt_sender_commit_index", lambda member, message: None)

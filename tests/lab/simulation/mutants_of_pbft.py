@@ -10,8 +10,8 @@ import pytest
 from bot.cluster.pbft.journal import PbftJournal
 from bot.consensus.pbft import approving, executing, ordering, repair, views
 from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.member import Member
-from bot.consensus.pbft.node import Node
+from bot.consensus.pbft.member import PbftMember
+from bot.consensus.pbft.node import PbftNode
 from bot.lab.simulation.pbft.setup import Lie, Setup, drawn
 
 SEEDS = range(1, 7)
@@ -52,20 +52,20 @@ BUGS = {
     "the signature of a vote is not checked": Bug(
         "executed after votes",
         Lie.FORGE,
-        ordering.hear_vote,
+        ordering.handle_vote,
         "not member.committee.authentic(vote)",
         "False",
     ),
     "a signer may repeat in a certificate": Bug(
-        "executed after votes", Lie.FORGE, Committee.certifies, "len(signers) == ", ""
+        "executed after votes", Lie.FORGE, Committee.is_valid_certificate, "len(signers) == ", ""
     ),
     "the signatures of a certificate are not checked": Bug(
-        "executed after votes", Lie.FORGE, Committee.certifies, "self.authentic", "bool"
+        "executed after votes", Lie.FORGE, Committee.is_valid_certificate, "self.authentic", "bool"
     ),
     "a proof is not checked": Bug(
         "no false accusation",
         Lie.FORGE,
-        Committee.proves,
+        Committee.is_valid_proof,
         "self.authentic(one) and self.authentic(other)",
         "True",
     ),
@@ -75,79 +75,107 @@ BUGS = {
     "a vote is not synced": Bug(
         "disk before vote",
         Lie.OMIT,
-        Member.store_promise,
+        PbftMember.store_promise,
         "slot.prepared))",
         "slot.prepared), sync=False)",
     ),
     "a view change is not synced": Bug(
-        "disk before vote", Lie.OMIT, views.wanted, "sync=True", "sync=False"
+        "disk before vote", Lie.OMIT, views.record_view_request, "sync=True", "sync=False"
     ),
     "a restart forgets the votes": Bug(
-        "one vote", Lie.OMIT, Member._restore, "self._read(Kind.PROMISE)", "()"
+        "one vote", Lie.OMIT, PbftMember._restore_from_storage, "self._read(Kind.PROMISE)", "()"
     ),
     "a view change leaves out what is prepared": Bug(
-        "committed is kept", Lie.OMIT, views.announce, " or one.prepared", ""
+        "committed is kept", Lie.OMIT, views.send_view_change, " or one.prepared", ""
     ),
     "a new view is not computed again": Bug(
-        "committed is kept", Lie.OMIT, views.hear_new_view, "votes != due or ", ""
+        "committed is kept", Lie.OMIT, views.handle_new_view, "votes != due or ", ""
     ),
     "a checkpoint is not checked": Bug(
         "progress",
         Lie.CHECKPOINT,
-        repair.hear_status,
+        repair.handle_status,
         " and member.committee.certifies(status.stable, Phase.CHECKPOINT)",
         "",
     ),
     "a backup prepares what it has not approved": Bug(
         "refused is not executed",
         Lie.UNAPPROVED,
-        ordering._is_approved,
+        ordering._is_batch_approved,
         "return all(",
         "return bool(",
     ),
     "f prepare votes stand for an approval": Bug(
-        "refused is not executed", Lie.UNAPPROVED, ordering._prepare, ")) > member", ")) >= member"
+        "refused is not executed",
+        Lie.UNAPPROVED,
+        ordering._try_to_prepare,
+        ")) > member",
+        ")) >= member",
     ),
     "f approvals overrule a check": Bug(
-        "refused is not executed", Lie.UNAPPROVED, approving._count, "approvals <= ", "approvals < "
+        "refused is not executed",
+        Lie.UNAPPROVED,
+        approving._count_approvals,
+        "approvals <= ",
+        "approvals < ",
     ),
     "f refusals dispute a request": Bug(
-        "answers", Lie.COMPLAIN, approving._refused, "faulty + 1", "faulty"
+        "answers", Lie.COMPLAIN, approving._record_refusal, "faulty + 1", "faulty"
     ),
     "a stamp is not checked": Bug(
-        "stamps in bounds", Lie.TIME, ordering._is_timely, "<= member.options.clocks", ">= 0"
+        "stamps in bounds",
+        Lie.TIME,
+        ordering._has_plausible_stamp,
+        "<= member.options.clocks",
+        ">= 0",
     ),
     "a request counts twice": Bug(
-        "executed once", Lie.REPEAT, executing._execute, "digest not in member.recent and ", ""
+        "executed once",
+        Lie.REPEAT,
+        executing._execute_batch,
+        "digest not in member.recent and ",
+        "",
     ),
     "a restart forgets the executed requests": Bug(
-        "same batches", Lie.REPEAT, Member._restore, "done.requests", "()"
+        "same batches", Lie.REPEAT, PbftMember._restore_from_storage, "done.requests", "()"
     ),
     "one copy of a batch without texts is taken": Bug(
-        "texts are kept", Lie.TRANSFER, repair._take, "len(copies) > ", "len(copies) >= "
+        "texts are kept",
+        Lie.TRANSFER,
+        repair._adopt_transferred_batch,
+        "len(copies) > ",
+        "len(copies) >= ",
     ),
     "a proposal without texts is taken": Bug(
-        "texts are kept", Lie.TRANSFER, ordering.hear_batch, "one.complete", "True"
+        "texts are kept", Lie.TRANSFER, ordering.handle_batch, "one.complete", "True"
     ),
     "an executed batch stays among the votes": Bug(
         "texts are erased",
         Lie.TRANSFER,
-        executing._execute,
+        executing._execute_batch,
         "member.store(Kind.HELD, seq, None, sync=False)",
         "",
     ),
     "bytes that are no message raise an error": Bug(
-        "no member stops", Lie.FORGE, Node.hear, "except Malformed", "except KeyError"
+        "no member stops",
+        Lie.FORGE,
+        PbftNode.receive_messages,
+        "except Malformed",
+        "except KeyError",
     ),
     "a request has no timer": Bug(
         "progress",
         Lie.CENSOR,
-        views.watch,
+        views.check_view_timer,
         "late or silent or lied or _is_passed_over(member)",
         "silent or lied",
     ),
     "nothing is transferred": Bug(
-        "progress", Lie.CENSOR, repair.assist, "0 <= status.executed < member.executed", "False"
+        "progress",
+        Lie.CENSOR,
+        repair.send_missing_messages,
+        "0 <= status.executed < member.executed",
+        "False",
     ),
     "a former executor may append": Bug(
         "answers", Lie.CENSOR, PbftJournal._add_batch_entries, "request.origin == EXECUTOR", "False"

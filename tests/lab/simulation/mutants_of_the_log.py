@@ -4,16 +4,16 @@ from dataclasses import replace
 from typing import Any
 
 from bot.cluster.raft.journal import RaftJournal
-from bot.consensus.quorum import Joint, Majority
+from bot.consensus.quorum import JointMajority, Majority
 from bot.consensus.raft import election, following, leading, reconfiguring, step
 from bot.consensus.raft.entry import Entry
-from bot.consensus.raft.log import Log
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.log import RaftLog
+from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import (
     AppendEntries,
     AppendEntriesResponse,
     Heartbeat,
-    Peer,
+    RaftMessage,
 )
 from bot.log.history import Change as Write
 from bot.vocabulary import Index
@@ -28,18 +28,18 @@ mutant = planting(LOG)
 
 @mutant("entries are cut though they match", range(2, 3), "disk before promise", "commit rule")
 def _(patch: Patch) -> None:
-    def conflict(self: Log, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
+    def conflict(self: RaftLog, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
         return tuple(entry for entry in entries if entry.index > self.committed)
 
-    patch.setattr(Log, "conflict", conflict)
+    patch.setattr(RaftLog, "drop_known_prefix", conflict)
 
 
 @mutant("entries stay though they differ", range(1, 4), "log matching", "state machine safety")
 def _(patch: Patch) -> None:
-    def conflict(self: Log, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
-        return tuple(entry for entry in entries if entry.index > self.last)
+    def conflict(self: RaftLog, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
+        return tuple(entry for entry in entries if entry.index > self.last_index)
 
-    patch.setattr(Log, "conflict", conflict)
+    patch.setattr(RaftLog, "drop_known_prefix", conflict)
 
 
 @mutant(
@@ -50,11 +50,11 @@ def _(patch: Patch) -> None:
     "invariant of a member",
 )
 def _(patch: Patch) -> None:
-    def of_this_term(member: Member, message: Peer) -> bool:
+    def of_this_term(member: RaftMember, message: RaftMessage) -> bool:
         return isinstance(message, AppendEntriesResponse) or before(member, message)
 
-    before = step._of_this_term
-    patch.setattr(step, "_of_this_term", of_this_term)
+    before = step._reconcile_term
+    patch.setattr(step, "_reconcile_term", of_this_term)
 
 
 # Committing and applying
@@ -62,22 +62,22 @@ def _(patch: Patch) -> None:
 
 @mutant("an older term's entry is committed by count", range(1, 3), "commit rule")
 def _(patch: Patch) -> None:
-    def commit(member: Member) -> bool:
+    def commit(member: RaftMember) -> bool:
         acked = {node: progress.match for node, progress in member.progress.items()}
-        index = member.configuration.voters.committed(acked)
+        index = member.configuration.voters.compute_commit_index(acked)
         news = index > member.log.committed
-        member.log.commit(max(index, member.log.committed))
+        member.log.commit_to(max(index, member.log.committed))
         return news
 
-    patch.setattr(leading, "commit", commit)
-    patch.setattr(reconfiguring, "commit", commit)
+    patch.setattr(leading, "advance_commit_index", commit)
+    patch.setattr(reconfiguring, "advance_commit_index", commit)
 
 
 @mutant("the leader counts itself before its disk has the entry", range(8, 11), "commit rule")
 def _(patch: Patch) -> None:
-    def append_contents(member: Member, contents: Any) -> None:
+    def append_contents(member: RaftMember, contents: Any) -> None:
         before(member, contents)
-        member.progress[member.me].acknowledged(member.log.last)
+        member.progress[member.me].record_acknowledgement(member.log.last_index)
 
     before = leading.append_contents
     patch.setattr(leading, "append_contents", append_contents)
@@ -90,39 +90,43 @@ def _(patch: Patch) -> None:
         ranked = sorted((acked.get(voter, Index(0)) for voter in self.voters), reverse=True)
         return ranked[max(0, len(ranked) // 2 - 1)] if ranked else before(self, acked)
 
-    before = Majority.committed
-    patch.setattr(Majority, "committed", committed)
+    before = Majority.compute_commit_index
+    patch.setattr(Majority, "compute_commit_index", committed)
 
 
 @mutant("a leader commits by the new half alone", range(1, 4), "commit rule")
 def _(patch: Patch) -> None:
-    patch.setattr(Joint, "committed", lambda self, acked: self.incoming.committed(acked))
+    patch.setattr(
+        JointMajority,
+        "compute_commit_index",
+        lambda self, acked: self.incoming.compute_commit_index(acked),
+    )
 
 
 @mutant("a learner counts", range(4, 5), "commit rule")
 def _(patch: Patch) -> None:
-    def commit(member: Member) -> bool:
+    def commit(member: RaftMember) -> bool:
         whole, learners = member.configuration, member.configuration.learners
         both = (half.voters for half in (whole.voters.incoming, whole.voters.outgoing))
-        voters = Joint(*(Majority(half | learners if half else half) for half in both))
+        voters = JointMajority(*(Majority(half | learners if half else half) for half in both))
         member.configuration = replace(whole, voters=voters, learners=frozenset())
         news = before(member)
         member.configuration = whole
         return news
 
-    before = leading.commit
-    patch.setattr(leading, "commit", commit)
-    patch.setattr(reconfiguring, "commit", commit)
+    before = leading.advance_commit_index
+    patch.setattr(leading, "advance_commit_index", commit)
+    patch.setattr(reconfiguring, "advance_commit_index", commit)
 
 
 @mutant("a follower takes for committed what it has", range(1, 3), "commit rule")
 def _(patch: Patch) -> None:
-    def append(member: Member, message: AppendEntries) -> None:
+    def append(member: RaftMember, message: AppendEntries) -> None:
         before(member, message)
-        member.log.commit(member.log.last)
+        member.log.commit_to(member.log.last_index)
 
-    before = following.append
-    patch.setattr(following, "append", append)
+    before = following.handle_append_entries
+    patch.setattr(following, "handle_append_entries", append)
 
 
 @mutant(
@@ -134,18 +138,18 @@ def _(patch: Patch) -> None:
     tune=cut_off,
 )
 def _(patch: Patch) -> None:
-    def beat(member: Member) -> None:
+    def beat(member: RaftMember) -> None:
         for node in member.progress:
             if node != member.me:
-                commit, read = member.log.committed, member.reads.newest
+                commit, read = member.log.committed, member.reads.newest_number
                 member.send(Heartbeat(member.me, node, member.term, commit, read))
 
-    def heard(member: Member, message: Heartbeat) -> None:
-        before(member, replace(message, commit=min(message.commit, member.log.last)))
+    def heard(member: RaftMember, message: Heartbeat) -> None:
+        before(member, replace(message, commit=min(message.commit, member.log.last_index)))
 
-    before = following.beat
-    patch.setattr(leading, "beat", beat)
-    patch.setattr(following, "beat", heard)
+    before = following.handle_heartbeat
+    patch.setattr(leading, "send_heartbeats", beat)
+    patch.setattr(following, "handle_heartbeat", heard)
 
 
 @mutant(

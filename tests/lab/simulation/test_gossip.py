@@ -7,10 +7,10 @@ from typing import Any, NamedTuple
 import pytest
 
 from bot.cli.main import main
-from bot.consensus.gossip.lengths import Copy
-from bot.consensus.gossip.node import Node
-from bot.consensus.gossip.other import Other
-from bot.consensus.gossip.repair import Pieces, Repair
+from bot.consensus.gossip.lengths import PeerLengths
+from bot.consensus.gossip.node import GossipNode
+from bot.consensus.gossip.other import PeerState
+from bot.consensus.gossip.repair import PieceStore, PullTracker
 from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import drawn
 from bot.lab.simulation.verdict import RunResult
@@ -37,20 +37,38 @@ class Bug(NamedTuple):
 
 
 BUGS = {
-    "a gap is ignored": Bug("updates as written", Pieces.add, "known < 0 or ", ""),
-    "an overlap is stored": Bug("updates as written", Pieces.add, "[known:]", ""),
-    "any topic is taken": Bug("only wanted topics", Pieces.lacks, "in self.lengths()", ""),
-    "pieces have no limit": Bug("bounded messages", Pieces.read, "ROOM", "2**30"),
-    "a lost pull stays open": Bug("convergence", Repair.expire, " and now < one.until", ""),
-    "silence means death": Bug("suspicion before death", Other.judge, "SUSPECT, now", "DEAD, now"),
-    "suspicion never ends": Bug("health", Other.judge, ">= SUSPICION", "< 0"),
-    "a restart is not refuted": Bug("health", Node._refute, "if stamp >", "if m.NEVER >"),
-    "presence is not repaired": Bug("presence", Node._offer, "presence.stamp >", "m.NEVER >"),
-    "presence is always sent": Bug("quiet when level", Node._offer, "stamp >", "stamp >="),
-    "duplicates notify": Bug("notified at most once", Node._take_news, "number <=", "number <"),
-    "nothing is passed on": Bug("notified without faults", Node._pass_on, "*near", "*self._others"),
-    "lengths outlive a restart": Bug("standings", Copy.take, "= {}, (", "= self.topics, ("),
-    "nothing is relayed": Bug("standings", Node._send, "step not in path", "False"),
+    "a gap is ignored": Bug("updates as written", PieceStore.add, "known < 0 or ", ""),
+    "an overlap is stored": Bug("updates as written", PieceStore.add, "[known:]", ""),
+    "any topic is taken": Bug(
+        "only wanted topics", PieceStore.is_missing_updates, "in self.lengths()", ""
+    ),
+    "pieces have no limit": Bug("bounded messages", PieceStore.read, "ROOM", "2**30"),
+    "a lost pull stays open": Bug(
+        "convergence", PullTracker.expire_pulls, " and now < one.until", ""
+    ),
+    "silence means death": Bug(
+        "suspicion before death", PeerState.update_health, "SUSPECT, now", "DEAD, now"
+    ),
+    "suspicion never ends": Bug("health", PeerState.update_health, ">= SUSPICION", "< 0"),
+    "a restart is not refuted": Bug(
+        "health", GossipNode._refute_higher_stamp, "if stamp >", "if m.NEVER >"
+    ),
+    "presence is not repaired": Bug(
+        "presence", GossipNode._send_presence_if_newer, "presence.stamp >", "m.NEVER >"
+    ),
+    "presence is always sent": Bug(
+        "quiet when level", GossipNode._send_presence_if_newer, "stamp >", "stamp >="
+    ),
+    "duplicates notify": Bug(
+        "notified at most once", GossipNode._handle_news, "number <=", "number <"
+    ),
+    "nothing is passed on": Bug(
+        "notified without faults", GossipNode._spread_rumor, "*near", "*self._others"
+    ),
+    "lengths outlive a restart": Bug(
+        "standings", PeerLengths.apply_report, "= {}, (", "= self.topics, ("
+    ),
+    "nothing is relayed": Bug("standings", GossipNode._send_or_relay, "step not in path", "False"),
 }
 
 

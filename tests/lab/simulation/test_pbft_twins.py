@@ -92,6 +92,8 @@ def test_one_more_twin_breaks_safety(replicas: int, twins: list[int], side: list
 def test_a_quorum_of_2f_plus_1_is_too_small(replicas: int, monkeypatch: pytest.MonkeyPatch) -> None:
     must_hold(split(replicas, [1], [1, 2, 3]))
 
-    monkeypatch.setattr(committee, "quorum", lambda size: 2 * committee.faulty(size) + 1)
+    monkeypatch.setattr(
+        committee, "compute_quorum_size", lambda size: 2 * committee.compute_max_faulty(size) + 1
+    )
 
     assert checks(split(replicas, [1], [1, 2, 3])) == ["same batches"]

@@ -13,7 +13,7 @@ from bot.cli.checkup.design.model import (
     Setup,
     report_unchecked,
 )
-from bot.consensus.pbft.committee import faulty, quorum
+from bot.consensus.pbft.committee import compute_max_faulty, compute_quorum_size
 from bot.orchestrator.inputs import name_lookup
 from bot.state.model import State
 from bot.state.repo_settings import get_check_level
@@ -75,11 +75,11 @@ def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
         )
         return
     reason = (
-        f"With PBFT, {size - quorum(size)} of {size} replicas may fail, and {faulty(size)} may lie "
+        f"With PBFT, {size - compute_quorum_size(size)} of {size} replicas may fail, and {compute_max_faulty(size)} may lie "
         f"({', '.join(group.machines)}). Nothing is written while the executor is down."
     )
     yield DesignFinding("tolerance", reason, level=FindingLevel.OK)
-    yield from _check_shared_machines(group, size - quorum(size))
+    yield from _check_shared_machines(group, size - compute_quorum_size(size))
     if replicas_beside_executor := [
         name for name, host in group.machines.items() if host == group.executor
     ]:
@@ -91,7 +91,7 @@ def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
     if group.voting is not None and _EXECUTOR not in group.voting:
         reason = "The executor is down, so nothing is written."
         yield DesignFinding(f"member-down:{_EXECUTOR}", reason, "Start it.", FindingLevel.WRONG)
-    yield from _check_members_down(group, quorum(size), "Start it.")
+    yield from _check_members_down(group, compute_quorum_size(size), "Start it.")
     for name in group.liars:
         yield DesignFinding(
             f"member-lied:{name}",
@@ -213,13 +213,18 @@ def check_trust(setup: Setup) -> Iterator[DesignFinding]:
 
 def _check_pbft_trust(size: int, parties: int | None) -> DesignFinding:
     """Check that, with the replicas spread evenly over ``parties``, no party runs more of them than may lie."""
-    if parties is None or parties == 1 or not size or ceil(size / parties) <= faulty(size):
+    if (
+        parties is None
+        or parties == 1
+        or not size
+        or ceil(size / parties) <= compute_max_faulty(size)
+    ):
         reason = "With PBFT, only the executor has the App's key. Whoever runs it is trusted."
         return DesignFinding("trust", reason, level=FindingLevel.OK)
     return DesignFinding(
         "distrust:parties",
         f"One of {parties} parties runs at least {ceil(size / parties)} of the {size} replicas, "
-        f"and only {faulty(size)} may lie.",
+        f"and only {compute_max_faulty(size)} may lie.",
         "Let four or more parties run the replicas, each fewer than a third of them.",
         FindingLevel.WRONG,
     )

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
 from bot.cluster.raft.journal import slot_to_entry, to_node_id
-from bot.consensus.raft.member import Member
+from bot.consensus.raft.member import RaftMember
 from bot.lab.simulation.ecos.mesh import Connections
 from bot.lab.simulation.event_loop import virtual_loop
 from bot.lab.simulation.host import Host, Point, Program
@@ -72,7 +72,7 @@ class EngineProcess(Program):
         self.peers.close()
         self.ended = True
 
-    def _observe(self, member: Member) -> None:
+    def _observe(self, member: RaftMember) -> None:
         checks, disk = self._world.checks, self.host.disk
         if not self._begun:
             self._begun = True

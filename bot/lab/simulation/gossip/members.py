@@ -5,8 +5,8 @@ from collections.abc import Coroutine, Mapping, Sequence
 from typing import Any
 
 from bot.cluster.gossip import GOSSIP_TOPIC, TICK_SECONDS, Gossip, decode
-from bot.consensus.gossip.messages import MESSAGE_LIMIT, Stream
-from bot.consensus.gossip.other import SUSPICION
+from bot.consensus.gossip.messages import MAX_GOSSIP_MESSAGE_BYTES, StreamId
+from bot.consensus.gossip.other import SUSPICION_TIMEOUT_MS
 from bot.consensus.gossip.port import Health
 from bot.consensus.quorum import NodeId
 from bot.errors import Outage
@@ -21,7 +21,7 @@ from bot.lab.simulation.world import World
 from bot.messaging.peers import MemberIdentity
 from bot.vocabulary import ReplicaId
 
-Written = dict[Stream, list[bytes]]
+Written = dict[StreamId, list[bytes]]
 
 
 class Store:
@@ -148,7 +148,7 @@ class Gossiper(Program):
                     world.counts[f"found {one.health}"] += 1
                 if before is None or one.health == Health.ALIVE:
                     alive[one.name] = now
-                early = before == Health.ALIVE or now - alive[one.name] < SUSPICION - 1
+                early = before == Health.ALIVE or now - alive[one.name] < SUSPICION_TIMEOUT_MS - 1
                 if one.health == Health.DEAD and early:
                     raise Violated("suspicion before death", f"{found} too early")
                 if one.name in present and not present[one.name].startswith(one.name.encode()):
@@ -185,7 +185,7 @@ class Gossipers(Hosts[Gossiper]):
         self.disks[name] = ReplicaId(f"{name}.{self._world.counts['lost disks']}")
 
     def _deliver(self, packet: Packet) -> None:
-        if len(packet.body) > MESSAGE_LIMIT:
+        if len(packet.body) > MAX_GOSSIP_MESSAGE_BYTES:
             raise Violated("bounded messages", f"{packet.source} sends {len(packet.body)} bytes")
         self._world.counts["bytes"] += len(packet.body)
         if packet.topic == GOSSIP_TOPIC:

@@ -3,8 +3,8 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from bot.consensus.gossip.other import ROUND
-from bot.consensus.gossip.port import ITEM_LIMIT, Health
+from bot.consensus.gossip.other import HEARTBEAT_INTERVAL_MS
+from bot.consensus.gossip.port import MAX_GOSSIP_ITEM_BYTES, Health
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.gossip.members import Gossiper, Gossipers
 from bot.lab.simulation.nemesis import Nemesis
@@ -55,7 +55,7 @@ class GossipRun(Simulation):
         dice, world = self._dice, self._world
         topic, unique = dice.choice(TOPICS), f"at {world.timeline.now}"
         if dice.chance(world.options.load.appends * _STEP / SECOND) and not one.store.failing:
-            size = ITEM_LIMIT if dice.chance(0.03) else world.options.load.bytes
+            size = MAX_GOSSIP_ITEM_BYTES if dice.chance(0.03) else world.options.load.bytes
             updates = [f"{n} {unique}".encode().ljust(size) for n in range(dice.between(1, 4))]
             one.write(topic, updates)
             world.counts["updates"] += len(updates)
@@ -117,13 +117,13 @@ class GossipRun(Simulation):
         """Only heartbeats are left, and a notification reaches all."""
         running, kinds = self._group.running, self._group.kinds
         kinds.clear()
-        self._wait(2 * ROUND * MILLI)
+        self._wait(2 * HEARTBEAT_INTERVAL_MS * MILLI)
         if kinds != {"Beat"}:
             yield Violation("quiet when level", f"members still send {sorted(kinds)}")
         last = {one: f"last of {one.name}".encode() for one in running}
         for one, body in last.items():
             one.notify(body)
-        self._wait(ROUND * MILLI)
+        self._wait(HEARTBEAT_INTERVAL_MS * MILLI)
         for one in running:
             if missed := sorted({*last.values()} - one.notified):
                 yield Violation("notified without faults", f"{one.name} misses {missed}")

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from bot.consensus.pbft import messages as m
-from bot.consensus.pbft.storage import Hard, Kind, Promise
+from bot.consensus.pbft.storage import Hard, Promise, RecordKind
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.disk import Disk
 from bot.lab.simulation.host import Host, Program
@@ -41,11 +41,11 @@ class Checker:
 
     def wrote(self, host: Host[Program], change: Change, run: Sequence[CommittedEntry]) -> None:
         for kind, number, value in change.records:
-            if kind == Kind.PROMISE and value is not None:
+            if kind == RecordKind.PROMISE and value is not None:
                 self._clocks.setdefault(m.decode(value, Promise).accepted.digest, host.now)
-            elif kind == Kind.BATCH and value is not None:
+            elif kind == RecordKind.BATCH and value is not None:
                 self._executed(host.name, number, value)
-            elif kind == Kind.PROOF:
+            elif kind == RecordKind.PROOF:
                 self._world.counts["proofs"] += 1
                 self._world.trace.note(f"{host.name} has a proof against {number}")
                 if number not in self.faulty:
@@ -81,7 +81,7 @@ class Checker:
         batch: m.Batch = m.decode(record, tuple[int, int, m.Batch])[2]
         self._world.counts["null batches" if batch == m.Batch(seq) else "batches"] += 1
         self._world.trace.note(f"{name} executes batch {seq} with {len(batch.requests)} requests")
-        clock = self._clocks.get(m.hashed(batch).digest)
+        clock = self._clocks.get(m.hash_batch(batch).digest)
         if clock is None:
             self.fail("executed after votes", f"no honest replica has accepted batch {seq}")
         elif batch.requests and abs(batch.stamp - clock) > self._setup.pbft.clocks:
@@ -137,13 +137,13 @@ def _parts(messages: list[m.Message]) -> Iterator[m.Vote | m.Statement]:
 
 
 def _hard(disk: Disk) -> Hard:
-    data = disk.after_crash(Kind.HARD, 0)
+    data = disk.after_crash(RecordKind.HARD, 0)
     return Hard() if data is None else m.decode(data, Hard)
 
 
 def _is_stored(disk: Disk, vote: m.Vote) -> bool:
     """After a crash the replica would know the vote, or would not vote on its seq in its view again."""
-    if data := disk.after_crash(Kind.PROMISE, vote.seq):
+    if data := disk.after_crash(RecordKind.PROMISE, vote.seq):
         promise: Promise = m.decode(data, Promise)
         kept = {m.Phase.PREPARE: promise.accepted, m.Phase.COMMIT: promise.prepared}.get(vote.phase)
         if kept and (kept.view > vote.view or (kept.view, kept.digest) == (vote.view, vote.digest)):

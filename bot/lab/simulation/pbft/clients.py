@@ -5,7 +5,7 @@ from collections.abc import Coroutine, Iterator
 from typing import Any
 
 from bot.consensus.pbft.committee import EXECUTOR
-from bot.consensus.pbft.storage import Kind
+from bot.consensus.pbft.storage import RecordKind
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.pbft.checker import DISPUTED, FALSE
 from bot.lab.simulation.pbft.members import Group, Process
@@ -74,7 +74,7 @@ class Clients:
         for host in self._group.honest:
             head = host.disk.get_head().index
             records = b"".join(
-                one for kind in Kind for _, one in host.disk.read_records(kind, -1, _ALL)
+                one for kind in RecordKind for _, one in host.disk.read_records(kind, -1, _ALL)
             )
             for key, texts in self._texts.items():
                 for text in texts if places.get(key, _ALL) <= head else ():

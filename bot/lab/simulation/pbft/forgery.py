@@ -7,7 +7,7 @@ from hashlib import blake2s
 from bot.cluster.pbft.requests import encode_request
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.member import Member
+from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Phase
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
@@ -38,7 +38,7 @@ def _signature(signer: NodeId, data: bytes) -> bytes:
 
 
 class Forger:
-    def __init__(self, member: Member, dice: Dice) -> None:
+    def __init__(self, member: PbftMember, dice: Dice) -> None:
         self._member, self._dice, self._own = member, dice, member.committee
         size = len(self._own.replicas)
         self._keys = HashKeys(member.me, size)
@@ -48,15 +48,15 @@ class Forger:
         """One that all honest checks refuse."""
         nonce = self._dice.bits() >> 1
         false = Proposal("note", f"{FALSE} {nonce}", b"{}")
-        return encode_request([false], self._member.me, nonce, self._member.executed)
+        return encode_request([false], self._member.me, nonce, self._member.last_executed)
 
     def batch(self, seq: int) -> m.Hashed:
-        return m.hashed(m.Batch(seq, self._member.clock, (self.request(),)))
+        return m.hash_batch(m.Batch(seq, self._member.clock, (self.request(),)))
 
     def certificate(self, phase: Phase, view: int, seq: int, digest: m.Digest) -> m.Certificate:
         """With too few signers, with one signer again and again, or in the names of others."""
-        own = self._own.vote(phase, view, seq, digest)
-        names = self._own.replicas[: self._own.quorum]
+        own = self._own.sign_vote(phase, view, seq, digest)
+        names = self._own.replicas[: self._own.quorum_size]
         votes = self._dice.choice(
             ([], [own], [own] * len(names), [self._as(one, own) for one in names])
         )
@@ -72,35 +72,38 @@ class Forger:
         return m.Transfer(((certificate, made.batch),))
 
     def checkpoint(self) -> m.Certificate:
-        seq = self._member.stable.seq + self._member.options.checkpoint
+        seq = self._member.stable_checkpoint.seq + self._member.options.checkpoint
         return self.certificate(Phase.CHECKPOINT, 0, seq, self.batch(seq).digest)
 
     def view_change(self, view: int) -> m.ViewChange:
         """It claims that a false batch is prepared."""
-        seq = self._member.executed + 1
+        seq = self._member.last_executed + 1
         prepared = self.certificate(Phase.PREPARE, view - 1, seq, self.batch(seq).digest)
-        return m.ViewChange(view, self._member.stable, (prepared,))
+        return m.ViewChange(view, self._member.stable_checkpoint, (prepared,))
 
     def anything(self) -> list[m.Message]:
-        own, view, seq = self._own, self._member.view, self._member.executed + 1
+        own, view, seq = self._own, self._member.view, self._member.last_executed + 1
         made, other = self.batch(seq), self._dice.choice(own.replicas)
-        vote = own.vote(Phase.PREPARE, view, seq, made.digest)
+        vote = own.sign_vote(Phase.PREPARE, view, seq, made.digest)
         match self._dice.between(0, 6):
             case 0:
                 commit = replace(vote, phase=Phase.COMMIT)
                 return [*(self._as(one, commit) for one in own.replicas), made.batch]
             case 1:
-                return [m.PrePrepare(self._as(own.primary(view), vote), made.batch)]
+                return [m.PrePrepare(self._as(own.get_primary(view), vote), made.batch)]
             case 2:
-                foreign = self._foreign.vote(Phase.PREPARE, view, seq, made.digest)
-                return [m.PrePrepare(foreign, made.batch), self._foreign.sign(self.transfer(seq))]
+                foreign = self._foreign.sign_vote(Phase.PREPARE, view, seq, made.digest)
+                return [
+                    m.PrePrepare(foreign, made.batch),
+                    self._foreign.sign_statement(self.transfer(seq)),
+                ]
             case 3:
                 second = replace(vote, digest=bytes(32))
                 return [m.Proof(self._as(other, vote), self._as(other, second))]
             case 4:
-                return [own.sign(self.transfer(seq))]
+                return [own.sign_statement(self.transfer(seq))]
             case 5:
-                return [replace(own.sign(self.view_change(view + 1)), signer=other)]
+                return [replace(own.sign_statement(self.view_change(view + 1)), signer=other)]
             case _:
                 return [*self._new_view()]
 
@@ -112,12 +115,14 @@ class Forger:
 
     def _as(self, signer: NodeId, vote: m.Vote) -> m.Vote:
         vote = replace(vote, signer=signer)
-        return replace(vote, signature=self._keys.sign(self._own.covered(vote)))
+        return replace(vote, signature=self._keys.sign(self._own.encode_for_signing(vote)))
 
     def _new_view(self) -> Iterator[m.Message]:
         """For its next turn as the primary, with no view change but its own."""
         own, view = self._own, self._member.view + 1
-        while own.primary(view) != own.me:
+        while own.get_primary(view) != own.me:
             view += 1
-        change = own.sign(m.ViewChange(view, self._member.stable, ()))
-        yield own.sign(m.NewView(view, (change,) * self._dice.choice((1, own.quorum)), ()))
+        change = own.sign_statement(m.ViewChange(view, self._member.stable_checkpoint, ()))
+        yield own.sign_statement(
+            m.NewView(view, (change,) * self._dice.choice((1, own.quorum_size)), ())
+        )

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.consensus.pbft import messages as m
-from bot.consensus.pbft.member import Member
+from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Phase
 from bot.consensus.quorum import NodeId
 from bot.frozen import replace
@@ -55,11 +55,11 @@ class Liar(Process):
             self._post(to, forger.garbage(old) if self._does(Lie.FORGE, 0.3) else old)
         if self._does(Lie.WATERMARK, 0.1):
             self._run_ahead()
-        if self._member.leads and self._does(Lie.UNAPPROVED, 0.05):
+        if self._member.is_active_primary and self._does(Lie.UNAPPROVED, 0.05):
             self._slip_in(forger.request())
-        if self._member.leads and self._requests and self._does(Lie.REPEAT):
+        if self._member.is_active_primary and self._requests and self._does(Lie.REPEAT):
             old_request = dice.choice(self._requests)
-            if m.digest_of(old_request) in self._member.recent or dice.chance(0.02):
+            if m.hash_request(old_request) in self._member.recently_executed or dice.chance(0.02):
                 self._slip_in(old_request)
 
     def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
@@ -85,7 +85,9 @@ class Liar(Process):
                 self._requests += statement.submitted if isinstance(statement, m.Requests) else ()
             if isinstance(one, m.Prepare) and self._does(Lie.EQUIVOCATE):  # it agrees with each
                 vote = (one.vote.view, one.vote.seq, one.vote.digest)
-                votes = [self._own.vote(phase, *vote) for phase in (Phase.PREPARE, Phase.COMMIT)]
+                votes = [
+                    self._own.sign_vote(phase, *vote) for phase in (Phase.PREPARE, Phase.COMMIT)
+                ]
                 self._post(sender, m.encode(votes))
 
     def _does(self, lie: Lie, rate: float = 1.0) -> bool:
@@ -101,7 +103,7 @@ class Liar(Process):
     def _now(self) -> Instant:
         return Instant(self.host.now + self._ahead)
 
-    def _observe(self, member: Member) -> None:
+    def _observe(self, member: PbftMember) -> None:
         for digest, request in [*member.pool.ready.items()]:
             if request.origin == self._censored and self._does(Lie.CENSOR):
                 del member.pool.ready[digest]
@@ -111,7 +113,7 @@ class Liar(Process):
 
     def _slip_in(self, request: m.Request) -> None:
         """Make its engine propose ``request``."""
-        pool, digest = self._member.pool, m.digest_of(request)
+        pool, digest = self._member.pool, m.hash_request(request)
         if digest not in pool.waiting:
             pool.add(digest, request, self._member.ticks)
             pool.ready[digest] = request
@@ -120,9 +122,9 @@ class Liar(Process):
     def _run_ahead(self) -> None:
         """Propose an empty batch at the end of the window, or beyond it."""
         member, window = self._member, self._setup.pbft.window
-        seq = member.stable.seq + window + self._dice.choice((0, 1, window, 2**40))
-        made = m.hashed(m.Batch(seq, member.clock))
-        proposal = self._own.vote(Phase.PREPARE, member.view, seq, made.digest)
+        seq = member.stable_checkpoint.seq + window + self._dice.choice((0, 1, window, 2**40))
+        made = m.hash_batch(m.Batch(seq, member.clock))
+        proposal = self._own.sign_vote(Phase.PREPARE, member.view, seq, made.digest)
         for to in self._others:
             self._post(to, m.encode([m.PrePrepare(proposal, made.batch)]))
 
@@ -130,17 +132,17 @@ class Liar(Process):
         own, deceived = self._own, to in self._deceived
         match message:
             case m.PrePrepare(vote, batch) if deceived and self._does(Lie.EQUIVOCATE):
-                other = m.hashed(m.Batch(batch.seq, batch.stamp + 1, batch.requests[::-1]))
-                proposal = own.vote(Phase.PREPARE, vote.view, vote.seq, other.digest)
+                other = m.hash_batch(m.Batch(batch.seq, batch.stamp + 1, batch.requests[::-1]))
+                proposal = own.sign_vote(Phase.PREPARE, vote.view, vote.seq, other.digest)
                 return [m.PrePrepare(proposal, other.batch)]
             case m.PrePrepare(vote, batch) if deceived and self._does(Lie.TRANSFER, 0.3):
                 return [m.PrePrepare(vote, _without_texts(batch))]
             case m.Vote(Phase.CHECKPOINT, view, seq) if self._does(Lie.CHECKPOINT):
-                return [own.vote(Phase.CHECKPOINT, view, seq, bytes(32))]
+                return [own.sign_vote(Phase.CHECKPOINT, view, seq, bytes(32))]
             case m.Vote(phase, view, seq) if deceived and self._does(Lie.EQUIVOCATE, 0.02):
-                return [own.vote(phase, view, seq, bytes(32))]
+                return [own.sign_vote(phase, view, seq, bytes(32))]
             case m.Signed(signer, body) if signer == own.me:
-                return [own.sign(self._falsified(m.decode(body, m.Statement)))]
+                return [own.sign_statement(self._falsified(m.decode(body, m.Statement)))]
             case _:
                 return [message]
 
@@ -159,8 +161,8 @@ class Liar(Process):
                 return forger.view_change(message.view)
             case m.NewView() if message.proposals and self._does(Lie.OMIT):
                 *kept, last = message.proposals
-                null = m.hashed(m.Batch(last.seq)).digest
-                instead = [self._own.vote(Phase.PREPARE, message.view, last.seq, null)]
+                null = m.hash_batch(m.Batch(last.seq)).digest
+                instead = [self._own.sign_vote(Phase.PREPARE, message.view, last.seq, null)]
                 return replace(message, proposals=(*kept, *instead[: self._dice.between(0, 1)]))
             case m.Transfer() if message.batches and self._does(Lie.TRANSFER):
                 return self._wrong_transfer(message)

@@ -9,8 +9,8 @@ from typing import cast
 from bot.cluster.pbft.engine import PbftEngine, PbftRunnerSettings
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.member import Member
-from bot.consensus.pbft.storage import Kind
+from bot.consensus.pbft.member import PbftMember
+from bot.consensus.pbft.storage import RecordKind
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.ecos.engine import ProcessTime
 from bot.lab.simulation.event_loop import virtual_loop
@@ -66,7 +66,7 @@ class Process(Program):
     @property
     def leads(self) -> Term | None:
         member = self.engine.member
-        return Term(member.view + 1) if member.leads else None
+        return Term(member.view + 1) if member.is_active_primary else None
 
     def hurry(self) -> None:
         self.events.call_now(self.engine.request_view_change)
@@ -114,8 +114,8 @@ class Process(Program):
     def _now(self) -> Instant:
         return self.host.now
 
-    def _observe(self, member: Member) -> None:
-        if self.honest and member.view != self._view and not member.changing:
+    def _observe(self, member: PbftMember) -> None:
+        if self.honest and member.view != self._view and not member.in_view_change:
             self._view = member.view
             self._group.checker.entered(self.name, member.view)
 
@@ -131,7 +131,7 @@ class Process(Program):
     async def _write(self, change: Change) -> tuple[CommittedEntry, ...]:
         """Like the ledger, it syncs a change that erases a text."""
         disk = self.host.disk
-        if self.leads and any(kind == Kind.NEW_VIEW for kind, _, _ in change.records):
+        if self.leads and any(kind == RecordKind.NEW_VIEW for kind, _, _ in change.records):
             self._survive(Point.OPENING)
         self._survive(Point.BEFORE_WRITE)
         try:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, fields, replace
 from enum import StrEnum
 
-from bot.consensus.pbft.committee import SMALLEST
+from bot.consensus.pbft.committee import MIN_REPLICAS
 from bot.consensus.pbft.options import Options as PbftOptions
 from bot.lab.simulation import options as common
 from bot.lab.simulation.dice import Dice
@@ -61,7 +61,7 @@ class Setup(common.Options):
 def drawn(seed: int, replicas: int | None = None, seconds: int = 60) -> Setup:
     """Everything that ``seed`` decides, except for what is given. Sizes are small, so that their limits are reached."""
     base, dice = common.drawn(seed, replicas, seconds), Dice(seed, "options", "pbft")
-    size = max(SMALLEST, base.replicas)
+    size = max(MIN_REPLICAS, base.replicas)
     base = replace(
         base,
         replicas=size,
