@@ -14,8 +14,8 @@ from benchmarks.harness.size import Size
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.vocabulary import RepoName
-from tests.features.checks.test_many_checks import busy, conclusions
-from tests.replica.harness import ReplicaHarness, policy
+from tests.features.checks.test_many_checks import build_store_with_pulls, count_conclusions
+from tests.replica.harness import ReplicaHarness, build_test_policy
 
 MINUTE = 60_000
 FIRST, THEN = "first checks of all", "the issue is closed: checks of its dependants"
@@ -25,7 +25,9 @@ def run(size: Size) -> dict[str, Any]:
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     rows, many = Rows(), size.dependants
     for _ in range(size.repetitions):
-        harness = ReplicaHarness(policy=policy(checks="gate"), store=busy(many, many))
+        harness = ReplicaHarness(
+            policy=build_test_policy(checks="gate"), store=build_store_with_pulls(many, many)
+        )
         rows.add(FIRST, _until(harness, {"failure": many, "success": many + 1}))
         harness.act(acts.CloseIssue("tom", RepoName("gerivdb", "WAZAA"), 31))
         rows.add(THEN, _until(harness, {"success": 2 * many + 1}))
@@ -42,7 +44,7 @@ def run(size: Size) -> dict[str, Any]:
 def _until(harness: ReplicaHarness, wanted: dict[str | None, int]) -> Measures:
     """What it costs until each check is right."""
     began, seen, spent = harness.now, len(harness.world.journal), time.process_time()
-    while conclusions(harness) != wanted:
+    while count_conclusions(harness) != wanted:
         harness.wait(MINUTE)
     made = [one for one in harness.world.journal[seen:] if isinstance(one, Requested)]
     checks = [one for one in made if "/check-runs" in one.path and one.method != "GET"]

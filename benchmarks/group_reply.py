@@ -17,7 +17,7 @@ from bot.cli.admin.group_init import init_group
 from bot.cluster.group.founding import GroupFolder
 from bot.lab.sandbox import shell
 from bot.record.group import Seat
-from tests.programs import free_ports
+from tests.programs import find_free_ports
 
 ONE = "reply, one replica"
 THREE = ("reply, three replicas, to the leader", "reply, three replicas, to a follower")
@@ -39,7 +39,7 @@ async def measure(rows: Rows, size: Size) -> None:
 
 async def start(stack: AsyncExitStack, folder: Path, names: str) -> tuple[Play, dict[str, int]]:
     """Also returns the port for the webhooks of each row."""
-    watch, files, (floor, *ports) = Watch(), GroupFolder(folder / "group"), free_ports(7)
+    watch, files, (floor, *ports) = Watch(), GroupFolder(folder / "group"), find_free_ports(7)
     there = sandbox.found(sandbox.private_key(), watch)
     box = await stack.enter_async_context(shell.running(there.world, None, None, now))
     listening, alone = {name: ports.pop() for name in names}, len(names) == 1

@@ -34,7 +34,7 @@ def run(size: Size) -> dict[str, Any]:
         servers = {}
         if program:
             servers[REDIS] = [stack.enter_context(RedisServer())]
-            servers["Redis Cluster"] = stack.enter_context(redis_servers.cluster())
+            servers["Redis Cluster"] = stack.enter_context(redis_servers.run_redis_cluster())
         machine.pin(machine.LOAD_CORE)
         for readers, messages in size.fanouts * size.repetitions:
             with TemporaryDirectory(prefix="bench-", dir=size.folder) as folder:

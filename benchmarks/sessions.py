@@ -85,7 +85,7 @@ def _one_note(clients: Sequence[Client], nth: int) -> None:
 def _conflict(clients: Sequence[Client], nth: int) -> None:
     """Each replaces the same word, and gives the same task another status."""
     for one, kind in zip(clients, ("todo", "doing", "done"), strict=True):
-        with one.editing(), one.doc.transaction():
+        with one.send_edits(), one.doc.transaction():
             one.pad.clear()
             one.pad.insert(0, f"{kind} {nth}")
         one.note(f"task {nth}", kind=kind)
@@ -191,7 +191,7 @@ class _Bench:
 
     async def leave(self) -> None:
         while self.clients:
-            await self.clients.pop().go()
+            await self.clients.pop().switch_replica()
 
     def _add(self, row: str, ours: Measures, bare: Measures) -> None:
         self.rows.add(row, ours)

@@ -1,4 +1,4 @@
-"""Of many combinations of parameters, `make test` runs a few in which every value comes: each-choice coverage."""
+"""Each-choice coverage: `make test` runs only enough parameter combinations of a test to use every value."""
 
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Sequence
@@ -8,36 +8,41 @@ from random import Random
 import pytest
 
 
-def few(combinations: Sequence[Collection[Hashable]], times: int) -> set[int]:
-    """Places of so few of them that each value comes ``times`` times, or as often as it comes at all.
+def select_covering_indexes(combinations: Sequence[Collection[Hashable]], times: int) -> set[int]:
+    """Return the indexes of a small subset of ``combinations`` in which each value occurs at least ``times`` times.
 
-    The same ones each time.
+    A value that occurs less often than that in all combinations is included every time. The selection is
+    deterministic.
     """
-    often = Counter(value for one in combinations for value in one)
-    missing = Counter({value: min(times, count) for value, count in often.items()})
-    left = list(range(len(combinations)))
-    Random(1).shuffle(left)
+    occurrences = Counter(value for combination in combinations for value in combination)
+    missing = Counter({value: min(times, count) for value, count in occurrences.items()})
+    candidates = list(range(len(combinations)))
+    Random(1).shuffle(candidates)
     chosen: set[int] = set()
     while +missing:
-        best = max(left, key=lambda nth: sum(missing[value] > 0 for value in combinations[nth]))
-        left.remove(best)
+        best = max(
+            candidates, key=lambda index: sum(missing[value] > 0 for value in combinations[index])
+        )
+        candidates.remove(best)
         chosen.add(best)
         missing.subtract(combinations[best])
     return chosen
 
 
-def left_out(items: Iterable[pytest.Item]) -> list[pytest.Item]:
-    """Of each test marked ``each_choice(times)``, the combinations that `make test` does without."""
-    found: list[pytest.Item] = []
+def list_redundant_cases(items: Iterable[pytest.Item]) -> list[pytest.Item]:
+    """Return the cases that `make test` leaves out of the parametrized tests that are marked ``each_choice(times)``."""
+    redundant: list[pytest.Item] = []
     for _, tests in groupby(items, lambda item: item.nodeid.partition("[")[0]):
-        same = list(tests)
-        mark = same[0].get_closest_marker("each_choice")
+        cases = list(tests)
+        mark = cases[0].get_closest_marker("each_choice")
         if mark:
-            chosen = few([_values(item) for item in same], *mark.args)
-            found += (item for nth, item in enumerate(same) if nth not in chosen)
-    return found
+            chosen = select_covering_indexes(
+                [_get_parameter_pairs(item) for item in cases], *mark.args
+            )
+            redundant += (item for index, item in enumerate(cases) if index not in chosen)
+    return redundant
 
 
-def _values(item: pytest.Item) -> set[Hashable]:
+def _get_parameter_pairs(item: pytest.Item) -> set[Hashable]:
     assert isinstance(item, pytest.Function)
     return set(item.callspec.params.items())

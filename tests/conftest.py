@@ -1,6 +1,6 @@
-"""What every test may count on: no network but this machine, no settings of its owner, the same examples each time.
+"""Setup for all tests: no network beyond localhost, none of the developer's settings, and repeatable examples.
 
-It must never hide a failure: no retries, no sleeps, no tight time limits.
+This setup must never hide a failure, so it has no retries, no sleeps and no tight time limits.
 """
 
 import os
@@ -28,20 +28,21 @@ from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Payload
 from bot.system.garbage_collector import freeze_and_tune_collector, pause_garbage_collector
-from tests.choice import left_out
+from tests.choice import list_redundant_cases
 from tests.cluster import etcd_servers
-from tests.conformance.github_schema import Conformance
+from tests.conformance.github_schema import GitHubSchema
 from tests.conformance.observer import GitHubObserver
 from tests.data_folders import CONFORMANCE
 from tests.lab.simulation.tally import PROPERTY, told
 from tests.messaging import redis_servers
 from tests.pauses import shorten_pauses_of_uvicorn
 
-STATE = "XDG_STATE_HOME"
+STATE_HOME_VARIABLE = "XDG_STATE_HOME"
 LONG = os.environ.get("ECOS_LONG") == "1"
+"""Whether this is the long test run (`make test-long`)."""
 # The environment passes the drawn seed on to the other test processes.
 SEED = os.environ.get("SEED") or os.environ.setdefault("DRAWN_SEED", str(secrets.randbelow(10**6)))
-_TESTS = count()
+_TEST_NUMBERS = count()
 
 # A slow machine is not a wrong program: no deadlines. `make test` draws the same examples each time, so that a change
 # fails for what it changed; `make test-long` draws many new ones from SEED.
@@ -80,11 +81,11 @@ def pytest_configure(config: pytest.Config) -> None:
         if name not in {CONFORMANCE, "ECOS_LONG"}:
             del os.environ[name]
     # No folder can be in it, so wider fixtures find no demo and announce none.
-    os.environ[STATE] = os.devnull
+    os.environ[STATE_HOME_VARIABLE] = os.devnull
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """Print the seed at the start too, for a run that never ends."""
+    """Print the random seed at the start too, in case the test run hangs and never prints its summary."""
     if reporter := session.config.pluginmanager.get_plugin("terminalreporter"):
         _print_seed(reporter)
 
@@ -126,7 +127,10 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection() -> Generator[None, object, object]:
-    """The garbage collector runs as in ``ecos serve``; else it goes through all modules and tests again and again."""
+    """Collect the tests with the garbage collector paused, and then tune the collector as ``ecos serve`` does.
+
+    Otherwise the collector would traverse all modules and tests again and again.
+    """
     with pause_garbage_collector():
         collected = yield
     freeze_and_tune_collector()
@@ -134,16 +138,23 @@ def pytest_collection() -> Generator[None, object, object]:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Deselect long tests and redundant parameter combinations, unless this is the long test run."""
     if LONG:
         return
-    long = {*left_out(items), *(one for one in items if one.get_closest_marker("long"))}
-    config.hook.pytest_deselected(items=[one for one in items if one in long])
-    items[:] = [one for one in items if one not in long]
+    long = {
+        *list_redundant_cases(items),
+        *(item for item in items if item.get_closest_marker("long")),
+    }
+    config.hook.pytest_deselected(items=[item for item in items if item in long])
+    items[:] = [item for item in items if item not in long]
 
 
 @pytest.fixture(scope="session")
 def conformance_data() -> Path:
-    """The folder ``github`` with ``openapi`` and ``webhook-examples`` (``.json.gz``)."""
+    """Return the folder ``github`` of the conformance data, or skip the test if that folder is missing.
+
+    The folder holds ``openapi.json.gz`` and ``webhook-examples.json.gz``.
+    """
     folder = Path(os.environ.get(CONFORMANCE, ""), "github")
     if CONFORMANCE not in os.environ or not folder.is_dir():
         pytest.skip(f"{CONFORMANCE} is unset: make conformance-data")
@@ -156,28 +167,40 @@ def anyio_backend() -> str:
 
 
 @pytest.fixture(scope="session")
-def conformance() -> Conformance | None:
+def conformance() -> GitHubSchema | None:
     folder = os.environ.get(CONFORMANCE)
-    return Conformance.load(folder) if folder else None
+    return GitHubSchema.load(folder) if folder else None
 
 
 @pytest.fixture
-def observer(conformance: Conformance | None) -> GitHubObserver | None:
-    """None where ``ECOS_CONFORMANCE_DATA`` is not set: then nothing is held to GitHub."""
+def observer(conformance: GitHubSchema | None) -> GitHubObserver | None:
+    """Return an observer that checks the simulated GitHub against GitHub's own API description.
+
+    The result is None if ``ECOS_CONFORMANCE_DATA`` is not set. Then nothing is checked against that
+    description.
+    """
     return GitHubObserver(conformance) if conformance else None
 
 
 @pytest.fixture(autouse=True)
 def _no_demo_but_its_own(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
-    """A running demo is announced in this folder, which is made only then."""
+    """Give each test its own state folder, so that a test finds only the demos that it has started itself.
+
+    A running demo registers itself in this folder, and only then is the folder created.
+    """
     with pytest.MonkeyPatch.context() as patch:
-        patch.setenv(STATE, str(tmp_path_factory.getbasetemp() / f"state-{next(_TESTS)}"))
+        patch.setenv(
+            STATE_HOME_VARIABLE,
+            str(tmp_path_factory.getbasetemp() / f"state-{next(_TEST_NUMBERS)}"),
+        )
         yield
 
 
 @pytest.fixture(autouse=True)
 def _doctor_leaves_github_alone() -> Iterator[None]:
-    """With a token, ``ecos doctor`` tries the connection to GitHub."""
+    """Limit the connection check of ``ecos doctor`` to ``.test`` hosts. With a token it would contact the
+    real GitHub.
+    """
     from bot.cli.checkup import network  # noqa: PLC0415
 
     find_obstacle = network.find_connection_obstacle
@@ -192,36 +215,48 @@ def _doctor_leaves_github_alone() -> Iterator[None]:
 
 @pytest.fixture(autouse=True)
 def _ctrl_c_interrupts() -> None:
-    """Tests end commands with it. A shell ignores it in background jobs, and a closed uvloop keeps its handler."""
+    """Restore Python's default SIGINT handler, since tests stop commands with that signal.
+
+    A shell ignores SIGINT in background jobs, and a closed uvloop leaves its own handler installed.
+    """
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 @pytest.fixture(autouse=True)
 def _logs_as_nobody_set_them_up() -> Iterator[None]:
-    """A test may run the terminal in its own process, which sets the logs up for good."""
+    """Reset structlog after each test, since a command that runs in the test's process configures logging
+    permanently.
+    """
     yield
     structlog.reset_defaults()
 
 
 @pytest.fixture(scope="session", autouse=True)
 def _own_entries_equal_their_bytes() -> Iterator[None]:
-    """A replica folds its own entries without decoding them. After a restart, or elsewhere, they must be the same."""
+    """Assert in all tests that the cached payload of an entry that a replica proposed equals the decoded entry.
+
+    A replica folds its own entries without decoding them. After a restart, or on another replica, they are
+    decoded, and the result must be the same.
+    """
     remembered = PayloadCache.decode
 
-    def compared(self: PayloadCache, entry: Entry) -> Payload:
+    def decode_and_compare(self: PayloadCache, entry: Entry) -> Payload:
         own = (entry.kind, entry.payload) in self._proposed
         payload = remembered(self, entry)
         assert not own or payload == codec.decode(entry)
         return payload
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(PayloadCache, "decode", compared)
+        patch.setattr(PayloadCache, "decode", decode_and_compare)
         yield
 
 
 @pytest.fixture(scope="session", autouse=True)
 def _finalizers_may_run_out_of_stack() -> Iterator[None]:
-    """Tests of deeply nested input fill the stack. If the garbage collector runs just then, any finalizer fails."""
+    """Ignore a ``RecursionError`` that is raised in a finalizer.
+
+    Tests of deeply nested input fill the stack. If the garbage collector runs just then, any finalizer fails.
+    """
     report = sys.unraisablehook
 
     def hook(unraisable: "sys.UnraisableHookArgs") -> None:
@@ -235,22 +270,23 @@ def _finalizers_may_run_out_of_stack() -> Iterator[None]:
 
 @pytest.fixture(scope="session", autouse=True)
 def _no_network_beyond_this_machine() -> Iterator[None]:
+    """Fail any test that connects a socket to a host other than localhost."""
     connect, connect_ex = socket.socket.connect, socket.socket.connect_ex
 
-    def refuse_strangers(address: Any) -> None:
+    def refuse_remote_host(address: Any) -> None:
         host = address[0] if isinstance(address, tuple) else "localhost"
         if host not in {"127.0.0.1", "::1", "localhost"}:
             raise AssertionError(f"a test reached for {host}")
 
-    def guarded(self: socket.socket, address: Any) -> None:
-        refuse_strangers(address)
+    def connect_if_local(self: socket.socket, address: Any) -> None:
+        refuse_remote_host(address)
         connect(self, address)
 
-    def guarded_ex(self: socket.socket, address: Any) -> int:
-        refuse_strangers(address)
+    def connect_ex_if_local(self: socket.socket, address: Any) -> int:
+        refuse_remote_host(address)
         return connect_ex(self, address)
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(socket.socket, "connect", guarded)
-        patch.setattr(socket.socket, "connect_ex", guarded_ex)
+        patch.setattr(socket.socket, "connect", connect_if_local)
+        patch.setattr(socket.socket, "connect_ex", connect_ex_if_local)
         yield

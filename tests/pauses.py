@@ -1,4 +1,8 @@
-"""uvicorn pauses 0.1 s between its ticks, and again at its end. Tests stop hundreds of servers, and shorten both."""
+"""Shortens the pauses of uvicorn and of the bot, so that tests run faster.
+
+uvicorn sleeps 0.1 s between its ticks, and again at shutdown. Tests stop hundreds of servers, so they shorten
+both pauses.
+"""
 
 import asyncio
 from dataclasses import replace
@@ -13,21 +17,22 @@ from bot.lab.demo.polling import PACE
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.vocabulary import Duration
 
-FASTER = 5
+UVICORN_SPEEDUP_FACTOR = 5
 
 
 def shorten_pauses_of_uvicorn() -> None:
     async def sleep(seconds: float) -> None:
-        await asyncio.sleep(seconds / FASTER)
+        await asyncio.sleep(seconds / UVICORN_SPEEDUP_FACTOR)
 
     vars(uvicorn.server).update(asyncio=SimpleNamespace(**vars(asyncio) | {"sleep": sleep}))
 
 
 HASTE = "TEST_HASTE"
-"""With this variable, the bot of a forked command polls and writes many times a second."""
+"""The environment variable that makes the bot of a forked command poll and write many times a second."""
 
 
-def hasten_bot() -> None:
+def shorten_bot_intervals() -> None:
+    """Make the bots of this process poll GitHub and update roll-ups at intervals of 200 ms."""
     often = Duration(200)
     polling = replace(PACE, active=often, quiet=often)
     loop = replace(TIMEOUTS.loop, roll_up_gap=often, timeouts=Timeouts().loop.timeouts)

@@ -1,4 +1,4 @@
-"""The replica as a whole, where no smaller part can show it."""
+"""Tests of a whole running replica, for behaviour that no test of a smaller part can show."""
 
 import asyncio
 import subprocess
@@ -20,23 +20,23 @@ from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
 from bot.system.clock import wall_clock
-from tests.cli.living import WAZAA, lived_in, sandbox, settled
+from tests.cli.living import WAZAA, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
 pytestmark = pytest.mark.anyio
 
 
-async def test_a_log_that_grew_is_saved_while_the_bot_runs(
+async def test_running_bot_saves_snapshot_when_log_has_grown(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(snapshots, "ENTRIES_PER_SNAPSHOT", 3)
     monkeypatch.setattr(snapshots, "CHECK_INTERVAL_SECONDS", 0.01)
-    async with sandbox(tmp_path) as life, lived_in(life) as replica:
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
         life.say("anna", "/ecos help")
         with LedgerReader(life.settings().ledger_path) as history:
             while (kept := history.get_latest_snapshot(FOLD_VERSION)) is None:
                 assert not replica.has_ended
                 await asyncio.sleep(0.01)
-            await settled(life, replica)
+            await wait_until_bot_idle(life, replica)
             folded = recover_state(history, history.get_head().index)
 
     assert kept.index >= 3
@@ -44,7 +44,7 @@ async def test_a_log_that_grew_is_saved_while_the_bot_runs(
 
 
 @pytest.mark.long
-async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved(
+async def test_readyz_reports_crashing_snapshot_task_until_a_snapshot_succeeds(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     real, failed, mended = Bot.build_snapshot, list[State](), list[bool]()
@@ -60,8 +60,8 @@ async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved
     monkeypatch.setattr("bot.system.supervisor.RESTART_DELAY_SECONDS", 0.01)
     monkeypatch.setattr(Bot, "build_snapshot", snapshot)
     async with (
-        sandbox(tmp_path) as life,
-        lived_in(life) as replica,
+        open_live_sandbox(tmp_path) as life,
+        run_bot_in_sandbox(life) as replica,
         httpx.AsyncClient(base_url=replica.url, trust_env=False) as web,
     ):
         while len(failed) < 2:
@@ -77,15 +77,15 @@ async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved
         assert replica.bot.ledger.get_latest_snapshot(FOLD_VERSION) is not None
 
 
-async def test_after_the_ledger_is_deleted_a_webhook_gets_503_and_the_bot_ends(
+async def test_webhook_gets_503_and_bot_stops_after_ledger_is_deleted(
     tmp_path: Path,
 ) -> None:
     async with (
-        sandbox(tmp_path) as life,
-        lived_in(life) as replica,
+        open_live_sandbox(tmp_path) as life,
+        run_bot_in_sandbox(life) as replica,
         httpx.AsyncClient(base_url=replica.url, trust_env=False) as web,
     ):
-        await settled(life, replica)
+        await wait_until_bot_idle(life, replica)
         life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = life.world.due_webhooks(wall_clock())
         life.settings().ledger_path.unlink()
@@ -97,21 +97,21 @@ async def test_after_the_ledger_is_deleted_a_webhook_gets_503_and_the_bot_ends(
         assert (ready.status_code, ready.json()["checks"]["tasks"]["ok"]) == (503, False)
 
 
-async def test_a_costly_snapshot_delays_the_next_one_but_not_the_last(
+async def test_slow_snapshot_delays_next_snapshot_but_not_the_shutdown_snapshot(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(snapshots, "ENTRIES_PER_SNAPSHOT", 1)
     monkeypatch.setattr(snapshots, "CHECK_INTERVAL_SECONDS", 0.001)
     monkeypatch.setattr(snapshots, "thread_time", count(step=1_000_000).__next__)
-    async with sandbox(tmp_path) as life:
-        async with lived_in(life) as replica:
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_bot_in_sandbox(life) as replica:
             with LedgerReader(life.settings().ledger_path) as history:
                 life.say("anna", "/ecos help")
                 while (first := history.get_latest_snapshot(FOLD_VERSION)) is None:
                     assert not replica.has_ended
                     await asyncio.sleep(0.01)
                 life.say("anna", "/ecos help")
-                await settled(life, replica)
+                await wait_until_bot_idle(life, replica)
                 assert history.get_latest_snapshot(FOLD_VERSION) == first
         with LedgerReader(life.settings().ledger_path) as history:
             last = history.get_latest_snapshot(FOLD_VERSION)

@@ -1,6 +1,7 @@
-"""The contracts of pyproject.toml hold, and each of them would notice its breach.
+"""The import-linter contracts of pyproject.toml pass, and each of them detects a violation.
 
-Every breach is planted in a copy of the project; the copy without one passes, so a red copy means the breach.
+Every violation is planted in a copy of the project. The unchanged copy passes, so a failure is caused by the
+planted violation.
 """
 
 import shutil
@@ -122,14 +123,14 @@ def append(file: Path, line: str, undo: ExitStack) -> None:
         writing.write(f"\n{line}\n")
 
 
-def test_every_contract_holds(copy: Path) -> None:
+def test_all_import_linter_contracts_pass(copy: Path) -> None:
     result = lint(copy)
 
     assert result.returncode == 0, result.stdout
 
 
 @pytest.mark.parametrize("name", BREACHES)
-def test_a_breach_is_noticed(copy: Path, name: str) -> None:
+def test_import_linter_detects_planted_contract_violation(copy: Path, name: str) -> None:
     breach = BREACHES[name]
     with ExitStack() as undo:
         append(copy / breach.file, breach.line, undo)

@@ -111,42 +111,42 @@ def measured(name: str, folder: Path) -> dict[str, Any]:
 
 @pytest.mark.long
 @pytest.mark.parametrize("name", ROWS)
-def test_a_benchmark_prints_one_object(name: str, tmp_path: Path) -> None:
+def test_benchmark_prints_json_report_with_expected_rows(name: str, tmp_path: Path) -> None:
     report = measured(name, tmp_path)
 
     assert report["name"] == name
     assert set(report["ecos"]) == ROWS[name]
     assert {"peers", "floor", "ratios", "machine", "load", "repetitions"} <= report.keys()
     figures = [figure for row in report["ecos"].values() for figure in row.values()]
-    assert all(one["min"] <= one["median"] <= one["max"] for one in figures)
+    assert all(figure["min"] <= figure["median"] <= figure["max"] for figure in figures)
     assert list(tmp_path.iterdir()) == [], "a ledger was left behind"
 
 
-def test_a_claim_is_double_while_another_holds_the_item() -> None:
+def test_overlapping_claims_on_same_item_are_counted_as_double_claims() -> None:
     apart = [Held("a", 1, 6), Held("a", 7, 8), Held("b", 2, 3)]
 
     assert doubles(apart) == 0
     assert doubles([*apart, Held("a", 2, 3), Held("a", 4, 5)]) == 2
 
 
-def test_generated_repositories_have_the_proportions_of_real_ones() -> None:
+def test_generated_repositories_match_statistics_of_real_repositories() -> None:
     data = generate(Shape()).values()
-    items = [one for repo in data for one in repo.items.values()]
+    items = [item for repo in data for item in repo.items.values()]
     kinds = {
-        (2_703, 750, 0.42): [one.body for one in items],
-        (14_569, 425, 0.20): [one.body for repo in data for one in repo.comments],
-        (8_326, 210, 0.08): [one.body for repo in data for one in repo.review_comments],
+        (2_703, 750, 0.42): [item.body for item in items],
+        (14_569, 425, 0.20): [comment.body for repo in data for comment in repo.comments],
+        (8_326, 210, 0.08): [comment.body for repo in data for comment in repo.review_comments],
     }
 
     for real, texts in kinds.items():
-        referring = mean(bool(re.search(r"(#|/issues/|/pull/)\d", one)) for one in texts)
+        referring = mean(bool(re.search(r"(#|/issues/|/pull/)\d", text)) for text in texts)
         assert (len(texts), mean(map(len, texts)), referring) == pytest.approx(real, rel=0.1)
         assert "§" not in "".join(texts), "the revision that is compared with stops at it"
-    assert mean(one.pull for one in items) == pytest.approx(2 / 3, rel=0.1)
-    assert mean(one.open for one in items) == pytest.approx(0.11, rel=0.15)
+    assert mean(item.pull for item in items) == pytest.approx(2 / 3, rel=0.1)
+    assert mean(item.open for item in items) == pytest.approx(0.11, rel=0.15)
 
 
-def test_the_seed_decides_what_is_generated() -> None:
+def test_generated_repositories_are_deterministic_per_seed() -> None:
     assert generate(Shape(items=20)) == generate(Shape(items=20))
     assert generate(Shape(items=20)) != generate(Shape(items=20, seed=2))
 
@@ -163,7 +163,7 @@ def client(github: GitHub) -> Iterator[httpx.Client]:
         yield made
 
 
-def test_the_generated_github_pages_its_lists_and_counts_requests(
+def test_fake_github_paginates_lists_and_counts_requests(
     github: GitHub, client: httpx.Client
 ) -> None:
     first = client.get("/issues?state=all&direction=asc&per_page=20")
@@ -172,15 +172,17 @@ def test_the_generated_github_pages_its_lists_and_counts_requests(
     reader = client.get("/collaborators", headers={"authorization": f"Bearer {READER_TOKEN}"})
     written = client.post("/issues/1/comments", json={"body": "hello"})
 
-    assert [one["number"] for one in first.json() + second.json()] == [*github.data["repo-1"].items]
+    assert [issue["number"] for issue in first.json() + second.json()] == [
+        *github.data["repo-1"].items
+    ]
     assert "next" not in second.links
-    assert [one.status_code for one in (again, reader, written)] == [304, 403, 403]
+    assert [response.status_code for response in (again, reader, written)] == [304, 403, 403]
     counts = github.take_counts()
     assert (counts.requests, counts.not_get, counts.not_modified, len(counts.pages)) == (5, 1, 1, 3)
     assert counts.most_at_a_time == 1
 
 
-def test_the_generated_github_counts_requests_that_overlap(github: GitHub) -> None:
+def test_fake_github_records_peak_of_concurrent_requests(github: GitHub) -> None:
     with ExitStack() as running:
         for _ in range(3):
             running.enter_context(github.counting("GET", "/user"))
@@ -188,12 +190,14 @@ def test_the_generated_github_counts_requests_that_overlap(github: GitHub) -> No
         assert github.counts.most_at_a_time == 3
 
 
-def test_the_generated_github_shows_a_change(github: GitHub, client: httpx.Client) -> None:
+def test_fake_github_serves_edited_relations_and_new_comments(
+    github: GitHub, client: httpx.Client
+) -> None:
     def numbers(path: str) -> list[int]:
-        return [one["number"] for one in client.get(path).json()]
+        return [issue["number"] for issue in client.get(path).json()]
 
     since = "since=2025-01-01T00:00:00Z"
-    a, b, c = [one.number for one in github.data["repo-1"].items.values() if not one.pull][-3:]
+    a, b, c = [item.number for item in github.data["repo-1"].items.values() if not item.pull][-3:]
     assert numbers(f"/issues?state=all&{since}") == []
 
     github.edit("repo-1", a, parent=("repo-1", b), blockers=(("repo-1", c),))
@@ -202,7 +206,9 @@ def test_the_generated_github_shows_a_change(github: GitHub, client: httpx.Clien
     assert numbers(f"/issues?state=all&{since}") == numbers(f"/issues/{b}/sub_issues") == [a]
     assert numbers(f"/issues/{a}/dependencies/blocked_by") == [c]
     assert client.get(f"/issues/{a}/parent").json()["sub_issues_summary"]["total"] == 1
-    sources = [one["source"]["issue"]["url"] for one in client.get(f"/issues/{a}/timeline").json()]
+    sources = [
+        event["source"]["issue"]["url"] for event in client.get(f"/issues/{a}/timeline").json()
+    ]
     assert f"{github.url}/repos/acme/repo-2/issues/1" in sources
     said = client.get(f"{github.url}/repos/acme/repo-2/issues/comments?{since}").json()
-    assert [one["body"] for one in said] == [f"Needs acme/repo-1#{a}"]
+    assert [comment["body"] for comment in said] == [f"Needs acme/repo-1#{a}"]

@@ -1,26 +1,26 @@
-"""What `make test` leaves out of many combinations leaves out no value."""
+"""The subset of parameter combinations that `make test` runs still covers every parameter value."""
 
 from itertools import product
 
 import pytest
 
-from tests.choice import few
+from tests.choice import select_covering_indexes
 
-MANY = [set(one) for one in product(range(20), "abc", ("new", "old"))]
+MANY = [set(combination) for combination in product(range(20), "abc", ("new", "old"))]
 
 
 @pytest.mark.parametrize("times", [1, 2])
-def test_each_value_comes_as_often_as_is_asked_for(times: int) -> None:
-    chosen = [MANY[nth] for nth in few(MANY, times)]
+def test_selected_combinations_cover_each_value_the_requested_number_of_times(times: int) -> None:
+    chosen = [MANY[nth] for nth in select_covering_indexes(MANY, times)]
 
     assert len(chosen) <= 30 * times < len(MANY)
     for value in set().union(*MANY):
-        assert sum(value in one for one in chosen) >= times
+        assert sum(value in combination for combination in chosen) >= times
 
 
-def test_what_comes_less_often_is_there_each_time() -> None:
-    assert few([{"a", 1}, {"b", 1}, {"b", 2}], times=3) == {0, 1, 2}
+def test_all_combinations_are_selected_when_values_are_rarer_than_requested() -> None:
+    assert select_covering_indexes([{"a", 1}, {"b", 1}, {"b", 2}], times=3) == {0, 1, 2}
 
 
-def test_the_choice_is_the_same_each_time() -> None:
-    assert few(MANY, 1) == few(MANY, 1)
+def test_selection_of_combinations_is_deterministic() -> None:
+    assert select_covering_indexes(MANY, 1) == select_covering_indexes(MANY, 1)

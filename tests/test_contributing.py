@@ -1,7 +1,7 @@
-"""CONTRIBUTING.md keeps its word: a feature is its folder and the few edits that the page lists.
+"""CONTRIBUTING.md is right: adding a feature takes only its folder and the few edits that the page lists.
 
-The feature of ``tests/example/`` is added to a copy of the project; what follows is asked of that copy, in processes of
-its own.
+The feature in ``tests/example/`` is added to a copy of the project. The tests check that copy in
+subprocesses.
 """
 
 import json
@@ -19,8 +19,8 @@ import pytest
 
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.inbound import OperatorSpoke
-from tests.cli.living import sandbox
-from tests.end_to_end.process import Served, begin, serving, until
+from tests.cli.living import open_live_sandbox
+from tests.end_to_end.process import EcosProcess, run_ecos_serve, spawn_ecos, wait_until
 from tests.orchestrator.decider import Decider
 
 ROOT = Path(__file__).parents[1]
@@ -169,7 +169,7 @@ def files(root: Path) -> dict[str, bytes]:
     }
 
 
-def test_the_page_names_every_edit_and_no_other_file() -> None:
+def test_contributing_guide_lists_exactly_the_files_needed_to_add_a_feature() -> None:
     page = (ROOT / "CONTRIBUTING.md").read_text("utf-8")
     told = page.partition("## Add a feature")[2].partition("\n## ")[0]
     folders = {f"{name.rpartition('/')[0]}/" for name in SCENARIOS}
@@ -196,7 +196,7 @@ def test_the_page_names_every_edit_and_no_other_file() -> None:
 
 
 @pytest.mark.long
-def test_a_feature_changes_three_files_outside_of_its_folder(copy: Path) -> None:
+def test_new_feature_needs_at_most_three_manual_edits_outside_its_folder(copy: Path) -> None:
     """Its own tests are new files, and what is generated nobody edits."""
     before, after = files(ROOT), files(copy)
     touched = {name for name in after if after[name] != before.get(name)}
@@ -209,7 +209,7 @@ def test_a_feature_changes_three_files_outside_of_its_folder(copy: Path) -> None
 
 
 @pytest.mark.long
-def test_parser_permission_reply_and_help_follow(copy: Path) -> None:
+def test_new_feature_command_gets_parsing_permission_check_reply_and_help(copy: Path) -> None:
     read, said = ((copy / name).read_text("utf-8").partition("=>") for name in SCENARIOS)
 
     assert read[2].strip() == READ.strip()
@@ -217,19 +217,19 @@ def test_parser_permission_reply_and_help_follow(copy: Path) -> None:
 
 
 @pytest.mark.long
-def test_the_copy_holds_what_this_project_holds(copy: Path) -> None:
+def test_project_tests_still_pass_after_adding_example_feature(copy: Path) -> None:
     python(copy, *PYTEST, *REWRITTEN)
     python(copy, *PYTEST, "-k", "sitting or screen or parameters", "tests/test_tidy.py")
     python(copy, *PYTEST, "tests/features/test_rows.py", "tests/state/test_snapshot.py")
 
 
 @pytest.mark.long
-def test_a_log_from_before_is_not_held_against_rules_that_know_more(
+def test_replay_of_log_from_before_new_feature_reports_other_rules_version(
     copy: Path, tmp_path: Path
 ) -> None:
     """Who waved before was told that there is no such command."""
     decider, log = Decider(), tmp_path / "log"
-    decider.hear(OperatorSpoke("root", ("wave",)))
+    decider.receive_and_decide(OperatorSpoke("root", ("wave",)))
     log.write_bytes(pickle.dumps(decider.entries))
 
     assert python(copy, "-c", REPLAY, str(log)) == "OTHER_RULES\n"
@@ -237,15 +237,15 @@ def test_a_log_from_before_is_not_held_against_rules_that_know_more(
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_it_is_in_a_comment_on_the_terminal_at_rpc_and_over_mcp(
+async def test_new_feature_command_works_via_comment_cli_rpc_and_mcp(
     copy: Path, tmp_path: Path
 ) -> None:
     """Each of them waves to the same issue, so the count goes up."""
     command = (sys.executable, "-P", "-m", "bot")
 
     async def ecos(*words: str) -> str:
-        run = Served(await begin(environment, *words, command=command), "")
-        assert await run.ends() == 0, run.err
+        run = EcosProcess(await spawn_ecos(environment, *words, command=command), "")
+        assert await run.wait_for_exit_code() == 0, run.err
         return run.out.strip()
 
     async def post(path: str, method: str, params: object) -> Any:
@@ -255,12 +255,14 @@ async def test_it_is_in_a_comment_on_the_terminal_at_rpc_and_over_mcp(
             answer = await client.post(f"{bot.url}{path}", json=request, headers=headers | SLOW)
         return answer.json()["result"]
 
-    async with sandbox(tmp_path) as life:
+    async with open_live_sandbox(tmp_path) as life:
         environment = life.environment | {"PYTHONPATH": str(copy)}
-        async with serving(environment, command) as bot:
+        async with run_ecos_serve(environment, command) as bot:
             life.box.webhook_url = f"{bot.url}/webhooks"
             life.say("anna", "/ecos wave")
-            await until(lambda: any("so far: 1." in text for text in life.comments()), bot.process)
+            await wait_until(
+                lambda: any("so far: 1." in text for text in life.comments()), bot.process
+            )
 
             assert await ecos("wave", "WAZAA#29") == "Waves to gerivdb/WAZAA#29: 2."
             assert json.loads(await ecos("wave", "WAZAA#29", "--json"))["waves"] == 3

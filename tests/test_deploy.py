@@ -1,4 +1,4 @@
-"""What can be known of the container and the systemd unit without running them. CI runs the container."""
+"""Checks of the container and the systemd unit that do not run them. CI runs the container."""
 
 import os
 import re
@@ -20,7 +20,7 @@ def instructions() -> list[tuple[str, str]]:
     return [(word, rest) for word, _, rest in (line.partition(" ") for line in lines) if word]
 
 
-def test_the_container_is_given_files_that_exist_and_no_others() -> None:
+def test_containerfile_copies_existing_files_that_match_dockerignore() -> None:
     copied = {
         file
         for word, rest in instructions()
@@ -33,7 +33,7 @@ def test_the_container_is_given_files_that_exist_and_no_others() -> None:
     assert {file.split("/")[0] for file in copied} == set(admitted)
 
 
-def test_it_runs_as_a_user_without_rights_from_a_pinned_base() -> None:
+def test_container_runs_as_non_root_user_from_pinned_base_image() -> None:
     given = instructions()
 
     assert all(re.search(r":\d+\.\d+\.\d+-", rest) for word, rest in given if word == "FROM")
@@ -42,7 +42,7 @@ def test_it_runs_as_a_user_without_rights_from_a_pinned_base() -> None:
 
 
 @pytest.mark.long
-def test_the_steps_that_build_the_container_build_ecos(tmp_path: Path) -> None:
+def test_containerfile_build_stage_produces_working_ecos_command(tmp_path: Path) -> None:
     """Those of the first stage, in a folder instead of a container."""
     source, target = tmp_path / "src", tmp_path / "opt"
     venv.create(tmp_path / "system", with_pip=True)
@@ -75,7 +75,7 @@ def test_the_steps_that_build_the_container_build_ecos(tmp_path: Path) -> None:
 
 
 @pytest.mark.skipif(shutil.which("systemd-analyze") is None, reason="no systemd here")
-def test_systemd_understands_the_unit(tmp_path: Path) -> None:
+def test_systemd_unit_passes_systemd_analyze_verify(tmp_path: Path) -> None:
     unit = tmp_path / UNIT.name
     unit.write_text(UNIT.read_text("utf-8").replace("/opt/ecos/bin/ecos", sys.executable))
     told = subprocess.run(

@@ -1,4 +1,4 @@
-"""Each link of the documentation, and each page that the code names, leads somewhere."""
+"""The links in the documentation, and the documentation paths that the code mentions, are not broken."""
 
 import re
 from functools import cache
@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.test_tidy import ROOT, path_of, written_files
+from tests.test_tidy import ROOT, get_project_relative_path, iter_project_text_files
 
 DOCS = ROOT / "docs"
 NAMED = re.compile(r"(?:(?<![\w/])|/main/)(docs/[\w/.-]+\.(?:md|json)(?:#[\w-]+)?)")
@@ -36,12 +36,16 @@ def exists(page: Path, anchor: str) -> bool:
 
 
 def outside_tests() -> list[tuple[Path, str]]:
-    return [one for one in written_files() if "tests" not in one[0].relative_to(ROOT).parts]
+    return [
+        entry
+        for entry in iter_project_text_files()
+        if "tests" not in entry[0].relative_to(ROOT).parts
+    ]
 
 
-def test_links_lead_to_a_file_and_a_heading() -> None:
+def test_markdown_links_point_to_existing_files_and_headings() -> None:
     broken = [
-        f"{path_of(page)} → {target}"
+        f"{get_project_relative_path(page)} → {target}"
         for page, _ in outside_tests()
         if page.suffix == ".md"
         for target in links(page)
@@ -52,10 +56,10 @@ def test_links_lead_to_a_file_and_a_heading() -> None:
     assert broken == []
 
 
-def test_pages_that_are_named_by_their_path_exist() -> None:
+def test_docs_paths_mentioned_in_code_and_docs_exist() -> None:
     named = {(file, path) for file, text in outside_tests() for path in NAMED.findall(text)}
     broken = [
-        f"{path_of(file)} → {target}"
+        f"{get_project_relative_path(file)} → {target}"
         for file, target in sorted(named)
         for path, _, anchor in [target.partition("#")]
         if target not in EXAMPLES and not exists(ROOT / path, anchor)
@@ -68,7 +72,7 @@ def test_pages_that_are_named_by_their_path_exist() -> None:
 @pytest.mark.parametrize(
     ("folder", "patterns"), [(DOCS, ("*.md", "reference/*.md")), (DOCS / "dev", ("*.md",))]
 )
-def test_an_index_leads_to_every_page(folder: Path, patterns: tuple[str, ...]) -> None:
+def test_docs_index_links_to_every_page(folder: Path, patterns: tuple[str, ...]) -> None:
     index = folder / "README.md"
     pages = {page for pattern in patterns for page in folder.glob(pattern)}
 

@@ -15,7 +15,7 @@ from bot.operations import OPERATIONS
 HANDLERS = ("bot.api.handlers", "bot.api.calls", "bot.feature_list", "bot.state.model")
 
 
-def test_it_imports_no_handler() -> None:
+def test_importing_operations_table_loads_no_handler_module() -> None:
     code = "import sys, bot.operations; print(*sys.modules)"
 
     loaded = subprocess.check_output([sys.executable, "-c", code], text=True).split()
@@ -24,7 +24,7 @@ def test_it_imports_no_handler() -> None:
     assert [name for name in loaded if name in HANDLERS or name.endswith(".service")] == []
 
 
-def test_agents_may_call_the_tools_and_nothing_else() -> None:
+def test_agents_may_call_only_operations_that_are_tools() -> None:
     for operation in OPERATIONS.values():
         assert (operation.right is Right.AGENT) == isinstance(operation, Tool), operation.name
 
@@ -34,7 +34,7 @@ class Sample(Arguments, frozen=True):
     times: Annotated[int, Option("How often.")] = 1
 
 
-def test_an_option_takes_any_value_and_needs_one() -> None:
+def test_cli_option_requires_a_value_and_accepts_leading_dash() -> None:
     command = click.Command("sample", params=[*build_click_parameters(Sample)])
 
     context = command.make_context("sample", ["--note", "- a list", "--times=-1"])

@@ -1,4 +1,4 @@
-"""What pip installs is all of ecos: it runs in an empty folder, far from the repository."""
+"""The package that pip installs is complete: ecos runs in an empty folder, without the repository."""
 
 import subprocess
 import sys
@@ -34,7 +34,9 @@ def test_the_wheel_has_every_file_of_the_package(wheel: Path) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("source", ["wheel", "git"])
-def test_it_runs_where_only_pip_was(source: str, wheel: Path, tmp_path: Path) -> None:
+def test_demo_runs_after_pip_install_into_fresh_virtualenv(
+    source: str, wheel: Path, tmp_path: Path
+) -> None:
     if source == "git" and not (ROOT / ".git").exists():
         pytest.skip("this is no clone")
     venv.create(tmp_path / "new", with_pip=True)

@@ -1,4 +1,4 @@
-"""How the tests themselves are run."""
+"""Tests of the pytest configuration itself."""
 
 import subprocess
 import sys
@@ -11,7 +11,7 @@ HANGS = "import threading\n\ndef test_that_hangs():\n    threading.Event().wait(
 
 
 @pytest.mark.long
-def test_a_test_that_hangs_fails_with_its_stack(tmp_path: Path) -> None:
+def test_hanging_test_fails_with_stack_trace(tmp_path: Path) -> None:
     (tmp_path / "test_hanging.py").write_text(HANGS)
     words = ["-c", ROOT / "pyproject.toml", "-o", "faulthandler_timeout=1", "-n", "1", tmp_path]
 
@@ -28,7 +28,9 @@ def test_a_test_that_hangs_fails_with_its_stack(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_long_tests_are_left_out_silently(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_long_tests_are_deselected_rather_than_skipped_by_default(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.delenv("ECOS_LONG")
     words = [sys.executable, "-m", "pytest", "-q", __file__]
 

@@ -1,4 +1,7 @@
-"""Rules that prevent faults and that no linter knows. Each exception has a reason, and fails once it is idle."""
+"""Project rules that prevent bugs and that no linter checks.
+
+Each exception to a rule has a reason, and fails its test once the exception is no longer needed.
+"""
 
 import ast
 import gzip
@@ -119,7 +122,7 @@ DASHED = {"sub_issues": "sub-issues", "issue_dependencies": "issue-dependencies"
 """Events whose page GitHub's description names otherwise."""
 
 
-def path_of(file: Path) -> str:
+def get_project_relative_path(file: Path) -> str:
     return file.relative_to(ROOT).as_posix()
 
 
@@ -130,7 +133,8 @@ def parsed() -> dict[Path, ast.Module]:
         return {file: ast.parse(file.read_text("utf-8")) for file in CODE}
 
 
-def written_files() -> Iterator[tuple[Path, str]]:
+def iter_project_text_files() -> Iterator[tuple[Path, str]]:
+    """Yield the path and text of each UTF-8 file in the project, except in generated and third-party folders."""
     for folder, folders, names in os.walk(ROOT):
         folders[:] = [
             f for f in folders if f not in GENERATED_OR_FOREIGN and not f.endswith("_cache")
@@ -142,9 +146,9 @@ def written_files() -> Iterator[tuple[Path, str]]:
                 continue
 
 
-def test_each_import_by_name_is_listed() -> None:
+def test_every_module_with_dynamic_imports_is_in_the_allowlist() -> None:
     importers = {
-        path_of(file).removesuffix(".py").replace("/", ".")
+        get_project_relative_path(file).removesuffix(".py").replace("/", ".")
         for file in CODE
         if re.search(
             r"\b(?:import_module|__import__|resolve_name|runpy)\b", file.read_text("utf-8")
@@ -154,7 +158,7 @@ def test_each_import_by_name_is_listed() -> None:
     assert importers == IMPORTS_BY_NAME.keys()
 
 
-def test_imports_by_name_go_downwards_and_close_no_cycle() -> None:
+def test_dynamic_imports_respect_layers_and_create_no_cycle() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
     layers = project["tool"]["importlinter"]["contracts"][0]["layers"]
     depth = {name: nth for nth, layer in enumerate(layers) for name in re.findall(r"\w+", layer)}
@@ -168,10 +172,10 @@ def test_imports_by_name_go_downwards_and_close_no_cycle() -> None:
             graph.add_import(importer=importer, imported=target)
 
 
-def test_nothing_depends_on_the_hash_seed() -> None:
+def test_source_code_never_uses_builtin_hash() -> None:
     """``hash()`` differs from process to process, so two replicas would differ; digests come from hashlib."""
     calls = [
-        f"{path_of(file)}:{node.lineno}"
+        f"{get_project_relative_path(file)}:{node.lineno}"
         for file, tree in parsed().items()
         for node in ast.walk(tree)
         if isinstance(node, ast.Name) and node.id == "hash" and isinstance(node.ctx, ast.Load)
@@ -180,15 +184,16 @@ def test_nothing_depends_on_the_hash_seed() -> None:
     assert calls == []
 
 
-def test_only_one_package_knows_the_operating_system() -> None:
+def test_os_specific_apis_are_confined_to_the_system_package() -> None:
     """Most of these are missing on Windows; the others mean something else there."""
     uses = [
-        f"{path_of(file)}:{getattr(node, 'lineno', 0)}: {name}"
+        f"{get_project_relative_path(file)}:{getattr(node, 'lineno', 0)}: {name}"
         for file, tree in parsed().items()
         for node in ast.walk(tree)
         if file.parent.name != "system"
         for name in _names(node)
-        if OF_ONE_SYSTEM.fullmatch(name) and name not in POSIX_ONLY.get(path_of(file), ())
+        if OF_ONE_SYSTEM.fullmatch(name)
+        and name not in POSIX_ONLY.get(get_project_relative_path(file), ())
     ]
 
     assert uses == []
@@ -208,11 +213,11 @@ def _names(node: ast.AST) -> list[str]:
             return []
 
 
-def test_no_text_is_in_the_encoding_of_the_locale() -> None:
+def test_text_io_always_specifies_an_encoding() -> None:
     """On Windows that is not UTF-8."""
     position = {"read_text": 0, "write_text": 1}
     calls = [
-        f"{path_of(file)}:{node.lineno}"
+        f"{get_project_relative_path(file)}:{node.lineno}"
         for file, tree in parsed().items()
         for node in ast.walk(tree)
         if isinstance(node, ast.Call) and "encoding" not in {word.arg for word in node.keywords}
@@ -230,8 +235,8 @@ def _is_text_mode(node: ast.expr) -> bool:
     return isinstance(node, ast.Constant) and node.value in ("r", "w", "a", "x", "r+", "w+")
 
 
-def test_a_clone_works_on_windows() -> None:
-    names = [path_of(file) for file, _ in written_files()]
+def test_repository_has_no_symlinks_or_file_names_invalid_on_windows() -> None:
+    names = [get_project_relative_path(file) for file, _ in iter_project_text_files()]
 
     assert [name for name in names if (ROOT / name).is_symlink()] == []
     assert [name for name in names if re.search(r'[<>:"|?*]', name)] == []
@@ -239,10 +244,10 @@ def test_a_clone_works_on_windows() -> None:
     assert (ROOT / "app.yml").read_bytes() == (ROOT / "bot/cli/new_app/app.yml").read_bytes()
 
 
-def test_nothing_names_a_machine_or_a_registry() -> None:
+def test_no_file_contains_developer_machine_path_or_package_registry_url() -> None:
     found = [
-        f"{path_of(file)}:{text[: hit.start()].count(chr(10)) + 1}: {what}"
-        for file, text in written_files()
+        f"{get_project_relative_path(file)}:{text[: hit.start()].count(chr(10)) + 1}: {what}"
+        for file, text in iter_project_text_files()
         for what, pattern in NEVER_WRITTEN.items()
         for hit in re.finditer(pattern, text)
     ]
@@ -250,9 +255,9 @@ def test_nothing_names_a_machine_or_a_registry() -> None:
     assert found == []
 
 
-def test_no_test_fails_because_the_machine_is_slow() -> None:
+def test_only_allowlisted_test_files_use_wall_clock_timeouts() -> None:
     limited = {
-        path_of(file)
+        get_project_relative_path(file)
         for file in (ROOT / "tests").rglob("*.py")
         if re.search(LIMIT_IN_SECONDS, file.read_text("utf-8"))
     }
@@ -260,14 +265,16 @@ def test_no_test_fails_because_the_machine_is_slow() -> None:
     assert limited == LIMITS_IN_SECONDS.keys()
 
 
-def test_waits_use_the_function_that_loses_no_cancellation() -> None:
+def test_source_code_never_calls_asyncio_wait_for() -> None:
     """That is ``bot.system.tasks.wait_for``."""
     assert [
-        path_of(file) for file in CODE if re.search(r"asyncio\.wait_for\(", file.read_text("utf-8"))
+        get_project_relative_path(file)
+        for file in CODE
+        if re.search(r"asyncio\.wait_for\(", file.read_text("utf-8"))
     ] == []
 
 
-def test_the_locks_agree_with_one_another_and_cover_what_is_asked_for() -> None:
+def test_requirements_lock_files_are_consistent_and_cover_dependencies() -> None:
     locks = {
         name: set(re.findall(r"^[a-z0-9.-]+==[^ ]+", lock.read_text("utf-8"), re.MULTILINE))
         for name in ("base", "dev", "crew")
@@ -282,7 +289,7 @@ def test_the_locks_agree_with_one_another_and_cover_what_is_asked_for() -> None:
     assert locks["base"] <= locks["crew"]
 
 
-def test_every_path_to_a_verdict_is_make_test() -> None:
+def test_ci_workflow_and_ci_script_both_run_make_test() -> None:
     workflow = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text("utf-8"))
     steps = workflow["jobs"]["test"]["steps"]
 
@@ -293,7 +300,7 @@ def test_every_path_to_a_verdict_is_make_test() -> None:
     assert os.access(ROOT / ".ci/run", os.X_OK)
 
 
-def test_what_make_test_leaves_out_runs_each_night() -> None:
+def test_scheduled_workflow_runs_every_part_of_the_long_tests() -> None:
     workflow = yaml.safe_load((ROOT / ".github/workflows/long.yml").read_text("utf-8"))
     steps = workflow["jobs"]["test-long"]["steps"]
 
@@ -311,7 +318,7 @@ def test_ci_does_not_skip_the_tests_that_need_redis_or_etcd() -> None:
         assert "ETCD" in (ROOT / name).read_text("utf-8")
 
 
-def test_the_app_asks_for_what_it_needs_and_no_more() -> None:
+def test_app_manifest_requests_exactly_the_needed_permissions_and_events() -> None:
     app = yaml.safe_load((ROOT / "app.yml").read_text("utf-8"))
 
     assert app["default_permissions"] == {name: level for name, (level, _) in PERMISSIONS.items()}
@@ -322,7 +329,9 @@ def test_the_app_asks_for_what_it_needs_and_no_more() -> None:
     assert app["public"] is False
 
 
-def test_github_knows_the_permissions_and_events(conformance_data: Path) -> None:
+def test_app_permissions_and_events_exist_in_github_openapi_description(
+    conformance_data: Path,
+) -> None:
     api: dict[str, Any] = json.loads(
         gzip.decompress((conformance_data / "openapi.json.gz").read_bytes())
     )

@@ -13,7 +13,7 @@ from typing import Any
 from benchmarks.harness.machine import cpu_seconds
 from bot.cluster.mesh.certificates import CertificateAuthority
 from tests.cluster.etcd_servers import EtcdNode
-from tests.programs import free_ports
+from tests.programs import find_free_ports
 
 TIMEOUT = 30.0
 
@@ -33,7 +33,7 @@ class Nodes:
         self.folder = folder
         self.all = range(system.members)
         self._system = system
-        ports = free_ports(2 * system.members)
+        ports = find_free_ports(2 * system.members)
         self._ports, urls = ports[::2], [f"http://127.0.0.1:{port}" for port in ports]
         self._proposers: dict[int, subprocess.Popen[bytes]] = {}
         self._etcd: list[EtcdNode] = []

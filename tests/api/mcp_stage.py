@@ -1,4 +1,4 @@
-"""For tests of MCP: ``/mcp`` on a port with one function in place of the bot, and what clients check."""
+"""Helpers for MCP tests: a ``/mcp`` server with one function in place of the bot, and the checks that clients make."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -30,13 +30,18 @@ from bot.vocabulary import DAY, ReplicaId
 
 
 @cache
-def validator(tool: Tool[Any, Any]) -> Any:
-    """Clients throw away a result that does not fit the tool's output schema."""
+def build_output_validator(tool: Tool[Any, Any]) -> Any:
+    """Return a JSON Schema validator for the results of ``tool``.
+
+    Clients discard a result that does not match the tool's output schema.
+    """
     return jsonschema_rs.validator_for(build_output_schema(tool))
 
 
-def installed(*parts: str) -> Path:
-    """A path below the folder that ``make clients`` fills with the programs for MCP."""
+def require_mcp_client_path(*parts: str) -> Path:
+    """Return a path in the folder where ``make clients`` installs MCP programs. Skip the test if that folder
+    is missing.
+    """
     folder = Path(__file__).parents[2] / ".clients/mcp"
     if not folder.exists():
         pytest.skip("no other clients here: make clients")
@@ -44,8 +49,10 @@ def installed(*parts: str) -> Path:
 
 
 @asynccontextmanager
-async def serving(run: OperationRunner) -> AsyncIterator[tuple[str, str]]:
-    """The address of ``/mcp`` and ``/rpc``, and an agent's token."""
+async def serve_mcp_endpoint(run: OperationRunner) -> AsyncIterator[tuple[str, str]]:
+    """Serve ``/mcp`` and ``/rpc`` on a free port, with ``run`` in place of the bot. Yield the base URL and an
+    agent token.
+    """
     history = MemoryHistory(frozenset())
     log = SoloLog(history, ReplicaId("replica-1"), wall_clock)
     await log.claim_leadership()

@@ -12,7 +12,7 @@ from bot.system.tasks import cancel_and_wait, wait_for
 
 
 @pytest.mark.anyio
-async def test_the_report_of_the_leader_reaches_a_follower():
+async def test_follower_receives_leaders_report_of_stale_repositories():
     report = LeaderReport(2, ((7, "not read again yet"),), (7,))
     served, heard = {}, asyncio.Queue()
     freshness = SimpleNamespace(report_to_members=lambda: report, hear_leader=heard.put_nowait)

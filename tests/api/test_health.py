@@ -1,3 +1,5 @@
+"""The endpoints ``/livez``, ``/readyz`` and ``/metrics``."""
+
 from collections.abc import Iterator
 
 import httpx
@@ -6,9 +8,9 @@ from prometheus_client import CollectorRegistry
 
 from bot.api.health import Check
 from bot.webhooks.metrics import RequestMetrics
-from tests.webhooks.deliveries import comment_created, headers
+from tests.webhooks.deliveries import build_comment_created_body, build_signed_headers
 from tests.webhooks.endpoints import EndpointHarness
-from tests.webhooks.serving import serving
+from tests.webhooks.serving import serve_app
 
 
 @pytest.fixture
@@ -18,17 +20,21 @@ def house() -> EndpointHarness:
 
 @pytest.fixture
 def client(house: EndpointHarness) -> Iterator[httpx.Client]:
-    with serving(house.front()) as url, httpx.Client(base_url=url) as client:
+    with serve_app(house.build_router()) as url, httpx.Client(base_url=url) as client:
         yield client
 
 
-def test_a_process_that_answers_is_alive(client: httpx.Client, house: EndpointHarness) -> None:
+def test_livez_returns_200_even_when_a_readiness_check_fails(
+    client: httpx.Client, house: EndpointHarness
+) -> None:
     house.checks["disk"] = lambda: Check(False, "full")
 
     assert client.get("/livez").status_code == 200
 
 
-def test_it_is_ready_when_every_check_is_well(client: httpx.Client, house: EndpointHarness) -> None:
+def test_readyz_returns_200_when_all_checks_pass(
+    client: httpx.Client, house: EndpointHarness
+) -> None:
     house.checks["disk"] = lambda: Check(True, "12 GB free")
     answer = client.get("/readyz")
 
@@ -39,7 +45,7 @@ def test_it_is_ready_when_every_check_is_well(client: httpx.Client, house: Endpo
     }
 
 
-def test_one_check_that_fails_makes_it_unready_by_name(
+def test_readyz_returns_503_and_names_the_failing_check(
     client: httpx.Client, house: EndpointHarness
 ) -> None:
     house.checks["disk"] = lambda: Check(True, "12 GB free")
@@ -51,26 +57,26 @@ def test_one_check_that_fails_makes_it_unready_by_name(
 
 
 def test_metrics_count_deliveries_by_event_and_outcome(client: httpx.Client) -> None:
-    body = comment_created()
-    client.post("/webhooks", content=body, headers=headers(body))
+    body = build_comment_created_body()
+    client.post("/webhooks", content=body, headers=build_signed_headers(body))
     answer = client.get("/metrics")
 
     assert answer.headers["content-type"].startswith("text/plain")
     assert 'ecos_webhooks_total{event="issue_comment",outcome="committed"} 1.0' in answer.text
 
 
-def test_an_unsigned_stranger_cannot_invent_a_metric(client: httpx.Client) -> None:
+def test_unsigned_webhook_cannot_create_metric_label(client: httpx.Client) -> None:
     client.post("/webhooks", content=b"{}", headers={"x-github-event": "issue-29"})
 
     assert "29" not in client.get("/metrics").text.split("ecos_webhooks_total")[1].split("\n")[0]
 
 
-def test_other_paths_lead_nowhere(client: httpx.Client) -> None:
+def test_unknown_paths_return_404(client: httpx.Client) -> None:
     assert client.get("/webhooks/29").status_code == 404
     assert client.get("/").status_code == 404
 
 
-def test_the_number_of_missing_webhooks_is_the_one_of_now() -> None:
+def test_missing_webhooks_gauge_reports_current_value() -> None:
     registry, missing = CollectorRegistry(), [3]
     RequestMetrics(registry).track_missing_deliveries(lambda: missing[0])
     assert registry.get_sample_value("ecos_webhooks_missing") == 3

@@ -1,4 +1,7 @@
-"""What clients may take up of the server, over real connections. ``STRANGER`` is an address that is not the proxy's."""
+"""The server's limits on connections, headers and memory, tested over real connections.
+
+``STRANGER`` is a client address that is not the proxy's.
+"""
 
 import json
 import resource
@@ -17,9 +20,9 @@ from bot.vocabulary import DAY
 from bot.webhooks.client_limits import Quota, get_client_address
 from bot.webhooks.endpoint import MAX_BODY_BYTES
 from bot.webhooks.metrics import LOG_INTERVAL_SECONDS, RequestMetrics
-from tests.webhooks.deliveries import COMMENT, ISSUE, headers, payload, sign
+from tests.webhooks.deliveries import COMMENT, ISSUE, build_payload, build_signed_headers, sign
 from tests.webhooks.endpoints import EndpointHarness
-from tests.webhooks.serving import serving
+from tests.webhooks.serving import serve_app
 
 PROXY, STRANGER, OTHER_STRANGER = "127.0.0.1", "127.0.0.2", "127.0.0.3"
 MANY = Quota(in_all=100, by_address=100)
@@ -31,7 +34,8 @@ WEBHOOK = (
 CHUNKED = WEBHOOK + b"transfer-encoding: chunked\r\n\r\n1\r\nx\r\n"
 
 
-def connect(url: str, sent: bytes = b"", source: str = STRANGER) -> socket.socket:
+def connect_and_send(url: str, sent: bytes = b"", source: str = STRANGER) -> socket.socket:
+    """Connect to ``url`` from the address ``source``, send ``sent``, and return the open socket."""
     address = httpx.URL(url)
     there = (address.host, address.port or 0)
     connection = socket.create_connection(there, source_address=(source, 0))
@@ -39,45 +43,51 @@ def connect(url: str, sent: bytes = b"", source: str = STRANGER) -> socket.socke
     return connection
 
 
-def answer(connection: socket.socket, sent: bytes = b"") -> bytes:
-    """All that comes until the server closes the connection."""
-    with connection, connection.makefile("rb") as answer:
+def read_until_closed(connection: socket.socket, sent: bytes = b"") -> bytes:
+    """Send ``sent``, and return all that the server sends until it closes the connection."""
+    with connection, connection.makefile("rb") as stream:
         connection.sendall(sent)
-        return answer.read()
+        return stream.read()
 
 
 def send_without_end(connection: socket.socket) -> None:
-    """Returns when the server has closed the connection."""
+    """Keep sending bytes until the server closes the connection."""
     with connection, suppress(ConnectionError):
         while True:
             connection.sendall(b"x" * 500)
 
 
-def delivery(size: int) -> tuple[bytes, bytes]:
-    """Header and body of a signed webhook, whose body has ``size`` bytes."""
-    document = payload("created", issue=ISSUE, comment=COMMENT, padding="")
+def build_raw_webhook(size: int) -> tuple[bytes, bytes]:
+    """Return the HTTP header and the body of a signed webhook whose body has ``size`` bytes."""
+    document = build_payload("created", issue=ISSUE, comment=COMMENT, padding="")
     padding = size - len(json.dumps(document))
     body = json.dumps(document | {"padding": "x" * padding}).encode()
-    given = headers(body) | {"host": "x", "content-length": str(size), "connection": "close"}
+    given = build_signed_headers(body) | {
+        "host": "x",
+        "content-length": str(size),
+        "connection": "close",
+    }
     lines = "".join(f"{name}: {value}\r\n" for name, value in given.items())
     return f"POST /webhooks HTTP/1.1\r\n{lines}\r\n".encode(), body
 
 
-def test_an_idle_connection_is_closed_without_a_word(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_idle_keep_alive_connection_is_closed_without_error_response(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr("uvicorn.Config", partial(uvicorn.Config, timeout_keep_alive=0))
     refused: list[str] = []
-    with serving(EndpointHarness().front(), refused.append) as url:
-        told = answer(connect(url, (UNFINISHED + b"\r\n") * 2))
+    with serve_app(EndpointHarness().build_router(), refused.append) as url:
+        told = read_until_closed(connect_and_send(url, (UNFINISHED + b"\r\n") * 2))
 
     assert (told.count(b"HTTP/1.1 "), told.count(b"HTTP/1.1 200 "), refused) == (2, 2, [])
 
 
-def test_a_body_in_many_pieces_is_put_together() -> None:
-    head, body = delivery(3_000)
+def test_webhook_body_in_many_chunks_is_reassembled() -> None:
+    head, body = build_raw_webhook(3_000)
     head = head.replace(b"content-length: 3000", b"transfer-encoding: chunked")
     chunks = b"".join(b"a\r\n%s\r\n" % body[at : at + 10] for at in range(0, len(body), 10))
-    with serving(EndpointHarness().front()) as url:
-        assert b" 202 " in answer(connect(url, head + chunks + b"0\r\n\r\n"))
+    with serve_app(EndpointHarness().build_router()) as url:
+        assert b" 202 " in read_until_closed(connect_and_send(url, head + chunks + b"0\r\n\r\n"))
 
 
 @pytest.mark.parametrize(
@@ -88,55 +98,59 @@ def test_a_body_in_many_pieces_is_put_together() -> None:
         WEBHOOK + b"x-long: " + b"x" * 2_000 + b"\r\ncontent-length: 10\r\n\r\n",
     ],
 )
-def test_a_header_that_grows_too_large_is_cut_off(sent: bytes) -> None:
+def test_oversized_header_gets_431(sent: bytes) -> None:
     refused: list[str] = []
-    with serving(
-        EndpointHarness().front(), refused.append, ConnectionLimits(MANY, header=1_000)
+    with serve_app(
+        EndpointHarness().build_router(), refused.append, ConnectionLimits(MANY, header=1_000)
     ) as url:
-        connection = connect(url, sent[:500])
-        assert b" 431 " in answer(connection, sent[500:])
+        connection = connect_and_send(url, sent[:500])
+        assert b" 431 " in read_until_closed(connection, sent[500:])
 
     assert refused == ["header-too-large"]
 
 
 @pytest.mark.parametrize("begun", [UNFINISHED + b"x-long: ", CHUNKED + b"0\r\nx-trailer: "])
-def test_a_header_without_end_is_cut_off(begun: bytes) -> None:
+def test_endless_header_or_trailer_closes_the_connection(begun: bytes) -> None:
     refused: list[str] = []
-    with serving(
-        EndpointHarness().front(), refused.append, ConnectionLimits(MANY, header=1_000)
+    with serve_app(
+        EndpointHarness().build_router(), refused.append, ConnectionLimits(MANY, header=1_000)
     ) as url:
-        send_without_end(connect(url, begun))
+        send_without_end(connect_and_send(url, begun))
 
     assert refused == ["header-too-large"]
 
 
-def test_the_connection_that_waited_longest_makes_room_for_a_webhook() -> None:
+def test_oldest_waiting_connection_is_evicted_for_webhook_at_connection_limit() -> None:
     refused: list[str] = []
     limits = ConnectionLimits(Quota(in_all=3, by_address=100))
-    with serving(EndpointHarness().front(), refused.append, limits) as url:
-        held = [connect(url, UNFINISHED) for _ in range(3)]
-        head, body = delivery(2_000)
-        assert b" 202 " in answer(connect(url, head + body))
-        told = answer(held[0])
+    with serve_app(EndpointHarness().build_router(), refused.append, limits) as url:
+        held = [connect_and_send(url, UNFINISHED) for _ in range(3)]
+        head, body = build_raw_webhook(2_000)
+        assert b" 202 " in read_until_closed(connect_and_send(url, head + body))
+        told = read_until_closed(held[0])
         assert b" 503 " in told
         assert b"retry-after: 10\r\n" in told
 
-        assert all(b" 200 " in answer(one, THE_REST) for one in held[1:])
+        assert all(b" 200 " in read_until_closed(connection, THE_REST) for connection in held[1:])
     assert refused == ["too-many"]
 
 
-def test_one_address_has_its_own_bound_and_the_proxy_has_none() -> None:
-    with serving(
-        EndpointHarness().front(), limits=ConnectionLimits(Quota(in_all=100, by_address=2))
+def test_connection_limit_per_address_does_not_apply_to_the_proxy() -> None:
+    with serve_app(
+        EndpointHarness().build_router(), limits=ConnectionLimits(Quota(in_all=100, by_address=2))
     ) as url:
-        others = [connect(url, UNFINISHED, one) for one in (OTHER_STRANGER, *[PROXY] * 5)]
-        held = [connect(url, UNFINISHED) for _ in range(3)]
+        others = [
+            connect_and_send(url, UNFINISHED, source) for source in (OTHER_STRANGER, *[PROXY] * 5)
+        ]
+        held = [connect_and_send(url, UNFINISHED) for _ in range(3)]
 
-        assert b" 503 " in answer(held[0])
-        assert all(b" 200 " in answer(one, THE_REST) for one in held[1:] + others)
+        assert b" 503 " in read_until_closed(held[0])
+        assert all(
+            b" 200 " in read_until_closed(connection, THE_REST) for connection in held[1:] + others
+        )
 
 
-def test_half_of_the_files_that_may_be_open_are_left_for_other_things() -> None:
+def test_connection_limit_is_half_of_the_open_file_limit() -> None:
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (256, hard))
     try:
@@ -145,49 +159,57 @@ def test_half_of_the_files_that_may_be_open_are_left_for_other_things() -> None:
         resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
 
 
-def test_the_largest_unfinished_body_makes_room_for_others() -> None:
+def test_largest_unfinished_request_body_is_evicted_at_memory_limit() -> None:
     house = EndpointHarness(memory=Quota(in_all=300_000, by_address=300_000))
-    large, small = delivery(1_000_000), delivery(200_000)
-    with serving(house.front()) as url:
-        first = connect(url, large[0] + large[1][:250_000])
-        second = connect(url, small[0] + small[1][:100_000])
-        told = answer(first)
+    large, small = build_raw_webhook(1_000_000), build_raw_webhook(200_000)
+    with serve_app(house.build_router()) as url:
+        first = connect_and_send(url, large[0] + large[1][:250_000])
+        second = connect_and_send(url, small[0] + small[1][:100_000])
+        told = read_until_closed(first)
         assert b" 503 " in told
         assert b"retry-after: 10\r\n" in told
 
-        assert b" 202 " in answer(second, small[1][100_000:])
-        assert b" 202 " in answer(connect(url, b"".join(delivery(250_000))))  # nothing is held
-    assert house.counted("issue_comment", "no-memory") == 1
+        assert b" 202 " in read_until_closed(second, small[1][100_000:])
+        assert b" 202 " in read_until_closed(
+            connect_and_send(url, b"".join(build_raw_webhook(250_000)))
+        )  # nothing is held
+    assert house.read_webhook_counter("issue_comment", "no-memory") == 1
 
 
-def test_one_address_has_its_own_memory_and_the_proxy_has_all() -> None:
-    head, body = delivery(250_000)
-    with serving(EndpointHarness(memory=Quota(in_all=300_000, by_address=200_000)).front()) as url:
-        assert b" 503 " in answer(connect(url, head + body[:220_000]))
-        held = connect(url, head + body[:220_000], PROXY)
+def test_memory_limit_per_address_does_not_apply_to_the_proxy() -> None:
+    head, body = build_raw_webhook(250_000)
+    with serve_app(
+        EndpointHarness(memory=Quota(in_all=300_000, by_address=200_000)).build_router()
+    ) as url:
+        assert b" 503 " in read_until_closed(connect_and_send(url, head + body[:220_000]))
+        held = connect_and_send(url, head + body[:220_000], PROXY)
 
-        assert b" 202 " in answer(held, body[220_000:])
+        assert b" 202 " in read_until_closed(held, body[220_000:])
 
 
-def test_a_signed_body_of_the_largest_size_is_taken() -> None:
-    with serving(EndpointHarness().front()) as url:
-        assert b" 202 " in answer(connect(url, b"".join(delivery(MAX_BODY_BYTES))))
+def test_signed_webhook_of_maximum_size_is_accepted() -> None:
+    with serve_app(EndpointHarness().build_router()) as url:
+        assert b" 202 " in read_until_closed(
+            connect_and_send(url, b"".join(build_raw_webhook(MAX_BODY_BYTES)))
+        )
 
 
 @pytest.mark.parametrize("signature", ["", "sha256=", sign(b"")[:-2], "sha1=" + "0" * 40])
 def test_a_malformed_signature_is_refused_before_the_body_comes(signature: str) -> None:
     head = f"POST /webhooks HTTP/1.1\r\nhost: x\r\nx-hub-signature-256: {signature}\r\n"
-    with serving(EndpointHarness().front()) as url:
-        assert b" 401 " in answer(connect(url, head.encode() + b"content-length: 9\r\n\r\n"))
+    with serve_app(EndpointHarness().build_router()) as url:
+        assert b" 401 " in read_until_closed(
+            connect_and_send(url, head.encode() + b"content-length: 9\r\n\r\n")
+        )
 
 
-def test_a_client_that_is_refused_early_can_still_send_all_and_read_why() -> None:
+def test_client_rejected_early_can_finish_sending_and_read_the_401() -> None:
     head = b"POST /webhooks HTTP/1.1\r\nhost: x\r\ncontent-length: %d\r\n\r\n" % MAX_BODY_BYTES
-    with serving(EndpointHarness(rest_timeout=DAY).front()) as url:
-        assert b" 401 " in answer(connect(url, head + bytes(MAX_BODY_BYTES)))
+    with serve_app(EndpointHarness(rest_timeout=DAY).build_router()) as url:
+        assert b" 401 " in read_until_closed(connect_and_send(url, head + bytes(MAX_BODY_BYTES)))
 
 
-def test_refusals_are_counted_and_logged_once_a_minute() -> None:
+def test_refused_requests_are_all_counted_but_logged_once_a_minute() -> None:
     now, registry = [0.0], CollectorRegistry()
     meters = RequestMetrics(registry, lambda: now[0])
     with capture_logs() as lines:
@@ -202,7 +224,7 @@ def test_refusals_are_counted_and_logged_once_a_minute() -> None:
     assert registry.get_sample_value("ecos_connections_refused_total", {"reason": "too-slow"}) == 3
 
 
-def test_wrong_signatures_are_logged_once_a_minute_with_the_setting_to_compare() -> None:
+def test_wrong_signatures_are_logged_once_a_minute_naming_the_secret_setting() -> None:
     now = [0.0]
     meters = RequestMetrics(CollectorRegistry(), lambda: now[0])
     with capture_logs() as lines:
@@ -219,7 +241,7 @@ def test_wrong_signatures_are_logged_once_a_minute_with_the_setting_to_compare()
     assert told == [(1, 0), (51, 1)]
 
 
-def test_an_address_stands_for_one_client() -> None:
+def test_client_key_is_ipv4_address_or_ipv6_prefix_and_empty_for_local_proxy() -> None:
     here = ("127.0.0.1", 8000)
 
     assert get_client_address(("127.0.0.1", 4711), here) == ""
@@ -230,8 +252,8 @@ def test_an_address_stands_for_one_client() -> None:
 
 def test_a_malformed_request_is_counted_and_not_logged(capfd: pytest.CaptureFixture[str]) -> None:
     refused: list[str] = []
-    with serving(EndpointHarness().front(), refused.append) as url:
-        assert b" 400 " in answer(connect(url, b"no HTTP\r\n\r\n"))
+    with serve_app(EndpointHarness().build_router(), refused.append) as url:
+        assert b" 400 " in read_until_closed(connect_and_send(url, b"no HTTP\r\n\r\n"))
 
     assert refused == ["invalid"]
     assert capfd.readouterr().err == ""

@@ -1,4 +1,4 @@
-"""The terminal's call to the bot of this machine, against servers that answer badly."""
+"""The CLI's RPC call to the local bot, against servers that send bad responses."""
 
 import asyncio
 from contextlib import closing
@@ -35,12 +35,12 @@ async def call(answers: list[bytes], *, repeatable: bool) -> int:
 
 
 @pytest.mark.parametrize("broken", [b"", CUT, b"SSH-2.0\r\n\r\n"])
-async def test_after_a_broken_answer_only_a_harmless_request_is_sent_again(broken: bytes) -> None:
+async def test_only_read_only_request_is_retried_after_broken_response(broken: bytes) -> None:
     assert await call([broken, CHUNKED], repeatable=True) == 7
     with pytest.raises(Outage, match="does `ecos serve` run"):
         await call([broken, CHUNKED], repeatable=False)
 
 
-async def test_another_server_is_named() -> None:
+async def test_response_from_non_ecos_server_raises_misconfigured() -> None:
     with pytest.raises(Misconfigured, match="/rpc answered 404, and not as ecos does"):
         await call([b"HTTP/1.0 404 Not Found\r\n\r\nno"], repeatable=True)

@@ -11,10 +11,10 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from tests.api.mcp_stage import installed
-from tests.cli.living import lived_in, sandbox
-from tests.end_to_end.process import Served, begin
-from tests.end_to_end.test_mcp import agent
+from tests.api.mcp_stage import require_mcp_client_path
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox
+from tests.end_to_end.process import EcosProcess, spawn_ecos
+from tests.end_to_end.test_mcp import register_agent
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 BOTH = ("tools-list", "dns-rebinding-protection", "server-sse-multiple-streams")
@@ -57,7 +57,7 @@ async def with_token(url: str, token: str) -> AsyncIterator[str]:
 @pytest.fixture
 def path() -> dict[str, str]:
     """The variable that finds Node 22."""
-    variables = {"PATH": f"{installed('node/bin')}{os.pathsep}{os.environ['PATH']}"}
+    variables = {"PATH": f"{require_mcp_client_path('node/bin')}{os.pathsep}{os.environ['PATH']}"}
     version = subprocess.check_output(["node", "--version"], env=variables, text=True)
     if int(version[1:].partition(".")[0]) < 22:
         pytest.skip("the suite needs Node 22: install it or micromamba, and run make clients")
@@ -65,17 +65,26 @@ def path() -> dict[str, str]:
 
 
 @pytest.mark.parametrize("revision", SCENARIOS)
-async def test_the_scenarios_pass(tmp_path: Path, path: dict[str, str], revision: str) -> None:
-    suite = (str(installed("node_modules/.bin/conformance")), "server", "--timeout", "300000")
+async def test_mcp_server_passes_official_conformance_scenarios(
+    tmp_path: Path, path: dict[str, str], revision: str
+) -> None:
+    suite = (
+        str(require_mcp_client_path("node_modules/.bin/conformance")),
+        "server",
+        "--timeout",
+        "300000",
+    )
     async with (
-        sandbox(tmp_path) as life,
-        lived_in(life) as bot,
-        with_token(bot.url, (await agent(life, bot))["ECOS_TOKEN"]) as url,
+        open_live_sandbox(tmp_path) as life,
+        run_bot_in_sandbox(life) as bot,
+        with_token(bot.url, (await register_agent(life, bot))["ECOS_TOKEN"]) as url,
     ):
         for scenario in SCENARIOS[revision]:
             options = ("--url", url, "--spec-version", revision, "--scenario", scenario)
             folder = str(tmp_path / scenario)
-            await Served(await begin(path, *options, "-o", folder, command=suite), "").ends()
+            await EcosProcess(
+                await spawn_ecos(path, *options, "-o", folder, command=suite), ""
+            ).wait_for_exit_code()
 
     failed: dict[str, str | None] = {}
     for scenario in SCENARIOS[revision]:

@@ -18,8 +18,8 @@ from bot.api.mcp_request import (
 from bot.api.mcp_server import McpPeer, McpReply, McpServer
 from bot.features.claims.operations import NEXT
 from bot.operations import TOOLS
-from tests.api.mcp_stage import serving
-from tests.end_to_end.process import Served, begin
+from tests.api.mcp_stage import serve_mcp_endpoint
+from tests.end_to_end.process import EcosProcess, spawn_ecos
 
 pytestmark = pytest.mark.anyio
 NEW = "2026-07-28"
@@ -83,7 +83,7 @@ async def answer(sent: object, headers: dict[str, str] | None) -> tuple[int, Any
         (message("ping", _meta=META), None, 404, -32601),
     ],
 )
-async def test_an_error_has_the_specified_code(
+async def test_invalid_mcp_call_gets_http_status_and_error_code_from_the_spec(
     sent: object, headers: dict[str, str] | None, status: int, code: int
 ) -> None:
     got, reply = await answer(sent, headers)
@@ -102,13 +102,13 @@ async def test_an_error_has_the_specified_code(
     ],
     ids=lambda value: str(value)[-20:],
 )
-def test_what_is_no_request_is_refused(body: bytes, code: int) -> None:
+def test_malformed_json_rpc_request_raises_protocol_error(body: bytes, code: int) -> None:
     with pytest.raises(ProtocolError) as refused:
         parse_mcp_request(body)
     assert refused.value.error["code"] == code
 
 
-async def test_each_revision_gets_its_form() -> None:
+async def test_mcp_response_format_follows_the_clients_protocol_revision() -> None:
     for asked, agreed in (("2024-11-05", "2024-11-05"), (NEW, "2025-11-25")):
         _, reply = await answer(message("initialize", protocolVersion=asked), {})
         assert reply["result"]["protocolVersion"] == agreed
@@ -119,9 +119,12 @@ async def test_each_revision_gets_its_form() -> None:
     assert (about["supportedVersions"][0], about["cacheScope"]) == (NEW, "private")
 
 
-async def test_over_http_a_call_ends_with_its_connection_or_its_own_clients_cancellation() -> None:
+async def test_http_tool_call_is_cancelled_by_disconnect_or_only_by_its_own_session() -> None:
     bot = Waiting()
-    async with serving(bot.run) as (url, token), httpx.AsyncClient(trust_env=False) as web:
+    async with (
+        serve_mcp_endpoint(bot.run) as (url, token),
+        httpx.AsyncClient(trust_env=False) as web,
+    ):
 
         async def post(sent: object, session: str = "") -> httpx.Response:
             headers = {"authorization": f"Bearer {token}", "mcp-session-id": session}
@@ -144,7 +147,7 @@ async def test_over_http_a_call_ends_with_its_connection_or_its_own_clients_canc
         assert await bot.events.get() == "cancelled"
 
 
-async def test_a_client_that_calls_again_has_given_up_the_call_that_waits(
+async def test_repeated_tool_call_supersedes_timed_out_call_of_same_session(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     bot, server = Waiting(), McpServer(TOOLS)
@@ -168,10 +171,12 @@ async def test_a_client_that_calls_again_has_given_up_the_call_that_waits(
 
 
 @pytest.mark.long
-async def test_over_stdio_calls_go_on_beside_one_that_waits_until_it_is_cancelled() -> None:
+async def test_waiting_stdio_tool_call_blocks_no_other_call_and_can_be_cancelled() -> None:
     bot = Waiting()
-    async with serving(bot.run) as (url, token):
-        process = await begin({"ECOS_URL": url, "ECOS_TOKEN": token}, "mcp", stdin=subprocess.PIPE)
+    async with serve_mcp_endpoint(bot.run) as (url, token):
+        process = await spawn_ecos(
+            {"ECOS_URL": url, "ECOS_TOKEN": token}, "mcp", stdin=subprocess.PIPE
+        )
         calls, replies = process.stdin, process.stdout
         assert calls is not None
         assert replies is not None
@@ -187,6 +192,6 @@ async def test_over_stdio_calls_go_on_beside_one_that_waits_until_it_is_cancelle
         calls.write(json.dumps(call("next", "c")).encode() + b"\n")
         assert await bot.events.get() == "begun"
         calls.close()
-        ended = Served(process, "")
-        assert (await ended.ends(), ended.out, ended.err) == (0, "", "")
+        ended = EcosProcess(process, "")
+        assert (await ended.wait_for_exit_code(), ended.out, ended.err) == (0, "", "")
         assert await bot.events.get() == "cancelled"

@@ -9,7 +9,7 @@ from bot.api.mcp_request import dump_compact_json
 from bot.api.mcp_tools import describe_tool
 from bot.errors import UserMistake
 from bot.operations import TOOLS
-from tests.api.mcp_stage import installed, validator
+from tests.api.mcp_stage import build_output_validator, require_mcp_client_path
 
 LISTED = [*map(describe_tool, TOOLS.values())]
 COUNT = """
@@ -24,13 +24,15 @@ def test_each_tool_has_a_title_and_a_typed_result() -> None:
     assert "$ref" not in dump_compact_json(LISTED)
 
 
-def test_an_output_schema_allows_a_refusal_and_more_fields_but_no_wrong_type() -> None:
+def test_tool_output_schema_allows_errors_and_extra_fields_but_no_wrong_type() -> None:
     for tool in TOOLS.values():
-        validator(tool).validate({**build_failure(UserMistake("no")), "newer": 1})
-    assert not validator(TOOLS["ready"]).is_valid({"ok": True, "ready": [{"title": 1}]})
+        build_output_validator(tool).validate({**build_failure(UserMistake("no")), "newer": 1})
+    assert not build_output_validator(TOOLS["ready"]).is_valid(
+        {"ok": True, "ready": [{"title": 1}]}
+    )
 
 
-def test_only_what_closes_or_erases_needs_approval() -> None:
+def test_only_mcp_tools_that_close_or_erase_need_user_approval() -> None:
     """By the rule of Codex, the strictest client known."""
     hints = {tool["name"]: tool["annotations"] for tool in LISTED}
     asked = {
@@ -42,14 +44,16 @@ def test_only_what_closes_or_erases_needs_approval() -> None:
 
 
 @pytest.mark.long
-def test_the_list_takes_fewer_than_2500_tokens() -> None:
+def test_mcp_tool_list_takes_fewer_than_2500_tokens() -> None:
     read = [
         {key: value for key, value in tool.items() if key not in ("outputSchema", "annotations")}
         for tool in LISTED
     ]
     command = ["node", "--eval", COUNT]
     tokens = int(
-        subprocess.check_output(command, input=dump_compact_json(read).encode(), cwd=installed())
+        subprocess.check_output(
+            command, input=dump_compact_json(read).encode(), cwd=require_mcp_client_path()
+        )
     )
     print(f"{len(read)} tools take {tokens} tokens")
     assert tokens < 2_500

@@ -1,3 +1,5 @@
+"""The endpoint ``/operator``, through which the CLI sends commands to the local bot."""
+
 import asyncio
 from collections.abc import Iterator
 from typing import Any
@@ -10,7 +12,7 @@ from structlog.testing import capture_logs
 from bot.api.operator import MAX_OPERATOR_REQUEST_BYTES, OperatorEndpoint
 from bot.errors import Misconfigured, Outage, UserMistake
 from tests.webhooks.endpoints import TOKEN, EndpointHarness
-from tests.webhooks.serving import serving
+from tests.webhooks.serving import serve_app
 
 BEARER = {"authorization": f"Bearer {TOKEN}"}
 ACT = {"line": "/ecos status WAZAA#29"}
@@ -23,11 +25,14 @@ def house() -> EndpointHarness:
 
 @pytest.fixture
 def client(house: EndpointHarness) -> Iterator[httpx.Client]:
-    with serving(house.front()) as url, httpx.Client(base_url=url, headers=BEARER) as client:
+    with (
+        serve_app(house.build_router()) as url,
+        httpx.Client(base_url=url, headers=BEARER) as client,
+    ):
         yield client
 
 
-def test_what_the_terminal_says_is_carried_out(
+def test_operator_command_is_passed_on_and_answered_with_202(
     client: httpx.Client, house: EndpointHarness
 ) -> None:
     answer = client.post("/operator", json=ACT)
@@ -36,14 +41,18 @@ def test_what_the_terminal_says_is_carried_out(
     assert house.spoken == [ACT]
 
 
-def test_a_mistake_is_told(client: httpx.Client, house: EndpointHarness) -> None:
+def test_operator_endpoint_returns_422_with_message_on_user_mistake(
+    client: httpx.Client, house: EndpointHarness
+) -> None:
     house.fail = UserMistake("there is no such cause")
     answer = client.post("/operator", json=ACT)
 
     assert (answer.status_code, answer.json()) == (422, {"error": "there is no such cause"})
 
 
-def test_an_outage_is_told(client: httpx.Client, house: EndpointHarness) -> None:
+def test_operator_endpoint_returns_503_on_outage(
+    client: httpx.Client, house: EndpointHarness
+) -> None:
     house.fail = Outage("no quorum")
 
     assert client.post("/operator", json=ACT).status_code == 503
@@ -52,7 +61,7 @@ def test_an_outage_is_told(client: httpx.Client, house: EndpointHarness) -> None
 @pytest.mark.parametrize(
     "authorization", ["", TOKEN, f"Basic {TOKEN}", f"Bearer {TOKEN}x", "Bearer", "Bearer é"]
 )
-def test_a_wrong_token_is_refused(
+def test_operator_endpoint_rejects_wrong_token_with_401(
     client: httpx.Client, house: EndpointHarness, authorization: str
 ) -> None:
     answer = client.post(
@@ -77,7 +86,7 @@ def test_a_wrong_token_is_refused(
         {"via": "1.1 proxy"},
     ],
 )
-def test_a_browser_or_a_proxy_is_refused(
+def test_operator_endpoint_rejects_browser_and_proxy_requests_with_403(
     client: httpx.Client, house: EndpointHarness, header: dict[str, str]
 ) -> None:
     answer = client.post("/operator", json=ACT, headers=header)
@@ -88,7 +97,9 @@ def test_a_browser_or_a_proxy_is_refused(
 @pytest.mark.parametrize(
     "host", ["localhost", "LOCALHOST:8000", "127.0.0.1:8000", "[::1]:8000", "[::1]"]
 )
-def test_this_machine_has_several_names(client: httpx.Client, host: str) -> None:
+def test_operator_endpoint_accepts_each_spelling_of_localhost_as_host_header(
+    client: httpx.Client, host: str
+) -> None:
     assert client.post("/operator", json=ACT, headers={"host": host}).status_code == 202
 
 
@@ -105,9 +116,11 @@ def test_this_machine_has_several_names(client: httpx.Client, host: str) -> None
         ("a unix socket", 403),
     ],
 )
-def test_only_this_machine_is_heard(house: EndpointHarness, peer: str, status: int) -> None:
+def test_operator_endpoint_accepts_only_loopback_peers(
+    house: EndpointHarness, peer: str, status: int
+) -> None:
     async def post() -> httpx.Response:
-        wire = httpx.ASGITransport(house.front(), client=(peer, 50_000))
+        wire = httpx.ASGITransport(house.build_router(), client=(peer, 50_000))
         async with httpx.AsyncClient(transport=wire, headers=BEARER) as machine:
             return await machine.post("http://localhost/operator", json=ACT)
 
@@ -126,7 +139,7 @@ def test_only_this_machine_is_heard(house: EndpointHarness, peer: str, status: i
         (b"x" * (MAX_OPERATOR_REQUEST_BYTES + 1), 413),
     ],
 )
-def test_what_is_no_act_is_refused(
+def test_operator_endpoint_rejects_malformed_or_oversized_body(
     client: httpx.Client, house: EndpointHarness, body: bytes, status: int
 ) -> None:
     answer = client.post("/operator", content=body)
@@ -134,7 +147,9 @@ def test_what_is_no_act_is_refused(
     assert (answer.status_code, house.spoken) == (status, [])
 
 
-def test_the_token_is_nowhere_to_be_seen(client: httpx.Client, house: EndpointHarness) -> None:
+def test_operator_token_never_appears_in_responses_logs_or_repr(
+    client: httpx.Client, house: EndpointHarness
+) -> None:
     with capture_logs() as lines:
         answers = [
             client.post("/operator", json=ACT),
@@ -146,12 +161,14 @@ def test_the_token_is_nowhere_to_be_seen(client: httpx.Client, house: EndpointHa
     assert TOKEN not in "".join(shown) + repr(OperatorEndpoint(TOKEN, house.speak))
 
 
-def test_an_empty_token_opens_nothing(house: EndpointHarness) -> None:
+def test_empty_operator_token_raises_misconfigured(house: EndpointHarness) -> None:
     with pytest.raises(Misconfigured):
         OperatorEndpoint("", house.speak)
 
 
-def test_a_terminal_that_hangs_up_is_no_error(house: EndpointHarness) -> None:
+def test_operator_endpoint_answers_client_disconnect_with_400_without_raising(
+    house: EndpointHarness,
+) -> None:
     async def receive() -> Any:
         return {"type": "http.disconnect"}
 

@@ -1,4 +1,4 @@
-"""Requests over real HTTP: deadline, tries, gzip, and what is no request."""
+"""RPC requests over real HTTP: deadlines, retries, gzip and malformed requests."""
 
 import asyncio
 import gzip
@@ -27,7 +27,7 @@ from bot.messaging.jsonrpc import MAX_DEADLINE_MS
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import Grant
 from bot.vocabulary import Duration
-from tests.webhooks.serving import serving
+from tests.webhooks.serving import serve_app
 
 ECHO = Operation("echo", list[str], str, lambda _: pytest.fail("Echo.run answers"), Effect.READS)
 LONG_TIMEOUTS = {"ecos-deadline": str(MAX_DEADLINE_MS)}
@@ -59,7 +59,7 @@ class Echo:
 def served() -> Iterator[Echo]:
     echo = Echo()
     endpoint = RpcEndpoint([ECHO], echo.run, echo.caller, ReplicaGroup())
-    with serving(
+    with serve_app(
         Starlette(routes=[Route("/rpc", endpoint.handle_request, methods=["POST"])])
     ) as echo.url:
         yield echo
@@ -88,28 +88,30 @@ def request(**changes: Any) -> bytes:
     ).encode()
 
 
-def test_each_try_says_how_much_of_the_deadline_is_left(echo: Echo) -> None:
+def test_each_rpc_attempt_sends_the_remaining_deadline(echo: Echo) -> None:
     echo.outages = 2
     assert call(echo.url, "é\ud800") == "é\ud800"
-    first, second, third = (int(one["ecos-deadline"]) for one in echo.calls)
+    first, second, third = (int(headers["ecos-deadline"]) for headers in echo.calls)
     assert MAX_DEADLINE_MS >= first >= second >= third != first
 
 
 @pytest.mark.parametrize(("repeatable", "tries"), [(True, 3), (False, 1)])
-def test_only_what_is_harmless_is_repeated(echo: Echo, repeatable: bool, tries: int) -> None:
+def test_only_read_only_rpc_calls_are_retried_after_outage(
+    echo: Echo, repeatable: bool, tries: int
+) -> None:
     echo.outages = 9
     with pytest.raises(Outage, match="not now"):
         call(echo.url, "a", repeatable=repeatable)
     assert len(echo.calls) == tries
 
 
-def test_a_mistake_is_not_repeated(echo: Echo) -> None:
+def test_rpc_call_is_not_retried_after_user_mistake(echo: Echo) -> None:
     with pytest.raises(UserMistake, match="say something"):
         call(echo.url)
     assert len(echo.calls) == 1
 
 
-def test_both_ends_stop_at_the_deadline(echo: Echo) -> None:
+def test_rpc_client_and_server_both_give_up_at_the_deadline(echo: Echo) -> None:
     hanging, soon = request(params=["hang"]), {"ecos-deadline": "20"}
     assert (
         "the deadline passed" in httpx.post(f"{echo.url}/rpc", content=hanging, headers=soon).text
@@ -122,7 +124,9 @@ def test_both_ends_stop_at_the_deadline(echo: Echo) -> None:
 
 
 @pytest.mark.parametrize(("size", "encoding"), [(900, None), (1_100, "gzip")])
-def test_gzip_above_a_kilobyte(echo: Echo, size: int, encoding: str | None) -> None:
+def test_rpc_requests_and_responses_are_gzipped_above_a_kilobyte(
+    echo: Echo, size: int, encoding: str | None
+) -> None:
     assert call(echo.url, "a" * size) == "a" * size
     answer = httpx.post(
         f"{echo.url}/rpc", content=request(params=["a" * size]), headers=LONG_TIMEOUTS
@@ -133,7 +137,7 @@ def test_gzip_above_a_kilobyte(echo: Echo, size: int, encoding: str | None) -> N
     )
 
 
-def test_another_server_is_recognised(echo: Echo) -> None:
+def test_rpc_client_raises_misconfigured_for_non_ecos_server(echo: Echo) -> None:
     with pytest.raises(Misconfigured, match="answered 404, and not as ecos does"):
         call(f"{echo.url}/other", "a")
 
@@ -158,7 +162,9 @@ WRONG = {
 
 
 @pytest.mark.parametrize("case", WRONG)
-def test_what_is_no_request_is_refused(echo: Echo, case: str) -> None:
+def test_invalid_rpc_request_gets_error_code_and_never_reaches_the_handler(
+    echo: Echo, case: str
+) -> None:
     body, headers, status, code = WRONG[case]
     answer = httpx.post(f"{echo.url}/rpc", content=body, headers=LONG_TIMEOUTS | headers)
 

@@ -1,4 +1,4 @@
-"""The server believes the connection, not what a header says of it."""
+"""The server takes the client's address and the scheme from the connection, and ignores forwarding headers."""
 
 import asyncio
 

@@ -1,4 +1,4 @@
-"""The server cuts off clients that keep it waiting. Its clock stands still until a test has sent what it wants to."""
+"""The server disconnects slow clients. Its fake clock stands still until the test has sent its data."""
 
 import asyncio
 import threading
@@ -10,9 +10,17 @@ import pytest
 
 from bot.api.connection import ConnectionLimits
 from bot.webhooks.client_limits import Quota
-from tests.api.test_limits import CHUNKED, MANY, THE_REST, UNFINISHED, WEBHOOK, answer, connect
+from tests.api.test_limits import (
+    CHUNKED,
+    MANY,
+    THE_REST,
+    UNFINISHED,
+    WEBHOOK,
+    connect_and_send,
+    read_until_closed,
+)
 from tests.webhooks.endpoints import EndpointHarness
-from tests.webhooks.serving import serving
+from tests.webhooks.serving import serve_app
 
 SHORT_TIMEOUTS = ConnectionLimits(MANY, timeout=0.05)
 
@@ -49,19 +57,19 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
         b"GET /livez HTTP/1.1\r\nhost: x\r\ncontent-length: 10\r\n\r\nx",
     ],
 )
-def test_a_client_that_keeps_the_server_waiting_is_cut_off(sent: bytes, clock: Clock) -> None:
+def test_client_with_unfinished_request_times_out_with_408(sent: bytes, clock: Clock) -> None:
     refused: list[str] = []
-    with serving(EndpointHarness().front(), refused.append, SHORT_TIMEOUTS) as url:
-        connection = connect(url, sent)
+    with serve_app(EndpointHarness().build_router(), refused.append, SHORT_TIMEOUTS) as url:
+        connection = connect_and_send(url, sent)
         clock.runs = True
-        told = answer(connection)
+        told = read_until_closed(connection)
 
     assert b" 408 " in told
     assert told.endswith(b"\r\n\r\nthe request took too long\n")
     assert refused == ["too-slow"]
 
 
-def test_a_client_that_does_not_read_its_answer_is_cut_off(clock: Clock) -> None:
+def test_client_that_does_not_read_the_response_is_disconnected(clock: Clock) -> None:
     ended = threading.Event()
 
     async def talkative(scope: Any, receive: Any, send: Any) -> None:
@@ -71,12 +79,15 @@ def test_a_client_that_does_not_read_its_answer_is_cut_off(clock: Clock) -> None
                 await send({"type": "http.response.body", "body": bytes(10**6), "more_body": True})
             ended.set()
 
-    with serving(talkative, limits=SHORT_TIMEOUTS) as url, connect(url, UNFINISHED + THE_REST):
+    with (
+        serve_app(talkative, limits=SHORT_TIMEOUTS) as url,
+        connect_and_send(url, UNFINISHED + THE_REST),
+    ):
         clock.runs = True
         assert ended.wait()
 
 
-def test_a_request_that_is_being_answered_is_not_cut_off(clock: Clock) -> None:
+def test_request_being_handled_is_neither_timed_out_nor_evicted(clock: Clock) -> None:
     begun, go = threading.Event(), threading.Event()
 
     async def slow(scope: Any, receive: Any, send: Any) -> None:
@@ -88,19 +99,21 @@ def test_a_request_that_is_being_answered_is_not_cut_off(clock: Clock) -> None:
 
     limits = ConnectionLimits(Quota(in_all=2, by_address=2), timeout=0.05)
     refused: list[str] = []
-    with serving(slow, refused.append, limits) as url, ExitStack() as afterwards:
+    with serve_app(slow, refused.append, limits) as url, ExitStack() as afterwards:
         afterwards.callback(go.set)  # else the server could not end after a failed assertion
-        first = connect(url, UNFINISHED + THE_REST)
+        first = connect_and_send(url, UNFINISHED + THE_REST)
         assert begun.wait()
         clock.runs = True
         for _ in range(2):  # then the server has looked at the first one twice
-            assert b" 408 " in answer(connect(url))
+            assert b" 408 " in read_until_closed(connect_and_send(url))
         assert refused == ["too-slow"] * 2
         clock.runs = False
         begun.clear()
-        second = connect(url, UNFINISHED + THE_REST)
+        second = connect_and_send(url, UNFINISHED + THE_REST)
         assert begun.wait()
-        assert b" 503 " in answer(connect(url))
+        assert b" 503 " in read_until_closed(connect_and_send(url))
         go.set()
 
-        assert [answer(one)[:12] for one in (first, second)] == [b"HTTP/1.1 200"] * 2
+        assert [read_until_closed(connection)[:12] for connection in (first, second)] == [
+            b"HTTP/1.1 200"
+        ] * 2

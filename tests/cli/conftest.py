@@ -1,4 +1,4 @@
-"""A folder that a bot left behind, and the terminal in this process."""
+"""Fixtures for CLI tests: the data folder of a bot that has stopped, and a way to run commands in this process."""
 
 import asyncio
 import re
@@ -10,15 +10,15 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
-from tests.cli.living import Life, converse
-from tests.cli.played import DRAFTED, Played, play
+from tests.cli.living import LiveSandbox, play_sample_conversation
+from tests.cli.played import DRAFTED, PlayedStory, play_story_file
 
 Ecos = Callable[..., "Output"]
 
 
 @dataclass(frozen=True, slots=True)
 class Output:
-    """What one command printed, and its exit code."""
+    """The exit code, stdout and stderr of one command."""
 
     code: int
     out: str
@@ -26,26 +26,26 @@ class Output:
 
 
 @pytest.fixture(scope="session")
-def life(tmp_path_factory: pytest.TempPathFactory) -> Life:
-    """A conversation that is over; its bot is gone, its ledger stays."""
-    return asyncio.run(converse(tmp_path_factory.mktemp("living"), None))
+def life(tmp_path_factory: pytest.TempPathFactory) -> LiveSandbox:
+    """Return the sandbox after the sample conversation. The bot has stopped, and its ledger remains."""
+    return asyncio.run(play_sample_conversation(tmp_path_factory.mktemp("living"), None))
 
 
 @pytest.fixture(scope="session")
-def small(tmp_path_factory: pytest.TempPathFactory) -> Played:
-    """The small story, played once: whoever spoils it spoils a copy."""
-    return play(tmp_path_factory.mktemp("small"))
+def small(tmp_path_factory: pytest.TempPathFactory) -> PlayedStory:
+    """Return the story ``small.yml``, played once for all tests. A test that changes its files must work on a copy."""
+    return play_story_file(tmp_path_factory.mktemp("small"))
 
 
 @pytest.fixture(scope="session")
-def drafted(tmp_path_factory: pytest.TempPathFactory) -> Played:
-    """The same of the story with drafts."""
-    return play(tmp_path_factory.mktemp("drafted"), DRAFTED)
+def drafted(tmp_path_factory: pytest.TempPathFactory) -> PlayedStory:
+    """Return the story with drafts, played once for all tests. A test that changes its files must work on a copy."""
+    return play_story_file(tmp_path_factory.mktemp("drafted"), DRAFTED)
 
 
 @pytest.fixture
-def folder(life: Life, tmp_path: Path) -> Path:
-    """A copy of what the bot left behind, for one test to spoil."""
+def folder(life: LiveSandbox, tmp_path: Path) -> Path:
+    """Return a copy of the stopped bot's data folder, which the test may modify."""
     copy = tmp_path / "data"
     shutil.copytree(life.environment["ECOS_DATA_DIR"], copy)
     return copy
@@ -53,7 +53,9 @@ def folder(life: Life, tmp_path: Path) -> Path:
 
 @pytest.fixture
 def ecos(folder: Path, capfd: pytest.CaptureFixture[str]) -> Ecos:
-    """``ecos(*arguments, **variables)`` on that folder."""
+    """Return a function ``ecos(*arguments, **variables)`` that runs a command in this process on the copied
+    data folder.
+    """
 
     def run(*arguments: str, **variables: str) -> Output:
         capfd.readouterr()
@@ -64,7 +66,7 @@ def ecos(folder: Path, capfd: pytest.CaptureFixture[str]) -> Ecos:
     return run
 
 
-def unstyled(text: str) -> str:
-    """Without colours, and without the links to items that rich makes."""
+def strip_terminal_styles(text: str) -> str:
+    """Return ``text`` without colour codes, carriage returns, and the hyperlink escapes that rich puts around items."""
     link = r"\x1b\]8;(?:id=[\w-]+)?;(?:https?://[\w.:/-]+)?\x1b\\"
     return re.sub(rf"{link}|\x1b\[[0-9;]*m|\r", "", text)

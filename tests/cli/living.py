@@ -1,4 +1,4 @@
-"""A small ecosystem that lives for a moment: a sandbox, a real bot, a short conversation, and the folder it leaves."""
+"""Runs a real bot against a small simulated GitHub, and plays a short conversation to produce a data folder."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -20,7 +20,7 @@ from bot.vocabulary import DAY, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, private_key, world_from
 
 LONG_TIMEOUTS = Timeouts(client_timeout=CLIENT_TIMEOUT, hook=HOOK, jobs=JOBS)
-"""No limit that a slow machine could miss."""
+"""Timeouts that are long enough never to expire on a slow machine."""
 WAZAA = RepoName("gerivdb", "WAZAA")
 STORY = """
 name: living
@@ -49,8 +49,12 @@ expect: []
 """
 
 
-def environment(folder: Path, api_url: str) -> dict[str, str]:
-    """All that a bot needs to know, and nothing of this machine's own."""
+def build_bot_environment(folder: Path, api_url: str) -> dict[str, str]:
+    """Return all environment variables that a bot needs to use the sandbox at ``api_url`` and the data folder
+    ``folder``.
+
+    Nothing is inherited from this machine's environment.
+    """
     papers = build_sandbox_research_settings(api_url.removesuffix("/api"))
     return {
         "ECOS_APP_ID": str(APP_ID),
@@ -66,8 +70,8 @@ def environment(folder: Path, api_url: str) -> dict[str, str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Life:
-    """A sandbox on the air, and the settings of a bot that lives there."""
+class LiveSandbox:
+    """A running simulated GitHub, together with the environment variables of a bot that uses it."""
 
     box: shell.Sandbox
     environment: dict[str, str]
@@ -80,71 +84,80 @@ class Life:
         return read_settings(self.environment)
 
     def comments(self) -> list[str]:
-        """What the App wrote, in order."""
+        """Return the bodies of the App's comments, oldest first."""
         store = self.world.store
-        written = sorted(store.comments.values(), key=lambda one: one.id)
-        return [one.body for one in written if one.author == store.app.user]
+        written = sorted(store.comments.values(), key=lambda comment: comment.id)
+        return [comment.body for comment in written if comment.author == store.app.user]
 
     def say(self, by: str, body: str) -> int:
-        """The id of the new comment."""
+        """Post a comment on WAZAA#29 as the user ``by``, and return the comment's id."""
         effect = self.world.act(acts.Comment(by, WAZAA, 29, body), wall_clock())
         self.box.touched()
         return effect.id
 
 
 @asynccontextmanager
-async def sandbox(
+async def open_live_sandbox(
     folder: Path, observer: Observer | None = None, story: str = STORY
-) -> AsyncIterator[Life]:
+) -> AsyncIterator[LiveSandbox]:
+    """Serve a simulated GitHub with the repositories of ``story``. No bot is started."""
     world = world_from(parse_story(story, "living.yml"), observer)
     async with shell.running(world, None, folder / "journal.jsonl", wall_clock) as box:
-        yield Life(box, environment(folder / "data", box.api_url))
+        yield LiveSandbox(box, build_bot_environment(folder / "data", box.api_url))
 
 
 @asynccontextmanager
-async def lived_in(life: Life, timeouts: Timeouts = LONG_TIMEOUTS) -> AsyncIterator[Running]:
-    """The bot at work in this very process, its webhooks on, with timeouts that suit a slow machine."""
-    settings = life.settings()
+async def run_bot_in_sandbox(
+    sandbox: LiveSandbox, timeouts: Timeouts = LONG_TIMEOUTS
+) -> AsyncIterator[Running]:
+    """Run the bot in this process, with the sandbox's webhooks pointed at it and timeouts that suit a slow machine."""
+    settings = sandbox.settings()
     assert settings.crews is not None
     crews = replace(settings.crews, background=False, deadline=DAY)
     async with run_replica(replace(settings, crews=crews), timeouts) as replica:
-        life.box.webhook_url = f"{replica.url}/webhooks"
+        sandbox.box.webhook_url = f"{replica.url}/webhooks"
         yield replica
 
 
-async def settled(life: Life, replica: Running) -> None:
-    """Wait until nothing is under way any more."""
-    while not is_quiet(life, replica):
+async def wait_until_bot_idle(sandbox: LiveSandbox, replica: Running) -> None:
+    """Wait until the bot and the sandbox have no work in progress. If the bot stops meanwhile, raise its error."""
+    while not is_bot_idle(sandbox, replica):
         if replica.has_ended:
             await replica.wait_for_failure()
         await asyncio.sleep(0.01)
 
 
-def is_quiet(life: Life, replica: Running) -> bool:
+def is_bot_idle(sandbox: LiveSandbox, replica: Running) -> bool:
+    """Return whether the bot knows its installations and has applied its whole log, and it and the sandbox
+    have no work.
+    """
     state, ledger = replica.bot.state, replica.bot.ledger
     folded = state.applied == ledger.get_head().index and state.term > 0 and state.installations
     busy = state.waiting or state.outbox or state.imports or replica.bot.replica.leader.busy
-    return bool(folded) and replica.bot.shell.idle and life.box.idle() and not busy
+    return bool(folded) and replica.bot.shell.idle and sandbox.box.idle() and not busy
 
 
-async def converse(folder: Path, observer: Observer | None) -> Life:
-    """The conversation whose traces the tests read: a link, a call for help, and a refusal."""
-    async with sandbox(folder, observer) as life, lived_in(life) as replica:
-        await settled(life, replica)
+async def play_sample_conversation(folder: Path, observer: Observer | None) -> LiveSandbox:
+    """Play the conversation whose ledger the CLI tests read: a link, a help command, and a refused command.
+
+    The payload of one more comment, which the bot never receives, is saved as ``next.json``.
+    """
+    async with open_live_sandbox(folder, observer) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         for by, body in (
             ("anna", "Depends on: FLUENCE#20"),
             ("anna", "/ecos help"),
             ("rita", "/ecos link FLUENCE#21"),
         ):
             life.say(by, body)
-            await settled(life, replica)
-    (folder / "next.json").write_bytes(_unheard(life))
+            await wait_until_bot_idle(life, replica)
+    (folder / "next.json").write_bytes(_build_undelivered_webhook(life))
     return life
 
 
-def _unheard(life: Life) -> bytes:
-    """The webhook of one more comment, after the bot is gone."""
+def _build_undelivered_webhook(sandbox: LiveSandbox) -> bytes:
+    """Post one more comment after the bot has stopped, and return the body of its webhook."""
     now = wall_clock()
-    life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos link FLUENCE#21 as part-of"), now)
-    (hook,) = life.world.due_webhooks(now)
+    sandbox.world.act(acts.Comment("anna", WAZAA, 29, "/ecos link FLUENCE#21 as part-of"), now)
+    (hook,) = sandbox.world.due_webhooks(now)
     return hook.body

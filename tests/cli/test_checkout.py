@@ -22,7 +22,7 @@ def check_out(tmp_path, monkeypatch):
     return enter
 
 
-def test_a_number_is_completed_and_nothing_else(check_out):
+def test_only_bare_issue_numbers_are_expanded_with_the_checkouts_repository(check_out):
     check_out("git@github.com:acme/api.git")
     typed = ("12", "#12", "web#12", "12345678", "0")
 
@@ -31,14 +31,14 @@ def test_a_number_is_completed_and_nothing_else(check_out):
     assert completed == ["acme/api#12", "acme/api#12", "web#12", "12345678", "0"]
 
 
-def test_a_checkout_of_another_host_names_nothing(check_out):
+def test_issue_number_is_not_expanded_when_git_remote_is_on_another_host(check_out):
     check_out("https://git.example/acme/api.git")
 
     assert complete_item("12", {}) == "12"
     assert complete_item("12", {"ECOS_GITHUB_API_URL": "https://git.example/api"}) == "acme/api#12"
 
 
-def test_commands_take_it(check_out, ecos):
+def test_status_why_and_plan_accept_bare_issue_number_in_a_checkout(check_out, ecos):
     check_out("https://github.com/gerivdb/WAZAA")
 
     for command in ("status", "why", "plan"):
@@ -57,7 +57,9 @@ def test_commands_take_it(check_out, ecos):
         ("WAZAA #7 uses 8", 2, "WAZAA #7 uses acme/api#8"),
     ],
 )
-def test_other_numbers_in_a_command_stay(check_out, folder, typed, most, meant):
+def test_numbers_that_are_not_issue_arguments_are_not_expanded(
+    check_out, folder, typed, most, meant
+):
     check_out("https://github.com/acme/api")
 
     assert _complete_items({"ECOS_DATA_DIR": str(folder)}, typed.split(), most) == meant.split()

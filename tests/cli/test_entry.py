@@ -1,4 +1,4 @@
-"""``python -m bot``: what it says, how it ends, what it imports, and how a shell completes it."""
+"""``python -m bot``: its output, exit code, imports and shell completion."""
 
 import asyncio
 import os
@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.living import lived_in, sandbox, settled
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
 HEAVY = {"httpx", "structlog", "rich", "yaml", "apsw", "jinja2", "bot.state.model"}
 
 
-def test_the_module_is_the_command() -> None:
+def test_python_m_bot_runs_the_cli_and_exits_2_on_unknown_command() -> None:
     told = subprocess.run(
         [sys.executable, "-m", "bot", "no-such-command"],
         capture_output=True,
@@ -33,7 +33,7 @@ def imported(*arguments: str, **variables: str) -> set[str]:
     return {line.rpartition("|")[2].strip() for line in told.stderr.splitlines()}
 
 
-def test_help_imports_little() -> None:
+def test_help_imports_no_heavy_modules() -> None:
     found = imported("--help")
 
     assert "click" in found
@@ -41,9 +41,9 @@ def test_help_imports_little() -> None:
 
 
 @pytest.mark.anyio
-async def test_a_call_to_the_running_bot_imports_little(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life, lived_in(life) as replica:
-        await settled(life, replica)
+async def test_cli_call_to_running_bot_imports_no_heavy_modules(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         folder = life.environment["ECOS_DATA_DIR"]
         found = await asyncio.to_thread(imported, "ready", ECOS_DATA_DIR=folder)
 

@@ -1,4 +1,4 @@
-"""Commands find the user's installation from any folder, and what the runner starts does not."""
+"""Commands find the user's installation from any folder, but the processes that the runner starts do not."""
 
 import os
 from pathlib import Path
@@ -38,12 +38,12 @@ def choose(variables, command="status"):
     return {**terminal.load_settings(), **demo}.get("ECOS_DATA_DIR")
 
 
-def test_a_command_reads_the_installation(user, capfd):
+def test_command_reads_remembered_installation_from_any_directory(user, capfd):
     assert main(["status", "WAZAA#29", "--json"], user) == 0
     assert "gerivdb/WAZAA#29" in capfd.readouterr().out
 
 
-def test_variables_and_a_folder_here_come_first(user, folder):
+def test_environment_and_local_data_folder_override_remembered_installation(user, folder):
     assert choose(user) == str(folder)
     assert choose(user | {"ECOS_DATA_DIR": "other"}) == "other"
     assert choose(user | {"ECOS_URL": "http://127.0.0.1:1"}) is None
@@ -53,13 +53,13 @@ def test_variables_and_a_folder_here_come_first(user, folder):
         remote.resolve_address(user)
 
 
-def test_a_running_demo_comes_first_but_not_for_the_runner(user, folder, tmp_path):
+def test_running_demo_overrides_installation_except_for_ecos_run(user, folder, tmp_path):
     with announce_demo(user, Demo(str(tmp_path), "http://127.0.0.1:1", "story")) as ready:
         ready()
         assert (choose(user), choose(user, "run")) == (str(tmp_path), str(folder))
 
 
-def test_a_parent_folder_names_nothing(user, folder, tmp_path):
+def test_data_folder_in_parent_directory_is_ignored(user, folder, tmp_path):
     (tmp_path / ".ecos").mkdir()
     write_private_file(tmp_path / ".ecos/ecos.env", "ECOS_POLL=yes\n")
 
@@ -67,18 +67,18 @@ def test_a_parent_folder_names_nothing(user, folder, tmp_path):
     assert choose({"HOME": str(tmp_path / "other")}) is None
 
 
-def test_serve_goes_on_with_it_unless_the_variables_describe_another_bot(user, folder):
+def test_serve_uses_remembered_installation_unless_environment_configures_another_bot(user, folder):
     assert choose(user | {"ECOS_GITHUB_API_URL": "https://api.github.com/"}, "serve") == str(folder)
     for name in ("ECOS_APP_ID", "ECOS_ECOSYSTEM", "ECOS_GITHUB_API_URL"):
         assert choose(user | {name: "1"}, "serve") is None
 
 
 @pytest.mark.parametrize("command", ["demo", "sandbox", "mcp", "group init"])
-def test_some_commands_never_get_it(user, command):
+def test_demo_sandbox_mcp_and_group_init_never_use_remembered_installation(user, command):
     assert choose(user, command) is None
 
 
-def test_a_token_gets_the_address_and_nothing_else(user, folder):
+def test_agent_with_token_gets_installations_address_but_not_its_data_folder(user, folder):
     agent = user | {"ECOS_TOKEN": "ecos_" + "a" * 43}
     (folder / "address").write_text("http://127.0.0.1:1\n")
 
@@ -89,7 +89,9 @@ def test_a_token_gets_the_address_and_nothing_else(user, folder):
 
 
 @pytest.mark.parametrize("is_agent", [True, False])
-def test_what_the_runner_starts_neither_finds_nor_replaces_it(user, folder, tmp_path, is_agent):
+def test_runner_subprocess_can_neither_find_nor_replace_remembered_installation(
+    user, folder, tmp_path, is_agent
+):
     job = LaunchJob(Profile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user)
     variables = job.build_environment(agent=is_agent)
 
@@ -99,7 +101,9 @@ def test_what_the_runner_starts_neither_finds_nor_replaces_it(user, folder, tmp_
     assert find_installation(user) == folder
 
 
-def test_nor_does_a_program_in_a_workspace_that_lost_its_variables(user, tmp_path, monkeypatch):
+def test_installation_is_not_found_from_runner_workspace_without_runner_variables(
+    user, tmp_path, monkeypatch
+):
     runner = Folder(tmp_path / "runner")
     with runner.reserve_runner_name("any"):
         (workspace := runner.work_folder / "7/12").mkdir(parents=True)
@@ -108,7 +112,7 @@ def test_nor_does_a_program_in_a_workspace_that_lost_its_variables(user, tmp_pat
     assert find_installation(user) is None
 
 
-def test_a_record_counts_only_if_it_is_private_and_its_folder_is_there(user, folder):
+def test_installation_record_is_ignored_if_world_writable_or_settings_file_is_gone(user, folder):
     record = Path(user["HOME"], ".local/state/ecos/installation")
     record.chmod(0o666)
     assert find_installation(user) is None
@@ -118,6 +122,6 @@ def test_a_record_counts_only_if_it_is_private_and_its_folder_is_there(user, fol
     assert find_installation(user) is None
 
 
-def test_no_test_sees_the_real_state_folder():
+def test_tests_are_isolated_from_the_users_real_state_folder():
     assert not Path(os.environ["XDG_STATE_HOME"]).is_relative_to(Path.home() / ".local")
     assert find_installation(os.environ) is None

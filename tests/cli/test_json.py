@@ -15,7 +15,7 @@ from bot.record.observed import AppSeen
 from bot.state.model import State
 from bot.vocabulary import UserId
 from tests.cli.conftest import Ecos
-from tests.cli.test_reading import spoil
+from tests.cli.test_reading import corrupt_ledger_with_sql
 
 UNKNOWN = {"item": "gerivdb/WAZAA#999", "title": None, "status": None}
 WITHOUT_JSON = {
@@ -44,7 +44,7 @@ def without_json(context: click.Context) -> Iterator[str]:
         yield context.command_path.removeprefix("ecos ")
 
 
-def test_every_command_has_json_or_a_reason() -> None:
+def test_every_command_has_json_option_unless_listed_as_exception() -> None:
     lacking = {*without_json(click.Context(main.ecos, info_name="ecos"))}
 
     assert lacking == WITHOUT_JSON.keys()
@@ -68,7 +68,7 @@ def test_every_command_has_json_or_a_reason() -> None:
         ("simulate --seed 1 --minutes 0.1 --above gossip", 0, {"passed": True, "violations": []}),
     ],
 )
-def test_a_result_is_one_document(
+def test_json_option_prints_single_document_with_expected_fields(
     ecos: Ecos, command: str, code: int, fields: dict[str, object]
 ) -> None:
     Path("empty").write_text("{}", "utf-8")
@@ -91,14 +91,14 @@ def test_a_result_is_one_document(
         ("log verify --export missing", 2),
     ],
 )
-def test_an_error_leaves_standard_output_empty(ecos: Ecos, command: str, code: int) -> None:
+def test_error_with_json_option_leaves_stdout_empty(ecos: Ecos, command: str, code: int) -> None:
     output = ecos(*command.split(), "--json")
 
     assert (output.code, output.out) == (code, "")
     assert output.err
 
 
-def test_a_graph_has_its_items_and_links(ecos: Ecos) -> None:
+def test_graph_json_contains_items_and_links(ecos: Ecos) -> None:
     graph = json.loads(ecos("graph", "WAZAA#29", "--json").out)
 
     (link,) = graph["links"]
@@ -107,8 +107,10 @@ def test_a_graph_has_its_items_and_links(ecos: Ecos) -> None:
 
 
 @pytest.mark.parametrize("command", ["log verify", "backup copy"])
-def test_damage_is_a_result(ecos: Ecos, folder: Path, command: str) -> None:
-    spoil(folder, "UPDATE entries SET payload = CAST('{}' AS BLOB) WHERE idx = 3")
+def test_verify_and_backup_report_ledger_damage_as_json(
+    ecos: Ecos, folder: Path, command: str
+) -> None:
+    corrupt_ledger_with_sql(folder, "UPDATE entries SET payload = CAST('{}' AS BLOB) WHERE idx = 3")
 
     output = ecos(*command.split(), "--json")
 
@@ -116,7 +118,7 @@ def test_damage_is_a_result(ecos: Ecos, folder: Path, command: str) -> None:
     assert (output.code, document["intact"], document["damage"]["entry"]) == (1, 2, 3)
 
 
-def test_the_doctor_hides_secrets(ecos: Ecos) -> None:
+def test_doctor_json_redacts_secrets(ecos: Ecos) -> None:
     secret = "correct-horse-battery"
 
     output = ecos("doctor", "--json", ECOS_WEBHOOK_SECRET=secret, ECOS_DATA_DIR=secret)
@@ -135,7 +137,7 @@ def test_the_doctor_hides_secrets(ecos: Ecos) -> None:
         ("127.0.0.1:8030", "", "http://127.0.0.1:8030"),
     ],
 )
-def test_links_have_the_scheme_of_the_api_on_their_host(
+def test_web_links_use_the_api_url_scheme_when_on_the_same_host(
     host: str, api_url: str, pages: str
 ) -> None:
     state = State(app=AppSeen("ecos", UserId(1), host))

@@ -1,4 +1,4 @@
-"""What is logged: readable by machines, and never a secret."""
+"""Log lines are machine-readable and never contain a secret."""
 
 import json
 import logging
@@ -63,7 +63,9 @@ def logged(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> Iterator[Calla
 
 
 @pytest.mark.parametrize("name", SECRETS)
-def test_no_secret_is_logged_wherever_it_hides(logged: Callable[[], Lines], name: str) -> None:
+def test_secrets_are_redacted_in_log_messages_nested_fields_and_exceptions(
+    logged: Callable[[], Lines], name: str
+) -> None:
     lines = logged()
     secret = SECRETS[name]
     hidden = secret.removeprefix("Bearer ").removeprefix("://").removesuffix("@elsewhere")
@@ -85,7 +87,7 @@ def test_no_secret_is_logged_wherever_it_hides(logged: Callable[[], Lines], name
     assert text.count(SECRET_PLACEHOLDER) >= 6
 
 
-def test_no_secret_is_in_a_warning_of_the_loop(logged: Callable[[], Lines]) -> None:
+def test_token_is_redacted_in_warning_from_the_bots_main_loop(logged: Callable[[], Lines]) -> None:
     lines = logged()
     ports = Ports(lambda: START, cast(HistoryReader, None), cast(Log, None), cast(GitHub, None))
     ports.warn(f"GitHub said {SECRETS['installation token']}")
@@ -95,7 +97,7 @@ def test_no_secret_is_in_a_warning_of_the_loop(logged: Callable[[], Lines]) -> N
     assert (told["event"], told["level"]) == (f"GitHub said {SECRET_PLACEHOLDER}", "warning")
 
 
-def test_what_is_no_secret_is_kept(logged: Callable[[], Lines]) -> None:
+def test_log_fields_without_secrets_are_unchanged(logged: Callable[[], Lines]) -> None:
     lines = logged()
     structlog.get_logger().warning("gone wrong", status=502, tries=[1, None, True], who="anna")
 
@@ -105,14 +107,14 @@ def test_what_is_no_secret_is_kept(logged: Callable[[], Lines]) -> None:
     assert (told["tries"], told["who"]) == ([1, None, True], "anna")
 
 
-def test_a_short_secret_does_not_eat_the_log() -> None:
+def test_empty_or_one_character_secret_is_not_redacted() -> None:
     assert Redaction(["", "a"])("a cat") == "a cat"
 
 
 @pytest.mark.parametrize(
     "more", [{"delivery": GUID}, {"cause": f"4242:{GUID}"}, {"key": f"4242:{GUID}"}, {}]
 )
-def test_a_line_about_a_delivery_carries_it_as_its_trace(
+def test_log_line_about_webhook_has_delivery_id_as_trace_field(
     logged: Callable[[], Lines], more: dict[str, str]
 ) -> None:
     lines = logged()

@@ -1,4 +1,4 @@
-"""The command line itself: what it takes, and how errors become sentences and exit codes."""
+"""The CLI itself: its arguments and help, and how errors become messages and exit codes."""
 
 import re
 import runpy
@@ -26,7 +26,9 @@ from tests.cli.conftest import Ecos
 from tests.lab.sandbox.client import private_key
 
 
-def test_help_lists_every_command_and_every_row_of_the_catalogue(ecos: Ecos) -> None:
+def test_help_lists_everyday_commands_and_all_terminal_commands_of_the_catalogue(
+    ecos: Ecos,
+) -> None:
     told = ecos("--help")
 
     assert told.code == 0
@@ -42,7 +44,7 @@ def test_help_lists_every_command_and_every_row_of_the_catalogue(ecos: Ecos) -> 
 
 
 @pytest.mark.parametrize("entry", COMMANDS_BY_NAME.values(), ids=[*COMMANDS_BY_NAME])
-def test_each_example_of_the_index_is_accepted(entry: Entry) -> None:
+def test_every_example_in_the_command_index_parses(entry: Entry) -> None:
     words = shlex.split(entry.example_command_line)[1:]
     context = click.Context(terminal.ecos)
     while isinstance(context.command, click.Group) and words:
@@ -61,18 +63,18 @@ def test_each_example_of_the_index_is_accepted(entry: Entry) -> None:
 
 
 @pytest.mark.parametrize("words", ["serve", "link", "agent add", "mute"])
-def test_help_explains_a_command(ecos: Ecos, words: str) -> None:
+def test_help_subcommand_prints_same_text_as_help_option(ecos: Ecos, words: str) -> None:
     told = ecos("help", *words.split())
 
     assert told.out.startswith(f"Usage: ecos {words} ")
     assert told == ecos(*words.split(), "--help")
 
 
-def test_help_for_a_misspelt_command_names_the_right_one(ecos: Ecos) -> None:
+def test_help_for_misspelt_command_suggests_correct_name(ecos: Ecos) -> None:
     assert "Did you mean serve" in ecos("help", "serv").err
 
 
-def test_a_new_row_of_the_catalogue_is_a_command_without_another_edit(
+def test_new_catalogue_entry_automatically_becomes_cli_command(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     row = catalogue.find_command_spec("link")
@@ -92,7 +94,7 @@ def test_a_new_row_of_the_catalogue_is_a_command_without_another_edit(
 @pytest.mark.parametrize(
     ("typed", "meant"), [("doctr", "doctor or docs"), ("Stauts", "status"), ("sandbix", "sandbox")]
 )
-def test_a_misspelt_command_gets_the_closest_ones(ecos: Ecos, typed: str, meant: str) -> None:
+def test_misspelt_command_suggests_closest_matches(ecos: Ecos, typed: str, meant: str) -> None:
     told = ecos(typed)
 
     assert told.code == 2
@@ -100,14 +102,16 @@ def test_a_misspelt_command_gets_the_closest_ones(ecos: Ecos, typed: str, meant:
 
 
 @pytest.mark.parametrize("words", [("mute",), ("mute", "for", "3d"), ("unmute",)])
-def test_a_command_that_belongs_in_a_thread_says_so(ecos: Ecos, words: tuple[str, ...]) -> None:
+def test_comment_only_command_on_cli_tells_user_to_write_it_in_the_issue(
+    ecos: Ecos, words: tuple[str, ...]
+) -> None:
     told = ecos(*words)
 
     assert told.code == 1
     assert f"write /ecos {words[0]} in the issue or pull request that it is about" in told.err
 
 
-def test_examples_in_the_help_survive_a_shell(ecos: Ecos) -> None:
+def test_help_examples_quote_shell_special_characters(ecos: Ecos) -> None:
     rows = [row for row in catalogue.list_command_specs() if CommandPlace.TERMINAL in row.places]
     told = "\n".join(ecos(row.name, "--help").out for row in rows)
     typed = [line.strip() for line in told.splitlines() if line.lstrip().startswith("ecos ")]
@@ -118,7 +122,9 @@ def test_examples_in_the_help_survive_a_shell(ecos: Ecos) -> None:
 
 
 @pytest.mark.parametrize("word", ["why", "graph", "erase"])
-def test_an_item_that_the_shell_took_for_a_comment_is_explained(ecos: Ecos, word: str) -> None:
+def test_missing_item_argument_hints_that_shell_treats_hash_as_comment(
+    ecos: Ecos, word: str
+) -> None:
     told = ecos(word)
 
     assert told.code == 2
@@ -130,7 +136,9 @@ def test_an_item_that_the_shell_took_for_a_comment_is_explained(ecos: Ecos, word
     "words",
     [(), ("nonsense",), ("status", "--nonsense"), ("receive",), ("rebuild",), ("log", "nonsense")],
 )
-def test_wrong_usage_is_one_sentence_and_exit_2(ecos: Ecos, words: tuple[str, ...]) -> None:
+def test_wrong_usage_exits_2_with_message_and_no_traceback(
+    ecos: Ecos, words: tuple[str, ...]
+) -> None:
     told = ecos(*words)
 
     assert told.code == 2
@@ -140,7 +148,7 @@ def test_wrong_usage_is_one_sentence_and_exit_2(ecos: Ecos, words: tuple[str, ..
 
 
 @pytest.mark.parametrize("word", ["status", "why", "parked", "rebuild"])
-def test_a_folder_without_a_ledger_names_the_variable(ecos: Ecos, word: str) -> None:
+def test_missing_ledger_error_names_ecos_data_dir_variable(ecos: Ecos, word: str) -> None:
     more = {"why": ["WAZAA#29"], "rebuild": ["--check"]}.get(word, [])
 
     told = ecos(word, *more, ECOS_DATA_DIR="/nowhere")
@@ -150,7 +158,7 @@ def test_a_folder_without_a_ledger_names_the_variable(ecos: Ecos, word: str) -> 
     assert told.err.count("\n") == 1
 
 
-def test_no_variable_but_ours_changes_what_a_command_line_means(
+def test_cli_ignores_clicks_automatic_environment_variables(
     ecos: Ecos, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     plain = ecos("version")
@@ -161,7 +169,7 @@ def test_no_variable_but_ours_changes_what_a_command_line_means(
     assert "{" not in ecos("status").out
 
 
-def test_a_broken_invariant_is_told_whole_but_for_secrets(
+def test_broken_invariant_exits_70_with_traceback_and_redacted_secrets(
     ecos: Ecos, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     @click.command("version")
@@ -178,7 +186,7 @@ def test_a_broken_invariant_is_told_whole_but_for_secrets(
     assert "secret" not in told.err.replace("a secret", "")
 
 
-def test_the_package_runs_as_the_command(
+def test_running_bot_package_as_main_executes_the_cli(
     monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(sys, "argv", ["ecos", "version"])
@@ -190,7 +198,7 @@ def test_the_package_runs_as_the_command(
 
 
 @pytest.mark.parametrize("damage", ["open", "no setting"])
-def test_a_damaged_settings_file_stops_only_what_needs_it(
+def test_damaged_settings_file_fails_only_commands_that_need_settings(
     ecos: Ecos, folder: Path, damage: str
 ) -> None:
     file = folder / "ecos.env"

@@ -16,8 +16,8 @@ from bot.lab.sandbox.world import World
 from bot.running import run_replica
 from bot.system.clock import wall_clock
 from bot.vocabulary import HOUR, IssueId
-from tests.cli.living import STORY, WAZAA, environment
-from tests.replica.harness import seeded_store
+from tests.cli.living import STORY, WAZAA, build_bot_environment
+from tests.replica.harness import build_seeded_store
 
 
 class Keyboard(io.StringIO):
@@ -27,8 +27,10 @@ class Keyboard(io.StringIO):
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_the_first_merge_offers_to_turn_it_on(tmp_path, monkeypatch, capfd):
-    store, file = seeded_store(STORY), tmp_path / "ecosystem.yml"
+async def test_first_merge_command_offers_to_enable_merging_and_merges_after_consent(
+    tmp_path, monkeypatch, capfd
+):
+    store, file = build_seeded_store(STORY), tmp_path / "ecosystem.yml"
     world = World(replace(store, user_tokens=store.user_tokens.set("ghp_a", store.logins["anna"])))
     world.act(acts.OpenPull("anna", WAZAA, "Work", "", 40, {"a.py": "1"}), wall_clock() - HOUR)
     pull = IssueId(store.repository_named(WAZAA).id, 40)
@@ -40,7 +42,7 @@ async def test_the_first_merge_offers_to_turn_it_on(tmp_path, monkeypatch, capfd
         return await asyncio.to_thread(main, ("merge", "WAZAA#40", *options), variables)
 
     async with shell.running(world, None, tmp_path / "journal.jsonl", wall_clock) as box:
-        variables = environment(tmp_path / "data", box.api_url)
+        variables = build_bot_environment(tmp_path / "data", box.api_url)
         del (
             variables["ECOS_APP_ID"],
             variables["ECOS_PRIVATE_KEY"],
@@ -75,14 +77,14 @@ async def test_the_first_merge_offers_to_turn_it_on(tmp_path, monkeypatch, capfd
         ),
     ],
 )
-def test_turning_it_on_keeps_the_rest_of_the_policy(tmp_path, before, after):
+def test_enabling_merging_preserves_rest_of_policy_file(tmp_path, before, after):
     file = tmp_path / "ecosystem.yml"
     file.write_bytes(before)
     turn_on_merging(file)
     assert file.read_bytes() == after
 
 
-def test_a_policy_that_takes_no_further_line_stays_as_it_is(tmp_path):
+def test_enabling_merging_fails_and_leaves_flow_style_yaml_policy_unchanged(tmp_path):
     file = tmp_path / "ecosystem.yml"
     file.write_text("{owners: [acme]}")
     with pytest.raises(Misconfigured, match="yourself"):

@@ -1,4 +1,4 @@
-"""The commands that are made from operations, and those of comments, with ``--json`` and a running bot."""
+"""CLI commands that are generated from operations or comment commands, with ``--json`` and a running bot."""
 
 import asyncio
 import json
@@ -9,7 +9,7 @@ import pytest
 
 from bot.cli.plans import drafting
 from bot.errors import Outage
-from tests.cli.living import lived_in, sandbox, settled
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 
 pytestmark = pytest.mark.anyio
@@ -27,9 +27,11 @@ COMMANDS: tuple[tuple[str, int, dict[str, Any]], ...] = (
 
 
 @pytest.mark.long
-async def test_a_result_is_one_object_with_its_exit_code(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life, lived_in(life) as replica:
-        await settled(life, replica)
+async def test_commands_sent_to_running_bot_print_json_object_with_matching_exit_code(
+    tmp_path: Path,
+) -> None:
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         for command, expected, fields in COMMANDS:
             code, out, _ = await ecos(life.environment, *command.split(), "--json")
             result = json.loads(out)
@@ -43,12 +45,12 @@ async def test_a_result_is_one_object_with_its_exit_code(tmp_path: Path) -> None
         assert "WAZAA#29" in story
 
 
-async def test_a_draft_that_is_late_is_not_blamed_on_missing_workers(
+async def test_draft_timeout_without_queued_job_reports_no_progress_not_missing_workers(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """No job waits, and no report comes."""
     monkeypatch.setattr(drafting, "NO_PROGRESS_TIMEOUT_SECONDS", drafting.POLL_INTERVAL_SECONDS)
-    async with sandbox(tmp_path) as life, lived_in(life):
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life):
         with pytest.raises(Outage, match="has made no progress"):
             await asyncio.to_thread(
                 drafting._wait_for_draft_report, life.environment, "0", needs_worker=True

@@ -1,4 +1,4 @@
-"""A running bot adopts a changed policy file, and keeps the last good one."""
+"""A running bot reloads a changed policy file, and keeps the last valid policy if the file is broken."""
 
 import asyncio
 
@@ -6,7 +6,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from bot.system import file_changes
-from tests.cli.living import lived_in, sandbox
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox
 
 pytestmark = pytest.mark.anyio
 GOOD = "owners: [gerivdb]\n"
@@ -22,12 +22,12 @@ def _quick_looks(monkeypatch):
     monkeypatch.setattr(file_changes, "POLL_INTERVAL_SECONDS", 0.01)
 
 
-async def test_a_change_applies_and_a_broken_file_leaves_the_last_good_one(tmp_path):
+async def test_bot_reloads_changed_policy_and_keeps_last_valid_policy_if_file_breaks(tmp_path):
     file = tmp_path / "ecosystem.yml"
     file.write_text(GOOD)
-    async with sandbox(tmp_path) as life:
+    async with open_live_sandbox(tmp_path) as life:
         life.environment["ECOS_ECOSYSTEM"] = str(file)
-        async with lived_in(life) as replica:
+        async with run_bot_in_sandbox(life) as replica:
             file.write_text(f"{GOOD}master_issues: [gerivdb/WAZAA#29]\n")
             await wait_until(lambda: any("<!-- ecos:" in text for text in life.comments()))
 
@@ -50,7 +50,7 @@ async def test_a_change_applies_and_a_broken_file_leaves_the_last_good_one(tmp_p
             assert "`agent_rules` has no `label` any more" in str(lines)
 
 
-async def test_a_file_that_is_still_being_written_is_no_change(tmp_path):
+async def test_file_watcher_reports_change_only_after_file_stops_changing(tmp_path):
     file = tmp_path / "file"
     versions = iter(["a", "a", "a half", "a whole", "a whole"])
 

@@ -1,4 +1,4 @@
-"""The commands that read, on the folder that a bot left behind."""
+"""The read-only commands, run on the data folder of a bot that has stopped."""
 
 import json
 from datetime import UTC, datetime
@@ -20,7 +20,7 @@ from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.views import build_overview
 from bot.vocabulary import AttemptId, DeliveryId, InstallationId, UserId
 from tests.cli.conftest import Ecos
-from tests.state.logs import START, Writer
+from tests.state.logs import START, LogBuilder
 
 SVG = "{http://www.w3.org/2000/svg}"
 
@@ -47,13 +47,13 @@ def helping(folder: Path) -> Decided:
     raise AssertionError("nobody was helped")
 
 
-def spoil(folder: Path, sql: str) -> None:
+def corrupt_ledger_with_sql(folder: Path, sql: str) -> None:
     db = apsw.Connection(str(folder / "ledger.sqlite"))
     db.execute(sql)
     db.close()
 
 
-def test_status_counts_what_is_known(ecos: Ecos) -> None:
+def test_status_counts_items_links_and_imported_repositories(ecos: Ecos) -> None:
     told = json.loads(ecos("status", "--json").out)
 
     assert (told["items"], told["links"], told["confirmed"]) == (3, 1, 1)
@@ -72,7 +72,7 @@ def test_status_counts_what_is_known(ecos: Ecos) -> None:
         *("WAZAA#29.", "(WAZAA#29),", "“WAZAA#29”", " WAZAA#29\n"),
     ],
 )
-def test_status_of_an_item_lists_its_links_and_leaves_their_proofs_to_why(
+def test_item_status_lists_links_and_only_why_command_shows_their_evidence(
     ecos: Ecos, name: str
 ) -> None:
     told = ecos("status", name)
@@ -84,7 +84,7 @@ def test_status_of_an_item_lists_its_links_and_leaves_their_proofs_to_why(
     assert proof in ecos("why", name).out
 
 
-def test_status_of_an_item_as_json_carries_the_words(ecos: Ecos) -> None:
+def test_item_status_json_includes_title_quote_and_author_of_link(ecos: Ecos) -> None:
     (link,) = json.loads(ecos("status", "WAZAA#29", "--json").out)["links"]
 
     assert (link["relation"], link["ref"]) == ("depends-on", "gerivdb/FLUENCE#20")
@@ -94,7 +94,7 @@ def test_status_of_an_item_as_json_carries_the_words(ecos: Ecos) -> None:
     assert (reason["provenance"]["login"], reason["provenance"]["right"]) == ("anna", "admin")
 
 
-def test_a_graph_shows_what_is_linked_now_and_what_was_not_then(
+def test_graph_shows_link_now_but_not_at_a_time_before_the_link(
     ecos: Ecos, linking: Decided
 ) -> None:
     before = datetime.fromtimestamp((linking.observed.at - 1) / 1000, UTC).isoformat()
@@ -104,7 +104,7 @@ def test_a_graph_shows_what_is_linked_now_and_what_was_not_then(
     assert ecos("graph", "NOBODY#1").code == 1
 
 
-def test_a_graph_becomes_a_picture_that_stands_alone(ecos: Ecos, tmp_path: Path) -> None:
+def test_graph_out_option_writes_self_contained_svg(ecos: Ecos, tmp_path: Path) -> None:
     file = tmp_path / "plan.svg"
     told = ecos("graph", "WAZAA#29", "--out", str(file))
     drawn = ET.parse(file).getroot()
@@ -113,12 +113,14 @@ def test_a_graph_becomes_a_picture_that_stands_alone(ecos: Ecos, tmp_path: Path)
     assert drawn.tag == f"{SVG}svg"
     words = {span.text for span in drawn.iter(f"{SVG}tspan")}
     assert {"WAZAA#29 The plan", "FLUENCE#20 Streams"} <= words
-    classes = {name for one in drawn.iter() for name in one.get("class", "").split()}
+    classes = {name for element in drawn.iter() for name in element.get("class", "").split()}
     sheet = drawn.findtext(f"{SVG}style") or ""
     assert [name for name in classes - {"graph", "solid"} if f".{name}" not in sheet] == []
 
 
-def test_a_picture_of_nothing_is_not_drawn(ecos: Ecos, tmp_path: Path) -> None:
+def test_graph_writes_no_svg_for_unlinked_item_or_missing_directory(
+    ecos: Ecos, tmp_path: Path
+) -> None:
     alone = ecos("graph", "FLUENCE#21", "--out", str(tmp_path / "no.svg"))
     nowhere = ecos("graph", "WAZAA#29", "--out", str(tmp_path / "no" / "where.svg"))
 
@@ -129,18 +131,20 @@ def test_a_picture_of_nothing_is_not_drawn(ecos: Ecos, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", ["nonsense", "NOBODY#1"])
-def test_status_of_what_nobody_knows_is_exit_1(ecos: Ecos, name: str) -> None:
+def test_status_of_invalid_reference_or_unknown_repository_exits_1(ecos: Ecos, name: str) -> None:
     told = ecos("status", name)
 
     assert told.code == 1
     assert told.err.startswith(name) or name in told.err
 
 
-def test_status_before_a_decision_does_not_know_what_it_found(
+def test_status_at_past_time_omits_link_recorded_later(
     ecos: Ecos, folder: Path, linking: Decided
 ) -> None:
     with LedgerReader(folder / "ledger.sqlite") as history:
-        received, decided, *_ = [one.entry for one in history.find_entries_by_key(linking.cause)]
+        received, decided, *_ = [
+            committed.entry for committed in history.find_entries_by_key(linking.cause)
+        ]
     before = ecos("status", "--json", "--at", iso(decided.recorded_at - 1))
     after = ecos("status", "--json", "--at", iso(decided.recorded_at))
 
@@ -149,18 +153,18 @@ def test_status_before_a_decision_does_not_know_what_it_found(
     assert json.loads(after.out)["links"] == 1
 
 
-def test_status_before_the_first_entry_says_so(ecos: Ecos) -> None:
+def test_status_at_time_before_first_log_entry_reports_no_data(ecos: Ecos) -> None:
     told = ecos("status", "--at", "2001-02-03")
 
     assert told.code == 1
     assert "ecos had no data at that time: its log starts at 20" in told.err
 
 
-def test_a_time_that_is_none_is_wrong_usage(ecos: Ecos) -> None:
+def test_status_with_unparsable_time_exits_2(ecos: Ecos) -> None:
     assert ecos("status", "--at", "yesterday").code == 2
 
 
-def test_why_tells_a_delivery_from_its_webhook_to_its_comment(ecos: Ecos, helping: Decided) -> None:
+def test_why_command_traces_delivery_from_webhook_to_reply(ecos: Ecos, helping: Decided) -> None:
     guid = helping.cause.partition(":")[2]
 
     told = ecos("why", guid)
@@ -183,7 +187,9 @@ def test_why_tells_a_delivery_from_its_webhook_to_its_comment(ecos: Ecos, helpin
     assert kinds.count("done") == len(helping.actions)
 
 
-def test_why_tells_the_same_of_an_action(ecos: Ecos, helping: Decided, folder: Path) -> None:
+def test_why_command_prints_same_trace_for_action_id_as_for_its_delivery(
+    ecos: Ecos, helping: Decided, folder: Path
+) -> None:
     told = ecos("why", helping.cause)
     (action,) = {
         line.split("(")[1][:20] for line in told.out.splitlines() if "to do: reply" in line
@@ -192,7 +198,9 @@ def test_why_tells_the_same_of_an_action(ecos: Ecos, helping: Decided, folder: P
     assert ecos("why", action).out == told.out
 
 
-def test_why_of_an_item_tells_its_links_and_what_touched_it(ecos: Ecos, linking: Decided) -> None:
+def test_why_command_lists_an_items_links_and_the_events_that_affected_it(
+    ecos: Ecos, linking: Decided
+) -> None:
     told = ecos("why", "WAZAA#29")
 
     assert "states WAZAA#29 depends-on FLUENCE#20, with `Depends on: FLUENCE#20`" in told.out
@@ -200,20 +208,24 @@ def test_why_of_an_item_tells_its_links_and_what_touched_it(ecos: Ecos, linking:
     assert linking.cause in json.loads(ecos("why", "WAZAA#29", "--json").out)["causes"]
 
 
-def test_an_item_without_its_repository_is_asked_for_it(ecos: Ecos) -> None:
+def test_issue_number_without_repository_fails_with_syntax_hint(ecos: Ecos) -> None:
     for command in ("status", "why", "graph"):
         told = ecos(command, "#12")
 
         assert (told.code, told.err) == (1, "#12 names no repository: write REPO#12\n")
 
 
-def test_where_an_actions_id_stands_is_told_as_it_is(ecos: Ecos, helping: Decided) -> None:
+def test_why_command_shows_action_ids_where_its_error_hint_says(
+    ecos: Ecos, helping: Decided
+) -> None:
     assert "an action's id where `ecos why` tells its delivery" in ecos("why", "0-0-0").err
     assert f"({make_action_id(helping.cause, 0)})" in ecos("why", helping.cause).out
 
 
 @pytest.mark.parametrize("words", [("status",), ("link", "WAZAA#29", "from", "FLUENCE#20")])
-def test_a_folder_that_cannot_be_names_its_variable(ecos: Ecos, words: tuple[str, ...]) -> None:
+def test_too_long_data_folder_path_error_names_ecos_data_dir_variable(
+    ecos: Ecos, words: tuple[str, ...]
+) -> None:
     told = ecos(*words, ECOS_DATA_DIR="long" * 100)
 
     assert told.code == 2
@@ -222,20 +234,20 @@ def test_a_folder_that_cannot_be_names_its_variable(ecos: Ecos, words: tuple[str
 
 
 @pytest.mark.parametrize("subject", ["0-0-0", "WAZAA#4000"])
-def test_why_of_what_nobody_knows_says_what_to_do_next(ecos: Ecos, subject: str) -> None:
+def test_why_command_with_unknown_subject_exits_1_with_advice(ecos: Ecos, subject: str) -> None:
     told = ecos("why", subject)
 
     assert told.code == 1
     assert "settings on GitHub" in told.err or "check the number" in told.err
 
 
-def test_help_is_answered_here(ecos: Ecos) -> None:
+def test_help_works_without_data_folder_and_rejects_unknown_commands(ecos: Ecos) -> None:
     assert ecos("help", "link", ECOS_DATA_DIR="/nowhere").code == 0
     assert ecos("help", "a", "b").code == 1
     assert "No such command 'zz'." in ecos("help", "zz").err
 
 
-def test_an_acting_command_needs_the_bot(ecos: Ecos) -> None:
+def test_link_and_unlink_fail_without_running_bot(ecos: Ecos) -> None:
     for words in (("link", "WAZAA#29", "from", "FLUENCE#20"), ("unlink", "--as=uses", "WAZAA#29")):
         told = ecos(*words)
 
@@ -243,13 +255,15 @@ def test_an_acting_command_needs_the_bot(ecos: Ecos) -> None:
         assert "start it with `ecos serve`" in told.err
 
 
-def test_nothing_is_parked(ecos: Ecos) -> None:
+def test_parked_command_lists_nothing_and_retry_fails_when_no_event_is_parked(ecos: Ecos) -> None:
     assert ecos("parked").out == ecos("parked", "list").out == "Nothing is parked.\n"
     assert json.loads(ecos("parked", "list", "--json").out) == []
     assert ecos("parked", "retry", "4242:0").code == 1
 
 
-def test_a_whole_log_verifies_and_so_does_its_export(ecos: Ecos, tmp_path: Path) -> None:
+def test_log_verify_accepts_intact_log_and_export_but_detects_missing_line(
+    ecos: Ecos, tmp_path: Path
+) -> None:
     export = tmp_path / "log.jsonl"
 
     assert ecos("log", "verify").code == 0
@@ -265,8 +279,10 @@ def test_a_whole_log_verifies_and_so_does_its_export(ecos: Ecos, tmp_path: Path)
     assert ecos("log", "verify", "--export", str(tmp_path / "none")).code == 2
 
 
-def test_verify_names_the_first_entry_that_was_changed(ecos: Ecos, folder: Path) -> None:
-    spoil(folder, "UPDATE entries SET payload = CAST('{}' AS BLOB) WHERE idx IN (5, 7)")
+def test_log_verify_names_first_tampered_entry(ecos: Ecos, folder: Path) -> None:
+    corrupt_ledger_with_sql(
+        folder, "UPDATE entries SET payload = CAST('{}' AS BLOB) WHERE idx IN (5, 7)"
+    )
 
     told = ecos("log", "verify")
 
@@ -274,13 +290,15 @@ def test_verify_names_the_first_entry_that_was_changed(ecos: Ecos, folder: Path)
     assert told.out.startswith("entry 5 is damaged: hash does not match")
 
 
-def test_verify_finds_a_text_that_was_changed(ecos: Ecos, folder: Path) -> None:
-    spoil(folder, "UPDATE texts SET content = CAST('other' AS BLOB) WHERE rowid = 1")
+def test_log_verify_detects_tampered_stored_text(ecos: Ecos, folder: Path) -> None:
+    corrupt_ledger_with_sql(
+        folder, "UPDATE texts SET content = CAST('other' AS BLOB) WHERE rowid = 1"
+    )
 
     assert ecos("log", "verify").code == 1
 
 
-def test_what_is_rebuilt_is_what_there_was(ecos: Ecos) -> None:
+def test_rebuild_check_finds_no_difference_on_intact_ledger(ecos: Ecos) -> None:
     told = ecos("rebuild", "--check")
 
     assert told.code == 0, told.out
@@ -289,11 +307,11 @@ def test_what_is_rebuilt_is_what_there_was(ecos: Ecos) -> None:
     assert "same 0" not in told.out
 
 
-def test_rebuild_notices_a_snapshot_of_another_state(ecos: Ecos, folder: Path) -> None:
+def test_rebuild_check_detects_snapshot_with_wrong_state_hash(ecos: Ecos, folder: Path) -> None:
     with LedgerReader(folder / "ledger.sqlite") as history:
         kept = history.get_latest_snapshot(FOLD_VERSION)
     assert kept is not None, "a bot that stops cleanly saves its state"
-    spoil(folder, f"UPDATE snapshots SET state_hash = '{'0' * 64}'")
+    corrupt_ledger_with_sql(folder, f"UPDATE snapshots SET state_hash = '{'0' * 64}'")
 
     told = ecos("rebuild", "--check")
 
@@ -302,8 +320,10 @@ def test_rebuild_notices_a_snapshot_of_another_state(ecos: Ecos, folder: Path) -
     assert json.loads(ecos("status", "--json").out)["links"] == 1, "it is left aside"
 
 
-def test_rebuild_notices_a_decision_that_comes_out_otherwise(ecos: Ecos, folder: Path) -> None:
-    spoil(
+def test_rebuild_check_detects_logged_decision_that_differs_on_replay(
+    ecos: Ecos, folder: Path
+) -> None:
+    corrupt_ledger_with_sql(
         folder,
         "UPDATE entries SET payload = CAST(replace(CAST(payload AS TEXT), 'depends-on', 'feeds') AS BLOB)"
         " WHERE kind = 'decided'",
@@ -315,10 +335,10 @@ def test_rebuild_notices_a_decision_that_comes_out_otherwise(ecos: Ecos, folder:
     assert "would be decided differently today" in told.out
 
 
-def test_people_cannot_steer_the_terminal(ecos: Ecos, folder: Path) -> None:
-    spoil(folder, "UPDATE entries SET payload = CAST(replace(CAST(payload AS TEXT),"
+def test_terminal_escape_codes_in_user_login_are_neutralized(ecos: Ecos, folder: Path) -> None:
+    corrupt_ledger_with_sql(folder, "UPDATE entries SET payload = CAST(replace(CAST(payload AS TEXT),"
         " '\"login\":\"anna\"', '\"login\":\"an\\u001b[31mna\"') AS BLOB) WHERE kind = 'decided'")  # fmt: skip
-    spoil(folder, "DELETE FROM snapshots")
+    corrupt_ledger_with_sql(folder, "DELETE FROM snapshots")
 
     told = ecos("why", "WAZAA#29")
 
@@ -330,9 +350,9 @@ def iso(instant: int) -> str:
     return datetime.fromtimestamp(instant / 1000, UTC).isoformat()
 
 
-def test_status_names_what_is_missing_and_who_is_suspended() -> None:
-    log = Writer()
-    log.find(InstallationObserved(InstallationId(5), UserId(1), "octo", suspended=True))
+def test_status_lists_missing_webhooks_and_suspended_installations() -> None:
+    log = LogBuilder()
+    log.record_decision(InstallationObserved(InstallationId(5), UserId(1), "octo", suspended=True))
     log.write(DeliveryMissed(DeliveryId("a"), AttemptId(1), "issues", "opened", START), "7:a")
     lines = _render_overview(
         build_overview(log.state), LedgerView(MemoryHistory(), log.state), None

@@ -59,7 +59,7 @@ def used(user: User, command: str = "status") -> str | None:
     return redirect_to_demo(user, command).get("ECOS_DATA_DIR")
 
 
-def test_a_command_says_so_each_time_and_help_does_not(
+def test_commands_print_notice_when_using_running_demo_but_help_does_not(
     user: User, demo: Demo, capfd: Capture
 ) -> None:
     for words, err in (("status WAZAA#29", NOTICE), ("log verify", NOTICE), ("status --help", "")):
@@ -80,13 +80,15 @@ def test_a_command_says_so_each_time_and_help_does_not(
         "leave",
     ],
 )
-def test_some_commands_never_use_it(user: User, demo: Demo, capfd: Capture, words: str) -> None:
+def test_serve_erase_backup_and_similar_commands_never_use_running_demo(
+    user: User, demo: Demo, capfd: Capture, words: str
+) -> None:
     assert terminal.main(words.split(), user) != 0
     said = "".join(capfd.readouterr())
     assert (URL in said, demo.folder in said, Path("copy").exists()) == (False, False, False)
 
 
-def test_the_commands_that_it_names_exist() -> None:
+def test_all_commands_in_the_demo_exclusion_lists_exist() -> None:
     for words in COMMANDS_NEVER_USING_DEMO | COMMANDS_PREFERRING_SCAN:
         command: click.Command | None = terminal.ecos
         for word in words.split():
@@ -96,7 +98,7 @@ def test_the_commands_that_it_names_exist() -> None:
 
 
 @pytest.mark.parametrize("name", ["ECOS_DATA_DIR", "ECOS_URL"])
-def test_a_variable_comes_first(user: User, demo: Demo, name: str) -> None:
+def test_data_dir_or_url_variable_overrides_running_demo(user: User, demo: Demo, name: str) -> None:
     assert redirect_to_demo(user | {name: "mine"}, "status") == user | {name: "mine"}
     assert used(user | {name: ""}) == demo.folder
 
@@ -111,7 +113,7 @@ def test_a_variable_comes_first(user: User, demo: Demo, name: str) -> None:
         get_ledger_path,
     ],
 )
-def test_the_folder_of_a_server_comes_first(
+def test_local_server_data_folder_overrides_running_demo(
     user: User, demo: Demo, place: Callable[[Path], Path]
 ) -> None:
     (get_data_dir({}) / "sandbox").mkdir(parents=True)
@@ -120,7 +122,7 @@ def test_the_folder_of_a_server_comes_first(
     assert used(user, "session") is None
 
 
-def test_a_newer_scan_keeps_the_commands_that_it_can_answer(
+def test_scan_newer_than_demo_is_used_for_commands_that_a_scan_supports(
     user: User, demo: Demo, capfd: Capture
 ) -> None:
     get_data_dir({}).mkdir()
@@ -135,7 +137,7 @@ def test_a_newer_scan_keeps_the_commands_that_it_can_answer(
     assert "Using your scan" in capfd.readouterr().err
 
 
-def test_of_two_demos_the_newer_is_used(
+def test_newest_of_two_running_demos_is_used(
     user: User, demo: Demo, tmp_path: Path, capfd: Capture
 ) -> None:
     with announce_demo(user, demo._replace(folder=str(tmp_path))) as ready:
@@ -160,7 +162,9 @@ def test_a_command_waits_while_the_demo_loads(
         assert "start it again with `ecos demo`" in capfd.readouterr().err
 
 
-def test_a_killed_demo_is_ignored_and_its_file_is_removed(user: User, tmp_path: Path) -> None:
+def test_killed_demo_is_ignored_and_next_demo_removes_its_state_file(
+    user: User, tmp_path: Path
+) -> None:
     code = (
         "import os; from bot.cli.client.running_demo import *\n"
         "with announced(os.environ, Demo(os.environ['HOME'], '', '')) as ready: ready(); print(flush=True); input()"
@@ -179,7 +183,7 @@ def test_a_killed_demo_is_ignored_and_its_file_is_removed(user: User, tmp_path: 
     assert [*Path(user["HOME"]).rglob("demos/*")] == []
 
 
-def test_what_others_may_have_written_is_ignored(
+def test_demo_state_file_writable_or_owned_by_other_users_is_ignored(
     user: User, demo: Demo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (file,) = files(user)
@@ -197,13 +201,15 @@ def test_what_others_may_have_written_is_ignored(
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"folder": "/no/such", "url": "", "story": ""}'])
-def test_a_damaged_file_is_ignored(user: User, demo: Demo, text: str) -> None:
+def test_damaged_demo_state_file_is_ignored(user: User, demo: Demo, text: str) -> None:
     files(user)[0].write_text(text)
     assert used(user) is None
 
 
 @pytest.mark.parametrize("homeless", [{}, {"HOME": "."}, {"XDG_STATE_HOME": "state"}])
-def test_without_a_home_it_says_what_to_set(user: User, homeless: User, capfd: Capture) -> None:
+def test_demo_without_home_directory_tells_user_to_set_ecos_data_dir(
+    user: User, homeless: User, capfd: Capture
+) -> None:
     with announce_demo(homeless, Demo("/data", URL, "")):
         assert not [*Path().iterdir()]
     assert "Set ECOS_DATA_DIR=/data there" in capfd.readouterr().err
@@ -219,7 +225,7 @@ def test_without_a_home_it_says_what_to_set(user: User, homeless: User, capfd: C
     ],
 )
 @pytest.mark.usefixtures("demo")
-def test_orchestrate_simulates_nothing_elsewhere(
+def test_orchestrate_reports_missing_settings_instead_of_falling_back_to_demo(
     user: User, capfd: Capture, words: str, variables: User, said: str
 ) -> None:
     assert terminal.main(["orchestrate", *words.split()], user | variables) == 2

@@ -1,4 +1,4 @@
-"""What a terminal shows, and what a pipe gets instead."""
+"""The output of commands on a terminal and in a pipe."""
 
 import os
 import pty
@@ -12,15 +12,15 @@ import pytest
 
 from bot.cli.output import styled
 from bot.cli.scan import screen
-from tests.cli.conftest import Ecos, unstyled
-from tests.cli.played import Played
+from tests.cli.conftest import Ecos, strip_terminal_styles
+from tests.cli.played import PlayedStory
 
 COLOUR = re.compile(r"\x1b\[(?:[0-9]+;)*3[0-7]")
 HOSTILE = "[red]a[/red] :smile: \x1b[2J\nb"
 
 
 @pytest.fixture
-def folder(small: Played) -> Path:
+def folder(small: PlayedStory) -> Path:
     """It has a plan. These commands only read it."""
     return small.folder
 
@@ -41,29 +41,29 @@ def on_terminal(folder: Path, *arguments: str, **variables: str) -> str:
 def test_status_shows_the_plans_with_colour_and_links(folder: Path) -> None:
     shown = on_terminal(folder, "status")
 
-    assert re.search(r"(?m)^docs#3 .* [█░]{10} \d+/\d+", unstyled(shown))
+    assert re.search(r"(?m)^docs#3 .* [█░]{10} \d+/\d+", strip_terminal_styles(shown))
     assert re.search(r"\x1b\]8;[^;]*;http://127.0.0.1:\d+/octo/docs/issues/3", shown)
     assert COLOUR.search(shown)
     assert "batched" not in shown
 
 
 @pytest.mark.long
-def test_all_adds_the_links_to_a_roll_up_without_markdown(folder: Path) -> None:
+def test_status_all_shows_roll_up_and_links_without_raw_markdown(folder: Path) -> None:
     shown = on_terminal(folder, "status", "docs#3", "--all", NO_COLOR="1")
 
-    assert re.match(r"docs#3 .*\n[█░]{10} ", unstyled(shown))
+    assert re.match(r"docs#3 .*\n[█░]{10} ", strip_terminal_styles(shown))
     assert "• " in shown
     assert "as of entry" in shown
     assert not re.search(r"\*\*|`", shown)
     assert not COLOUR.search(shown)
 
 
-def test_help_has_colour_unless_it_is_turned_off(folder: Path) -> None:
+def test_help_is_coloured_unless_no_color_is_set(folder: Path) -> None:
     assert COLOUR.search(on_terminal(folder, "--help"))
     assert "\x1b" not in on_terminal(folder, "--help", NO_COLOR="1")
 
 
-def test_a_pipe_gets_the_released_lines_first_and_then_the_progress(ecos: Ecos) -> None:
+def test_piped_status_prints_plain_summary_and_plan_progress_in_fixed_order(ecos: Ecos) -> None:
     everything, plan = ecos("status").out, ecos("status", "docs#3").out
 
     assert re.search(r"(?s)^ecos knows .*\n  batched .*\n  as of .*\nPlans .*docs#3", everything)
@@ -71,7 +71,7 @@ def test_a_pipe_gets_the_released_lines_first_and_then_the_progress(ecos: Ecos) 
     assert "\x1b" not in everything + plan
 
 
-def test_a_large_plan_fits_on_the_screen_with_some_of_each_status(
+def test_large_plan_is_truncated_to_screen_height_with_rows_of_each_open_status(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(screen, "is_stdout_terminal", lambda: True)
@@ -95,7 +95,9 @@ def test_a_large_plan_fits_on_the_screen_with_some_of_each_status(
     assert lines[-1] == "437 more: ecos status 'api#1' --all"
 
 
-def test_what_people_wrote_stays_text(capsys: pytest.CaptureFixture[str]) -> None:
+def test_markup_and_escape_codes_in_user_text_are_not_interpreted(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     styled.print_table(("title",), [(HOSTILE,)])
     styled.print_markdown(
         f"`{HOSTILE}`\n\n<details><summary>More</summary>\n\nFolded\n\n</details>"
@@ -107,7 +109,7 @@ def test_what_people_wrote_stays_text(capsys: pytest.CaptureFixture[str]) -> Non
 
 
 @pytest.mark.parametrize("line", ["status", "brief", "ready", "why api#1", "track api#1", "drafts"])
-def test_an_empty_folder_leads_to_scan_or_demo(
+def test_commands_in_empty_folder_suggest_scan_or_demo(
     ecos: Ecos, line: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
@@ -117,14 +119,16 @@ def test_an_empty_folder_leads_to_scan_or_demo(
     assert re.search("`ecos scan OWNER`.*`ecos demo`", told.err)
 
 
-def test_inline_html_leaves_no_empty_lines(capsys: pytest.CaptureFixture[str]) -> None:
+def test_inline_html_in_markdown_is_stripped_without_extra_blank_lines(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     styled.print_markdown("Costs <span>$</span>2 in x#<!-- -->2, `<sub>`\n\n<sub>Small</sub>")
 
     lines = [line.strip() for line in capsys.readouterr().out.splitlines()]
     assert lines == ["Costs $2 in x#2, <sub>", "", "Small"]
 
 
-def test_a_pipe_that_is_not_utf_8_stops_nothing(folder: Path) -> None:
+def test_status_works_when_stdout_encoding_is_not_utf_8(folder: Path) -> None:
     given = {"ECOS_DATA_DIR": str(folder), "PYTHONIOENCODING": "cp1252"}
 
     shown = subprocess.check_output([sys.executable, "-m", "bot", "status"], env=os.environ | given)
@@ -132,7 +136,7 @@ def test_a_pipe_that_is_not_utf_8_stops_nothing(folder: Path) -> None:
     assert b"0 of 1 done" in shown
 
 
-def test_a_narrow_terminal_cuts_no_id(
+def test_table_on_narrow_terminal_does_not_truncate_ids(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv("COLUMNS", "40")
@@ -143,7 +147,7 @@ def test_a_narrow_terminal_cuts_no_id(
     assert tuple(capsys.readouterr().out.splitlines()[1].split()) == row
 
 
-def test_the_way_back_from_a_link_can_be_pasted(capsys: pytest.CaptureFixture[str]) -> None:
+def test_unlink_hint_is_printed_as_quoted_shell_command(capsys: pytest.CaptureFixture[str]) -> None:
     styled.print_markdown("To take it back, write `/ecos unlink api#3 from web#6`.")
 
     assert "write ecos unlink 'api#3' from 'web#6'." in capsys.readouterr().out
@@ -157,7 +161,7 @@ def test_a_title_that_looks_like_a_command_is_not_rewritten(
     assert "/ecos link #12 fails" in capsys.readouterr().out
 
 
-def test_an_open_entry_is_not_done_because_a_ticked_one_has_its_words(
+def test_open_task_is_not_shown_as_done_when_ticked_task_has_same_title(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(screen, "is_stdout_terminal", lambda: True)

@@ -1,4 +1,4 @@
-"""Who may run ``ecos up``, what it keeps of a model, and what it announces."""
+"""``ecos up``: who may run it, which model settings it saves, and which news it prints."""
 
 import subprocess
 
@@ -22,13 +22,13 @@ MODEL = "http://localhost:4000/v1 house"
 
 
 @pytest.mark.parametrize("name", ["ECOS_IN_RUN", "ECOS_TOKEN", "ECOS_URL"])
-def test_only_the_operator_gets_a_data_folder(name, tmp_path):
+def test_ecos_up_is_refused_for_agents_and_remote_clients(name, tmp_path):
     with pytest.raises(Misconfigured, match="is for the operator"):
         choose_data_folder({"HOME": str(tmp_path), "ECOS_DATA_DIR": str(tmp_path), name: "1"})
 
 
 @pytest.mark.parametrize("variable", ["GATEWAY", "$GATEWAY", "$env:GATEWAY", "%GATEWAY%"])
-def test_only_the_name_of_the_keys_variable_is_kept(variable):
+def test_model_settings_save_api_key_variable_name_but_not_the_key(variable):
     saved = parse_model_choice(f"{MODEL} {variable}", ENVIRONMENT)
 
     settings = ENVIRONMENT | saved
@@ -38,7 +38,7 @@ def test_only_the_name_of_the_keys_variable_is_kept(variable):
 
 
 @pytest.mark.parametrize("answer", [KEY, f"{MODEL} {KEY}", f"{MODEL} GH_TOKEN", f"{MODEL} ALIAS"])
-def test_a_key_or_a_token_for_github_is_refused_and_not_repeated(answer):
+def test_model_prompt_rejects_literal_key_or_github_token_without_echoing_the_key(answer):
     with pytest.raises(Misconfigured) as refusal:
         parse_model_choice(answer, ENVIRONMENT)
 
@@ -46,14 +46,14 @@ def test_a_key_or_a_token_for_github_is_refused_and_not_repeated(answer):
 
 
 @pytest.mark.parametrize("address", [f"https://me:{KEY}@host/v1", f"https://host/v1?key={KEY}"])
-def test_an_address_with_a_key_is_not_saved(address):
+def test_model_url_containing_api_key_is_rejected(address):
     with pytest.raises(Misconfigured, match="never saves") as refusal:
         parse_model_choice(f"{address} house", ENVIRONMENT)
 
     assert KEY not in str(refusal.value)
 
 
-def test_a_model_may_read_code_only_once_the_user_is_told_where_that_goes():
+def test_model_may_read_code_only_after_notice_naming_its_url():
     model = parse_model_choice(MODEL, ENVIRONMENT)
 
     consent, notice = decide_code_access(model, ENVIRONMENT)
@@ -71,7 +71,9 @@ def test_a_model_may_read_code_only_once_the_user_is_told_where_that_goes():
 
 
 @pytest.mark.parametrize("name", ["operator.token", "ledger.sqlite"])
-def test_a_folder_that_came_with_a_download_is_no_installation(name, tmp_path, monkeypatch):
+def test_local_data_folder_with_world_readable_files_is_not_used_as_installation(
+    name, tmp_path, monkeypatch
+):
     monkeypatch.chdir(tmp_path)
     file = tmp_path / ".ecos" / name
     file.parent.mkdir()
@@ -83,7 +85,7 @@ def test_a_folder_that_came_with_a_download_is_no_installation(name, tmp_path, m
     assert file.exists()
 
 
-def test_no_file_of_a_checkout_says_what_the_browser_opens(tmp_path, monkeypatch):
+def test_browser_does_not_open_invalid_or_git_tracked_dashboard_address(tmp_path, monkeypatch):
     monkeypatch.setattr(browser, "_is_bot_answering", lambda _: True)
     folder = tmp_path / ".ecos"
     folder.mkdir()

@@ -1,4 +1,7 @@
-"""The client of ``mcp`` 2, as ``with_mcp.mjs``. Its arguments: REVISION URL, or REVISION COMMAND ARGUMENT..."""
+"""A test client built on version 2 of the ``mcp`` library. It is the Python counterpart of ``with_mcp.mjs``.
+
+Its arguments are either REVISION URL, or REVISION COMMAND ARGUMENT...
+"""
 
 import asyncio
 import json
@@ -11,6 +14,7 @@ from mcp.client.streamable_http import streamable_http_client
 
 
 async def main(revision: str, target: str, *arguments: str) -> None:
+    """Print the server's tools, then make one tool call for each JSON line on standard input and print its result."""
     headers = {"authorization": f"Bearer {os.environ['ECOS_TOKEN']}"}
     child = StdioServerParameters(command=target, args=[*arguments], env=dict(os.environ))
     async with (

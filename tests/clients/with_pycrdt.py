@@ -1,4 +1,4 @@
-"""A y-websocket client made of pycrdt and websockets. It connects again unless it is refused."""
+"""A y-websocket test client built on pycrdt and websockets. It reconnects unless the server refuses it."""
 
 import asyncio
 import json
@@ -15,14 +15,15 @@ from bot.features.sessions.yjs.binary import BinaryReader, pack_values
 from bot.system.clock import wall_clock
 
 
-def socket_to(url: str, token: str = "", **more: Any) -> connect:
+def open_websocket(url: str, token: str = "", **options: Any) -> connect:
+    """Open a WebSocket to the HTTP ``url``, with ``token`` as the bearer token if there is one."""
     headers = {"authorization": f"Bearer {token}"} if token else {}
-    more |= {"proxy": None, "open_timeout": None, "ping_interval": None, "max_size": None}
-    return connect(url.replace("http", "ws", 1), additional_headers=headers, **more)
+    options |= {"proxy": None, "open_timeout": None, "ping_interval": None, "max_size": None}
+    return connect(url.replace("http", "ws", 1), additional_headers=headers, **options)
 
 
 class Client:
-    """``told``: the server's notices. ``closes``: its close codes. ``states``: awareness, by client id."""
+    """A user who edits a shared document, made of notes and a text pad, over a WebSocket."""
 
     def __init__(self, name: str, token: str, client: int | None = None) -> None:
         self.name, self.token = name, token
@@ -30,106 +31,116 @@ class Client:
         self.pad = Text()
         self.doc: Doc[Any] = Doc({"notes": self.notes, "pad": self.pad}, client_id=client)
         self.synced = self.refused = False
-        self.told: list[str] = []
-        self.closes: list[int] = []
-        self.states: dict[int, Any] = {}
+        self.server_notices: list[str] = []
+        """The notices that the server has sent."""
+        self.close_codes: list[int] = []
+        """The codes with which connections were closed."""
+        self.awareness_states: dict[int, Any] = {}
+        """The awareness state of each client, by client id."""
         self._numbers = count(1)
-        self._news = asyncio.Event()
-        self._out: asyncio.Queue[bytes | str] = asyncio.Queue()
+        self._changed = asyncio.Event()
+        self._outgoing: asyncio.Queue[bytes | str] = asyncio.Queue()
         self._task: asyncio.Task[None] | None = None
 
     @property
     def texts(self) -> list[str]:
-        return sorted(one["text"] for one in self.notes.values())
+        """The texts of all notes, sorted."""
+        return sorted(note["text"] for note in self.notes.values())
 
-    async def go(self, url: str | None = None) -> None:
-        """Move to another replica, or offline."""
+    async def switch_replica(self, url: str | None = None) -> None:
+        """Disconnect, and connect to the replica at ``url``. Without a URL, stay offline."""
         if task := self._task:
             task.cancel()
             with suppress(asyncio.CancelledError):
                 await task
-        self._task = asyncio.create_task(self._run(url)) if url else None
+        self._task = asyncio.create_task(self._stay_connected(url)) if url else None
 
     async def join(self, url: str) -> Self:
-        await self.go(url)
+        """Connect to ``url``, and wait until the document is synced or the server refuses the client."""
+        await self.switch_replica(url)
         await self.until(lambda: self.synced or self.refused)
         return self
 
-    async def until(self, holds: Callable[[], object]) -> None:
-        while not holds():
-            assert not self.refused, self.told
+    async def until(self, condition: Callable[[], object]) -> None:
+        """Wait until ``condition`` is true. Fail if the server refuses the client first."""
+        while not condition():
+            assert not self.refused, self.server_notices
             if self._task and self._task.done():
                 self._task.result()
-            self._news.clear()
-            await self._news.wait()
+            self._changed.clear()
+            await self._changed.wait()
 
-    async def refusal(self) -> str:
+    async def wait_for_refusal(self) -> str:
+        """Wait until the server refuses the client, and return the server's last notice."""
         await self.until(lambda: self.refused)
-        return self.told[-1]
+        return self.server_notices[-1]
 
-    async def hears(self, words: str) -> None:
-        await self.until(lambda: any(words in one for one in self.told))
+    async def wait_for_notice(self, words: str) -> None:
+        """Wait until a notice from the server contains ``words``."""
+        await self.until(lambda: any(words in notice for notice in self.server_notices))
 
     def send(self, message: bytes | str) -> None:
-        self._out.put_nowait(message)
+        self._outgoing.put_nowait(message)
 
     @contextmanager
-    def editing(self) -> Iterator[None]:
+    def send_edits(self) -> Iterator[None]:
+        """Send the server every change that is made to the document inside the ``with`` block."""
         watch = self.doc.observe(lambda event: self.send(create_update_message(event.update)))
         yield
         self.doc.unobserve(watch)
 
     def note(self, text: str, **fields: object) -> str:
-        """Returns its key."""
+        """Add a note to the document, and return the note's key."""
         key = f"{self.name}/{self.doc.client_id:x}-{next(self._numbers)}"
         note = {"by": self.name, "kind": "note", "text": text, "at": float(wall_clock())}
-        with self.editing():
+        with self.send_edits():
             self.notes[key] = note | fields
         return key
 
     def type(self, text: str, at: int = 0) -> None:
-        """``at`` counts bytes of UTF-8."""
-        with self.editing():
+        """Insert ``text`` into the pad at the offset ``at``, which counts bytes of UTF-8."""
+        with self.send_edits():
             self.pad.insert(at, text)
 
-    def show(self, state: object) -> None:
+    def send_awareness(self, state: object) -> None:
+        """Publish ``state`` as the awareness state of this client."""
         self.send(
             pack_values(
                 1, pack_values(1, self.doc.client_id, next(self._numbers), json.dumps(state))
             )
         )
 
-    async def _run(self, url: str) -> None:
+    async def _stay_connected(self, url: str) -> None:
         while not self.refused:
             try:
                 with suppress(OSError, InvalidHandshake):
-                    async with socket_to(url, self.token, max_queue=None) as socket:
-                        await self._talk(socket)
+                    async with open_websocket(url, self.token, max_queue=None) as socket:
+                        await self._exchange_messages(socket)
             except ConnectionClosed as closed:
-                self.closes.append(closed.rcvd.code if closed.rcvd else 1006)
-                self.refused = 4400 <= self.closes[-1] < 4500
+                self.close_codes.append(closed.rcvd.code if closed.rcvd else 1006)
+                self.refused = 4400 <= self.close_codes[-1] < 4500
             finally:
                 self.synced = False
-                self._news.set()
+                self._changed.set()
             await asyncio.sleep(0.05)
 
-    async def _talk(self, socket: ClientConnection) -> None:
-        self._out = asyncio.Queue()
+    async def _exchange_messages(self, socket: ClientConnection) -> None:
+        self._outgoing = asyncio.Queue()
         self.send(create_sync_message(self.doc))
-        writing = asyncio.create_task(self._write(socket))
+        writing = asyncio.create_task(self._send_queued_messages(socket))
         try:
             while True:
-                self._take(await socket.recv(decode=False))
-                self._news.set()
+                self._handle_message(await socket.recv(decode=False))
+                self._changed.set()
         finally:
             writing.cancel()
 
-    async def _write(self, socket: ClientConnection) -> None:
+    async def _send_queued_messages(self, socket: ClientConnection) -> None:
         with suppress(ConnectionClosed):
             while True:
-                await socket.send(await self._out.get())
+                await socket.send(await self._outgoing.get())
 
-    def _take(self, message: bytes) -> None:
+    def _handle_message(self, message: bytes) -> None:
         if message[0] == 0:
             if reply := handle_sync_message(message[1:], self.doc):
                 self.send(reply)
@@ -138,6 +149,6 @@ class Client:
             reader = BinaryReader(BinaryReader(message[1:]).read_block())
             for _ in range(reader.read_varint()):
                 client, _ = reader.read_varint(), reader.read_varint()
-                self.states[client] = json.loads(reader.read_string())
+                self.awareness_states[client] = json.loads(reader.read_string())
         else:
-            self.told.append(BinaryReader(message[2:]).read_string())
+            self.server_notices.append(BinaryReader(message[2:]).read_string())

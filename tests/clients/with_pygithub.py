@@ -1,4 +1,4 @@
-"""What people do with PyGithub.
+"""A script that performs common operations on issues, labels and comments with PyGithub, and checks the results.
 
 Run it with the Python of ``make clients``: with_pygithub.py API TOKEN_FILE, or API KEY_FILE APP_ID.
 """
@@ -24,11 +24,13 @@ else:
 repo = github.get_repo("gerivdb/WAZAA")
 repo.create_label("urgent", "ff0000", "At once")
 issue = repo.create_issue("A first one", "Hello", labels=["urgent"], assignees=["paul"])
-assert [one.number for one in repo.get_issues(labels=["urgent"], assignee="paul")] == [issue.number]
+assert [
+    listed_issue.number for listed_issue in repo.get_issues(labels=["urgent"], assignee="paul")
+] == [issue.number]
 
 issue.add_to_labels("a", "b")
 issue.remove_from_labels("urgent")
-assert {one.name for one in issue.get_labels()} == {"a", "b"}
+assert {label.name for label in issue.get_labels()} == {"a", "b"}
 issue.set_labels("c")
 issue.delete_labels()
 assert list(issue.get_labels()) == []
@@ -38,13 +40,15 @@ issue.remove_from_assignees("paul")
 comment = issue.create_comment("What do you think?")
 comment.edit("What do you all think?")
 comment.create_reaction("+1")
-assert [one.content for one in comment.get_reactions()] == ["+1"]
-assert [one.body for one in issue.get_comments()] == ["What do you all think?"]
+assert [reaction.content for reaction in comment.get_reactions()] == ["+1"]
+assert [listed_comment.body for listed_comment in issue.get_comments()] == [
+    "What do you all think?"
+]
 comment.delete()
 
 issue.edit(title="A better one", body="Hello again", state="closed", state_reason="not_planned")
 again = repo.get_issue(issue.number)
 assert (again.title, again.state, again.comments) == ("A better one", "closed", 0)
-assert [one.login for one in again.assignees] == ["wanda"]
-assert again.number in [one.number for one in repo.get_issues(state="closed")]
+assert [assignee.login for assignee in again.assignees] == ["wanda"]
+assert again.number in [closed_issue.number for closed_issue in repo.get_issues(state="closed")]
 print(again.html_url)

@@ -1,7 +1,8 @@
-"""Real etcd clusters on loopback.
+"""Starts real etcd clusters on the loopback interface.
 
-The program is ``ETCD``, else ``etcd`` on the path, else the one of ``make etcd``. Import the fixture ``etcd`` for three
-nodes that a module's tests share, each with a group of its own. Use ``EtcdCluster`` for nodes to kill or freeze.
+The executable is the one that the variable ``ETCD`` names, else ``etcd`` on the path, else the one that
+``make etcd`` installs. Import the fixture ``etcd`` for three nodes that a module's tests share, each test
+with a group of its own. Use ``EtcdCluster`` if a test must kill or freeze nodes.
 """
 
 import os
@@ -19,27 +20,28 @@ from typing import Self
 import pytest
 
 from bot.config.group import EtcdAddress
-from tests.programs import find, free_ports
+from tests.programs import find_free_ports, find_server_program
 
 MISSING = "there is no etcd (make etcd)"
-QUICK = ("--heartbeat-interval", "20", "--election-timeout", "200")
+FAST_ELECTION_FLAGS = ("--heartbeat-interval", "20", "--election-timeout", "200")
 
 
 def program() -> str | None:
-    return find("ETCD", ".etcd/bin/etcd")
+    return find_server_program("ETCD", ".etcd/bin/etcd")
 
 
 class EtcdNode:
-    """``options`` are those of its next start."""
+    """One etcd server process, which a test can kill, freeze and restart."""
 
     def __init__(self, folder: Path, url: str, options: list[str]) -> None:
         self.folder = folder
         self.url = url
         self.options = options
+        """The command-line options for the node's next start."""
         self._log = folder.with_suffix(".log")
 
     def start(self) -> None:
-        """After :meth:`kill`, it starts with the same data and ports."""
+        """Start the etcd process. After :meth:`kill`, it restarts with the same data and ports."""
         command = [str(program()), f"--name={self.folder.name}", f"--data-dir={self.folder}"]
         command += [f"--listen-client-urls={self.url}", f"--advertise-client-urls={self.url}"]
         settings = {"PATH": os.environ["PATH"]}
@@ -51,7 +53,7 @@ class EtcdNode:
             )
 
     def wait(self) -> None:
-        """Until it serves clients, which needs a majority."""
+        """Wait until the node serves clients, which requires a majority of the cluster."""
         while "ready to serve client requests" not in self._log.read_text():
             assert self.process.poll() is None, self._log.read_text()
             time.sleep(0.005)
@@ -69,15 +71,23 @@ class EtcdNode:
 
 
 class EtcdCluster:
-    """Runs during a ``with`` block. ``options`` are those of ``etcd``."""
+    """An etcd cluster that runs for the duration of a ``with`` block.
+
+    ``options`` are command-line options of ``etcd``. The test is skipped if etcd is not installed.
+    """
 
     def __init__(self, size: int = 3, *options: str, scheme: str = "http") -> None:
-        ports = free_ports(2 * size)
+        ports = find_free_ports(2 * size)
         self.endpoints = tuple(f"{scheme}://127.0.0.1:{port}" for port in ports[:size])
         self.nodes: list[EtcdNode] = []
         self._peers = {f"node{port}": f"http://127.0.0.1:{port}" for port in ports[size:]}
         everyone = ",".join(f"{name}={url}" for name, url in self._peers.items())
-        self._options = (f"--initial-cluster={everyone}", "--pre-vote", *QUICK, *options)
+        self._options = (
+            f"--initial-cluster={everyone}",
+            "--pre-vote",
+            *FAST_ELECTION_FLAGS,
+            *options,
+        )
 
     def __enter__(self) -> Self:
         if program() is None:
@@ -99,7 +109,7 @@ class EtcdCluster:
         self._started.close()
 
     def address(self) -> EtcdAddress:
-        """Of a new group."""
+        """Return the address of a new group, with a random name, on this cluster."""
         return EtcdAddress(self.endpoints, token_hex(8))
 
 

@@ -1,4 +1,4 @@
-"""Meshes of one group on this machine."""
+"""Runs the meshes (the TLS connections between members) of one group on this machine."""
 
 import asyncio
 from collections.abc import AsyncIterator, Callable
@@ -12,7 +12,7 @@ from bot.vocabulary import ReplicaId
 
 
 class Meshes:
-    """The n-th one that is started is ``replica-n``."""
+    """The meshes of all members of a test group. The n-th mesh that is started has the id ``replica-n``."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -24,9 +24,10 @@ class Meshes:
     def all(self) -> list[Mesh]:
         return list(self.tasks)
 
-    def credentials(
+    def issue_credentials(
         self, name: str, authority: CertificateAuthority | None = None
     ) -> TlsCredentials:
+        """Issue a certificate for ``name``, signed by ``authority`` or else by the group's own authority."""
         path = self.folder / f"{name}.pem"
         path.write_text((authority or self.authority).issue_certificate(name))
         return TlsCredentials.read(path)
@@ -34,34 +35,35 @@ class Meshes:
     def start(
         self, name: str, group: str = "g", authority: CertificateAuthority | None = None
     ) -> Mesh:
-        """It connects to those that were started before."""
+        """Start the mesh of the member ``name``. It connects to the members that were started before."""
         replica = ReplicaId(f"replica-{len(self.tasks) + 1}")
-        mesh = Mesh(group, replica, self.credentials(name, authority))
+        mesh = Mesh(group, replica, self.issue_credentials(name, authority))
         mesh.set_expected_members(dict(self.addresses), ())
         listening = open_listening_socket("127.0.0.1", 0)
         self.addresses[name] = f"127.0.0.1:{listening.getsockname()[1]}"
         self.tasks[mesh] = asyncio.create_task(mesh.run(listening))
         return mesh
 
-    async def stop(self, *some: Mesh) -> None:
-        for mesh in some:
+    async def stop(self, *to_stop: Mesh) -> None:
+        for mesh in to_stop:
             self.tasks[mesh].cancel()
-        await asyncio.gather(*(self.tasks[mesh] for mesh in some), return_exceptions=True)
+        await asyncio.gather(*(self.tasks[mesh] for mesh in to_stop), return_exceptions=True)
 
 
-async def until(holds: Callable[[], object]) -> None:
-    while not holds():  # noqa: ASYNC110 any condition
+async def until(condition: Callable[[], object]) -> None:
+    """Poll until ``condition`` is true."""
+    while not condition():  # noqa: ASYNC110 any condition
         await asyncio.sleep(0.005)
 
 
 @asynccontextmanager
-async def meshes(folder: Path, *names: str) -> AsyncIterator[Meshes]:
-    """From when all are connected."""
+async def open_meshes(folder: Path, *names: str) -> AsyncIterator[Meshes]:
+    """Start a mesh for each of ``names``, and yield the group once all members are connected."""
     group = Meshes(folder)
     try:
         for name in names:
             group.start(name)
-        await until(lambda: all(len(one.connected) == len(names) - 1 for one in group.all))
+        await until(lambda: all(len(mesh.connected) == len(names) - 1 for mesh in group.all))
         yield group
     finally:
         await group.stop(*group.all)

@@ -1,4 +1,6 @@
-"""The engines of one PBFT group in one process, with real ledgers and keys, and a wire that can be cut."""
+"""Runs the engines of one PBFT group in one process, with real ledgers and keys, over a fake network that can
+be cut.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator, Callable
@@ -20,27 +22,30 @@ from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
 from bot.vocabulary import Instant, ReplicaId
 
 NEVER = 10**9
-CALM = PbftRunnerSettings(tick=0.005, timeout=NEVER, options=Options(timeout=NEVER, checkpoint=4))
-"""A slow machine changes no view, and nobody gives up."""
+PACE_WITHOUT_TIMEOUTS = PbftRunnerSettings(
+    tick=0.005, timeout=NEVER, options=Options(timeout=NEVER, checkpoint=4)
+)
+"""Timing that never expires, so that a slow machine causes no view change and no call gives up."""
 
 
-def committee(size: int, me: int, group: str = "group") -> Committee:
-    private = {NodeId(one): bytes([one]) * 32 for one in range(size + 1)}
-    public = {one: derive_public_key(key) for one, key in private.items()}
+def make_ed25519_committee(size: int, me: int, group: str = "group") -> Committee:
+    """Build the committee of ``size`` replicas as the node ``me`` sees it, with fixed Ed25519 keys."""
+    private = {NodeId(node): bytes([node]) * 32 for node in range(size + 1)}
+    public = {node: derive_public_key(key) for node, key in private.items()}
     return Committee(group, size, NodeId(me), Ed25519Keys(private[NodeId(me)], public))
 
 
 @dataclass
 class End:
-    """The part of ``Peers`` that PBFT uses."""
+    """An in-memory fake of the part of ``Peers`` that PBFT uses."""
 
-    group: "Group"
+    group: "PbftTestGroup"
     me: MemberIdentity
     heard: MessageHandler = lambda *_: None
     lost: Callable[[ReplicaId], None] = lambda _: None
 
     def tell(self, to: ReplicaId, topic: str, body: bytes) -> bool:
-        asyncio.get_running_loop().call_soon(self._arrive, to, body)
+        asyncio.get_running_loop().call_soon(self._deliver, to, body)
         return True
 
     def hear(self, topic: str, handler: MessageHandler) -> None:
@@ -49,14 +54,14 @@ class End:
     def on_lost(self, handler: Callable[[ReplicaId], None]) -> None:
         self.lost = handler
 
-    def _arrive(self, to: ReplicaId, body: bytes) -> None:
+    def _deliver(self, to: ReplicaId, body: bytes) -> None:
         if {to, self.me.replica} <= self.group.ends.keys():
             self.group.ends[to].heard(self.me, body)
 
 
 @dataclass
-class Group:
-    """Member 0 is the executor."""
+class PbftTestGroup:
+    """The engines and ledgers of a PBFT group, by node number. Member 0 is the executor."""
 
     folder: Path
     size: int
@@ -71,7 +76,7 @@ class Group:
         name = to_pbft_replica_id(NodeId(node))
         end = self.ends[name] = End(self, MemberIdentity(name, name, name))
         ledger = self.ledgers[node] = open_ledger(self.folder / f"{node}.sqlite")
-        own = committee(self.size, node)
+        own = make_ed25519_committee(self.size, node)
         self.engines[node] = PbftEngine(
             ledger, own, cast("Peers", end), lambda: Instant(now), self.pace
         )
@@ -79,6 +84,7 @@ class Group:
         return self.engines[node]
 
     async def stop(self, *nodes: int) -> None:
+        """Close the engines and ledgers of ``nodes``, and tell the other members that the connections are lost."""
         for name in (to_pbft_replica_id(NodeId(node)) for node in nodes):
             del self.ends[name]
         for node in nodes:
@@ -88,15 +94,17 @@ class Group:
                 end.lost(to_pbft_replica_id(NodeId(node)))
 
     @property
-    def agree(self) -> bool:
-        return len({one.get_head() for one in self.ledgers.values()}) == 1
+    def ledgers_agree(self) -> bool:
+        """Whether the ledgers of all running members have the same head."""
+        return len({ledger.get_head() for ledger in self.ledgers.values()}) == 1
 
 
 @asynccontextmanager
-async def pbft_group(
-    folder: Path, size: int = 4, pace: PbftRunnerSettings = CALM
-) -> AsyncIterator[Group]:
-    group = Group(folder, size, pace)
+async def open_pbft_group(
+    folder: Path, size: int = 4, pace: PbftRunnerSettings = PACE_WITHOUT_TIMEOUTS
+) -> AsyncIterator[PbftTestGroup]:
+    """Start an executor and ``size`` replicas, and stop them all when the block ends."""
+    group = PbftTestGroup(folder, size, pace)
     try:
         for node in range(size + 1):
             group.start(node)

@@ -1,4 +1,7 @@
-"""The engine on a real etcd of three nodes. ``tests/promises/test_agreement.py`` has what all engines promise."""
+"""Tests the etcd log engine against a real etcd of three nodes.
+
+``tests/promises/test_agreement.py`` tests the guarantees that all engines share.
+"""
 
 import asyncio
 from collections.abc import Awaitable, Callable
@@ -37,7 +40,15 @@ from bot.record.entry import Proposal
 from bot.record.payload import Erased
 from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import Index, Instant, ReplicaId, RepoId
-from tests.cluster.etcd_group import LONG_TIMEOUTS, EtcdGroup, founded, keys_in, memory, said, until
+from tests.cluster.etcd_group import (
+    LONG_TIMEOUTS,
+    EtcdGroup,
+    list_received_keys,
+    make_memory_history,
+    make_received_batch,
+    open_etcd_group,
+    until,
+)
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd
 
@@ -53,64 +64,66 @@ def _short_pauses_and_long_waits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.cluster.etcd.election.RESIGN_TIMEOUT_SECONDS", LONG_TIMEOUTS.timeout)
 
 
-def texts(count: int, size: int = 1) -> list[Text]:
+def make_texts(count: int, size: int = 1) -> list[Text]:
     place = Place(RepoId(1), 2)
     return [make_salted_text(f"{n}\ud83d" + "x" * size, b"s" * 16, place) for n in range(count)]
 
 
-def erasure(*gone: Text) -> list[Proposal]:
+def make_erasure_batch(*gone: Text) -> list[Proposal]:
     return [codec.encode(Erased(tuple(text.id for text in gone), "asked"), "erase")]
 
 
-def play(etcd: EtcdCluster, story: Story) -> None:
+def run_in_new_group(etcd: EtcdCluster, story: Story) -> None:
     async def whole() -> None:
-        async with founded(etcd.address()) as group:
+        async with open_etcd_group(etcd.address()) as group:
             await story(group)
 
     asyncio.run(whole())
 
 
-async def calls_that_wait_share_a_transaction(group: EtcdGroup) -> None:
-    leader = await group.leader()
-    await asyncio.gather(*(leader.append(said(str(n))) for n in range(200)))
-    assert len(await group.stored(LOG_PREFIX)) == 2
+async def concurrent_appends_share_one_transaction(group: EtcdGroup) -> None:
+    leader = await group.start_leader()
+    await asyncio.gather(*(leader.append(make_received_batch(str(n))) for n in range(200)))
+    assert len(await group.list_stored_keys(LOG_PREFIX)) == 2
     assert leader.guarantees == Guarantees(True, replicas=2, tolerated_crashes=1, byzantine=False)
 
 
-async def a_batch_whose_answer_is_lost_stands_once(group: EtcdGroup) -> None:
-    relay, history = await group.relay(), memory()
-    leader = await group.leader(history, relay=relay)
-    relay.unanswered = group.put_of(HEAD_KEY)
-    await leader.append(said("once"))
-    await leader.append(said("next"))
-    assert (relay.lost, keys_in(history)) == (1, ["once", "next"])
+async def batch_is_committed_once_when_the_response_is_lost(group: EtcdGroup) -> None:
+    relay, history = await group.start_relay(), make_memory_history()
+    leader = await group.start_leader(history, relay=relay)
+    relay.unanswered = group.encode_put_prefix(HEAD_KEY)
+    await leader.append(make_received_batch("once"))
+    await leader.append(make_received_batch("next"))
+    assert (relay.lost, list_received_keys(history)) == (1, ["once", "next"])
 
 
-async def after_an_outage_the_unknown_is_committed_and_the_refused_is_not(group: EtcdGroup) -> None:
-    relay, history = await group.relay(), memory()
-    leader = await group.leader(history, relay=relay)
+async def append_with_unknown_outcome_commits_after_outage_but_refused_append_does_not(
+    group: EtcdGroup,
+) -> None:
+    relay, history = await group.start_relay(), make_memory_history()
+    leader = await group.start_leader(history, relay=relay)
     leader._sender._timeout = 0.05
     relay.blocked = EVERYTHING
     with pytest.raises(OutcomeUnknown):
-        await leader.append(said("unknown"))
+        await leader.append(make_received_batch("unknown"))
     await until(lambda: "does not answer" in leader._gateway.retry_reason)
     with pytest.raises(NoLeader, match="does not answer"):
-        await leader.append(said("refused"))
+        await leader.append(make_received_batch("refused"))
     leader._sender._timeout = LONG_TIMEOUTS.timeout
     relay.blocked = None
-    await leader.append(said("next"))
-    assert keys_in(history) == ["unknown", "next"]
+    await leader.append(make_received_batch("next"))
+    assert list_received_keys(history) == ["unknown", "next"]
 
 
-async def a_replica_far_behind_catches_up_after_a_compaction(group: EtcdGroup) -> None:
-    relay, ahead, behind = await group.relay(), memory(), memory()
-    leader = await group.leader(ahead)
+async def lagging_replica_catches_up_after_a_compaction(group: EtcdGroup) -> None:
+    relay, ahead, behind = await group.start_relay(), make_memory_history(), make_memory_history()
+    leader = await group.start_leader(ahead)
     follower = group.start(behind, relay=relay)
     await follower.fetch_read_index()
     relay.blocked = EVERYTHING
-    late = asyncio.create_task(follower.append(said("late")))
+    late = asyncio.create_task(follower.append(make_received_batch("late")))
     for n in range(BATCHES_PER_READ + WINDOW_BATCHES // 4):
-        await leader.append(said(str(n)))
+        await leader.append(make_received_batch(str(n)))
     newest = get_revision(
         await group.gateway.call(
             TRANSACTION_PATH, build_transaction([group.gateway.keys.build_get(HEAD_KEY)])
@@ -121,11 +134,11 @@ async def a_replica_far_behind_catches_up_after_a_compaction(group: EtcdGroup) -
     await late
     await leader.fetch_read_index()
     assert behind.get_head() == ahead.get_head()
-    assert keys_in(ahead).count("late") == 1
+    assert list_received_keys(ahead).count("late") == 1
 
 
-async def the_lead_is_handed_over_and_given_up_at_the_end(group: EtcdGroup) -> None:
-    first = await group.leader()
+async def leadership_moves_on_handover_and_when_the_leader_closes(group: EtcdGroup) -> None:
+    first = await group.start_leader()
     second, third = group.start(), group.start()
     seen = []
     first.on_leadership_change(lambda: seen.append((first.fence, first.get_status().committed)))
@@ -141,40 +154,42 @@ async def the_lead_is_handed_over_and_given_up_at_the_end(group: EtcdGroup) -> N
     assert not (first.fence and second.fence)
 
 
-async def a_leader_is_told_before_it_reads_the_next_term(group: EtcdGroup) -> None:
-    first = await group.leader()
+async def replaced_leader_is_notified_before_reading_the_next_term(group: EtcdGroup) -> None:
+    first = await group.start_leader()
     seen = []
     first.on_leadership_change(lambda: seen.append((first.fence, first.get_status().committed)))
-    await group.leader()
+    await group.start_leader()
     assert await first.fetch_read_index() == 2
     assert seen == [(None, 1)]
 
 
 async def a_restarted_leader_does_not_wait_for_its_old_lease(group: EtcdGroup) -> None:
-    relay, history = await group.relay(), memory()
+    relay, history = await group.start_relay(), make_memory_history()
     history.write(Change(Vote(member=ReplicaId("replica-1"))))
-    crashed = await group.leader(relay=relay)
+    crashed = await group.start_leader(relay=relay)
     crashed._election._lease_id = 0
     relay.blocked = EVERYTHING
     await crashed.close()
-    assert await group.stored(LEADER_KEY)
+    assert await group.list_stored_keys(LEADER_KEY)
     again = group.start(history)
     await until(lambda: again.fence)
 
 
 async def a_replaced_leader_is_not_confirmed(group: EtcdGroup) -> None:
-    relay = await group.relay()
+    relay = await group.start_relay()
     old = group.start(relay=relay)
     fence = await old.claim_leadership()
     await old.confirm_leadership(fence)
     relay.blocked = b"min_mod_revision"  # it does not read the log any more
-    await group.leader()
+    await group.start_leader()
     with pytest.raises(NotCommitted):
         await old.confirm_leadership(fence)
 
 
-async def an_answer_from_before_a_freeze_confirms_nothing(group: EtcdGroup) -> None:
-    relay = await group.relay()
+async def response_from_before_a_process_freeze_does_not_confirm_leadership(
+    group: EtcdGroup,
+) -> None:
+    relay = await group.start_relay()
     leader = group.start(relay=relay)
     fence = await leader.claim_leadership()
     answered = []
@@ -183,7 +198,7 @@ async def an_answer_from_before_a_freeze_confirms_nothing(group: EtcdGroup) -> N
         if request.count(b"request_range") == 1:
             answered.append(request)
 
-    relay.answering = freeze_once
+    relay.on_response = freeze_once
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(
             "bot.cluster.etcd.election.time", lambda: 2 * LONG_TIMEOUTS.fresh * bool(answered)
@@ -192,45 +207,49 @@ async def an_answer_from_before_a_freeze_confirms_nothing(group: EtcdGroup) -> N
     assert len(answered) >= 2
 
 
-async def many_and_large_texts_arrive(group: EtcdGroup) -> None:
-    leader, history = await group.leader(), memory()
-    sent = [*texts(300), *texts(2, 2_200_000)]
-    await leader.append(said("large", *sent))
+async def many_and_large_texts_are_replicated_but_oversized_batch_is_refused(
+    group: EtcdGroup,
+) -> None:
+    leader, history = await group.start_leader(), make_memory_history()
+    sent = [*make_texts(300), *make_texts(2, 2_200_000)]
+    await leader.append(make_received_batch("large", *sent))
     await group.start(history).fetch_read_index()
     assert list(history.slots(Index(1))[0].texts) == sent
-    assert await group.stored(STAGED_PREFIX) == []
+    assert await group.list_stored_keys(STAGED_PREFIX) == []
     with pytest.raises(Refused, match="too large for etcd"):
-        await leader.append(said("k" * 1000) * 2000)
+        await leader.append(make_received_batch("k" * 1000) * 2000)
 
 
 async def the_next_leader_deletes_erased_texts(group: EtcdGroup) -> None:
-    relay, first, second = await group.relay(), memory(), memory()
-    leader = await group.leader(first, relay=relay)
-    kept, *gone = texts(150)
-    await leader.append(said("texts", kept, *gone))
-    await leader.append(said("sent"))
+    relay, first, second = await group.start_relay(), make_memory_history(), make_memory_history()
+    leader = await group.start_leader(first, relay=relay)
+    kept, *gone = make_texts(150)
+    await leader.append(make_received_batch("texts", kept, *gone))
+    await leader.append(make_received_batch("sent"))
     relay.blocked = b"request_delete_range"
-    await leader.append(erasure(*gone))
+    await leader.append(make_erasure_batch(*gone))
     await leader.close()
-    assert len(await group.stored(TEXT_PREFIX)) == 150
-    await group.leader()
-    await group.emptied(ERASE_PREFIX)
-    assert [one.key for one in await group.stored(TEXT_PREFIX)] == [f"text/{kept.id}/000"]
+    assert len(await group.list_stored_keys(TEXT_PREFIX)) == 150
+    await group.start_leader()
+    await group.wait_until_empty(ERASE_PREFIX)
+    assert [stored.key for stored in await group.list_stored_keys(TEXT_PREFIX)] == [
+        f"text/{kept.id}/000"
+    ]
     await group.start(second).fetch_read_index()
     assert list(second.read())[:4] == list(first.read())
     assert second.get_texts(text.id for text in (kept, *gone)) == {kept.id: kept.content}
 
 
-async def texts_without_their_batch_are_deleted_and_sent_again(group: EtcdGroup) -> None:
-    relay, history, sent = await group.relay(), memory(), texts(150)
-    writer = await group.leader(relay=relay)
-    await writer.append(said("first", sent[0]))
-    relay.blocked = group.put_of(HEAD_KEY)
-    late = asyncio.create_task(writer.append(said("late", *sent)))
+async def abandoned_staged_texts_are_deleted_and_uploaded_again(group: EtcdGroup) -> None:
+    relay, history, sent = await group.start_relay(), make_memory_history(), make_texts(150)
+    writer = await group.start_leader(relay=relay)
+    await writer.append(make_received_batch("first", sent[0]))
+    relay.blocked = group.encode_put_prefix(HEAD_KEY)
+    late = asyncio.create_task(writer.append(make_received_batch("late", *sent)))
     await until(lambda: relay.lost)
-    leader = await group.leader(pace=replace(LONG_TIMEOUTS, abandoned=0))
-    await group.emptied(STAGED_PREFIX)
-    left = await group.stored(TEXT_PREFIX)
+    leader = await group.start_leader(pace=replace(LONG_TIMEOUTS, abandoned=0))
+    await group.wait_until_empty(STAGED_PREFIX)
+    left = await group.list_stored_keys(TEXT_PREFIX)
     await leader.close()
     relay.blocked = None
     await late
@@ -239,25 +258,25 @@ async def texts_without_their_batch_are_deleted_and_sent_again(group: EtcdGroup)
 
 
 async def a_replica_stops_when_etcd_loses_a_batch(group: EtcdGroup) -> None:
-    leader = await group.leader()
-    await leader.append(said("lost"))
-    last = (await group.stored(LOG_PREFIX))[-1]
+    leader = await group.start_leader()
+    await leader.append(make_received_batch("lost"))
+    last = (await group.list_stored_keys(LOG_PREFIX))[-1]
     await group.gateway.call(
         TRANSACTION_PATH, build_transaction([group.gateway.keys.build_delete(last.key)])
     )
     with pytest.raises((Stopped, OutcomeUnknown), match="lost or rolled back the log"):
-        await leader.append(said("never"))
+        await leader.append(make_received_batch("never"))
     with pytest.raises(Stopped, match="as a new group"):
         await anext(leader.follow_entries(Index(2)))
     with pytest.raises(Stopped, match="lost a part of the log"):
         await group.start().fetch_read_index()
     assert leader.get_status().role is ReplicaRole.STOPPED
     await until(lambda: leader.fence is None)
-    assert len(await group.stored(LOG_PREFIX)) == 1
+    assert len(await group.list_stored_keys(LOG_PREFIX)) == 1
 
 
 async def a_ledger_of_another_log_is_refused(group: EtcdGroup) -> None:
-    history = memory()
+    history = make_memory_history()
     solo = SoloLog(history, ReplicaId("solo"), lambda: group.now)
     await solo.claim_leadership()
     await solo.close()
@@ -274,50 +293,56 @@ async def a_ledger_of_another_log_is_refused(group: EtcdGroup) -> None:
 @pytest.mark.parametrize(
     "story",
     [
-        calls_that_wait_share_a_transaction,
-        a_batch_whose_answer_is_lost_stands_once,
-        after_an_outage_the_unknown_is_committed_and_the_refused_is_not,
-        a_replica_far_behind_catches_up_after_a_compaction,
-        the_lead_is_handed_over_and_given_up_at_the_end,
-        a_leader_is_told_before_it_reads_the_next_term,
+        concurrent_appends_share_one_transaction,
+        batch_is_committed_once_when_the_response_is_lost,
+        append_with_unknown_outcome_commits_after_outage_but_refused_append_does_not,
+        lagging_replica_catches_up_after_a_compaction,
+        leadership_moves_on_handover_and_when_the_leader_closes,
+        replaced_leader_is_notified_before_reading_the_next_term,
         a_restarted_leader_does_not_wait_for_its_old_lease,
         a_replaced_leader_is_not_confirmed,
-        an_answer_from_before_a_freeze_confirms_nothing,
-        many_and_large_texts_arrive,
+        response_from_before_a_process_freeze_does_not_confirm_leadership,
+        many_and_large_texts_are_replicated_but_oversized_batch_is_refused,
         the_next_leader_deletes_erased_texts,
-        texts_without_their_batch_are_deleted_and_sent_again,
+        abandoned_staged_texts_are_deleted_and_uploaded_again,
         a_replica_stops_when_etcd_loses_a_batch,
         a_ledger_of_another_log_is_refused,
     ],
 )
-def test_story(etcd: EtcdCluster, story: Story) -> None:
-    play(etcd, story)
+def test_etcd_engine_passes_replication_and_failover_scenario(
+    etcd: EtcdCluster, story: Story
+) -> None:
+    run_in_new_group(etcd, story)
 
 
-def test_a_solo_ledger_founds_a_group_whose_ledgers_run_alone(
+def test_standalone_ledger_can_found_an_etcd_group_whose_copies_run_standalone_again(
     etcd: EtcdCluster, tmp_path: Path
 ) -> None:
     async def story(founder: Ledger, joiner: Ledger) -> None:
         clock = iter(range(10_000, 0, -1))
         solo = SoloLog(founder, ReplicaId("solo"), lambda: Instant(next(clock)))
-        gone, *kept = texts(300)
+        gone, *kept = make_texts(300)
         await solo.claim_leadership()
-        await asyncio.gather(*(solo.append(said("again", text)) for text in (gone, *kept)))
+        await asyncio.gather(
+            *(solo.append(make_received_batch("again", text)) for text in (gone, *kept))
+        )
         await solo.claim_leadership()
-        await solo.append([*erasure(gone), *said("many", *texts(120, 2))])
+        await solo.append(
+            [*make_erasure_batch(gone), *make_received_batch("many", *make_texts(120, 2))]
+        )
         await solo.close()
         joiner.write(Change(Vote(member=ReplicaId("replica-9"), group="ours")))
-        async with founded(etcd.address(), founder) as group:
+        async with open_etcd_group(etcd.address(), founder) as group:
             await upload_log(founder, group.address)
-            leader = await group.leader(founder)
+            leader = await group.start_leader(founder)
             for life in ("first", "second"):
                 follower = group.start(joiner)
-                await follower.append(said(life))
+                await follower.append(make_received_batch(life))
                 await follower.close()
             await leader.fetch_read_index()
         assert joiner.get_head() == founder.get_head()
         assert joiner.get_texts(text.id for text in (gone, *kept)).keys() == {
-            one.id for one in kept
+            text.id for text in kept
         }
         assert (joiner.get_vote().member, joiner.get_vote().group) == ("replica-9", "ours")
         alone = SoloLog(joiner, ReplicaId("solo"), lambda: Instant(1))
@@ -332,50 +357,50 @@ def test_a_solo_ledger_founds_a_group_whose_ledgers_run_alone(
         asyncio.run(story(founder, joiner))
 
 
-def test_a_leader_whose_ledger_fails_gives_up_the_lead(etcd: EtcdCluster, tmp_path: Path) -> None:
+def test_leader_steps_down_when_its_ledger_fails(etcd: EtcdCluster, tmp_path: Path) -> None:
     async def story(group: EtcdGroup) -> None:
-        leader, history = await group.leader(ledger), memory()
+        leader, history = await group.start_leader(ledger), make_memory_history()
         other = group.start(history)
         ledger._record_fault(OSError("disk full"))
         with pytest.raises(OutcomeUnknown, match="disk full"):
-            await leader.append(said("in etcd only"))
+            await leader.append(make_received_batch("in etcd only"))
         await until(lambda: other.fence)
-        assert keys_in(history) == ["in etcd only"]
+        assert list_received_keys(history) == ["in etcd only"]
 
     with Ledger(tmp_path / "ledger") as ledger:
-        play(etcd, story)
+        run_in_new_group(etcd, story)
 
 
 @pytest.mark.long
-def test_a_replica_whose_disk_hangs_neither_keeps_nor_takes_the_lead(
+def test_replica_with_hanging_disk_neither_keeps_nor_takes_leadership(
     etcd: EtcdCluster, tmp_path: Path
 ) -> None:
     async def story(group: EtcdGroup) -> None:
-        leader = await group.leader(ledger, replace(LONG_TIMEOUTS, timeout=2))
+        leader = await group.start_leader(ledger, replace(LONG_TIMEOUTS, timeout=2))
         with ledger._write_lock:
             other = group.start()
-            await other.append(said("not copied"))
+            await other.append(make_received_batch("not copied"))
             await until(lambda: other.fence)
             await other.close()
             await asyncio.sleep(1)
-            assert (leader.fence, await group.stored(LEADER_KEY)) == (None, [])
+            assert (leader.fence, await group.list_stored_keys(LEADER_KEY)) == (None, [])
         await until(lambda: leader.fence)
 
     with Ledger(tmp_path / "ledger") as ledger:
-        play(etcd, story)
+        run_in_new_group(etcd, story)
 
 
 def without_condition(nth: int) -> Any:
     real = Batch.build_conditions
-    return lambda *given: [one for n, one in enumerate(real(*given)) if n != nth]
+    return lambda *given: [condition for n, condition in enumerate(real(*given)) if n != nth]
 
 
-async def trusting(self: Election, fence: object) -> None:
+async def confirm_without_asking_etcd(self: Election, fence: object) -> None:
     if fence != self.fence:
         raise NotCommitted
 
 
-async def forgetting(self: TextSweeper, listing: Any) -> None:
+async def unstage_without_deleting_texts(self: TextSweeper, listing: Any) -> None:
     await self._gateway.call(
         TRANSACTION_PATH, build_transaction([self._keys.build_delete(listing.key)])
     )
@@ -384,7 +409,7 @@ async def forgetting(self: TextSweeper, listing: Any) -> None:
 BUGS = {
     "no duplicate check": (
         (Batch, "conditions", without_condition(0)),
-        a_batch_whose_answer_is_lost_stands_once,
+        batch_is_committed_once_when_the_response_is_lost,
     ),
     "appends to a damaged log": (
         (Batch, "conditions", without_condition(1)),
@@ -392,23 +417,23 @@ BUGS = {
     ),
     "appends from far behind": (
         (Batch, "conditions", without_condition(2)),
-        a_replica_far_behind_catches_up_after_a_compaction,
+        lagging_replica_catches_up_after_a_compaction,
     ),
     "confirms without asking": (
-        (Election, "confirm", trusting),
+        (Election, "confirm", confirm_without_asking_etcd),
         a_replaced_leader_is_not_confirmed,
     ),
     "texts are not erased": ((EtcdEntry, "erases", ()), the_next_leader_deletes_erased_texts),
     "abandoned texts stay": (
-        (TextSweeper, "_unstage", forgetting),
-        texts_without_their_batch_are_deleted_and_sent_again,
+        (TextSweeper, "_unstage", unstage_without_deleting_texts),
+        abandoned_staged_texts_are_deleted_and_uploaded_again,
     ),
 }
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("bug", BUGS)
-def test_a_planted_bug_is_found(
+def test_etcd_scenario_fails_when_a_bug_is_injected(
     etcd: EtcdCluster, bug: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     planted, story = BUGS[bug]
@@ -416,19 +441,24 @@ def test_a_planted_bug_is_found(
     monkeypatch.setattr("bot.cluster.etcd.mirror.POLL_INTERVAL_SECONDS", 3600)
     monkeypatch.setattr("bot.cluster.etcd.mirror.Mirror.heard", lambda *_: None)
     with pytest.raises((AssertionError, pytest.fail.Exception, OutcomeUnknown, Stopped)):
-        play(etcd, story)
+        run_in_new_group(etcd, story)
 
 
-def test_the_work_of_a_former_leader_is_refused_and_webhooks_are_not(etcd: EtcdCluster) -> None:
+def test_former_leader_can_append_webhooks_but_not_entries_bound_to_its_old_term(
+    etcd: EtcdCluster,
+) -> None:
     async def story(group: EtcdGroup) -> None:
-        relay, history = await group.relay(), memory()
-        old = await group.leader(history, relay=relay)
+        relay, history = await group.start_relay(), make_memory_history()
+        old = await group.start_leader(history, relay=relay)
         own = [Proposal("done", "own", b"", term=old.get_status().term)]
         await old.append(own)
-        relay.blocked = group.put_of(HEAD_KEY)
-        late, webhook = (asyncio.create_task(old.append(one)) for one in (own, said("webhook")))
+        relay.blocked = group.encode_put_prefix(HEAD_KEY)
+        late, webhook = (
+            asyncio.create_task(old.append(batch))
+            for batch in (own, make_received_batch("webhook"))
+        )
         await until(lambda: relay.lost)
-        await group.leader()
+        await group.start_leader()
         relay.blocked = None
         await webhook
         for refused in (late, old.append(own)):
@@ -440,4 +470,4 @@ def test_the_work_of_a_former_leader_is_refused_and_webhooks_are_not(etcd: EtcdC
             == 1
         )
 
-    play(etcd, story)
+    run_in_new_group(etcd, story)

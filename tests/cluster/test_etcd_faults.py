@@ -1,4 +1,4 @@
-"""Nodes of etcd and replicas are killed and frozen under load. The history must be linearizable."""
+"""Kills and freezes etcd nodes and replicas under load, and checks that the history is linearizable."""
 
 import asyncio
 import json
@@ -25,16 +25,16 @@ from bot.log.port import TERM_STARTED
 from bot.record.entry import Entry
 from bot.record.text import make_salted_text
 from bot.vocabulary import Index
-from tests.cluster.etcd_group import founded, memory
+from tests.cluster.etcd_group import make_memory_history, open_etcd_group
 from tests.cluster.etcd_servers import EtcdCluster
 
 pytestmark = pytest.mark.long
 
 
-class Process:
+class ReplicaProcess:
     def __init__(self, number: int, folder: Path, address: EtcdAddress) -> None:
         self.ledger = folder / f"{number}.db"
-        self.told: list[list[Any]] = []
+        self.events: list[list[Any]] = []
         self._number = number
         self._output = folder / f"{number}.jsonl"
         self._where = [address.group, *address.endpoints[number:], *address.endpoints[:number]]
@@ -53,70 +53,73 @@ class Process:
         self.running.kill()
         self.running.wait()
 
-    def news(self) -> list[list[Any]]:
+    def read_new_events(self) -> list[list[Any]]:
         with self._output.open("rb") as output:
             output.seek(self._offset)
             lines = [line for line in output.read().splitlines(True) if line.endswith(b"\n")]
         self._offset += sum(map(len, lines))
         news = list(map(json.loads, lines))
-        self.told += news
+        self.events += news
         return news
 
 
-def first_to(what: str, *processes: Process) -> Process:
+def wait_for_first_reporter(event_kind: str, *processes: ReplicaProcess) -> ReplicaProcess:
+    """Wait until one of ``processes`` reports a new event of ``event_kind``, and return that process."""
     since = time.monotonic_ns()
     while True:
-        for one in processes:
-            assert one.running.poll() is None
-            if any(told[0] > since and told[1] == what for told in one.news()):
-                return one
+        for process in processes:
+            assert process.running.poll() is None
+            if any(
+                event[0] > since and event[1] == event_kind for event in process.read_new_events()
+            ):
+                return process
         time.sleep(0.02)
 
 
-def working(*processes: Process) -> Process:
-    """Wait until each appends. Returns the leader."""
-    for one in processes * 5:
-        first_to("appended", one)
-    return first_to("confirmed", *processes)
+def wait_for_appends_and_leader(*processes: ReplicaProcess) -> ReplicaProcess:
+    """Wait until each process appends successfully, and return the leader."""
+    for process in processes * 5:
+        wait_for_first_reporter("appended", process)
+    return wait_for_first_reporter("confirmed", *processes)
 
 
-def disturb(etcd: EtcdCluster, replicas: list[Process]) -> None:
+def inject_faults(etcd: EtcdCluster, replicas: list[ReplicaProcess]) -> None:
     for node in etcd.nodes:
-        working(*replicas)
+        wait_for_appends_and_leader(*replicas)
         node.freeze()
-        leader = working(*replicas)
+        leader = wait_for_appends_and_leader(*replicas)
         node.thaw()
         leader.running.send_signal(signal.SIGSTOP)
-        working(*set(replicas) - {leader})
+        wait_for_appends_and_leader(*set(replicas) - {leader})
         leader.running.send_signal(signal.SIGCONT)
-        leader = working(*replicas)
+        leader = wait_for_appends_and_leader(*replicas)
         node.kill()
         leader.kill()
-        working(*set(replicas) - {leader})
+        wait_for_appends_and_leader(*set(replicas) - {leader})
         node.start()
         leader.start()
         node.wait()
-    working(*replicas)
+    wait_for_appends_and_leader(*replicas)
     for node in etcd.nodes:
         node.kill()
-    first_to("refused", *replicas)
+    wait_for_first_reporter("refused", *replicas)
     for node in etcd.nodes:
         node.start()
-    working(*replicas)
+    wait_for_appends_and_leader(*replicas)
 
 
-def command(key: str) -> CommandId:
+def parse_command_id(key: str) -> CommandId:
     origin, life, number = map(int, key.split())
     return CommandId(NodeId(origin), life, number)
 
 
-def history_of(told: list[list[Any]], logs: list[list[Entry]]) -> History:
+def build_history(told: list[list[Any]], logs: list[list[Entry]]) -> History:
     appends: dict[str, Append] = {}
     barriers = []
     for moment, *what in told:
         match what:
             case ["asked", key]:
-                appends[key] = Append(command(key), moment, None, Unplaced.UNKNOWN)
+                appends[key] = Append(parse_command_id(key), moment, None, Unplaced.UNKNOWN)
             case ["appended", key, index]:
                 appends[key] = replace(appends[key], returned=moment, index=index)
             case ["refused", key]:
@@ -127,19 +130,23 @@ def history_of(told: list[list[Any]], logs: list[list[Entry]]) -> History:
                 pass
 
     def slots(log: list[Entry]) -> Iterator[Slot]:
-        for one in log:
-            yield Slot(one.index, one.term, None if one.kind == TERM_STARTED else command(one.key))
+        for entry in log:
+            yield Slot(
+                entry.index,
+                entry.term,
+                None if entry.kind == TERM_STARTED else parse_command_id(entry.key),
+            )
 
     applied = (Applied(NodeId(n), Index(0), tuple(slots(log))) for n, log in enumerate(logs))
     return History(tuple(appends.values()), tuple(barriers), tuple(applied))
 
 
-async def whole_log(path: Path, address: EtcdAddress) -> list[Entry]:
+async def sync_and_read_log(path: Path, address: EtcdAddress) -> list[Entry]:
     with Ledger(path) as ledger:
-        async with founded(address) as group:
+        async with open_etcd_group(address) as group:
             await group.start(ledger).fetch_read_index()
-        log = [one.entry for one in ledger.read()]
-        keys = [one.key for one in log if one.kind != TERM_STARTED]
+        log = [row.entry for row in ledger.read()]
+        keys = [entry.key for entry in log if entry.kind != TERM_STARTED]
         assert [ledger.get_text(make_salted_text(key, bytes(16)).id) for key in keys] == keys
         assert ledger.verify().is_valid
         return log
@@ -148,25 +155,25 @@ async def whole_log(path: Path, address: EtcdAddress) -> list[Entry]:
 def test_the_log_is_linearizable_while_nodes_and_replicas_fail(tmp_path: Path) -> None:
     with EtcdCluster() as etcd, ExitStack() as stack:
         address = etcd.address()
-        asyncio.run(upload_log(memory(), address))
-        replicas = [Process(n, tmp_path, address) for n in range(3)]
-        for one in replicas:
-            stack.callback(one.kill)
-        disturb(etcd, replicas)
-        for one in replicas:
-            one.running.terminate()
-            assert one.running.wait() == 0
-            one.news()
-        paths = [*(one.ledger for one in replicas), tmp_path / "empty.db"]
-        logs = [asyncio.run(whole_log(path, address)) for path in paths]
-    told = [line for one in replicas for line in one.told]
-    history = history_of(told, logs)
+        asyncio.run(upload_log(make_memory_history(), address))
+        replicas = [ReplicaProcess(n, tmp_path, address) for n in range(3)]
+        for process in replicas:
+            stack.callback(process.kill)
+        inject_faults(etcd, replicas)
+        for process in replicas:
+            process.running.terminate()
+            assert process.running.wait() == 0
+            process.read_new_events()
+        paths = [*(process.ledger for process in replicas), tmp_path / "empty.db"]
+        logs = [asyncio.run(sync_and_read_log(path, address)) for path in paths]
+    told = [line for process in replicas for line in process.events]
+    history = build_history(told, logs)
     print(
         f"{len(history.appends)} appends, {len(history.barriers)} reads, {logs[0][-1].term} terms"
     )
     assert violations(history) == []
 
-    leaders = {one.term: one.key for one in logs[0] if one.kind == TERM_STARTED}
+    leaders = {entry.term: entry.key for entry in logs[0] if entry.kind == TERM_STARTED}
     known: dict[int, int] = {}
     for moment, what, *rest in sorted(told, key=lambda line: line[0]):
         if what in {"appended", "read"} and rest[1]:

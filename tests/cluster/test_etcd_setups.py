@@ -1,4 +1,4 @@
-"""etcd as operators run it: with TLS, at a wrong address, with a full quota, restored from an old copy."""
+"""Tests etcd as operators run it: with TLS, at a wrong address, with a full quota, and restored from an old copy."""
 
 import asyncio
 import shutil
@@ -25,7 +25,14 @@ from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader, OutcomeUnknown, Stopped
 from bot.record.text import make_salted_text
 from bot.system.tasks import cancel_and_wait
-from tests.cluster.etcd_group import LONG_TIMEOUTS, founded, keys_in, memory, said, until
+from tests.cluster.etcd_group import (
+    LONG_TIMEOUTS,
+    list_received_keys,
+    make_memory_history,
+    make_received_batch,
+    open_etcd_group,
+    until,
+)
 from tests.cluster.etcd_servers import EtcdCluster
 
 
@@ -34,8 +41,8 @@ def _patient(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(founding, "CHECK_TIMEOUT_SECONDS", LONG_TIMEOUTS.timeout)
 
 
-def pem_files(folder: Path) -> tuple[Path, Path, Path]:
-    """Of an authority, a server on loopback, and a client."""
+def write_pem_files(folder: Path) -> tuple[Path, Path, Path]:
+    """Write the PEM files of a certificate authority, a server on loopback and a client, and return their paths."""
     authority, key = (
         certificates.CertificateAuthority.generate("etcd"),
         ec.generate_private_key(ec.SECP256R1()),
@@ -62,16 +69,16 @@ def with_tls(ca: Path, server: Path, client: Path) -> Iterator[tuple[EtcdCluster
         yield etcd, replace(etcd.address(), ca=ca, certificate=client, key=client)
 
 
-def test_tls_works_and_each_mistake_is_explained(
+def test_etcd_over_tls_works_and_each_misconfiguration_is_explained(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def story(good: EtcdAddress) -> None:
         (url,) = good.endpoints
         monkeypatch.setenv("ALL_PROXY", url)  # it is no proxy, so using it would fail
         monkeypatch.setenv("no_proxy", "")
-        async with founded(good) as group:
+        async with open_etcd_group(good) as group:
             await check_cluster(good)
-            await (await group.leader()).append(said("secret"))
+            await (await group.start_leader()).append(make_received_batch("secret"))
             assert await group.start().fetch_read_index() == 2
         plain = (url.replace("https", "http"),)
         for address, advice in (
@@ -92,13 +99,13 @@ def test_tls_works_and_each_mistake_is_explained(
         with pytest.raises(Outage, match="start etcd, or correct the URL"):
             await check_cluster(good)
 
-    ca, server, client = pem_files(tmp_path)
+    ca, server, client = write_pem_files(tmp_path)
     with with_tls(ca, server, client) as (etcd, good):
         asyncio.run(story(good))
 
 
 class RecordingLoop(asyncio.SelectorEventLoop):
-    """Keeps its connections, so that a test sees a leak without the garbage collector."""
+    """An event loop that records its connections, so that a test can detect a leak without the garbage collector."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -110,7 +117,7 @@ class RecordingLoop(asyncio.SelectorEventLoop):
         return transport, protocol
 
 
-def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
+def test_interrupted_etcd_call_never_leaks_a_socket(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def interrupt(turns: int, *, cancelled: bool) -> None:
@@ -127,13 +134,15 @@ def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
     monkeypatch.setattr("bot.cluster.etcd.gateway.RETRY_DELAY_SECONDS", 0.005)  # only to save time
     left_open = []
     with (
-        with_tls(*pem_files(tmp_path)) as (_, address),
+        with_tls(*write_pem_files(tmp_path)) as (_, address),
         asyncio.Runner(loop_factory=RecordingLoop) as runner,
     ):
         loop = cast("RecordingLoop", runner.get_loop())
         for cancelled, turns in product((True, False), range(20)):
             runner.run(interrupt(turns, cancelled=cancelled))
-            for transport in (one for one in loop.opened if not one.is_closing()):
+            for transport in (
+                connection for connection in loop.opened if not connection.is_closing()
+            ):
                 left_open.append((cancelled, turns))
                 transport.abort()
 
@@ -142,15 +151,17 @@ def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
 
 
 @pytest.mark.long
-def test_other_clusters_users_and_lower_limits_are_explained() -> None:
+def test_mixed_etcd_clusters_wrong_scheme_auth_and_low_request_limit_are_explained() -> None:
     async def story() -> None:
         with pytest.raises(Misconfigured, match="different etcd clusters"):
-            await check_cluster(EtcdAddress(one.endpoints + other.endpoints, ""))
+            await check_cluster(EtcdAddress(limited.endpoints + other.endpoints, ""))
         with pytest.raises(Misconfigured, match="write http://"):
-            await check_cluster(EtcdAddress((one.endpoints[0].replace("http", "https"),), ""))
-        async with founded(one.address()) as group:
+            await check_cluster(EtcdAddress((limited.endpoints[0].replace("http", "https"),), ""))
+        async with open_etcd_group(limited.address()) as group:
             with pytest.raises(OutcomeUnknown, match="--max-request-bytes"):
-                await group.start().append(said("large", make_salted_text("x" * 20_000, bytes(16))))
+                await group.start().append(
+                    make_received_batch("large", make_salted_text("x" * 20_000, bytes(16)))
+                )
             await group.gateway.call("auth/user/add", {"name": "root", "password": "test"})
             await group.gateway.call("auth/user/grant", {"user": "root", "role": "root"})
             await group.gateway.call("auth/enable", {})
@@ -158,23 +169,25 @@ def test_other_clusters_users_and_lower_limits_are_explained() -> None:
                 await check_cluster(group.address)
 
     with (
-        EtcdCluster(1, "--max-request-bytes=10000", "--bcrypt-cost=4") as one,
+        EtcdCluster(1, "--max-request-bytes=10000", "--bcrypt-cost=4") as limited,
         EtcdCluster(1) as other,
     ):
         asyncio.run(story())
 
 
 @pytest.mark.long
-def test_a_full_quota_is_an_outage_that_loses_nothing() -> None:
+def test_full_etcd_quota_stalls_appends_without_losing_entries() -> None:
     async def story() -> None:
-        history, keys, (node,) = memory(), [str(n) for n in range(60)], etcd.nodes
+        history, keys, (node,) = make_memory_history(), [str(n) for n in range(60)], etcd.nodes
 
         async def fill() -> None:
             for key in keys:
-                await leader.append(said(key, make_salted_text(key * 100_000, bytes(16))))
+                await leader.append(
+                    make_received_batch(key, make_salted_text(key * 100_000, bytes(16)))
+                )
 
-        async with founded(etcd.address()) as group:
-            leader = await group.leader(history)
+        async with open_etcd_group(etcd.address()) as group:
+            leader = await group.start_leader(history)
             filling = asyncio.create_task(fill())
             await until(lambda: "raise --quota-backend-bytes" in leader._gateway.retry_reason)
             node.kill()
@@ -185,7 +198,7 @@ def test_a_full_quota_is_an_outage_that_loses_nothing() -> None:
                 for alarm in (await http.post("maintenance/alarm", json={})).json()["alarms"]:
                     await http.post("maintenance/alarm", json=alarm | {"action": "DEACTIVATE"})
             await filling
-        assert keys_in(history) == keys
+        assert list_received_keys(history) == keys
 
     with EtcdCluster(1, "--backend-batch-limit=1", "--quota-backend-bytes=2000000") as etcd:
         asyncio.run(story())
@@ -194,13 +207,13 @@ def test_a_full_quota_is_an_outage_that_loses_nothing() -> None:
 @pytest.mark.long
 def test_a_replica_stops_if_etcd_was_rolled_back_and_has_grown_again(tmp_path: Path) -> None:
     async def story() -> None:
-        history, (node,) = memory(), etcd.nodes
-        async with founded(etcd.address()) as group:
-            first = await group.leader(history)
+        history, (node,) = make_memory_history(), etcd.nodes
+        async with open_etcd_group(etcd.address()) as group:
+            first = await group.start_leader(history)
             node.freeze()
             shutil.copytree(node.folder, tmp_path / "old")
             node.thaw()
-            await first.append(said("rolled back"))
+            await first.append(make_received_batch("rolled back"))
             await first.close()
             node.kill()
             shutil.rmtree(node.folder)
@@ -208,21 +221,23 @@ def test_a_replica_stops_if_etcd_was_rolled_back_and_has_grown_again(tmp_path: P
             node.start()
             other = group.start()
             for key in "abc":
-                await other.append(said(key))
+                await other.append(make_received_batch(key))
             with pytest.raises(Stopped, match="lost or rolled back the log"):
                 await group.start(history).fetch_read_index()
-        assert keys_in(history) == ["rolled back"]
+        assert list_received_keys(history) == ["rolled back"]
 
     with EtcdCluster(1) as etcd:
         asyncio.run(story())
 
 
 @pytest.mark.long
-def test_a_leader_that_is_cut_off_steps_down_and_another_leads() -> None:
+def test_leader_cut_off_from_etcd_steps_down_and_another_replica_leads() -> None:
     async def story() -> None:
-        async with founded(etcd.address()) as group:
-            relay = await group.relay()
-            old = await group.leader(pace=replace(LONG_TIMEOUTS, lease=2, timeout=2), relay=relay)
+        async with open_etcd_group(etcd.address()) as group:
+            relay = await group.start_relay()
+            old = await group.start_leader(
+                pace=replace(LONG_TIMEOUTS, lease=2, timeout=2), relay=relay
+            )
             other = group.start()
             relay.blocked = b"POST"
             await until(lambda: other.fence and not old.fence)

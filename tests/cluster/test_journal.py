@@ -1,4 +1,4 @@
-"""What a journal remembers of a history is what stands there."""
+"""Tests that the Raft journal's cache matches the history on disk."""
 
 from bot.cluster.frame import encode_proposal
 from bot.cluster.raft.journal import RaftJournal
@@ -16,7 +16,7 @@ FOUNDERS = Configuration(JointMajority(Majority(frozenset({ME}))))
 LONG = ENTRIES_PER_PAGE * 2
 
 
-class Counting(MemoryHistory):
+class PageCountingMemory(MemoryHistory):
     pages = 0
 
     def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[Slot, ...]:
@@ -29,18 +29,18 @@ def entry(index: int, term: int) -> Entry:
     return Entry(Index(index), Term(term), Command(CommandId(ME, 1, index), 1, data))
 
 
-def test_who_starts_again_reads_each_page_once_however_little_it_takes_at_a_time() -> None:
-    history = Counting()
+def test_restarted_journal_loads_each_page_once_when_entries_are_read_singly() -> None:
+    history = PageCountingMemory()
     entries = tuple(entry(index, 1) for index in range(1, LONG + 1))
     RaftJournal(history, FOUNDERS).write(PersistRequest(entries=entries))
     again = RaftJournal(history, FOUNDERS)
     found = [again.read_entries(Index(at), Index(LONG), 1) for at in range(LONG)]
 
-    assert [one for run in found for one in run] == list(entries)
+    assert [read_entry for run in found for read_entry in run] == list(entries)
     assert history.pages == LONG // ENTRIES_PER_PAGE
 
 
-def test_what_was_cut_is_not_read_again() -> None:
+def test_journal_does_not_return_truncated_entries_from_its_cache() -> None:
     history = MemoryHistory()
     RaftJournal(history, FOUNDERS).write(
         PersistRequest(entries=tuple(entry(i, 1) for i in range(1, 6)))

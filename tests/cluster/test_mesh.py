@@ -1,4 +1,4 @@
-"""Who may connect to a member, what arrives, and what is bounded."""
+"""Tests the mesh between members: who may connect, how messages are delivered, and the limits on frames and queues."""
 
 import asyncio
 import ssl
@@ -15,7 +15,7 @@ from bot.cluster.mesh.link import FRAME_HEADER, MAX_SEND_QUEUE_BYTES, FrameKind
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity
 from bot.vocabulary import ReplicaId
-from tests.cluster.meshes import Meshes, meshes, until
+from tests.cluster.meshes import Meshes, open_meshes, until
 
 Play = Callable[[Callable[[Meshes], Awaitable[None]]], None]
 RAW = ReplicaId("replica-9")
@@ -27,25 +27,25 @@ def play(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Play:
     monkeypatch.setattr(module, "MAX_SILENT_ROUNDS", 10**9)
 
     async def whole(story: Callable[[Meshes], Awaitable[None]]) -> None:
-        async with meshes(tmp_path, "a", "b") as group:
+        async with open_meshes(tmp_path, "a", "b") as group:
             await story(group)
 
     return lambda story: uvloop.run(whole(story))
 
 
-async def raw(
+async def open_raw_connection(
     group: Meshes, hello: bytes = b"1 g replica-9", context: ssl.SSLContext | None = None
 ) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
-    """A connection to ``a``."""
+    """Open a TLS connection to the member ``a`` without a mesh, and send the ``hello`` frame."""
     host, port = group.addresses["a"].split(":")
-    context = context or group.credentials("raw").client
+    context = context or group.issue_credentials("raw").client
     reader, writer = await asyncio.open_connection(host, port, ssl=context)
     writer.write(FRAME_HEADER.pack(len(hello), FrameKind.HELLO, 0, 0) + hello)
     return reader, writer
 
 
-async def rest(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> bytes:
-    """What comes until the member closes the connection."""
+async def read_until_closed(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> bytes:
+    """Return the bytes that arrive until the member closes the connection."""
     read = b""
     with suppress(OSError):
         read = await reader.read()
@@ -68,7 +68,9 @@ def test_messages_of_any_size_arrive_in_order_with_their_sender(play: Play) -> N
     play(story)
 
 
-def test_a_request_ends_with_its_answer_its_error_or_the_connection(play: Play) -> None:
+def test_mesh_request_returns_the_response_or_raises_on_error_or_lost_connection(
+    play: Play,
+) -> None:
     async def story(group: Meshes) -> None:
         a, b = group.all
         lost: list[ReplicaId] = []
@@ -98,15 +100,13 @@ def test_a_request_ends_with_its_answer_its_error_or_the_connection(play: Play) 
 
 
 @pytest.mark.parametrize("certified", [False, True])
-def test_a_client_without_a_certificate_of_the_group_hears_nothing(
-    play: Play, certified: bool
-) -> None:
+def test_client_without_a_group_certificate_receives_no_data(play: Play, certified: bool) -> None:
     async def story(group: Meshes) -> None:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         if certified:
-            context = group.credentials("raw", CertificateAuthority.generate("g")).client
+            context = group.issue_credentials("raw", CertificateAuthority.generate("g")).client
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        reader, writer = await raw(group, context=context)
+        reader, writer = await open_raw_connection(group, context=context)
         with suppress(OSError):
             assert await reader.read(1) == b""
         writer.transport.abort()
@@ -123,7 +123,7 @@ def test_a_client_without_a_certificate_of_the_group_hears_nothing(
         ("b", "g", False, "another process is connected as b"),
     ],
 )
-def test_a_wrong_member_is_told_why(
+def test_rejected_member_learns_why_the_connection_was_refused(
     play: Play, name: str, of: str, stranger: bool, why: str
 ) -> None:
     async def story(group: Meshes) -> None:
@@ -135,10 +135,10 @@ def test_a_wrong_member_is_told_why(
     play(story)
 
 
-def test_another_protocol_is_refused(play: Play) -> None:
+def test_peer_with_another_protocol_version_is_rejected(play: Play) -> None:
     async def story(group: Meshes) -> None:
         a = group.all[0]
-        _, writer = await raw(group, b"2 g replica-9")
+        _, writer = await open_raw_connection(group, b"2 g replica-9")
         await until(lambda: a.connection_problems or len(a.connected) > 1)
         writer.transport.abort()
         assert "protocol is not 1" in a.connection_problems["raw"]
@@ -146,7 +146,7 @@ def test_another_protocol_is_refused(play: Play) -> None:
     play(story)
 
 
-def test_a_revoked_member_is_cut_off_and_ends(play: Play) -> None:
+def test_member_with_revoked_certificate_is_disconnected_and_stops(play: Play) -> None:
     async def story(group: Meshes) -> None:
         a, b = group.all
         a.set_expected_members({}, {b.me.serial})
@@ -157,7 +157,7 @@ def test_a_revoked_member_is_cut_off_and_ends(play: Play) -> None:
     play(story)
 
 
-def test_members_that_do_not_trust_each_other_keep_their_ids_and_seats(play: Play) -> None:
+def test_member_with_fixed_id_cannot_be_removed_by_a_peer_or_claim_another_id(play: Play) -> None:
     async def story(group: Meshes) -> None:
         a, b = group.all
         b._fixed_ids = {"a": a.me.replica, "b": b.me.replica}
@@ -166,7 +166,7 @@ def test_members_that_do_not_trust_each_other_keep_their_ids_and_seats(play: Pla
         assert not b._removed
 
         a._fixed_ids = {"raw": ReplicaId("replica-8")}
-        _, writer = await raw(group, b"1 g replica-9")
+        _, writer = await open_raw_connection(group, b"1 g replica-9")
         await until(lambda: "raw" in a.connection_problems or a.connected)
         writer.transport.abort()
         assert "another id" in a.connection_problems["raw"]
@@ -174,26 +174,26 @@ def test_members_that_do_not_trust_each_other_keep_their_ids_and_seats(play: Pla
     play(story)
 
 
-def test_a_frame_past_the_limit_closes_the_connection_unread(play: Play) -> None:
+def test_oversized_frame_header_closes_the_connection(play: Play) -> None:
     async def story(group: Meshes) -> None:
-        reader, writer = await raw(group)
+        reader, writer = await open_raw_connection(group)
         await until(lambda: len(group.all[0].connected) == 2)
         writer.write(FRAME_HEADER.pack(MAX_MESSAGE_BYTES + 1, FrameKind.TELL, 0, 0))
-        await rest(reader, writer)
+        await read_until_closed(reader, writer)
         await until(lambda: len(group.all[0].connected) == 1)
         assert not group.all[0].send_message(RAW, "t", b"")
 
     play(story)
 
 
-def test_little_waits_for_a_frozen_member_and_it_is_given_up(
+def test_frozen_peer_has_a_bounded_send_queue_and_is_disconnected_after_timeout(
     play: Play, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def story(group: Meshes) -> None:
         a, piece, sent = group.all[0], bytes(2**20), 0
         lost: list[ReplicaId] = []
         a.on_member_lost(lost.append)
-        _, writer = await raw(group)
+        _, writer = await open_raw_connection(group)
         await until(lambda: len(a.connected) == 2)
         while a.send_message(RAW, "t", piece):
             sent += len(piece)

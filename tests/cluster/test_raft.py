@@ -1,4 +1,4 @@
-"""A Raft member as an engine: who leads, what it accepts, and how it stops."""
+"""Tests a Raft member as a log engine: who leads, which calls it accepts, and how it stops."""
 
 import asyncio
 import selectors
@@ -23,7 +23,7 @@ from bot.record.entry import Proposal
 from bot.record.text import make_salted_text
 from bot.vocabulary import Index, ReplicaId, Term
 from tests.cluster.meshes import until
-from tests.cluster.raft_group import NEVER, Group
+from tests.cluster.raft_group import NEVER, RaftTestGroup
 
 ONE, TWO, THREE = map(NodeId, (1, 2, 3))
 SOME = [Proposal("received", "k", b"")]
@@ -31,18 +31,20 @@ LONG = 10**6
 """Ticks that pass only when a test moves the clock."""
 
 
-class Calm(Group):
-    """No timeout ever starts an election, and no call is repeated after a time."""
+class GroupWithoutTimeouts(RaftTestGroup):
+    """A Raft group in which no timeout starts an election and no call is retried on a timer."""
 
     pace = replace(
-        Group.pace,
+        RaftTestGroup.pace,
         options=replace(DEFAULT_RAFT_OPTIONS, election_ticks=LONG),
         retry=RetryTicks(again=NEVER, give_up=10 * LONG),
     )
 
 
 class IdleClock(selectors.DefaultSelector):
-    """Time passes only while the loop has nothing to do, so a slow machine reorders no timers."""
+    """A selector with a virtual clock that advances only while the loop is idle, so a slow machine reorders
+    no timers.
+    """
 
     now = 0.0
 
@@ -56,11 +58,13 @@ class IdleClock(selectors.DefaultSelector):
         return loop
 
 
-def played(story: Callable[[Group, Fence], Awaitable[None]]) -> Callable[[], None]:
-    """In a calm group of three, whose first member leads."""
+def in_three_member_group(
+    story: Callable[[RaftTestGroup, Fence], Awaitable[None]],
+) -> Callable[[], None]:
+    """Decorate an async test so that it runs in a group of three without timeouts, whose first member leads."""
 
     async def whole() -> None:
-        group = Calm(3)
+        group = GroupWithoutTimeouts(3)
         await story(group, await group.members[0].claim_leadership())
         await group.close()
 
@@ -72,15 +76,15 @@ def played(story: Callable[[Group, Fence], Awaitable[None]]) -> Callable[[], Non
 
 
 def freeze(ticks: int) -> None:
-    """As after SIGSTOP and SIGCONT: the clock has moved, and nothing else."""
+    """Advance the loop's clock by ``ticks`` without running anything, as after SIGSTOP and SIGCONT."""
     loop = asyncio.get_running_loop()
     before = loop.time
-    loop.time = lambda: before() + ticks * Calm.pace.tick  # type: ignore[method-assign]
+    loop.time = lambda: before() + ticks * GroupWithoutTimeouts.pace.tick  # type: ignore[method-assign]
 
 
-def test_a_sole_voter_leads_without_a_timeout() -> None:
+def test_sole_voter_becomes_leader_without_waiting_for_an_election_timeout() -> None:
     async def story() -> None:
-        group, seen = Calm(1), []
+        group, seen = GroupWithoutTimeouts(1), []
         (raft,) = group.members
         raft.on_leadership_change(lambda: seen.append((raft.fence, raft.get_status().committed)))
         await raft.append(SOME)
@@ -91,9 +95,9 @@ def test_a_sole_voter_leads_without_a_timeout() -> None:
     asyncio.run(story())
 
 
-@played
-async def test_waiting_calls_go_to_the_successor_of_a_lost_leader(
-    group: Group, fence: Fence
+@in_three_member_group
+async def test_pending_calls_are_completed_by_the_new_leader_after_failover(
+    group: RaftTestGroup, fence: Fence
 ) -> None:
     group.wire.cut.add(ONE)
     calls = asyncio.gather(group.members[2].append(SOME), group.members[2].fetch_read_index())
@@ -103,9 +107,9 @@ async def test_waiting_calls_go_to_the_successor_of_a_lost_leader(
     assert receipt.term > 1
 
 
-@played
+@in_three_member_group
 async def test_a_voter_that_is_behind_does_not_block_the_failover(
-    group: Group, fence: Fence
+    group: RaftTestGroup, fence: Fence
 ) -> None:
     group.wire.cut.add(TWO)
     await group.members[0].append(SOME)
@@ -114,33 +118,35 @@ async def test_a_voter_that_is_behind_does_not_block_the_failover(
     await until(lambda: group.members[2].fence)
 
 
-@played
+@in_three_member_group
 async def test_voters_that_wake_together_after_a_stall_elect_a_successor(
-    group: Group, fence: Fence
+    group: RaftTestGroup, fence: Fence
 ) -> None:
     group.wire.lose(ONE)
     await asyncio.sleep(0)
     freeze(3)
-    await asyncio.sleep(50 * Calm.pace.tick)
+    await asyncio.sleep(50 * GroupWithoutTimeouts.pace.tick)
     assert group.members[1].fence or group.members[2].fence
 
 
-@played
-async def test_one_lost_connection_does_not_end_the_term(group: Group, fence: Fence) -> None:
+@in_three_member_group
+async def test_leader_keeps_its_term_when_one_follower_loses_the_connection(
+    group: RaftTestGroup, fence: Fence
+) -> None:
     group.wire.ends[TWO].lost(fence.replica)
     await group.members[1].append(SOME)
     await group.members[0].confirm_leadership(fence)
 
 
-@played
-async def test_a_leader_that_closes_hands_over(group: Group, fence: Fence) -> None:
+@in_three_member_group
+async def test_leader_transfers_leadership_on_close(group: RaftTestGroup, fence: Fence) -> None:
     await group.members[0].close()
     assert group.leader() is not group.members[0]
 
 
-@played
-async def test_the_fence_is_gone_before_the_next_term_is_in_the_tail(
-    group: Group, fence: Fence
+@in_three_member_group
+async def test_old_leader_drops_its_fence_before_the_next_term_is_committed(
+    group: RaftTestGroup, fence: Fence
 ) -> None:
     old, seen = group.members[0], []
     old.on_leadership_change(lambda: seen.append((old.fence, old.get_status().committed)))
@@ -150,8 +156,10 @@ async def test_the_fence_is_gone_before_the_next_term_is_in_the_tail(
     assert group.leader() is group.members[2]
 
 
-@played
-async def test_answers_from_before_a_freeze_confirm_nothing(group: Group, fence: Fence) -> None:
+@in_three_member_group
+async def test_responses_from_before_a_process_freeze_do_not_confirm_leadership(
+    group: RaftTestGroup, fence: Fence
+) -> None:
     end, unread = group.wire.ends[ONE], []
     heard, end.heard = end.heard, lambda *message: unread.append(message)
     confirming = asyncio.create_task(group.members[0].confirm_leadership(fence))
@@ -168,34 +176,38 @@ async def test_answers_from_before_a_freeze_confirm_nothing(group: Group, fence:
         await confirming
 
 
-@played
-async def test_calls_give_up_by_the_clock_though_ticks_were_missed(
-    group: Group, fence: Fence
+@in_three_member_group
+async def test_appends_time_out_by_elapsed_time_even_when_ticks_were_missed(
+    group: RaftTestGroup, fence: Fence
 ) -> None:
     group.wire.cut.add(THREE)
     group.wire.lose(ONE)
-    calls = [asyncio.create_task(one.append(SOME)) for one in group.members[:2]]
+    calls = [asyncio.create_task(member.append(SOME)) for member in group.members[:2]]
     await asyncio.sleep(0.01)
     freeze(10 * LONG)
     errors = await asyncio.gather(*calls, return_exceptions=True)
     assert list(map(type, errors)) == [OutcomeUnknown, NoLeader]
 
 
-@played
-async def test_appends_of_one_turn_travel_together(group: Group, fence: Fence) -> None:
+@in_three_member_group
+async def test_follower_forwards_appends_of_one_loop_turn_in_a_single_message(
+    group: RaftTestGroup, fence: Fence
+) -> None:
     end, bodies = group.wire.ends[ONE], []
     end.heard = lambda _sender, body: bodies.append(body)
     calls = asyncio.gather(*(group.members[1].append(SOME) for _ in range(50)))
     await until(lambda: any(b"Forward" in body for body in bodies))
-    sent = [one for body in bodies for one in wire.decode(body) if isinstance(one, Forward)]
-    assert [len(one.contents) for one in sent] == [50]
+    sent = [
+        message for body in bodies for message in wire.decode(body) if isinstance(message, Forward)
+    ]
+    assert [len(message.contents) for message in sent] == [50]
     group.wire.lose(ONE)
     await calls
 
 
-@played
-async def test_large_texts_are_copied_and_too_large_ones_refused(
-    group: Group, fence: Fence
+@in_three_member_group
+async def test_large_text_is_replicated_and_oversized_batch_is_refused(
+    group: RaftTestGroup, fence: Fence
 ) -> None:
     text = make_salted_text("x" * 10 * MIB, bytes(16))
     large = Proposal("received", "k", b"", (text,))
@@ -206,8 +218,10 @@ async def test_large_texts_are_copied_and_too_large_ones_refused(
     assert group.histories[THREE].get_text(text.id) == text.content
 
 
-@played
-async def test_what_is_unreadable_or_not_the_senders_is_dropped(group: Group, fence: Fence) -> None:
+@in_three_member_group
+async def test_malformed_or_misaddressed_raft_messages_are_dropped(
+    group: RaftTestGroup, fence: Fence
+) -> None:
     ends = group.wire.ends
     wrong = [Heartbeat(THREE, ONE, Term(9), Index(0)), Heartbeat(TWO, THREE, Term(9), Index(0))]
     for body in (b"", b"\xc1", wire.encode([["Heartbeat", "x"]]), wire.encode(wrong)):
@@ -215,8 +229,10 @@ async def test_what_is_unreadable_or_not_the_senders_is_dropped(group: Group, fe
     assert group.members[0].fence == fence
 
 
-@played
-async def test_an_error_in_the_core_stops_the_member(group: Group, fence: Fence) -> None:
+@in_three_member_group
+async def test_broken_raft_invariant_stops_the_member_and_fails_pending_calls(
+    group: RaftTestGroup, fence: Fence
+) -> None:
     raft, ends = group.members[0], group.wire.ends
     calls = asyncio.gather(raft.append(SOME), raft.fetch_read_index(), return_exceptions=True)
     await asyncio.sleep(0)
@@ -227,9 +243,9 @@ async def test_an_error_in_the_core_stops_the_member(group: Group, fence: Fence)
         await anext(raft.follow_entries(Index(1)))
 
 
-def test_a_commit_index_waits_for_the_next_entries_unless_it_is_awaited() -> None:
-    class Still(Calm):
-        pace = replace(Calm.pace, tick=LONG)
+def test_commit_index_is_not_sent_to_an_idle_follower_until_a_barrier_needs_it() -> None:
+    class Still(GroupWithoutTimeouts):
+        pace = replace(GroupWithoutTimeouts.pace, tick=LONG)
 
     async def story() -> None:
         group = Still(3)
@@ -244,10 +260,10 @@ def test_a_commit_index_waits_for_the_next_entries_unless_it_is_awaited() -> Non
     asyncio.run(story())
 
 
-def test_a_failed_write_stops_the_member(tmp_path: Path) -> None:
+def test_failed_ledger_write_stops_the_member(tmp_path: Path) -> None:
     async def story() -> None:
         with Ledger(tmp_path / "ledger") as ledger:
-            (raft,) = Calm(1, disk=lambda _: ledger).members
+            (raft,) = GroupWithoutTimeouts(1, disk=lambda _: ledger).members
             await raft.claim_leadership()
         with pytest.raises(OutcomeUnknown, match="ledger: closed"):
             await raft.append(SOME)
@@ -257,8 +273,10 @@ def test_a_failed_write_stops_the_member(tmp_path: Path) -> None:
     asyncio.run(story())
 
 
-@played
-async def test_a_successor_that_is_gone_holds_up_nothing(group: Group, fence: Fence) -> None:
+@in_three_member_group
+async def test_leadership_transfer_to_a_lost_member_does_not_block_appends(
+    group: RaftTestGroup, fence: Fence
+) -> None:
     for _ in range(2):
         group.members[0].transfer_leadership(ReplicaId("replica-3"))
         if THREE not in group.wire.cut:
@@ -266,7 +284,7 @@ async def test_a_successor_that_is_gone_holds_up_nothing(group: Group, fence: Fe
         await group.members[0].append(SOME)
 
 
-def test_the_encoding_stays_readable_for_other_releases() -> None:
+def test_raft_wire_format_is_stable_and_tolerates_newer_fields() -> None:
     entry = Entry(Index(6), Term(3), Command(CommandId(TWO, 7, 9), 8, b"x"), 10)
     message = AppendEntries(ONE, TWO, Term(3), Position(Index(5), Term(2)), (entry,), Index(4))
     entries = [["Entry", 6, 3, ["Command", ["CommandId", 2, 7, 9], 8, b"x"], 10]]
@@ -277,14 +295,14 @@ def test_the_encoding_stays_readable_for_other_releases() -> None:
 
 
 @pytest.mark.parametrize("name", ["a", "replica-0", "replica-01", f"replica-{2**64}"])
-def test_an_id_that_cannot_be_stored_is_refused(name: ReplicaId) -> None:
+def test_malformed_or_out_of_range_replica_id_is_rejected(name: ReplicaId) -> None:
     with pytest.raises(Misconfigured, match="replica-N"):
         MemberBootstrap.from_replica_ids(name, ReplicaId("replica-1"), Index(0))
 
 
 def test_a_member_whose_disk_hangs_stops(monkeypatch: pytest.MonkeyPatch) -> None:
-    class Hanging(Calm):
-        pace = replace(Calm.pace, write=lambda _: asyncio.Future())
+    class Hanging(GroupWithoutTimeouts):
+        pace = replace(GroupWithoutTimeouts.pace, write=lambda _: asyncio.Future())
 
     async def story() -> None:
         group = Hanging(1)
@@ -296,9 +314,9 @@ def test_a_member_whose_disk_hangs_stops(monkeypatch: pytest.MonkeyPatch) -> Non
     asyncio.run(story())
 
 
-@played
-async def test_a_leader_does_not_pass_its_own_work_to_its_successor(
-    group: Group, fence: Fence
+@in_three_member_group
+async def test_old_leader_does_not_forward_proposals_bound_to_its_term_to_the_successor(
+    group: RaftTestGroup, fence: Fence
 ) -> None:
     old = group.members[0]
     old.transfer_leadership(ReplicaId("replica-3"))

@@ -1,4 +1,4 @@
-"""A group that is founded on an existing log: members join, catch up, and start again."""
+"""Tests a Raft group that is founded on an existing log: members join, catch up and restart."""
 
 import asyncio
 import tracemalloc
@@ -19,13 +19,13 @@ from bot.record.entry import Proposal
 from bot.record.text import make_salted_text
 from bot.vocabulary import Index, Instant, Term
 from tests.cluster.meshes import until
-from tests.cluster.raft_group import ONCE, Group
+from tests.cluster.raft_group import DEDUPLICATED_KINDS, RaftTestGroup
 
 WORDS = make_salted_text("words", bytes(16))
 SOME = [Proposal("received", "k", b"")]
 
 
-class Counting(Ledger):
+class ReadCountingLedger(Ledger):
     read_slots = 0
 
     def slots(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[Slot, ...]:
@@ -34,7 +34,7 @@ class Counting(Ledger):
         return found
 
 
-def solo(history: History, entries: int) -> History:
+def write_solo_log(history: History, entries: int) -> History:
     first = Slot(Index(1), Term(1), TERM_STARTED, "8c1e-a-uuid", b"", Instant(1), (WORDS,))
     history.write(Change(Vote(Term(1)), slots=[first], commit_to=Index(1)))
     for start in range(2, entries + 1, 1_000):
@@ -44,21 +44,21 @@ def solo(history: History, entries: int) -> History:
     return history
 
 
-def found(history: History, founder: int) -> Group:
-    group, name = Group(0), to_replica_id(NodeId(founder))
+def found_group(history: History, founder: int) -> RaftTestGroup:
+    group, name = RaftTestGroup(0), to_replica_id(NodeId(founder))
     group.founded = history.get_head().index
     group.founders = MemberBootstrap.from_replica_ids(name, name, group.founded).founders
     join(group, founder, history)
     return group
 
 
-def join(group: Group, node: int, history: History) -> RaftEngine:
+def join(group: RaftTestGroup, node: int, history: History) -> RaftEngine:
     history.write(Change(replace(history.get_vote(), member=to_replica_id(NodeId(node)))))
     group.histories[NodeId(node)] = history
     return group.start(NodeId(node))
 
 
-async def steer(group: Group, *nodes: int) -> None:
+async def change_voters(group: RaftTestGroup, *nodes: int) -> None:
     wanted = Electorate(frozenset(to_replica_id(NodeId(node)) for node in nodes))
     while any(group.wire.members[NodeId(node)].electorate != wanted for node in nodes):
         for member in group.members:
@@ -67,45 +67,45 @@ async def steer(group: Group, *nodes: int) -> None:
         await asyncio.sleep(0.005)
 
 
-def test_the_log_of_a_solo_and_of_an_earlier_group_is_copied_and_has_no_effect() -> None:
+def test_new_group_replicates_an_older_log_but_ignores_its_membership_and_sessions() -> None:
     async def story() -> None:
-        history = solo(MemoryHistory(ONCE), 5)
-        earlier = found(history, 1)
-        join(earlier, 2, MemoryHistory(ONCE))
-        await steer(earlier, 1, 2)
+        history = write_solo_log(MemoryHistory(DEDUPLICATED_KINDS), 5)
+        earlier = found_group(history, 1)
+        join(earlier, 2, MemoryHistory(DEDUPLICATED_KINDS))
+        await change_voters(earlier, 1, 2)
         await earlier.members[1].append(SOME * 1_000)
         await earlier.members[0].append(SOME)
         await earlier.close()
         history.write(Change(cut_after=history.get_head().index))
         assert history.get_vote().checkpoint
 
-        group, copy = found(history, 7), MemoryHistory(ONCE)
+        group, copy = found_group(history, 7), MemoryHistory(DEDUPLICATED_KINDS)
         joiner = join(group, 2, copy)  # the same id: old marks would hide its proposals
-        await steer(group, 7, 2)
+        await change_voters(group, 7, 2)
         await joiner.append(SOME)
         await until(lambda: copy.get_head() == history.get_head())
         assert copy.get_text(WORDS.id) == WORDS.content
 
-        await steer(group, 2)
+        await change_voters(group, 2)
         await joiner.append(SOME)
         await group.close()
 
     asyncio.run(story())
 
 
-def test_a_start_reads_only_the_end_of_the_log_and_knows_the_same(tmp_path: Path) -> None:
+def test_restart_restores_voters_and_sessions_by_reading_only_the_log_tail(tmp_path: Path) -> None:
     async def story() -> None:
         with Ledger(tmp_path / "1") as ledger:
-            group = found(solo(ledger, 1), 1)
+            group = found_group(write_solo_log(ledger, 1), 1)
             other = join(group, 2, MemoryHistory())
-            await steer(group, 1, 2)
+            await change_voters(group, 1, 2)
             await other.append(SOME)
             for _ in range(10):
                 await group.members[0].append(SOME * 400)
             before = group.members[0]
             group.wire.lose(NodeId(1))
             await before.close()
-        with Counting(tmp_path / "1") as ledger:
+        with ReadCountingLedger(tmp_path / "1") as ledger:
             again = join(group, 1, ledger)
             assert ledger.read_slots < 2 * group.pace.checkpoint
             assert again.electorate == before.electorate
@@ -118,29 +118,33 @@ def test_a_start_reads_only_the_end_of_the_log_and_knows_the_same(tmp_path: Path
 
 
 @pytest.mark.parametrize("entries", [8_000, pytest.param(200_000, marks=pytest.mark.long)])
-def test_a_learner_catches_up_in_pieces_and_resumes(tmp_path: Path, entries: int) -> None:
-    async def story(source: Counting) -> None:
-        group = found(source, 1)
+def test_learner_catches_up_in_bounded_chunks_and_resumes_after_restart(
+    tmp_path: Path, entries: int
+) -> None:
+    async def story(source: ReadCountingLedger) -> None:
+        group = found_group(source, 1)
         leader = group.members[0]
         await leader.claim_leadership()
-        with Ledger(tmp_path / "2", ONCE) as copy:
+        with Ledger(tmp_path / "2", DEDUPLICATED_KINDS) as copy:
             learner = join(group, 2, copy)
-            leader.step_towards_voters(frozenset(one.get_status().replica for one in group.members))
+            leader.step_towards_voters(
+                frozenset(member.get_status().replica for member in group.members)
+            )
             await leader.append(SOME)
             await anext(learner.follow_entries(Index(entries // 2)))
             await learner.close()
             assert copy.get_head().index < entries
         source.read_slots = 0
-        with Ledger(tmp_path / "2", ONCE) as copy:
+        with Ledger(tmp_path / "2", DEDUPLICATED_KINDS) as copy:
             join(group, 2, copy)
-            await steer(group, 1, 2)
+            await change_voters(group, 1, 2)
             await until(lambda: copy.get_head() == source.get_head())
             await group.close()
         assert source.read_slots < entries
         assert group.wire.largest < 4 * DEFAULT_RAFT_OPTIONS.window.size
 
-    with Counting(tmp_path / "1", ONCE) as source:
-        solo(source, entries)
+    with ReadCountingLedger(tmp_path / "1", DEDUPLICATED_KINDS) as source:
+        write_solo_log(source, entries)
         if entries > 8_000:
             tracemalloc.start()
         try:
@@ -150,7 +154,7 @@ def test_a_learner_catches_up_in_pieces_and_resumes(tmp_path: Path, entries: int
             tracemalloc.stop()
 
 
-def test_a_page_of_slots_is_bounded_by_its_texts(tmp_path: Path) -> None:
+def test_page_of_ledger_entries_is_limited_by_total_text_size(tmp_path: Path) -> None:
     texts = [make_salted_text(letter * (MIB // 2 + 1), bytes(16)) for letter in "abc"]
     slots = tuple(
         Slot(Index(at), Term(1), "k", "k", b"", Instant(0), (text,))

@@ -1,4 +1,7 @@
-"""The page of commands, from the catalogue: ``python -m tests.commands.commands_page > docs/reference/commands.md``."""
+"""Generates the reference page of commands from the command catalogue.
+
+Run it as ``python -m tests.commands.commands_page > docs/reference/commands.md``.
+"""
 
 import sys
 from typing import Any
@@ -64,12 +67,17 @@ matter, and other usual wordings in English and French are understood. Other men
 """
 
 
-def catalogue_markdown() -> str:
-    """The documentation of all commands and all relation words."""
-    return _HEAD + "".join(map(_section, list_command_specs())) + _RELATIONS + _relations()
+def render_commands_page() -> str:
+    """Render the documentation of all commands and all relation words as Markdown."""
+    return (
+        _HEAD
+        + "".join(map(_render_command_section, list_command_specs()))
+        + _RELATIONS
+        + _render_relation_rows()
+    )
 
 
-def _section(row: CommandSpec[Any]) -> str:
+def _render_command_section(row: CommandSpec[Any]) -> str:
     examples = "".join(f"    {example}\n" for example in (*row.examples, *row.natural))
     places = " and ".join(place.value for place in CommandPlace if place in row.places)
     more = f"{row.render_permission_note()}; " if row.has_more else ""
@@ -80,7 +88,7 @@ def _section(row: CommandSpec[Any]) -> str:
     )
 
 
-def _relations() -> str:
+def _render_relation_rows() -> str:
     words: dict[str, tuple[list[str], list[str]]] = {}
     for relation, inverse, wordings in RELATION_WORDS:
         words.setdefault(get_canonical_word(relation, False), ([], []))[inverse].append(wordings)
@@ -92,4 +100,4 @@ def _relations() -> str:
 
 if __name__ == "__main__":
     register_features()
-    sys.stdout.write(catalogue_markdown())
+    sys.stdout.write(render_commands_page())

@@ -1,4 +1,7 @@
-"""One row per command, and all that follows from it. ``REWRITE=1`` writes the page about commands anew."""
+"""Tests the command catalogue, which has one row per command, and everything that is derived from it.
+
+``REWRITE=1`` regenerates the reference page of commands.
+"""
 
 import os
 import runpy
@@ -24,7 +27,7 @@ from bot.features.drafts.commands import Docs
 from bot.features.drafts.handlers import AUTO_UPDATE_PERMISSION
 from bot.text.relations import build_grammar
 from bot.vocabulary import Permission
-from tests.commands.commands_page import catalogue_markdown
+from tests.commands.commands_page import render_commands_page
 
 PAGE = Path(__file__).parents[2] / "docs/reference/commands.md"
 GRAMMAR = build_grammar(aliases=("FLUENCE", "WAZAA"))
@@ -44,7 +47,7 @@ RIGHTS = {
 }
 
 
-def test_who_may_only_read_may_only_ask() -> None:
+def test_commands_with_side_effects_need_more_than_read_permission_except_agent() -> None:
     rights = {row.name: row.permission for row in list_command_specs()}
 
     assert rights | RIGHTS == rights
@@ -56,7 +59,9 @@ def test_who_may_only_read_may_only_ask() -> None:
 
 
 @pytest.mark.parametrize("row", list_command_specs(), ids=list_command_names())
-def test_a_rows_examples_are_its_commands_everywhere(row: CommandSpec[Any]) -> None:
+def test_catalogue_examples_parse_the_same_in_comments_cli_and_canonical_form(
+    row: CommandSpec[Any],
+) -> None:
     for example in (*row.examples, *row.natural):
         (placed,) = parse_commands(example, GRAMMAR)
         assert get_command_spec(placed.command) is row  # type: ignore[arg-type]
@@ -67,22 +72,22 @@ def test_a_rows_examples_are_its_commands_everywhere(row: CommandSpec[Any]) -> N
         )  # type: ignore[arg-type]
 
 
-def test_the_help_shows_eight_commands_unfolded() -> None:
+def test_exactly_eight_commands_are_marked_common_for_the_short_help() -> None:
     assert sum(row.common for row in list_command_specs()) == 8
 
 
-def test_no_alias_hides_another_name() -> None:
+def test_command_names_and_aliases_are_unique() -> None:
     assert len(map_spellings_to_names()) == sum(
         1 + len(row.aliases) for row in list_command_specs()
     )
 
 
-def test_a_row_is_found_in_any_case_but_not_by_lookalikes() -> None:
+def test_command_lookup_ignores_case_but_rejects_unicode_lookalikes() -> None:
     assert find_command_spec("HELP") is get_command_spec(Help())
     assert find_command_spec("lin\u212a") is None
 
 
-def test_the_help_says_where_an_option_takes_more_than_its_command() -> None:
+def test_help_names_options_needing_a_higher_permission_than_their_command() -> None:
     docs = get_command_spec(Docs())
 
     assert not docs.permission.is_at_least(AUTO_UPDATE_PERMISSION)
@@ -92,17 +97,17 @@ def test_the_help_says_where_an_option_takes_more_than_its_command() -> None:
     )
 
 
-def test_every_slot_can_be_filled() -> None:
+def test_every_argument_slot_is_used_by_some_command() -> None:
     assert {slot for row in list_command_specs() for slot in row.slots} == set(ArgumentSlot)
     assert Arguments().get_filled_slots() == frozenset()
 
 
-def test_the_page_about_commands_is_fresh(
+def test_generated_commands_reference_page_is_up_to_date(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delitem(sys.modules, "tests.commands.commands_page")
     runpy.run_module("tests.commands.commands_page", run_name="__main__")
     if os.environ.get("REWRITE"):
-        PAGE.write_text(catalogue_markdown(), "utf-8")
+        PAGE.write_text(render_commands_page(), "utf-8")
 
-    assert PAGE.read_text("utf-8") == catalogue_markdown() == capsys.readouterr().out
+    assert PAGE.read_text("utf-8") == render_commands_page() == capsys.readouterr().out

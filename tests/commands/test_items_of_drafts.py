@@ -1,4 +1,4 @@
-"""The commands about drafts take their item in the same ways."""
+"""Tests that all draft commands accept their issue argument in the same forms."""
 
 import pytest
 
@@ -28,7 +28,9 @@ from bot.text.relations import build_grammar
         ("docs --tick --lines", None),
     ],
 )
-def test_an_item_needs_no_option_and_no_flag_is_dropped(line: str, meant: str | None) -> None:
+def test_draft_commands_accept_a_positional_issue_and_never_drop_a_flag(
+    line: str, meant: str | None
+) -> None:
     command = parse_terminal_command(line.split(), build_grammar())
 
     found = (

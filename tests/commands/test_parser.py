@@ -1,4 +1,4 @@
-"""The comment language where scenarios do not reach: the terminal, edits and limits."""
+"""Tests the parts of the command parser that the scenarios do not cover: the terminal, edits and limits."""
 
 import pytest
 
@@ -31,22 +31,22 @@ def fluence(number: int) -> Mention:
         ["link", "FLUENCE #20", "depends", "on"],
     ],
 )
-def test_the_terminal_speaks_the_same_language(argv: list[str]) -> None:
+def test_cli_link_arguments_parse_with_the_comment_command_syntax(argv: list[str]) -> None:
     assert parse_terminal_command(argv, GRAMMAR) == Link(fluence(20), Relation.DEPENDS_ON)
 
 
 @pytest.mark.parametrize("relation", ["depends-on", "blocked by", "is blocked by", "as needs"])
-def test_a_link_may_be_written_as_a_sentence(relation: str) -> None:
+def test_link_command_accepts_source_relation_target_word_order(relation: str) -> None:
     meant = parse_terminal_command(["link", "FLUENCE#1", *relation.split(), "FLUENCE#2"], GRAMMAR)
 
     assert meant == Link(fluence(2), Relation.DEPENDS_ON, source=fluence(1))
 
 
-def test_nothing_on_the_terminal_is_help() -> None:
+def test_empty_cli_arguments_parse_as_help() -> None:
     assert parse_terminal_command([], GRAMMAR) == Help()
 
 
-def test_a_terminals_mistake_points_into_its_arguments() -> None:
+def test_cli_parse_error_locates_the_typo_and_suggests_a_correction() -> None:
     argv = ["link", "FLUENCE#20", "--as", "uzes"]
 
     mistake = parse_terminal_command(argv, GRAMMAR)
@@ -63,13 +63,13 @@ def test_hidden_characters_are_refused_on_the_terminal_too() -> None:
     assert mistake.kind is MistakeKind.HIDDEN_CHARACTERS
 
 
-def test_the_app_is_called_by_its_own_name() -> None:
+def test_mention_is_a_command_only_with_the_apps_own_slug() -> None:
     (placed,) = parse_commands("@shepherd status\n@ecos status", GRAMMAR)
 
     assert placed.command == Status()
 
 
-def test_a_reference_keeps_its_place_in_the_comment() -> None:
+def test_parsed_command_and_issue_reference_keep_their_offsets_in_the_comment() -> None:
     source = "Hello\r\n/ecos why FLUENCE #20"
 
     (placed,) = parse_commands(source, GRAMMAR)
@@ -80,13 +80,13 @@ def test_a_reference_keeps_its_place_in_the_comment() -> None:
     assert source[placed.start : placed.end] == "/ecos why FLUENCE #20"
 
 
-def test_a_line_too_long_is_not_read() -> None:
+def test_overlong_command_line_gives_a_too_long_error() -> None:
     (placed,) = parse_commands("/ecos why " + "x" * MAX_COMMAND_LINE_LENGTH, GRAMMAR)
 
     assert placed.command == Mistake(MistakeKind.TOO_LONG, 0, MAX_QUOTE_CHARS)
 
 
-def test_one_mistake_stands_for_all_commands_beyond_the_limit() -> None:
+def test_commands_beyond_the_per_comment_limit_give_a_single_error() -> None:
     placed = parse_commands("/ecos help\n" * 50, GRAMMAR)
 
     assert len(placed) == MAX_COMMANDS_PER_TEXT + 1
@@ -94,7 +94,7 @@ def test_one_mistake_stands_for_all_commands_beyond_the_limit() -> None:
     assert placed[-1].command.kind is MistakeKind.TOO_MANY_COMMANDS
 
 
-def test_a_source_given_twice_or_badly_is_a_mistake() -> None:
+def test_duplicate_or_malformed_link_source_is_a_parse_error() -> None:
     twice = parse_terminal_command(["link", "#1", "from", "#2", "from", "#3"], GRAMMAR)
     badly = parse_terminal_command(["link", "#1", "from", "3"], GRAMMAR)
 
@@ -103,7 +103,7 @@ def test_a_source_given_twice_or_badly_is_a_mistake() -> None:
     assert badly == Mistake(MistakeKind.BAD_REFERENCE, 13, 14, "link", "#3")
 
 
-def test_words_too_long_to_be_like_anything_get_no_guess() -> None:
+def test_very_long_unknown_command_gets_no_suggestion() -> None:
     mistake = parse_terminal_command(["l" * 500], GRAMMAR)
 
     assert isinstance(mistake, Mistake)

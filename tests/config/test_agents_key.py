@@ -1,4 +1,6 @@
-"""``agents`` gives rights, so only the server's file has it, and nothing in it is guessed."""
+"""Tests the policy key ``agents``. It grants rights, so only the server's file may have it, and it is parsed
+strictly.
+"""
 
 import jsonschema_rs
 import pytest
@@ -9,7 +11,7 @@ from bot.config.policy import find_policy_warnings, parse_policy
 from bot.config.repository_file import parse_config_file
 from bot.record.policy import Agent, FileKind
 from bot.vocabulary import RepoName
-from tests.config.test_schema import schema
+from tests.config.test_schema import load_json_schema
 
 GOOD = """\
 agents:
@@ -20,7 +22,7 @@ agents:
 """
 
 
-def test_agents_are_read() -> None:
+def test_valid_agents_section_is_parsed_and_matches_the_schema() -> None:
     here = (RepoName("a", "b"),)
 
     assert parse_policy(parse_document(GOOD, "file")).agents == (
@@ -29,7 +31,7 @@ def test_agents_are_read() -> None:
         Agent("free", user="tom"),
         Agent("plain", here),
     )
-    jsonschema_rs.validate(schema("ecosystem.schema.json"), yaml.safe_load(GOOD))
+    jsonschema_rs.validate(load_json_schema("ecosystem.schema.json"), yaml.safe_load(GOOD))
 
 
 @pytest.mark.parametrize(
@@ -49,20 +51,22 @@ def test_agents_are_read() -> None:
         ("x: {as: 'other[bot]'}", "write `bot` instead"),
     ],
 )
-def test_parser_and_schema_refuse_a_wrong_agent(row: str, said: str) -> None:
+def test_parser_and_schema_both_reject_an_invalid_agent_entry(row: str, said: str) -> None:
     text = f"{GOOD}  {row}\n"
     with pytest.raises(ConfigMistakes, match=f"^file, line 6: agents: .*{said}"):
         parse_policy(parse_document(text, "file"))
-    assert not jsonschema_rs.is_valid(schema("ecosystem.schema.json"), yaml.safe_load(text))
+    assert not jsonschema_rs.is_valid(
+        load_json_schema("ecosystem.schema.json"), yaml.safe_load(text)
+    )
 
 
-def test_a_bot_is_one_agent() -> None:
+def test_two_agents_cannot_share_a_bot_account() -> None:
     text = GOOD + "  x: {repositories: [a/c], bot: 'Renovate[bot]'}\n"
     with pytest.raises(ConfigMistakes, match=r"line 6: .* is the agent reno already"):
         parse_policy(parse_document(text, "file"))
 
 
-def test_a_repository_of_another_owner_gets_a_warning() -> None:
+def test_agent_repository_of_an_unlisted_owner_gets_a_warning() -> None:
     assert not [*find_policy_warnings(parse_policy(parse_document(f"{GOOD}owners: [A]", "file")))]
     assert "agent builder" in next(
         find_policy_warnings(parse_policy(parse_document(f"{GOOD}owners: [c]", "file")))
@@ -70,7 +74,7 @@ def test_a_repository_of_another_owner_gets_a_warning() -> None:
 
 
 @pytest.mark.parametrize("kind", [FileKind.OWNER, FileKind.REPOSITORY])
-def test_no_file_on_github_registers_an_agent(kind: FileKind) -> None:
+def test_owner_and_repository_config_files_cannot_define_agents(kind: FileKind) -> None:
     (mistake,) = parse_config_file(GOOD.encode(), kind).mistakes
 
     assert "only the server's file" in mistake.words

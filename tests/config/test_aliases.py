@@ -1,4 +1,4 @@
-"""YAML's aliases work, but a few lines of them cannot stand for millions of values."""
+"""Tests that YAML aliases work, but that a few lines of them cannot expand to millions of values."""
 
 import json
 from collections.abc import Callable
@@ -14,16 +14,18 @@ from bot.lab.sandbox.stories.story import load_story, parse_story
 from tests.cli.living import STORY
 
 LEVELS = 6
-"""Well above the limit, and few enough that a reader without one fails here and keeps its memory."""
+"""A nesting depth well above the limit, yet small enough that a reader without a limit fails without
+exhausting memory.
+"""
 
 
-def nested(first: str, wrap: str) -> str:
-    """Each line repeats the one before it ten times."""
+def build_alias_bomb(first: str, wrap: str) -> str:
+    """Build a YAML text in which each line repeats the previous line ten times."""
     rows = [wrap.format(", ".join([f"*a{nth}"] * 10)) for nth in range(LEVELS)]
     return "".join(f"a{nth}: &a{nth} {row}\n" for nth, row in enumerate([first, *rows]))
 
 
-LISTS, MERGES = nested("[x]", "[{}]"), nested("{x: y}", "{{<<: [{}]}}")
+LISTS, MERGES = build_alias_bomb("[x]", "[{}]"), build_alias_bomb("{x: y}", "{{<<: [{}]}}")
 LONG_TEXT = f"a: &a {'x' * 2_000}\nb: [{'*a, ' * 600}]\n"
 
 
@@ -38,7 +40,7 @@ LONG_TEXT = f"a: &a {'x' * 2_000}\nb: [{'*a, ' * 600}]\n"
     ],
     ids=["lists", "merges", "long text", "circle"],
 )
-def test_every_reader_refuses_aliases_that_repeat_too_much(
+def test_every_yaml_reader_rejects_alias_bombs_and_circular_aliases(
     read: Callable[[Path], object], text: str, told: str, tmp_path: Path
 ) -> None:
     (file := tmp_path / "file.yml").write_text(text)
@@ -47,14 +49,16 @@ def test_every_reader_refuses_aliases_that_repeat_too_much(
         read(file)
 
 
-def test_a_date_of_a_story_is_not_read_as_a_document() -> None:
+def test_date_string_in_a_story_file_is_not_parsed_again_as_yaml() -> None:
     hidden = json.dumps("&a 2025-03-02 9:00:00")
 
     with pytest.raises(Misconfigured, match="at: must be a date"):
         parse_story(STORY.replace("2025-03-02T09:00:00Z", hidden), "story.yml")
 
 
-def test_fifty_agents_may_share_a_list_of_two_hundred_repositories(tmp_path: Path) -> None:
+def test_fifty_agents_may_share_two_hundred_repositories_through_a_yaml_alias(
+    tmp_path: Path,
+) -> None:
     names = ", ".join(f"gerivdb/repository-number-{nth}" for nth in range(200))
     others = "".join(f"  agent{nth}: {{repositories: *all}}\n" for nth in range(1, 50))
     (file := tmp_path / "ecosystem.yml").write_text(
@@ -64,7 +68,7 @@ def test_fifty_agents_may_share_a_list_of_two_hundred_repositories(tmp_path: Pat
     assert [len(agent.repositories) for agent in read_policy(file).agents] == [200] * 50
 
 
-def test_a_mistake_that_aliases_repeat_is_told_once(tmp_path: Path) -> None:
+def test_error_repeated_by_yaml_aliases_is_reported_once(tmp_path: Path) -> None:
     (file := tmp_path / "ecosystem.yml").write_text(f"owners: [&a [x]{', *a' * 100}]")
 
     with pytest.raises(Misconfigured, match="is not a name") as wrong:

@@ -1,4 +1,4 @@
-"""What the environment says of crews becomes terms, or an error that names the variable."""
+"""Tests that the crews' environment variables become settings, or an error that names the variable."""
 
 import os
 import sys
@@ -18,7 +18,7 @@ def crew_settings(environment: dict[str, str]) -> CrewSettings:
     return read_crew_settings(read_variables_with_defaults(environment), environment)
 
 
-def test_unasked_a_crew_has_its_own_model_and_the_environment_of_make_setup() -> None:
+def test_crew_settings_use_default_model_and_interpreter_when_unconfigured() -> None:
     read = crew_settings({"PATH": "/bin", "GITHUB_TOKEN": "s"})
 
     defaults = CrewSettings(find_crew_python(), environment=(("PATH", "/bin"),))
@@ -29,7 +29,7 @@ def test_unasked_a_crew_has_its_own_model_and_the_environment_of_make_setup() ->
     }
 
 
-def test_a_provider_with_its_key_its_price_and_its_bounds(tmp_path: Path) -> None:
+def test_llm_provider_key_price_and_budgets_are_read_from_the_environment(tmp_path: Path) -> None:
     key = tmp_path / "key"
     key.write_text("s3cret\n")
 
@@ -53,7 +53,7 @@ def test_a_provider_with_its_key_its_price_and_its_bounds(tmp_path: Path) -> Non
     assert (read.python, read.deadline) == (Path("/opt/crew/bin/python"), 60_000)
 
 
-def test_the_providers_own_variable_is_read_where_no_file_is_named() -> None:
+def test_llm_key_falls_back_to_the_providers_api_key_variable() -> None:
     keys = {"ANTHROPIC_API_KEY": "a", "OPENAI_API_KEY": "o"}
 
     assert crew_settings({"ECOS_LLM": "anthropic/some-model", **keys}).model.key == "a"
@@ -88,7 +88,9 @@ def test_the_providers_own_variable_is_read_where_no_file_is_named() -> None:
         ),
     ],
 )
-def test_what_is_wrong_is_named(environment: dict[str, str], told: str) -> None:
+def test_invalid_crew_setting_raises_an_error_naming_the_problem(
+    environment: dict[str, str], told: str
+) -> None:
     with pytest.raises(Misconfigured) as refused:
         crew_settings(environment)
 

@@ -1,4 +1,4 @@
-"""What lies in the data folder lies where the bot and the terminal look for it."""
+"""Tests the creation of the data folder and of the operator token in it."""
 
 from pathlib import Path
 
@@ -8,7 +8,7 @@ from bot.config.folder import get_operator_token_path, make_data_folder, renew_o
 from bot.errors import Misconfigured
 
 
-def test_a_folder_that_cannot_be_made_is_told_with_the_mend() -> None:
+def test_uncreatable_data_folder_error_explains_the_fix() -> None:
     with pytest.raises(Misconfigured) as refused:
         make_data_folder(Path("/proc/x"))
 
@@ -18,7 +18,9 @@ def test_a_folder_that_cannot_be_made_is_told_with_the_mend() -> None:
     )
 
 
-def test_a_token_is_new_at_every_start_and_nobody_elses_to_read(tmp_path: Path) -> None:
+def test_operator_token_is_regenerated_at_each_start_and_readable_only_by_owner(
+    tmp_path: Path,
+) -> None:
     first, second = renew_operator_token(tmp_path), renew_operator_token(tmp_path)
 
     assert first != second == get_operator_token_path(tmp_path).read_text()

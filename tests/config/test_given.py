@@ -1,4 +1,6 @@
-"""The environment as files for ``docker --env-file`` and systemd give it, and every wrong setting named at once."""
+"""Tests variables as ``docker --env-file`` and systemd pass them, and that all invalid settings are reported
+together.
+"""
 
 from pathlib import Path
 
@@ -9,13 +11,15 @@ from bot.cli.main import main
 from bot.config.given import normalize_environment, parse_webhook_secrets
 from bot.config.settings import find_misspelt_variables, read_settings
 from bot.errors import Misconfigured
-from tests.webhooks.deliveries import comment_created
+from tests.webhooks.deliveries import build_comment_created_body
 
 SOUND = {"ECOS_APP_ID": "7", "ECOS_PRIVATE_KEY": "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 
 
 @pytest.mark.parametrize("around", ["{}", '"{}"', "'{}'", " {} ", "{}\r", "{}\n", "“{}”"])
-def test_what_env_files_keep_around_a_value_is_no_part_of_it(tmp_path: Path, around: str) -> None:
+def test_quotes_and_whitespace_around_environment_values_are_stripped(
+    tmp_path: Path, around: str
+) -> None:
     policy = tmp_path / "ecosystem.yml"
     policy.write_text("owners: [octo]")
     plain = SOUND | {
@@ -37,14 +41,14 @@ def test_what_env_files_keep_around_a_value_is_no_part_of_it(tmp_path: Path, aro
     assert (read.private_key, read.crews) == (wanted.private_key, wanted.crews)
 
 
-def test_quotes_around_a_secret_may_belong_to_it() -> None:
+def test_quoted_webhook_secret_is_accepted_with_and_without_its_quotes() -> None:
     read = parse_webhook_secrets({"ECOS_WEBHOOK_SECRET": '"old",new'})
 
     assert {"old", '"old"', "new"} <= set(read)
     assert parse_webhook_secrets({"ECOS_WEBHOOK_SECRET": "old, new"}) == ("old", "new")
 
 
-def test_the_home_folder_is_meant_unless_there_is_a_folder_of_that_name(
+def test_tilde_in_path_setting_expands_to_home_unless_the_literal_folder_exists(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("HOME", str(tmp_path / "me"))
@@ -64,11 +68,11 @@ def test_the_home_folder_is_meant_unless_there_is_a_folder_of_that_name(
 
 
 @pytest.mark.parametrize("command", ["serve", "receive"])
-def test_all_wrong_settings_are_named_at_once(
+def test_all_invalid_settings_are_reported_together(
     tmp_path: Path, command: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     payload = tmp_path / "payload.json"
-    payload.write_bytes(comment_created())
+    payload.write_bytes(build_comment_created_body())
     words = {"receive": ["--event", "issue_comment", "--payload", str(payload), "--dry-run"]}
     given = {
         "ECOS_PRIVATE_KEY": "hunter2",
@@ -94,7 +98,7 @@ def test_all_wrong_settings_are_named_at_once(
     assert "hunter2" not in "".join(told)
 
 
-def test_a_folder_that_cannot_be_made_is_named_with_the_others(
+def test_uncreatable_data_folder_is_reported_with_the_other_invalid_settings(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     given = {"ECOS_DATA_DIR": "/dev/null/x", "ECOS_HOST": "999.1.1.1", "ECOS_WEBHOOK_SECRETS": "x"}
@@ -109,7 +113,7 @@ def test_a_folder_that_cannot_be_made_is_named_with_the_others(
 
 
 @pytest.mark.parametrize("host", ["0", "127.1", "::1", "::", "localhost", "ecos_1.example"])
-def test_every_way_to_write_an_address_to_listen_on_is_taken(host: str) -> None:
+def test_listen_host_accepts_short_ipv4_ipv6_and_host_names(host: str) -> None:
     assert read_settings(SOUND | {"ECOS_HOST": host}).host == host
 
 
@@ -121,21 +125,23 @@ def test_every_way_to_write_an_address_to_listen_on_is_taken(host: str) -> None:
         ("ECOS_DATA_DIRECTORY", "ECOS_DATA_DIR"),
     ],
 )
-def test_a_misspelt_variable_is_no_silent_default(name: str, meant: str) -> None:
+def test_misspelt_environment_variable_gets_a_warning_with_a_suggestion(
+    name: str, meant: str
+) -> None:
     advice = f"is no setting, so it is not read: do you mean {meant}?"
 
     assert list(find_misspelt_variables({name: "x", "ECOS_LONG": "1", "PATH": "x"})) == [
         (name, advice)
     ]
     assert f"warn   {name}: {advice}" in [
-        str(one) for one in check_settings({name: "x"}, running=False)
+        str(finding) for finding in check_settings({name: "x"}, running=False)
     ]
     assert (
         list(find_misspelt_variables({name: "x"} | dict.fromkeys(meant.split(" or "), "y"))) == []
     )
 
 
-def test_one_wrong_setting_is_one_line() -> None:
+def test_single_invalid_setting_gives_a_single_line_error() -> None:
     with pytest.raises(
         Misconfigured, match=r"\AECOS_APP_ID is not set: give the number [`;,\w ]+\Z"
     ):

@@ -1,4 +1,4 @@
-"""A secret that was given to the wrong variable is in no error, and an address with a password is not repeated."""
+"""Tests that errors never show a secret that was put in the wrong variable, or the password in a URL."""
 
 import os
 
@@ -39,31 +39,31 @@ CHECKED = [
         "WEBHOOK_SECRET",
     )
 ]
-"""The others take any text."""
+"""The variables whose values are validated. The others accept any text."""
 SHORT = "s3cret"
-"""Too short to be told from a word."""
+"""A secret that is too short to be distinguished from an ordinary word."""
 
 
-def shown(secret: str, text: str) -> bool:
-    """Whether a line of ``secret`` stands there, or the beginning of one."""
+def is_leaked(secret: str, text: str) -> bool:
+    """Return whether ``text`` contains a line of ``secret``, or the beginning of such a line."""
     lines = secret.replace("\\n", "\n").splitlines()
     return any(line[:12] in text for line in lines if not line.startswith("-----"))
 
 
 @pytest.mark.parametrize("name", CHECKED)
 @pytest.mark.parametrize("secret", MISPLACED)
-def test_no_error_shows_a_secret_that_belongs_elsewhere(name: str, secret: str) -> None:
+def test_error_does_not_leak_a_secret_put_in_the_wrong_variable(name: str, secret: str) -> None:
     rest = {key: value for key, value in SOUND.items() if key != "ECOS_PRIVATE_KEY"}
     with pytest.raises(Misconfigured) as refused:
         read_settings(rest | {"ECOS_PRIVATE_KEY_PATH": os.devnull, name: MISPLACED[secret]})
 
     assert name in str(refused.value)
-    assert not shown(MISPLACED[secret], str(refused.value))
+    assert not is_leaked(MISPLACED[secret], str(refused.value))
 
 
 @pytest.mark.parametrize("name", ["ECOS_PRIVATE_KEY_PATH", "ECOS_LLM_KEY_FILE"])
 @pytest.mark.parametrize("secret", [*MISPLACED.values(), SHORT, f"/{SHORT}"])
-def test_a_key_in_the_place_of_its_path_is_told_and_not_shown(
+def test_key_given_instead_of_its_file_path_is_reported_without_leaking_the_key(
     ecos: Ecos, name: str, secret: str
 ) -> None:
     rest = {key: value for key, value in SOUND.items() if key != "ECOS_PRIVATE_KEY"}
@@ -75,14 +75,14 @@ def test_a_key_in_the_place_of_its_path_is_told_and_not_shown(
     assert served.err.startswith(f"{name} names no file: give the path of the ")
     assert f"wrong  {name}: names no file: give the path of the " in looked.out
     for told in (served, looked):
-        assert not shown(secret, told.out + told.err)
+        assert not is_leaked(secret, told.out + told.err)
 
 
 @pytest.mark.parametrize(
     "login",
     ["user:s3cret", "s3cret", "user:s3cret/s3cret", "user:1/s3cret", ":s3cret", "a:s3cret#"],
 )
-def test_a_password_in_githubs_address_is_refused_and_not_shown(login: str) -> None:
+def test_password_in_github_api_url_is_rejected_and_not_shown(login: str) -> None:
     with pytest.raises(Misconfigured) as refused:
         read_settings(SOUND | {"ECOS_GITHUB_API_URL": f"https://{login}@github.example/api/v3"})
 
@@ -92,7 +92,7 @@ def test_a_password_in_githubs_address_is_refused_and_not_shown(login: str) -> N
     )
 
 
-def test_a_password_in_a_models_address_is_kept_and_not_shown(ecos: Ecos) -> None:
+def test_password_in_llm_base_url_is_accepted_and_not_shown(ecos: Ecos) -> None:
     address = "http://user:s3cret@127.0.0.1:9/v1"
     given = {"ECOS_LLM": "openai/own", "ECOS_LLM_BASE_URL": address}
 
@@ -106,19 +106,19 @@ def test_a_password_in_a_models_address_is_kept_and_not_shown(ecos: Ecos) -> Non
     assert "s3cret" not in looked.out
 
 
-def test_a_models_address_that_is_none_is_not_shown_with_its_password() -> None:
+def test_malformed_llm_base_url_error_does_not_leak_the_password() -> None:
     with pytest.raises(Misconfigured, match=r"ECOS_LLM_BASE_URL is \(not shown") as refused:
         read_settings(SOUND | {"ECOS_LLM_BASE_URL": "http://user:s3cret@[x"})
 
     assert "s3cret" not in str(refused.value)
 
 
-def test_a_word_that_servers_take_for_a_key_is_no_secret() -> None:
+def test_placeholder_api_key_is_not_redacted_but_a_real_key_is() -> None:
     assert ModelSettings(key="ollama").redact_secrets("as ollama says") == "as ollama says"
     assert ModelSettings(key="s3cret").redact_secrets("as s3cret says") == "as (removed) says"
 
 
-def test_the_password_of_a_proxy_is_not_told_either() -> None:
+def test_proxy_password_is_redacted_from_error_messages() -> None:
     told = ModelSettings().redact_secrets("ProxyError: http://user:s3cret@proxy:3128 refuses")
 
     assert told == "ProxyError: http://(removed)@proxy:3128 refuses"

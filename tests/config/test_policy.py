@@ -1,4 +1,6 @@
-"""``ecosystem.yml``: what it says is the policy, and what it cannot say is refused with its line and the mend."""
+"""Tests that ``ecosystem.yml`` is parsed into the policy, and that invalid content is rejected with its line
+and a fix.
+"""
 
 from pathlib import Path
 
@@ -26,7 +28,7 @@ def file(tmp_path: Path) -> Path:
     return tmp_path / "ecosystem.yml"
 
 
-def test_a_whole_policy_is_read(file: Path) -> None:
+def test_complete_policy_file_is_parsed(file: Path) -> None:
     file.write_text(WHOLE)
     read = read_policy(file)
 
@@ -36,19 +38,19 @@ def test_a_whole_policy_is_read(file: Path) -> None:
     assert read.adopted == ("GeriVDB",), "names are compared without case"
 
 
-def test_a_short_name_that_texts_can_say_is_taken(file: Path) -> None:
+def test_repository_alias_may_contain_dots_underscores_hyphens_and_digits(file: Path) -> None:
     file.write_text("repositories: {o/r: [a.b, a_b, a-b, '2', R2]}")
 
     assert [row.alias for row in read_policy(file).aliases] == ["r", "a.b", "a_b", "a-b", "2", "R2"]
 
 
-def test_a_quoted_label_may_have_any_name(file: Path) -> None:
+def test_blocked_label_may_be_named_no_if_quoted(file: Path) -> None:
     file.write_text('blocked_label: "no"')
 
     assert read_policy(file).blocked_label == "no"
 
 
-def test_without_owners_anybody_may_be_adopted(file: Path) -> None:
+def test_adopted_key_accepts_any_account_when_no_owners_are_listed(file: Path) -> None:
     file.write_text("adopted: [octo]")
 
     assert read_policy(file).adopted == ("octo",)
@@ -64,7 +66,7 @@ def test_without_owners_anybody_may_be_adopted(file: Path) -> None:
         ("checks:\n  'Gerivdb/wazaa': 'gate'", "gate", None),
     ],
 )
-def test_the_level_of_the_check_is_one_word_or_one_for_each_repository(
+def test_check_level_can_be_set_globally_or_per_repository(
     file: Path, text: str, wazaa: str | None, others: str | None
 ) -> None:
     file.write_text(text)
@@ -102,7 +104,9 @@ def test_the_level_of_the_check_is_one_word_or_one_for_each_repository(
         ("owner: [a]", "unknown key 'owner'; known are owners"),
     ],
 )
-def test_what_cannot_be_is_refused_with_its_place(file: Path, text: str, told: str) -> None:
+def test_invalid_policy_is_rejected_with_file_name_and_reason(
+    file: Path, text: str, told: str
+) -> None:
     file.write_text(text)
 
     with pytest.raises(Misconfigured) as refused:

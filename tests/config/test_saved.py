@@ -1,4 +1,4 @@
-"""The settings file means the same to ecos and to a shell, and the environment comes first."""
+"""Tests that ecos reads the settings file as a shell does, and that environment variables take precedence."""
 
 import os
 import subprocess
@@ -17,7 +17,7 @@ from bot.config.saved import (
 from bot.config.settings import find_misspelt_variables
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE
 from bot.errors import Misconfigured
-from tests.config.variants import REFUSED, SAME, Save
+from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder
 
 ODD = {"ECOS_APP_ID": "7", "ECOS_ECOSYSTEM": '/a b/it\'s $HOME/`x`/"y".yml', "EMPTY": ""}
 
@@ -33,7 +33,7 @@ def write(folder: Path, text: str) -> None:
     get_settings_path(folder).write_text(text, "utf-8")
 
 
-def test_ecos_and_a_shell_read_the_same(tmp_path: Path) -> None:
+def test_ecos_and_a_shell_read_the_same_values_from_the_settings_file(tmp_path: Path) -> None:
     file = get_settings_path(tmp_path)
     write(tmp_path, render_settings_file(ODD))
     shell = ["sh", "-c", 'set -a; . "$0"; env -0', str(file)]
@@ -43,22 +43,26 @@ def test_ecos_and_a_shell_read_the_same(tmp_path: Path) -> None:
     assert {f"{name}={value}" for name, value in ODD.items()} <= set(told.split("\0"))
 
 
-@pytest.mark.parametrize("save", SAME.values(), ids=SAME)
-def test_the_file_means_the_same_however_it_was_saved(tmp_path: Path, save: Save) -> None:
+@pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
+def test_settings_file_is_read_the_same_across_encodings_and_line_endings(
+    tmp_path: Path, save: TextEncoder
+) -> None:
     get_settings_path(tmp_path).write_bytes(save("# été\n" + render_settings_file(ODD)))
 
     assert read_settings_file(tmp_path) == ODD
 
 
-@pytest.mark.parametrize(("save", "cause"), REFUSED.values(), ids=REFUSED)
-def test_a_file_that_would_be_a_guess_is_refused(tmp_path: Path, save: Save, cause: str) -> None:
+@pytest.mark.parametrize(("save", "cause"), REJECTED_ENCODINGS.values(), ids=REJECTED_ENCODINGS)
+def test_settings_file_with_unsupported_or_damaged_encoding_is_rejected(
+    tmp_path: Path, save: TextEncoder, cause: str
+) -> None:
     get_settings_path(tmp_path).write_bytes(save("# été\n" + render_settings_file(ODD)))
 
     with pytest.raises(Misconfigured, match=cause):
         read_settings_file(tmp_path)
 
 
-def test_the_environment_comes_first_and_the_folder_is_the_one_it_lies_in(tmp_path: Path) -> None:
+def test_environment_overrides_the_settings_file_including_data_dir_and_key(tmp_path: Path) -> None:
     write(
         tmp_path,
         f"A=1\nexport B='2'\n# C=3\n\nECOS_DATA_DIR=/else\n{PRIVATE_KEY_PATH_VARIABLE}=/else/app.pem\n",
@@ -75,7 +79,7 @@ def test_the_environment_comes_first_and_the_folder_is_the_one_it_lies_in(tmp_pa
     )
 
 
-def test_a_file_that_came_with_somebody_elses_folder_is_refused(tmp_path: Path) -> None:
+def test_world_readable_settings_file_is_rejected(tmp_path: Path) -> None:
     write(tmp_path, "ECOS_CREW_PYTHON=/bad/python\n")
     get_settings_path(tmp_path).chmod(0o644)
 
@@ -83,13 +87,15 @@ def test_a_file_that_came_with_somebody_elses_folder_is_refused(tmp_path: Path) 
         merge_settings_file({"ECOS_DATA_DIR": str(tmp_path)})
 
 
-def test_without_the_file_nothing_changes(tmp_path: Path) -> None:
+def test_missing_settings_file_leaves_the_environment_unchanged(tmp_path: Path) -> None:
     given = {"ECOS_DATA_DIR": str(tmp_path)}
 
     assert merge_settings_file(given) is given
 
 
-def test_a_moved_folder_has_its_files_with_it(tmp_path: Path) -> None:
+def test_relative_paths_in_the_settings_file_resolve_against_the_data_folder(
+    tmp_path: Path,
+) -> None:
     write(
         tmp_path,
         f"{PRIVATE_KEY_PATH_VARIABLE}=app.pem\nECOS_ECOSYSTEM=/etc/e.yml\nECOS_LLM_KEY_FILE=~/key\n",
@@ -102,7 +108,7 @@ def test_a_moved_folder_has_its_files_with_it(tmp_path: Path) -> None:
     }
 
 
-def test_only_a_missing_file_is_an_empty_one(tmp_path: Path) -> None:
+def test_missing_settings_file_is_empty_but_unreadable_file_is_an_error(tmp_path: Path) -> None:
     assert read_settings_file(tmp_path / "none") == {}
     assert read_settings_file(Path(os.devnull)) == {}
 
@@ -112,7 +118,7 @@ def test_only_a_missing_file_is_an_empty_one(tmp_path: Path) -> None:
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root gives files away")
-def test_a_file_of_another_user_is_refused(tmp_path: Path) -> None:
+def test_settings_file_owned_by_another_user_is_rejected(tmp_path: Path) -> None:
     write(tmp_path, "ECOS_CREW_PYTHON=/bad/python\n")
     os.chown(get_settings_path(tmp_path), 4242, -1)
 
@@ -121,7 +127,7 @@ def test_a_file_of_another_user_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("line", ["A=8000 # the bot's", "A='8000'  #", 'A=80"0"0', "A=8000"])
-def test_a_comment_behind_a_value_is_none_of_it(tmp_path: Path, line: str) -> None:
+def test_trailing_comment_is_not_part_of_a_settings_value(tmp_path: Path, line: str) -> None:
     write(tmp_path, f"{line}\nB=a#b\nC= # nothing\n")
 
     assert read_settings_file(tmp_path) == {"A": "8000", "B": "a#b", "C": ""}
@@ -130,7 +136,7 @@ def test_a_comment_behind_a_value_is_none_of_it(tmp_path: Path, line: str) -> No
     assert told == "8000 a#b \n"
 
 
-def test_a_name_that_is_set_twice_is_told(tmp_path: Path) -> None:
+def test_duplicate_variable_in_the_settings_file_is_an_error(tmp_path: Path) -> None:
     write(tmp_path, "A=1\nB=1\nA=2\n")
 
     with pytest.raises(Misconfigured, match="line 3: A is set a second time"):
@@ -138,7 +144,9 @@ def test_a_name_that_is_set_twice_is_told(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("line", ["hidden", "A=hidden too", "A='hidden", "-A=hidden"])
-def test_a_line_that_is_no_setting_is_named_and_not_shown(tmp_path: Path, line: str) -> None:
+def test_malformed_settings_line_is_reported_by_number_without_its_content(
+    tmp_path: Path, line: str
+) -> None:
     write(tmp_path, f"B=1\n{line}\n")
     with pytest.raises(Misconfigured, match="line 2") as wrong:
         read_settings_file(tmp_path)
@@ -151,7 +159,7 @@ PEM = "-----BEGIN KEY-----\n  hidden+/\n\n# hidden\nhidden==\n-----END KEY-----\
 
 @pytest.mark.parametrize("quote", ["'", '"'])
 @pytest.mark.parametrize("end", ["\n", "\r\n"])
-def test_a_quoted_value_may_have_several_lines(tmp_path: Path, quote: str, end: str) -> None:
+def test_quoted_settings_value_may_span_several_lines(tmp_path: Path, quote: str, end: str) -> None:
     text = f"A=1\nexport {PRIVATE_KEY_VARIABLE}={quote}{PEM}{quote} # it's the key\nB=2\n"
     write(tmp_path, text.replace("\n", end))
 
@@ -170,7 +178,9 @@ def test_a_quoted_value_may_have_several_lines(tmp_path: Path, quote: str, end: 
         ("A=it's\nECOS_PORT=hidden's", "line 1: a quotation mark is not closed"),
     ],
 )
-def test_mistakes_around_several_lines_are_named(tmp_path: Path, text: str, told: str) -> None:
+def test_errors_in_multiline_values_report_the_line_without_leaking_the_value(
+    tmp_path: Path, text: str, told: str
+) -> None:
     """A forgotten quotation mark must not turn the next settings into a value."""
     write(tmp_path, text)
     with pytest.raises(Misconfigured, match=told) as wrong:
@@ -181,7 +191,9 @@ def test_mistakes_around_several_lines_are_named(tmp_path: Path, text: str, told
 
 @pytest.mark.parametrize("name", ["ecos_port", "Ecos_Port", "ECOS_port"])
 @pytest.mark.parametrize("more", ["", "ECOS_PORT=1"])
-def test_a_name_in_lower_case_gives_a_warning(tmp_path: Path, name: str, more: str) -> None:
+def test_lower_case_variable_name_in_the_settings_file_gets_a_warning(
+    tmp_path: Path, name: str, more: str
+) -> None:
     write(tmp_path, f"{name}=9000\n{more}")
 
     assert list(find_misspelt_variables(merge_settings_file({"ECOS_DATA_DIR": str(tmp_path)}))) == [

@@ -1,4 +1,7 @@
-"""A key file as editors, consoles and other programs write it: the same key, or refused with the cause, never shown."""
+"""Tests key files as editors, consoles and other programs write them.
+
+Each file gives the same key or is rejected with the reason, and the key is never shown.
+"""
 
 from collections.abc import Callable
 from functools import cache
@@ -19,7 +22,7 @@ from bot.config.given import normalize_environment
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured
 from bot.github.app_auth import load_private_key
-from tests.config.variants import SAME, Save
+from tests.config.variants import EQUIVALENT_ENCODINGS, TextEncoder
 from tests.lab.sandbox.client import private_key
 
 REST = {"ECOS_APP_ID": "7", "ECOS_WEBHOOK_SECRET": "a secret"}
@@ -31,32 +34,38 @@ def key() -> RSAPrivateKey:
     return load_private_key(private_key())
 
 
-def opened(form: PrivateFormat, *password: bytes) -> str:
+def export_private_key(form: PrivateFormat, *password: bytes) -> str:
     kept = BestAvailableEncryption(password[0]) if password else NoEncryption()
     return key().private_bytes(Encoding.PEM, form, kept).decode()
 
 
-def public() -> str:
+def export_public_key() -> str:
     form = PublicFormat.SubjectPublicKeyInfo
     return key().public_key().public_bytes(Encoding.PEM, form).decode()
 
 
-def other() -> str:
+def generate_ed25519_key() -> str:
     form = PrivateFormat.PKCS8
     return Ed25519PrivateKey.generate().private_bytes(Encoding.PEM, form, NoEncryption()).decode()
 
 
 WRONG: dict[str, tuple[Callable[[], str], str]] = {
-    "a public key": (public, "is a public key"),
+    "a public key": (export_public_key, "is a public key"),
     "a public key of SSH": (lambda: "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAABAQ me", "a public key"),
     "a certificate": (
-        lambda: public().replace("PUBLIC KEY", "CERTIFICATE"),
+        lambda: export_public_key().replace("PUBLIC KEY", "CERTIFICATE"),
         "is a certificate",
     ),
-    "OpenSSH": (lambda: opened(PrivateFormat.OpenSSH), "is a key in the format of OpenSSH"),
-    "encrypted": (lambda: opened(PrivateFormat.PKCS8, b"x"), "is encrypted"),
-    "encrypted, old": (lambda: opened(PrivateFormat.TraditionalOpenSSL, b"x"), "is encrypted"),
-    "another type": (other, "is no RSA key"),
+    "OpenSSH": (
+        lambda: export_private_key(PrivateFormat.OpenSSH),
+        "is a key in the format of OpenSSH",
+    ),
+    "encrypted": (lambda: export_private_key(PrivateFormat.PKCS8, b"x"), "is encrypted"),
+    "encrypted, old": (
+        lambda: export_private_key(PrivateFormat.TraditionalOpenSSL, b"x"),
+        "is encrypted",
+    ),
+    "another type": (generate_ed25519_key, "is no RSA key"),
     "its first half": (lambda: private_key()[:800], "is a key that is cut off or damaged"),
     "without its middle": (
         lambda: private_key()[:200] + private_key()[-200:],
@@ -67,8 +76,10 @@ WRONG: dict[str, tuple[Callable[[], str], str]] = {
 }
 
 
-@pytest.mark.parametrize("save", SAME.values(), ids=SAME)
-def test_the_apps_key_is_the_same_however_it_was_saved(tmp_path: Path, save: Save) -> None:
+@pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
+def test_app_private_key_file_is_read_the_same_across_encodings_and_line_endings(
+    tmp_path: Path, save: TextEncoder
+) -> None:
     file = tmp_path / "key.pem"
     file.write_bytes(save(private_key()))
 
@@ -78,7 +89,7 @@ def test_the_apps_key_is_the_same_however_it_was_saved(tmp_path: Path, save: Sav
 
 
 @pytest.mark.parametrize(("made", "cause"), WRONG.values(), ids=WRONG)
-def test_what_is_not_the_apps_key_is_refused_with_the_cause(
+def test_unusable_app_private_key_is_rejected_with_the_reason_and_not_shown(
     tmp_path: Path, made: Callable[[], str], cause: str
 ) -> None:
     file, text = tmp_path / "key.pem", made()
@@ -93,10 +104,10 @@ def test_what_is_not_the_apps_key_is_refused_with_the_cause(
     assert not any(line and line in told for line in text.splitlines())
 
 
-@pytest.mark.parametrize("save", SAME.values(), ids=SAME)
+@pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
 @pytest.mark.parametrize("text", ["sk-s3cret\n", '"sk-s3cret"\n', "OPENAI_API_KEY='sk-s3cret'\n"])
-def test_the_key_of_a_model_is_the_same_however_it_was_saved(
-    tmp_path: Path, text: str, save: Save
+def test_llm_key_file_is_read_the_same_across_encodings_and_quoting(
+    tmp_path: Path, text: str, save: TextEncoder
 ) -> None:
     file = tmp_path / "openai.key"
     file.write_bytes(save(text))
@@ -107,7 +118,7 @@ def test_the_key_of_a_model_is_the_same_however_it_was_saved(
     assert read.crews.model.key == "sk-s3cret"
 
 
-def test_a_key_in_the_environment_is_read_on_one_line_and_in_quotes() -> None:
+def test_private_key_variable_accepts_a_quoted_single_line_pem() -> None:
     for text in (private_key().replace("\n", " "), private_key().replace("\n", "\\n")):
         given = normalize_environment({"ECOS_PRIVATE_KEY": f'"{text}"'})
 

@@ -1,4 +1,6 @@
-"""``ecosystem.yml`` as editors save it and people type it: read as the same policy, or refused with the cause."""
+"""Tests ``ecosystem.yml`` as editors save it and people type it. It gives the same policy, or is rejected
+with the reason.
+"""
 
 from dataclasses import replace
 from pathlib import Path
@@ -10,8 +12,8 @@ from bot.cli.main import main
 from bot.config.policy import find_policy_warnings, read_policy, refuse_emptied_policy
 from bot.errors import Misconfigured
 from bot.state.model import State
-from tests.cli.living import environment
-from tests.config.variants import REFUSED, SAME, Save
+from tests.cli.living import build_bot_environment
+from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder
 
 WHOLE = """\
 # Tout ce qui fait partie du système
@@ -36,7 +38,7 @@ TYPED = {
     "another letter case": ("language: fr", "language: FR"),
     "a key with nothing behind it": ("adopted: [gerivdb]", "adopted: [gerivdb]\n"),
 }
-"""What people write instead of a part of the policy, and mean the same."""
+"""Pairs of a part of the policy and another spelling that people use with the same meaning."""
 
 
 @pytest.fixture
@@ -44,8 +46,10 @@ def file(tmp_path: Path) -> Path:
     return tmp_path / "ecosystem.yml"
 
 
-@pytest.mark.parametrize("save", SAME.values(), ids=SAME)
-def test_a_policy_is_the_same_however_it_was_saved(file: Path, save: Save) -> None:
+@pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
+def test_policy_file_is_read_the_same_across_encodings_and_line_endings(
+    file: Path, save: TextEncoder
+) -> None:
     file.write_text(WHOLE, "utf-8")
     wanted = read_policy(file)
 
@@ -54,8 +58,10 @@ def test_a_policy_is_the_same_however_it_was_saved(file: Path, save: Save) -> No
     assert read_policy(file) == wanted
 
 
-@pytest.mark.parametrize(("save", "cause"), REFUSED.values(), ids=REFUSED)
-def test_a_file_that_would_be_a_guess_is_refused(file: Path, save: Save, cause: str) -> None:
+@pytest.mark.parametrize(("save", "cause"), REJECTED_ENCODINGS.values(), ids=REJECTED_ENCODINGS)
+def test_policy_file_with_unsupported_or_damaged_encoding_is_rejected(
+    file: Path, save: TextEncoder, cause: str
+) -> None:
     file.write_bytes(save(WHOLE))
 
     with pytest.raises(Misconfigured, match=cause) as refused:
@@ -65,7 +71,9 @@ def test_a_file_that_would_be_a_guess_is_refused(file: Path, save: Save, cause: 
 
 
 @pytest.mark.parametrize(("clean", "typed"), TYPED.values(), ids=TYPED)
-def test_what_can_only_mean_one_thing_is_read(file: Path, clean: str, typed: str) -> None:
+def test_unambiguous_typing_variations_give_the_same_policy(
+    file: Path, clean: str, typed: str
+) -> None:
     file.write_text(WHOLE, "utf-8")
     wanted = read_policy(file)
     assert clean in WHOLE
@@ -75,7 +83,7 @@ def test_what_can_only_mean_one_thing_is_read(file: Path, clean: str, typed: str
     assert read_policy(file) == wanted
 
 
-def test_a_name_is_what_was_written_and_not_what_yaml_makes_of_it(file: Path) -> None:
+def test_names_in_the_policy_are_not_coerced_to_yaml_numbers_booleans_or_dates(file: Path) -> None:
     file.write_text(
         "owners: [007, no, 2026-11-29, 1e3, 12:30]\nblocked_label: 404\n"
         "repositories: {o/on: [yes]}\nrelation_words: {no: {relation: uses, inverse: yes}}"
@@ -88,7 +96,7 @@ def test_a_name_is_what_was_written_and_not_what_yaml_makes_of_it(file: Path) ->
     assert [(row.words, row.inverse) for row in read.words] == [("no", True)]
 
 
-def test_a_repository_has_one_name_in_any_letter_case(file: Path) -> None:
+def test_repository_names_in_the_policy_are_case_insensitive(file: Path) -> None:
     file.write_text("repositories: {gerivdb/WAZAA: [wz], Gerivdb/wazaa: [wz]}")
 
     assert {row.repo.casefold() for row in read_policy(file).aliases} == {
@@ -111,7 +119,7 @@ def test_a_repository_has_one_name_in_any_letter_case(file: Path) -> None:
         ("just words", "line 1: must be a mapping of names, such as owners: [gerivdb]"),
     ],
 )
-def test_what_is_refused_names_line_and_cause(file: Path, text: str, told: str) -> None:
+def test_malformed_policy_error_gives_line_and_reason(file: Path, text: str, told: str) -> None:
     file.write_text(text, "utf-8")
 
     with pytest.raises(Misconfigured) as refused:
@@ -124,7 +132,7 @@ def test_what_is_refused_names_line_and_cause(file: Path, text: str, told: str) 
     "master_issues",
     ["\n- o/r#1\n- o/r #3", "\n- o/r#1\n- #3", " [o/r#1, # the plan\n o/r#2,\n o/r #3]"],
 )
-def test_a_number_that_yaml_takes_for_a_comment_is_explained(
+def test_issue_number_parsed_as_a_yaml_comment_gets_an_explanatory_error(
     file: Path, master_issues: str
 ) -> None:
     file.write_text(f"master_issues:{master_issues}")
@@ -144,7 +152,9 @@ def test_a_number_that_yaml_takes_for_a_comment_is_explained(
         ("owners: [octo]\nmaster_issues: [a/b#1]", "master issue a/b#1 belongs to none of its own"),
     ],
 )
-def test_what_is_hardly_meant_is_read_and_doubted(file: Path, text: str, told: str) -> None:
+def test_policy_without_owners_or_with_a_foreign_master_issue_loads_with_a_warning(
+    file: Path, text: str, told: str
+) -> None:
     file.write_text(text)
 
     (doubt,) = find_policy_warnings(read_policy(file))
@@ -152,15 +162,15 @@ def test_what_is_hardly_meant_is_read_and_doubted(file: Path, text: str, told: s
     assert doubt.startswith(told)
 
 
-def test_an_emptied_policy_is_told_at_the_start_and_by_the_doctor(
+def test_serve_and_doctor_warn_about_a_policy_without_owners(
     file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     file.write_text("# owners: [gerivdb]\n")
-    given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
+    given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
 
     main(["serve"], given | {"ECOS_ECOSYSTEM": str(file), "ECOS_HOST": "nowhere.invalid"})
     state = replace(State(), policy=read_policy(file), policy_hash="a hash")
-    found = [str(one) for one in check_policy(state, "", running=False)]
+    found = [str(finding) for finding in check_policy(state, "", running=False)]
 
     assert "it lists no `owners`" in capsys.readouterr().err
     assert found[-1].startswith("warn   policy: it lists no `owners`")
@@ -172,7 +182,7 @@ def test_owners_are_compared_without_letter_case(file: Path) -> None:
     assert list(find_policy_warnings(read_policy(file))) == []
 
 
-def test_what_a_changed_policy_takes_away_is_told_before_the_restart(file: Path) -> None:
+def test_doctor_lists_settings_removed_from_the_policy_file_before_the_restart(file: Path) -> None:
     file.write_text(
         "owners: [a]\nmaster_issues: [a/b#1, a/b#2]\nadopted: [a]\nblocked_label: wait\n"
     )
@@ -186,13 +196,13 @@ def test_what_a_changed_policy_takes_away_is_told_before_the_restart(file: Path)
     assert "`blocked_label` was 'wait'" in found
 
 
-def test_a_policy_that_was_emptied_is_refused(file: Path) -> None:
+def test_replacing_the_active_policy_with_an_empty_file_is_rejected(file: Path) -> None:
     file.write_text("owners: [a]\n")
     state = replace(State(), policy=read_policy(file), policy_hash="a hash")
     file.write_text("")
 
     assert "wrong  policy: ecos will not start with this file" in str(
-        [str(one) for one in check_policy(state, str(file), running=True)]
+        [str(finding) for finding in check_policy(state, str(file), running=True)]
     )
     with pytest.raises(Misconfigured, match="the file is empty now"):
         refuse_emptied_policy(state.policy, read_policy(file))

@@ -1,4 +1,4 @@
-"""The schemas for editors say the same as the parser, and so do the examples in the documentation."""
+"""Tests that the JSON schemas for editors, and the examples in the documentation, agree with the parser."""
 
 import json
 import re
@@ -24,13 +24,13 @@ NAMES = {
 EXAMPLE = re.compile(r"```yaml\n(# yaml-language-server: \$schema=\S+/(\S+)\n.*?)```", re.DOTALL)
 
 
-def schema(name: str) -> dict[str, Any]:
+def load_json_schema(name: str) -> dict[str, Any]:
     read: dict[str, Any] = json.loads((DOCS / name).read_text("utf-8"))
     return read
 
 
-def accept(text: str, kind: FileKind) -> None:
-    """Fails if the parser finds a mistake."""
+def assert_parser_accepts(text: str, kind: FileKind) -> None:
+    """Fail if the parser finds a mistake in ``text``."""
     if kind is FileKind.SERVER:
         parse_policy(parse_document(text, "example"))
     else:
@@ -38,8 +38,8 @@ def accept(text: str, kind: FileKind) -> None:
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_a_schema_has_each_key_and_each_word(name: str) -> None:
-    told = schema(name)
+def test_json_schema_lists_every_config_key_and_enum_value(name: str) -> None:
+    told = load_json_schema(name)
 
     assert set(told["properties"]) == set(KEYS_BY_FILE_KIND[NAMES[name]])
     assert told["$defs"]["level"]["enum"] == [*CheckLevel]
@@ -48,25 +48,25 @@ def test_a_schema_has_each_key_and_each_word(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_the_parser_takes_what_a_schema_shows_as_examples(name: str) -> None:
-    for key, value in schema(name)["properties"].items():
+def test_parser_accepts_every_example_in_the_json_schema(name: str) -> None:
+    for key, value in load_json_schema(name)["properties"].items():
         for example in value.get("examples", ()):
-            accept(yaml.safe_dump({key: example}), NAMES[name])
+            assert_parser_accepts(yaml.safe_dump({key: example}), NAMES[name])
 
 
-def test_the_examples_in_the_documentation_are_valid() -> None:
+def test_config_examples_in_the_documentation_pass_parser_and_schema() -> None:
     examples = EXAMPLE.findall((DOCS / "reference/configuration.md").read_text("utf-8"))
 
     assert [name for _, name in examples] == [*NAMES]
     for text, name in examples:
-        accept(text, NAMES[name])
-        jsonschema_rs.validate(schema(name), yaml.safe_load(text))
+        assert_parser_accepts(text, NAMES[name])
+        jsonschema_rs.validate(load_json_schema(name), yaml.safe_load(text))
 
 
 @pytest.mark.parametrize(
     "wrong", [{"owner": []}, {"checks": "block"}, {"master_issues": "#29"}, {"repositories": ["x"]}]
 )
-def test_a_schema_refuses_what_the_parser_refuses(wrong: dict[str, Any]) -> None:
-    assert not jsonschema_rs.is_valid(schema("ecosystem.schema.json"), wrong)
+def test_json_schema_and_parser_both_reject_invalid_policies(wrong: dict[str, Any]) -> None:
+    assert not jsonschema_rs.is_valid(load_json_schema("ecosystem.schema.json"), wrong)
     with pytest.raises(Exception, match=next(iter(wrong))):
         parse_policy(Entry(wrong, "test"))

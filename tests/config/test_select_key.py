@@ -1,4 +1,4 @@
-"""The key ``select`` of ``ecosystem.yml``."""
+"""Tests the key ``select`` of ``ecosystem.yml``, which chooses the repositories to serve."""
 
 import pytest
 
@@ -35,7 +35,9 @@ def read(text: str) -> Policy:
         ("{exclude: ['other/*', web], names: [web, '*']}", "API-core"),
     ],
 )
-def test_what_is_selected(select: str, names: str) -> None:
+def test_select_filters_repositories_by_name_topic_fork_and_archive_status(
+    select: str, names: str
+) -> None:
     selection = read(f"select: {select}").selection
 
     assert [r.name.name for r in REPOSITORIES if is_selected(selection, r)] == names.split()
@@ -56,12 +58,12 @@ def test_what_is_selected(select: str, names: str) -> None:
         ("{forks: maybe}", "must be one of true"),
     ],
 )
-def test_a_mistake_is_named_with_its_line(select: str, words: str) -> None:
+def test_invalid_select_value_is_reported_with_its_line_number(select: str, words: str) -> None:
     with pytest.raises(Misconfigured, match=f"line 2.*{words}"):
         read(f"select: {select}")
 
 
-def test_a_file_without_the_key_keeps_its_hash() -> None:
+def test_policy_without_select_key_keeps_its_previous_hash() -> None:
     assert (
         compute_policy_hash(read(""))
         == "85c5d0f413e275ec56900c44c02c665c578838e872b2f50841cc3e2c60b63044"
@@ -69,7 +71,7 @@ def test_a_file_without_the_key_keeps_its_hash() -> None:
     assert compute_policy_hash(read("select: {}")) != compute_policy_hash(read(""))
 
 
-def test_a_master_issue_that_cannot_be_selected_is_doubted() -> None:
+def test_master_issue_in_a_repository_excluded_by_select_gets_a_warning() -> None:
     masters = "master_issues: [acme/web#1]\n"
 
     assert "leaves out" in next(find_policy_warnings(read(f"{masters}select: {{names: [api]}}")))

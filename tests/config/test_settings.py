@@ -1,4 +1,4 @@
-"""Whatever is wrong with the environment is one sentence that names the variable and says what to give instead."""
+"""Tests that each invalid environment variable gives one sentence that names the variable and the expected value."""
 
 from pathlib import Path
 
@@ -14,7 +14,7 @@ ENDLESS = "9" * 5_000
 """More digits than Python reads as a number."""
 
 
-def test_the_defaults_are_those_of_the_table() -> None:
+def test_unset_port_host_api_url_and_data_dir_get_their_defaults() -> None:
     read = read_settings(SOUND)
 
     assert (read.app_id, read.port, read.host) == (7, 8000, "127.0.0.1")
@@ -22,7 +22,7 @@ def test_the_defaults_are_those_of_the_table() -> None:
 
 
 @pytest.mark.parametrize("port", ["0", "65535", "0008000"])
-def test_a_number_in_range_is_taken(port: str) -> None:
+def test_port_number_in_range_is_accepted(port: str) -> None:
     assert read_settings(SOUND | {"ECOS_PORT": port}).port == int(port)
 
 
@@ -51,7 +51,9 @@ def test_a_number_in_range_is_taken(port: str) -> None:
         ("ECOS_LLM_RECORD", "/proc/x", "name a folder that the bot may make and fill"),
     ],
 )
-def test_what_cannot_be_is_refused_with_what_to_give(name: str, given: str, told: str) -> None:
+def test_invalid_setting_error_names_the_variable_and_the_expected_value(
+    name: str, given: str, told: str
+) -> None:
     with pytest.raises(Misconfigured) as refused:
         read_settings(SOUND | {name: given})
 
@@ -60,7 +62,7 @@ def test_what_cannot_be_is_refused_with_what_to_give(name: str, given: str, told
     assert len(str(refused.value)) < 300, "what was given is not repeated whole"
 
 
-def test_where_answers_are_recorded_nothing_is_made_by_looking(tmp_path: Path) -> None:
+def test_reading_settings_does_not_create_the_llm_record_folder(tmp_path: Path) -> None:
     read = read_settings(SOUND | {"ECOS_LLM_RECORD": str(tmp_path / "deep" / "down")})
 
     assert read.crews is not None
@@ -68,7 +70,7 @@ def test_where_answers_are_recorded_nothing_is_made_by_looking(tmp_path: Path) -
     assert list(tmp_path.iterdir()) == []
 
 
-def test_what_was_recorded_is_told_again(tmp_path: Path) -> None:
+def test_llm_replay_variable_sets_the_replay_folder(tmp_path: Path) -> None:
     read = read_settings(SOUND | {"ECOS_LLM_REPLAY": str(tmp_path)})
 
     assert read.crews is not None
@@ -91,7 +93,7 @@ def test_what_was_recorded_is_told_again(tmp_path: Path) -> None:
         ("http://[::1]:4000", "http://[::1]:4000"),
     ],
 )
-def test_pages_are_where_people_see_them_however_the_api_is_spelled(api: str, pages: str) -> None:
+def test_github_web_url_is_derived_from_any_spelling_of_the_api_url(api: str, pages: str) -> None:
     read = read_settings(SOUND | {"ECOS_GITHUB_API_URL": api})
     shown = pages.replace("redirect.", "")
 

@@ -1,4 +1,4 @@
-"""Files as Windows leaves them: paths in double quotes, and the UTF-16 of PowerShell 5."""
+"""Tests files written on Windows: paths in double quotes, and the UTF-16 output of PowerShell 5."""
 
 import json
 import os
@@ -42,13 +42,13 @@ PATHS = [
 
 
 @pytest.mark.parametrize("path", PATHS)
-def test_a_path_in_double_quotes_is_refused_with_the_cause(path):
+def test_windows_path_in_yaml_double_quotes_is_rejected_with_an_explanation(path):
     with pytest.raises(Misconfigured, match=r"line 2: .*backslash.*single quotes"):
         parse_document(f'kilo:\n  command: ["{path}", kilo]\n', "profiles.yml")
 
 
 @pytest.mark.parametrize("path", [*PATHS, "C:\\Users\\René\\bin"])
-def test_a_path_that_is_quoted_rightly_is_read(path):
+def test_single_quoted_or_escaped_windows_path_is_parsed_unchanged(path):
     for text in (f"'{path}'", json.dumps(path), yaml.safe_dump(path)):
         assert parse_document(text, "profiles.yml").value == path
 
@@ -72,21 +72,23 @@ SCRIPTS = [
 
 
 @pytest.mark.parametrize("script", SCRIPTS)
-def test_a_script_keeps_its_escapes(script):
+def test_escape_sequences_in_a_double_quoted_script_are_accepted(script):
     assert parse_document(json.dumps(script), "profiles.yml").value == script
 
 
 @pytest.mark.parametrize(
     "line", [r'allow: ["tests\new.pem"]', r'test: ["tools\nox.exe", -s]', r'command: ["bin\npx"]']
 )
-def test_a_path_or_program_with_a_line_break_is_refused_with_the_cause(line, tmp_path):
+def test_profile_path_with_accidental_newline_escape_is_rejected_with_an_explanation(
+    line, tmp_path
+):
     file = tmp_path / "profiles.yml"
     file.write_text(f"claude:\n  {line}\n")
     with pytest.raises(Misconfigured, match=r"line 2: .*backslash.*single quotes"):
         load_profiles(file, {})
 
 
-def test_a_story_keeps_its_line_breaks_but_garbles_no_path():
+def test_prose_yaml_allows_newline_escapes_but_rejects_double_quoted_windows_paths():
     assert parse_document(r'"Plan A:\nrun.py"', "story", is_prose=True).value == "Plan A:\nrun.py"
     with pytest.raises(Misconfigured, match="single quotes"):
         parse_document(r'"In C:\Program Files\nodejs"', "story", is_prose=True)
@@ -94,7 +96,7 @@ def test_a_story_keeps_its_line_breaks_but_garbles_no_path():
 
 @pytest.mark.parametrize("first", ["utf-8", "utf-8-sig", "utf-16"])
 @pytest.mark.parametrize("mark", ["", "\ufeff"])
-def test_lines_that_powershell_appended_are_read(first, mark):
+def test_utf16_lines_appended_by_powershell_are_decoded(first, mark):
     appended = f"{mark}B=Zoë\r\n{mark}C=3\r\n" if first != "utf-16" else "B=Zoë\r\nC=3\r\n"
     data = "A=é\n".encode(first) + appended.encode("utf-16-le")
     assert decode_text(data) == decode_leniently(data) == "A=é\nB=Zoë\nC=3\n"
@@ -110,18 +112,18 @@ def test_lines_that_powershell_appended_are_read(first, mark):
         ("A=1\r\nB=2\r\n".encode("utf-16") + b"C=3\r\n", 3),
     ],
 )
-def test_other_mixtures_are_refused_with_the_cause(data, line):
+def test_undecodable_mix_of_utf8_and_utf16_is_rejected_with_the_line_number(data, line):
     with pytest.raises(NotTextError, match=f"from line {line} on, UTF-8 and UTF-16 .* PowerShell"):
         decode_text(data)
 
 
 @pytest.mark.parametrize("encoding", ["utf-16", "utf-16-be", "utf-32"])
-def test_chinese_whose_bytes_look_like_a_line_is_no_mixture(encoding):
+def test_chinese_text_in_utf16_or_utf32_is_not_mistaken_for_mixed_encodings(encoding):
     text = "A=在上面\n在上面\n"
     assert decode_text(text.encode(encoding)) == text
 
 
-def test_a_byte_order_mark_does_not_hide_the_line_in_another_encoding():
+def test_non_utf8_line_is_reported_even_after_a_utf8_byte_order_mark():
     with pytest.raises(NotTextError, match="line 2 is not in UTF-8"):
         decode_text("A=1\n".encode("utf-8-sig") + "B=é\n".encode("cp1252"))
 
@@ -134,7 +136,7 @@ def test_a_byte_order_mark_does_not_hide_the_line_in_another_encoding():
         lambda path: read_key_file("K", str(path), "a key"),
     ],
 )
-def test_a_huge_file_is_refused_unread(tmp_path, read):
+def test_config_file_over_the_size_limit_is_rejected(tmp_path, read):
     path = tmp_path / "ecos.env"
     write_private_file(path, "")
     os.truncate(path, MAX_SMALL_FILE_BYTES + 1)

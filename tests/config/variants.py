@@ -1,11 +1,11 @@
-"""One text as editors, spreadsheets and other systems save it."""
+"""The encodings and line endings with which editors, spreadsheets and other systems save a text."""
 
 import codecs
 from collections.abc import Callable
 
-Save = Callable[[str], bytes]
+TextEncoder = Callable[[str], bytes]
 
-SAME: dict[str, Save] = {
+EQUIVALENT_ENCODINGS: dict[str, TextEncoder] = {
     "as it is": str.encode,
     "byte-order mark": lambda text: codecs.BOM_UTF8 + text.encode(),
     "UTF-16": lambda text: text.encode("utf-16"),
@@ -20,11 +20,14 @@ SAME: dict[str, Save] = {
     "NUL at the end": lambda text: f"{text}\0".encode(),
     "Ctrl-Z at the end": lambda text: f"{text}\x1a".encode(),
 }
-"""Each has the same content."""
+"""Ways to save a text, by name, that must all be read back as the same content."""
 
-REFUSED: dict[str, tuple[Save, str]] = {
+REJECTED_ENCODINGS: dict[str, tuple[TextEncoder, str]] = {
     "Windows-1252": (lambda text: text.encode("cp1252"), "is not in UTF-8"),
     "NUL inside": (lambda text: f"{text[:9]}\0{text[9:]}".encode(), "has a NUL character"),
     "half a character": (lambda text: text.encode("utf-16")[:-1], "cut off or damaged"),
 }
-"""What cannot be read for sure, with the cause that an error names. The text needs a letter outside of ASCII."""
+"""Ways to save a text that cannot be decoded with certainty, each with the reason that the error must give.
+
+The text must contain a letter outside of ASCII.
+"""

@@ -1,28 +1,29 @@
-"""An observer for ``World`` that holds each exchange and webhook to GitHub's description."""
+"""An observer for ``World`` that validates each request, response and webhook against GitHub's OpenAPI description."""
 
 import re
 
 from bot.lab.sandbox.wire import Request, Response, Webhook
-from tests.conformance.github_schema import Conformance
+from tests.conformance.github_schema import GitHubSchema
 
-ALIAS = re.compile(r"^/repositories/[0-9]+(?=/|$)")
+REPOSITORY_ID_PATH = re.compile(r"^/repositories/[0-9]+(?=/|$)")
 
 
 class GitHubObserver:
-    """``World(observer=GitHubObserver(conformance))``: raises at the first thing unlike GitHub.
+    """Raises at the first request, response or webhook that does not match GitHub's OpenAPI description.
 
-    ``checked`` counts what was held to it, so that a test can show that anything was.
+    Use it as ``World(observer=GitHubObserver(conformance))``.
     """
 
-    def __init__(self, conformance: Conformance) -> None:
+    def __init__(self, conformance: GitHubSchema) -> None:
         self._conformance = conformance
         self.checked = 0
+        """The number of exchanges and webhooks that were validated, so that a test can show that there were any."""
 
     def exchanged(self, request: Request, response: Response) -> None:
         if request.path == "/graphql":  # the description is that of REST
             return
         self.checked += 1
-        path = ALIAS.sub("/repos/owner/name", request.path)
+        path = REPOSITORY_ID_PATH.sub("/repos/owner/name", request.path)
         if response.status < 400:
             self._conformance.check_request(request.method, path, request.body)
         if response.status == 304 and "if-none-match" in request.headers and not response.body:

@@ -1,4 +1,4 @@
-"""What GitHub limits more narrowly, by its own description: the pacer and the sandbox must count just that."""
+"""Tests that the pacer and the sandbox count the requests for which GitHub documents a secondary rate limit."""
 
 import re
 from pathlib import Path
@@ -8,14 +8,14 @@ import pytest
 from bot.github.pacer import creates_content
 from bot.github.port import Call
 from bot.lab.sandbox.routes import ROUTES, Route
-from tests.conformance.github_schema import Conformance
+from tests.conformance.github_schema import GitHubSchema
 
 WRITES = [route for route in ROUTES if route.method != "GET" and route.path != "/graphql"]
 
 
 @pytest.fixture
-def github(conformance_data: Path) -> Conformance:
-    return Conformance.load(str(conformance_data.parent))
+def github(conformance_data: Path) -> GitHubSchema:
+    return GitHubSchema.load(str(conformance_data.parent))
 
 
 def call(route: Route) -> Call:
@@ -23,9 +23,11 @@ def call(route: Route) -> Call:
 
 
 @pytest.mark.parametrize("route", WRITES, ids=lambda route: f"{route.method} {route.path}")
-def test_what_github_warns_of_is_counted(github: Conformance, route: Route) -> None:
+def test_endpoints_with_a_documented_secondary_rate_limit_count_as_content_creation(
+    github: GitHubSchema, route: Route
+) -> None:
     said = call(route)
-    warned = github.warns_of_limit(said.method, said.path)
+    warned = github.has_secondary_rate_limit(said.method, said.path)
 
     assert route.creates == warned
     # edits of texts count for the pacer alone: GitHub does not say that they do not

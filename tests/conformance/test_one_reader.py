@@ -1,4 +1,4 @@
-"""The same recorded objects, in a webhook and in a REST answer, become the same snapshots."""
+"""Tests that a recorded object gives the same snapshot whether it arrives in a webhook or in a REST response."""
 
 import gzip
 import json
@@ -20,8 +20,8 @@ from bot.webhooks.translate import Texts, Translated, translate
 from tests.webhooks.deliveries import ISSUE, REPOSITORY
 
 Json = dict[str, Any]
-EVERY = 10
-"""Of the real items and comments, each tenth is compared, and all by deleted accounts."""
+SAMPLE_INTERVAL = 10
+"""Every tenth real item and comment is compared, and so are all that were written by deleted accounts."""
 
 
 def ok(body: object) -> GitHubAnswer:
@@ -33,7 +33,9 @@ def as_in_rest(author: Actor) -> Actor:
 
 
 def compare(event: str, payload: Json) -> Counter[str]:
-    """Read the objects of ``payload`` both ways, and count those that were compared."""
+    """Parse the objects in ``payload`` as a webhook and as REST responses, assert that they agree, and count
+    them by kind.
+    """
     texts = Texts(lambda: bytes(16), is_agent=lambda bot, repo: True)
     translated = translate(event, DeliveryId("guid"), json.dumps(payload).encode(), texts)
     assert isinstance(translated, Translated)
@@ -72,7 +74,7 @@ def compare(event: str, payload: Json) -> Counter[str]:
     return +compared
 
 
-def test_recorded_webhooks_read_as_rest_answers(conformance_data: Path) -> None:
+def test_recorded_webhook_objects_parse_the_same_as_rest_responses(conformance_data: Path) -> None:
     events = json.loads(
         gzip.decompress((conformance_data / "webhook-examples.json.gz").read_bytes())
     )
@@ -88,7 +90,7 @@ def test_recorded_webhooks_read_as_rest_answers(conformance_data: Path) -> None:
     assert set(compared) >= {"items", "with labels", "comments", "branches"}
 
 
-def test_real_rest_answers_read_as_webhooks(conformance_data: Path) -> None:
+def test_recorded_rest_objects_parse_the_same_as_webhook_payloads(conformance_data: Path) -> None:
     file = conformance_data.parent / "real" / "bitcoin-core.json.gz"
     if not file.exists():
         pytest.skip(f"{file} is missing")
@@ -114,7 +116,11 @@ def test_real_rest_answers_read_as_webhooks(conformance_data: Path) -> None:
 
 
 def sample(listed: list[Json]) -> list[Json]:
-    return [each for nth, each in enumerate(listed) if nth % EVERY == 0 or not each.get("user")]
+    return [
+        each
+        for nth, each in enumerate(listed)
+        if nth % SAMPLE_INTERVAL == 0 or not each.get("user")
+    ]
 
 
 @pytest.mark.parametrize(

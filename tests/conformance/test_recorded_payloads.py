@@ -1,4 +1,7 @@
-"""GitHub's recorded payloads, and what a fuzzer makes of them: translated, ignored or malformed, no accident."""
+"""Tests that GitHub's recorded webhook payloads, and fuzzed versions of them, never cause a crash.
+
+Each payload is translated, ignored or rejected as malformed.
+"""
 
 import asyncio
 import gzip
@@ -19,9 +22,9 @@ from bot.record.entry import Entry
 from bot.record.payload import Received
 from bot.vocabulary import DeliveryId, Index, Instant, Term, Visibility
 from bot.webhooks.translate import EVENTS, Malformed, Texts, Translated, translate
-from tests.webhooks.deliveries import headers
+from tests.webhooks.deliveries import build_signed_headers
 from tests.webhooks.endpoints import EndpointHarness
-from tests.webhooks.serving import serving
+from tests.webhooks.serving import serve_app
 
 Recording = tuple[str, dict[str, Any]]
 
@@ -38,14 +41,14 @@ JUNK: tuple[Any, ...] = (
     *([], [[]], {}, {"id": 1}, [None], [{"id": "x"}], {"": {"": {}}}),
 )
 
-READ = {
+PARSED_FIELDS = {
     *("action", "archived", "body", "changes", "comment", "created_at"),
     *("enterprise", "full_name", "id", "installation", "issue", "login"),
     *("name", "number", "owner", "private", "pull_request", "repositories"),
     *("repository", "sender", "state", "title", "type", "updated_at"),
     *("user", "visibility"),
 }
-"""Fields that are read: half of the accidents happen to them."""
+"""The fields that ecos reads. Half of the mutations are aimed at them."""
 
 
 @pytest.fixture(scope="module")
@@ -56,12 +59,14 @@ def recordings(conformance_data: Path) -> Recordings:
     return Recordings((event["name"], example) for event in events for example in event["examples"])
 
 
-def spelled(document: Any) -> bytes:
+def encode_json(document: Any) -> bytes:
     return json.dumps(document).encode()
 
 
-def meaning(event: str, body: bytes) -> Translated | None:
-    """What becomes of a body; anything but ``Malformed`` flies."""
+def try_translate(event: str, body: bytes) -> Translated | None:
+    """Translate a webhook body, or return None if it is ignored or malformed. Any error but ``Malformed``
+    propagates.
+    """
     try:
         found = translate(event, DeliveryId("guid"), body, Texts(lambda: bytes(16)))
     except Malformed:
@@ -69,8 +74,8 @@ def meaning(event: str, body: bytes) -> Translated | None:
     return found if isinstance(found, Translated) else None
 
 
-def read_back(translated: Translated) -> Any:
-    """What the log will say about it."""
+def round_trip_through_log(translated: Translated) -> Any:
+    """Encode the translated webhook as a log entry, and return what decoding that entry gives."""
     proposal = codec.encode(Received(translated.inbound), "42:guid", translated.texts)
     entry = Entry(Index(1), Term(1), proposal.kind, proposal.key, proposal.payload, Instant(0))
     received = codec.decode(entry)
@@ -78,9 +83,11 @@ def read_back(translated: Translated) -> Any:
     return received.inbound
 
 
-def test_every_recording_of_ours_is_translated(recordings: Recordings) -> None:
+def test_recorded_webhooks_of_subscribed_events_translate_to_the_expected_types(
+    recordings: Recordings,
+) -> None:
     ours = [(event, example) for event, example in recordings if event in EVENTS]
-    translated = [meaning(event, spelled(example)) for event, example in ours]
+    translated = [try_translate(event, encode_json(example)) for event, example in ours]
 
     assert len(recordings) == 329
     assert len(ours) == 135
@@ -102,27 +109,29 @@ def test_every_recording_of_ours_is_translated(recordings: Recordings) -> None:
     }
 
 
-def test_every_other_recording_is_ignored(recordings: Recordings) -> None:
+def test_recorded_webhooks_of_unsubscribed_events_are_ignored(recordings: Recordings) -> None:
     for event, example in recordings:
         if event not in EVENTS:
             assert not isinstance(
-                translate(event, DeliveryId("guid"), spelled(example), Texts(lambda: bytes(16))),
+                translate(
+                    event, DeliveryId("guid"), encode_json(example), Texts(lambda: bytes(16))
+                ),
                 Translated,
             )
 
 
-def test_the_log_gives_back_what_was_heard(recordings: Recordings) -> None:
+def test_translated_webhooks_round_trip_through_the_log_codec(recordings: Recordings) -> None:
     for event, example in recordings:
-        if translated := meaning(event, spelled(example)):
-            assert read_back(translated) == translated.inbound
+        if translated := try_translate(event, encode_json(example)):
+            assert round_trip_through_log(translated) == translated.inbound
 
 
-def test_no_recorded_repository_is_shown_as_more_public_than_it_is(
+def test_private_repository_in_a_recorded_webhook_is_never_parsed_as_public(
     recordings: Recordings,
 ) -> None:
     seen = 0
     for event, example in recordings:
-        translated = meaning(event, spelled(example))
+        translated = try_translate(event, encode_json(example))
         private = example.get("repository", {}).get("private") or (
             example.get("repository", {}).get("visibility") == "private"
         )
@@ -133,9 +142,9 @@ def test_no_recorded_repository_is_shown_as_more_public_than_it_is(
     assert seen == 5
 
 
-def test_no_recorded_text_stands_in_the_log(recordings: Recordings) -> None:
+def test_user_text_from_webhooks_is_not_stored_in_log_payloads(recordings: Recordings) -> None:
     for event, example in recordings:
-        translated = meaning(event, spelled(example))
+        translated = try_translate(event, encode_json(example))
         for text in translated.texts if translated else ():
             proposal = codec.encode(Received(translated.inbound), "k") if translated else None
             if proposal and len(text.content) > 20:
@@ -143,7 +152,7 @@ def test_no_recorded_text_stands_in_the_log(recordings: Recordings) -> None:
 
 
 def paths(document: Any, path: tuple[Any, ...] = ()) -> list[tuple[Any, ...]]:
-    """Every place in ``document`` below the top."""
+    """Return the path of every value that is nested in ``document``."""
     match document:
         case dict():
             children = list(document.items())
@@ -157,14 +166,17 @@ def paths(document: Any, path: tuple[Any, ...] = ()) -> list[tuple[Any, ...]]:
     return found
 
 
-def mutated(example: dict[str, Any], dice: Random) -> bytes:
-    """``example`` after a few accidents: parts dropped, replaced, swapped, nested; then its bytes cut or flipped."""
-    document = json.loads(spelled(example))
+def mutate_payload(example: dict[str, Any], dice: Random) -> bytes:
+    """Return ``example`` as JSON after a few random mutations.
+
+    Parts are dropped, replaced, swapped or nested. Then the bytes may be truncated or corrupted.
+    """
+    document = json.loads(encode_json(example))
     for _ in range(dice.randint(1, 4)):
         if not document:
             break
         places = paths(document)
-        read = [path for path in places if READ.issuperset(path)]
+        read = [path for path in places if PARSED_FIELDS.issuperset(path)]
         *where, key = dice.choice(read if read and dice.random() < 0.5 else places)
         place = document
         for step in where:
@@ -178,7 +190,7 @@ def mutated(example: dict[str, Any], dice: Random) -> bytes:
                 place[key] = {"nested": place[key]}
             case _:
                 place[key] = deepcopy(document.get(dice.choice(list(document))))
-    body = bytearray(spelled(document))
+    body = bytearray(encode_json(document))
     match dice.randint(0, 7):
         case 0:
             body = body[: dice.randrange(len(body))]
@@ -194,27 +206,33 @@ def mutated(example: dict[str, Any], dice: Random) -> bytes:
 
 
 @given(st.integers(0, 2**64))
-def test_no_mutation_of_a_recording_is_an_accident(recordings: Recordings, seed: int) -> None:
+def test_fuzzed_webhook_payloads_never_crash_the_translator(
+    recordings: Recordings, seed: int
+) -> None:
     dice = Random(seed)
     ours = [recording for recording in recordings if recording[0] in EVENTS]
     for _ in range(40):
         event, example = dice.choice(ours)
-        translated = meaning(event, mutated(example, dice))
+        translated = try_translate(event, mutate_payload(example, dice))
         if translated:
-            assert read_back(translated) == translated.inbound
+            assert round_trip_through_log(translated) == translated.inbound
 
 
 @given(st.sampled_from(sorted(EVENTS)), st.binary() | st.text().map(str.encode))
-def test_no_bytes_at_all_are_an_accident(event: str, body: bytes) -> None:
-    assert meaning(event, body) is None
+def test_random_bytes_as_webhook_body_are_rejected_without_a_crash(event: str, body: bytes) -> None:
+    assert try_translate(event, body) is None
 
 
-def test_every_recording_is_answered_at_the_front_door(recordings: Recordings) -> None:
+def test_webhook_endpoint_returns_202_or_204_for_every_recorded_payload(
+    recordings: Recordings,
+) -> None:
     house = EndpointHarness()
-    with serving(house.front()) as url, httpx.Client(base_url=url) as client:
+    with serve_app(house.build_router()) as url, httpx.Client(base_url=url) as client:
         answers = Counter(
-            client.post("/webhooks", content=body, headers=headers(body, event)).status_code
-            for event, body in ((event, spelled(example)) for event, example in recordings)
+            client.post(
+                "/webhooks", content=body, headers=build_signed_headers(body, event)
+            ).status_code
+            for event, body in ((event, encode_json(example)) for event, example in recordings)
         )
 
     assert answers == {202: 111, 204: 218}
@@ -222,7 +240,9 @@ def test_every_recording_is_answered_at_the_front_door(recordings: Recordings) -
 
 
 @given(st.integers(0, 2**64))
-def test_a_signed_mutation_never_breaks_the_front_door(recordings: Recordings, seed: int) -> None:
+def test_signed_fuzzed_payload_never_causes_a_server_error_at_the_webhook_endpoint(
+    recordings: Recordings, seed: int
+) -> None:
     dice = Random(seed)
     house = EndpointHarness()
     endpoint = house.endpoint()
@@ -237,11 +257,14 @@ def test_a_signed_mutation_never_breaks_the_front_door(recordings: Recordings, s
         async def send(message: Any) -> None:
             sent.append(message)
 
-        raw = [(name.encode(), value.encode()) for name, value in headers(body, event).items()]
+        raw = [
+            (name.encode(), value.encode())
+            for name, value in build_signed_headers(body, event).items()
+        ]
         await endpoint({"type": "http", "method": "POST", "headers": raw}, receive, send)
         status: int = sent[0]["status"]
         return status
 
     for _ in range(10):
         event, example = dice.choice(recordings)
-        assert asyncio.run(deliver(event, mutated(example, dice))) in {202, 204, 400}
+        assert asyncio.run(deliver(event, mutate_payload(example, dice))) in {202, 204, 400}

@@ -1,4 +1,7 @@
-"""A few members and the wire between them: nothing moves but by a call, and whoever is cut off is not heard."""
+"""A small Raft cluster that a test drives step by step.
+
+Nothing happens unless the test calls a method, and messages to or from an isolated node are dropped.
+"""
 
 from collections.abc import Iterable, Sequence
 from itertools import count
@@ -14,27 +17,32 @@ from bot.consensus.raft.ready import Dropped, PersistRequest, ReadReady
 from bot.vocabulary import Index, Term
 from tests.consensus.memory_storage import MemoryStorage
 
-START = Position(Index(1), Term(1))
-"""What everybody has from the beginning, so that everybody knows who votes."""
+INITIAL_POSITION = Position(Index(1), Term(1))
+"""The position of the snapshot that every node starts with, so that every node knows the voters."""
 
 
-def ids(*numbers: int) -> frozenset[NodeId]:
+def make_node_ids(*numbers: int) -> frozenset[NodeId]:
     return frozenset(map(NodeId, numbers))
 
 
-def members(voters: Iterable[int], learners: Iterable[int] = ()) -> Configuration:
-    return Configuration(JointMajority(Majority(ids(*voters))), ids(*learners))
+def make_configuration(voters: Iterable[int], learners: Iterable[int] = ()) -> Configuration:
+    """Build a Raft configuration with these voters and learners."""
+    return Configuration(JointMajority(Majority(make_node_ids(*voters))), make_node_ids(*learners))
 
 
-def proposal(number: int, origin: int = 1, *, settled: int = 0, data: bytes = b"") -> Command:
+def make_proposal(number: int, origin: int = 1, *, settled: int = 0, data: bytes = b"") -> Command:
+    """Build the command with the sequence number ``number`` from the node ``origin``."""
     return Command(CommandId(NodeId(origin), 1, number), settled, data)
 
 
-def disk_of(configuration: Configuration, terms: Sequence[int] = ()) -> MemoryStorage:
-    """``terms`` of the entries after the start, each a proposal of its own."""
-    disk = MemoryStorage(Snapshot(START, configuration))
+def make_storage(configuration: Configuration, terms: Sequence[int] = ()) -> MemoryStorage:
+    """Build a storage with the initial snapshot, followed by one entry for each of ``terms``.
+
+    Each entry holds a different proposal.
+    """
+    disk = MemoryStorage(Snapshot(INITIAL_POSITION, configuration))
     entries = tuple(
-        Entry(Index(1 + nth), Term(term), proposal(nth, origin=100 + term))
+        Entry(Index(1 + nth), Term(term), make_proposal(nth, origin=100 + term))
         for nth, term in enumerate(terms, 1)
     )
     disk.write(PersistRequest(entries=entries))
@@ -42,14 +50,23 @@ def disk_of(configuration: Configuration, terms: Sequence[int] = ()) -> MemorySt
 
 
 class Cluster:
+    """Raft nodes with in-memory storage, and the messages in flight between them. Index it with a number to
+    get a node.
+    """
+
     def __init__(
         self, configuration: Configuration, *, strangers: int = 0, options: Options = Options()
     ) -> None:
-        """``strangers`` know the configuration and are not in it."""
-        known = sorted(configuration.members)
-        everybody = [*known, *(NodeId(len(known) + nth) for nth in range(1, strangers + 1))]
+        """Start the members of ``configuration``, and ``strangers`` further nodes that know the configuration
+        but are not in it.
+        """
+        configured = sorted(configuration.members)
+        everybody = [
+            *configured,
+            *(NodeId(len(configured) + nth) for nth in range(1, strangers + 1)),
+        ]
         self.options = options
-        self.disks = {node: disk_of(configuration) for node in everybody}
+        self.disks = {node: make_storage(configuration) for node in everybody}
         self.nodes: dict[NodeId, RaftNode] = {}
         self.cut: frozenset[NodeId] = frozenset()
         self.wire: list[RaftMessage] = []
@@ -64,42 +81,47 @@ class Cluster:
         return self.nodes[NodeId(node)]
 
     def start(self, node: int) -> None:
-        """Anew, with what is on its disk."""
+        """Start or restart ``node`` from what is on its disk."""
         name = NodeId(node)
         self.nodes[name] = RaftNode(name, self.disks[name], self.options, seed=node)
         self.applied[name] = []
 
     def lead(self, node: int) -> RaftNode:
+        """Make ``node`` the leader, run until the cluster is idle, and return the node."""
         self.elect(node)
         self.settle()
         assert self[node].member.role is Role.LEADER
         return self[node]
 
     def elect(self, node: int) -> None:
-        """Until ``node`` leads, and no further: its term has committed nothing yet."""
+        """Run an election until ``node`` leads, and no further, so that its term has committed nothing yet."""
         for other in self.nodes.values():
             other.forget_leader()
         self[node].campaign()
         while self[node].member.role is not Role.LEADER:
-            assert any(one.has_ready for one in self.nodes.values()) or self.wire
+            assert any(peer.has_ready for peer in self.nodes.values()) or self.wire
             self.round()
 
     def isolate(self, *nodes: int) -> None:
-        self.cut = ids(*nodes)
+        """Cut ``nodes`` off from the network, and reconnect all others."""
+        self.cut = make_node_ids(*nodes)
 
     def settle(self) -> None:
-        """Until nobody owes anything."""
+        """Run rounds until no node has pending work and no message is in flight."""
         while any(node.has_ready for node in self.nodes.values()) or self.wire:
             self.round()
 
     def round(self) -> None:
+        """Let each node process its pending ``Ready``, then deliver all messages."""
         for node in self.nodes:
             if self.nodes[node].has_ready:
-                self.work(node)
+                self.process_ready(node)
         self.deliver()
 
-    def work(self, node: int) -> None:
-        """One outbox, in its order."""
+    def process_ready(self, node: int) -> None:
+        """Process one ``Ready`` of ``node`` in order: send the early messages, persist, send the late
+        messages, and apply.
+        """
         name = NodeId(node)
         ready = self.nodes[name].take_ready()
         self.wire += ready.early
@@ -110,6 +132,7 @@ class Cluster:
         self.nodes[name].advance()
 
     def deliver(self) -> None:
+        """Deliver all messages in flight, and drop those to or from an isolated node."""
         wire, self.wire = self.wire, []
         for message in wire:
             if not self.cut & {message.source, message.target}:
@@ -117,31 +140,42 @@ class Cluster:
                 self.nodes[message.target].step(message)
 
     def tick(self, times: int, *nodes: int) -> None:
-        """Of ``nodes``, or everybody; after each tick all is settled."""
+        """Tick ``nodes``, or all nodes if none are given, ``times`` times. The cluster settles after each tick."""
         for _ in range(times):
-            for node in ids(*nodes) or self.nodes:
+            for node in make_node_ids(*nodes) or self.nodes:
                 self.nodes[node].tick()
             self.settle()
 
     def propose(self, node: int, *contents: Command | MembershipChange) -> None:
+        """Propose ``contents`` at ``node``, and run until the cluster is idle."""
         self[node].propose(*contents)
         self.settle()
 
     def read(self, node: int) -> ReadId:
+        """Request a read index at ``node``, and return the id of the read."""
         name = ReadId(NodeId(node), 1, next(self._reads))
         self[node].request_read_index(name)
         return name
 
-    def proposals(self, node: int) -> list[CommandId]:
-        """What a member has applied since it started, without the protocol's own entries."""
+    def list_applied_proposals(self, node: int) -> list[CommandId]:
+        """Return the ids of the commands that ``node`` has applied since it started, without the protocol's
+        own entries.
+        """
         return [
-            one.content.id for one in self.applied[NodeId(node)] if isinstance(one.content, Command)
+            entry.content.id
+            for entry in self.applied[NodeId(node)]
+            if isinstance(entry.content, Command)
         ]
 
-    def reasons(self, node: int) -> list[str]:
-        return [one.reason for one in self.answers[NodeId(node)] if isinstance(one, Dropped)]
+    def list_drop_reasons(self, node: int) -> list[str]:
+        """Return the reasons that ``node`` has reported for dropped requests."""
+        return [
+            answer.reason for answer in self.answers[NodeId(node)] if isinstance(answer, Dropped)
+        ]
 
-    def heard(self, read: ReadId, node: int) -> list[Index]:
-        """The answers that came to ``read``."""
-        found = [one for one in self.answers[NodeId(node)] if isinstance(one, ReadReady)]
-        return [one.index for one in found if one.read == read]
+    def list_read_indexes(self, read: ReadId, node: int) -> list[Index]:
+        """Return the indexes with which ``node`` has answered ``read``."""
+        read_answers = [
+            answer for answer in self.answers[NodeId(node)] if isinstance(answer, ReadReady)
+        ]
+        return [answer.index for answer in read_answers if answer.read == read]

@@ -1,4 +1,4 @@
-"""Majorities and followers as etcd/raft's cases show them."""
+"""Renders quorums and follower progress in the format of etcd/raft's test cases."""
 
 from collections.abc import Collection, Mapping
 
@@ -7,8 +7,11 @@ from bot.consensus.raft.progress import FollowerProgress
 from bot.vocabulary import Index
 
 
-def picture(voters: Collection[NodeId], acked: Mapping[NodeId, Index]) -> str:
-    """A bar for each voter, longer the more of the others it is ahead of; ``?`` for who has not answered."""
+def render_quorum_chart(voters: Collection[NodeId], acked: Mapping[NodeId, Index]) -> str:
+    """Render one bar for each voter, whose length is the number of voters that it is ahead of.
+
+    A voter that has not acknowledged anything is shown as ``?``.
+    """
     if not voters:
         return "<empty majority quorum>"
     width = len(voters)
@@ -21,8 +24,8 @@ def picture(voters: Collection[NodeId], acked: Mapping[NodeId, Index]) -> str:
     return "\n".join(lines)
 
 
-def followed(progress: FollowerProgress) -> str:
-    """What a leader knows of one follower."""
+def render_progress(progress: FollowerProgress) -> str:
+    """Render what a leader knows about the replication progress of one follower."""
     parts = [f"{progress.state} match={progress.match} next={progress.next}"]
     parts += ["learner"] if progress.learner else []
     parts += ["paused"] if progress.is_paused else []

@@ -1,4 +1,6 @@
-"""Prints the diagram of roles in ``docs/dev/consensus.md``: ``python -m tests.consensus.roles_diagram``."""
+"""Prints the diagram of Raft roles for ``docs/dev/consensus.md``. Run it as ``python -m
+tests.consensus.roles_diagram``.
+"""
 
 import sys
 
@@ -11,20 +13,20 @@ stateDiagram-v2
 """
 
 
-def automaton_markdown() -> str:
-    """Every role and every transition, as Mermaid."""
-    roles = "".join(f'    state "{role}" as {_name(role)}\n' for role in Role)
-    ways = "".join(
-        f"    {_name(before)} --> {_name(after)}: {why}\n"
-        for (before, why), after in ROLE_TRANSITIONS.items()
+def render_roles_diagram() -> str:
+    """Render every role and every transition as a Mermaid state diagram."""
+    roles = "".join(f'    state "{role}" as {_format_state_name(role)}\n' for role in Role)
+    transitions = "".join(
+        f"    {_format_state_name(before)} --> {_format_state_name(after)}: {reason}\n"
+        for (before, reason), after in ROLE_TRANSITIONS.items()
     )
-    return f"{_HEAD}{roles}    [*] --> {_name(Role.FOLLOWER)}\n{ways}```\n"
+    return f"{_HEAD}{roles}    [*] --> {_format_state_name(Role.FOLLOWER)}\n{transitions}```\n"
 
 
-def _name(role: Role) -> str:
-    """Mermaid does not allow a hyphen in a name."""
+def _format_state_name(role: Role) -> str:
+    """Return the name of ``role`` for Mermaid, which does not allow hyphens in names."""
     return role.name.lower()
 
 
 if __name__ == "__main__":
-    sys.stdout.write(automaton_markdown())
+    sys.stdout.write(render_roles_diagram())

@@ -1,4 +1,6 @@
-"""The table of roles is whole, and its picture is fresh."""
+"""Tests that the table of Raft role transitions is complete, and that its diagram in the documentation is up
+to date.
+"""
 
 import re
 import runpy
@@ -9,13 +11,13 @@ import pytest
 
 from bot.consensus.raft.automaton import ROLE_TRANSITIONS, Role, RoleChangeReason, get_next_role
 from bot.errors import BrokenInvariant
-from tests.consensus.roles_diagram import automaton_markdown
+from tests.consensus.roles_diagram import render_roles_diagram
 
 PAGE = Path(__file__).parents[2] / "docs/dev/consensus.md"
 BLOCK = re.compile(r"^<!-- Written by [^\n]*\n```mermaid\n.*?^```\n", re.MULTILINE | re.DOTALL)
 
 
-def test_the_picture_of_the_automaton_is_fresh(
+def test_raft_role_diagram_in_the_docs_is_up_to_date(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delitem(sys.modules, "tests.consensus.roles_diagram")
@@ -23,22 +25,22 @@ def test_the_picture_of_the_automaton_is_fresh(
 
     blocks = BLOCK.findall(PAGE.read_text("utf-8"))
 
-    assert blocks == [automaton_markdown()] == [capsys.readouterr().out]
+    assert blocks == [render_roles_diagram()] == [capsys.readouterr().out]
 
 
-def test_the_picture_shows_every_way_once() -> None:
-    arrows = re.findall(r"^    (\w+) --> (\w+): (.+)$", automaton_markdown(), re.MULTILINE)
+def test_raft_role_diagram_shows_every_transition_once() -> None:
+    arrows = re.findall(r"^    (\w+) --> (\w+): (.+)$", render_roles_diagram(), re.MULTILINE)
 
     shown = {(Role[a.upper()], RoleChangeReason(why)): Role[b.upper()] for a, b, why in arrows}
     assert shown == ROLE_TRANSITIONS
     assert len(arrows) == len(ROLE_TRANSITIONS)
 
 
-def test_every_role_is_left_and_come_to_and_every_reason_leads_somewhere() -> None:
+def test_transition_table_enters_and_leaves_every_role_and_uses_every_reason() -> None:
     assert {role for role, _ in ROLE_TRANSITIONS} == set(ROLE_TRANSITIONS.values()) == set(Role)
     assert {why for _, why in ROLE_TRANSITIONS} == set(RoleChangeReason)
 
 
-def test_a_way_that_is_not_there_stops_the_replica() -> None:
+def test_undefined_role_transition_raises_broken_invariant() -> None:
     with pytest.raises(BrokenInvariant, match="no way leads from leader because of: would win"):
         get_next_role(Role.LEADER, RoleChangeReason.PRE_WON)

@@ -1,33 +1,36 @@
-"""A joint configuration is left by an entry that no limit on proposals holds back: its leader would ask without end."""
+"""Tests that the limit on uncommitted proposals does not block the entry that leaves a joint configuration.
+
+Otherwise the leader would propose that entry again forever.
+"""
 
 from dataclasses import replace
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange, Transition
 from bot.consensus.raft.options import Options
-from tests.consensus.cluster import Cluster, members, proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_proposal
 
 
-def test_a_leader_whose_proposals_are_too_many_leaves_a_joint_configuration() -> None:
+def test_leader_over_the_uncommitted_size_limit_still_leaves_joint_configuration() -> None:
     options = replace(Options(), message_size=1, uncommitted_size=10)
-    cluster = Cluster(members((1, 2, 3)), options=options)
+    cluster = Cluster(make_configuration((1, 2, 3)), options=options)
     cluster.lead(1)
     without = (Change(ChangeKind.REMOVE, NodeId(3)),)
     cluster[1].propose(MembershipChange(without, Transition.IMPLICIT))
-    cluster[1].propose(proposal(1, data=bytes(100)))
+    cluster[1].propose(make_proposal(1, data=bytes(100)))
     cluster.round()
     for node in (2, 3):
-        cluster.work(node)
+        cluster.process_ready(node)
     of_the_proposal = cluster.wire[1::2]
     cluster.wire = cluster.wire[::2]
 
     cluster.deliver()
     for _ in range(3):
-        cluster.work(1)
+        cluster.process_ready(1)
     waiting = cluster[1].member.uncommitted_bytes
     cluster.wire += of_the_proposal
     cluster.settle()
 
     assert waiting > options.uncommitted_size
-    assert cluster.reasons(1) == []
-    assert cluster[1].member.configuration == members((1, 2))
+    assert cluster.list_drop_reasons(1) == []
+    assert cluster[1].member.configuration == make_configuration((1, 2))

@@ -1,4 +1,4 @@
-"""Cases in which the core must behave as etcd/raft does, and that its transcripts do not cover."""
+"""Tests cases in which the Raft core must behave like etcd/raft, and that etcd's transcripts do not cover."""
 
 import pytest
 
@@ -7,14 +7,16 @@ from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange, Transition
 from bot.consensus.raft.messages import AppendEntriesResponse
 from bot.vocabulary import Index, Term
-from tests.consensus.cluster import Cluster, members, proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_proposal
 
 ONE, THREE = NodeId(1), NodeId(3)
 
 
 @pytest.mark.parametrize(("source", "role"), [(2, Role.FOLLOWER), (3, Role.LEADER)])
-def test_only_the_answer_of_a_member_ends_a_term(source: NodeId, role: Role) -> None:
-    cluster = Cluster(members([1, 2, 3]))
+def test_higher_term_response_deposes_the_leader_only_if_sent_by_a_current_member(
+    source: NodeId, role: Role
+) -> None:
+    cluster = Cluster(make_configuration([1, 2, 3]))
     leader = cluster.lead(1)
     cluster.propose(1, MembershipChange((Change(ChangeKind.REMOVE, THREE),)))
 
@@ -23,25 +25,25 @@ def test_only_the_answer_of_a_member_ends_a_term(source: NodeId, role: Role) -> 
     assert leader.member.role is role
 
 
-def test_a_transfer_to_the_leader_calls_off_a_transfer() -> None:
-    cluster = Cluster(members([1, 2, 3]))
+def test_leadership_transfer_to_the_leader_itself_cancels_a_pending_transfer() -> None:
+    cluster = Cluster(make_configuration([1, 2, 3]))
     leader = cluster.lead(1)
     cluster.isolate(3)
     leader.transfer_leadership(THREE)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
 
     leader.transfer_leadership(ONE)
-    cluster.propose(1, proposal(2))
+    cluster.propose(1, make_proposal(2))
 
-    assert cluster.proposals(1) == [proposal(2).id]
+    assert cluster.list_applied_proposals(1) == [make_proposal(2).id]
 
 
 @pytest.mark.parametrize("transition", [Transition.IMPLICIT, Transition.EXPLICIT])
 def test_a_joint_configuration_without_a_change_is_refused(transition: Transition) -> None:
-    cluster = Cluster(members([1, 2, 3]))
+    cluster = Cluster(make_configuration([1, 2, 3]))
     last = cluster.lead(1).member.log.last_index
 
     cluster.propose(1, MembershipChange((), transition))
 
     assert cluster[1].member.log.last_index == last
-    assert cluster.reasons(1) == ["a joint configuration needs at least one change"]
+    assert cluster.list_drop_reasons(1) == ["a joint configuration needs at least one change"]

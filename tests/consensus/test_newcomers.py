@@ -1,23 +1,23 @@
-"""Who joins a log whose beginning is forgotten."""
+"""Tests a member that joins after the beginning of the log has been compacted."""
 
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
 from bot.vocabulary import Index
-from tests.consensus.cluster import Cluster, ids, members, proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
 LEADER, NEWCOMER = 1, 4
 BEYOND = 200
 """Ticks: far more than anything here may need."""
 
 
-def test_a_newcomer_takes_a_snapshot_of_before_it_was_let_in_and_catches_up_from_there() -> None:
-    cluster = Cluster(members([1, 2, 3]), strangers=1)
+def test_new_learner_accepts_a_snapshot_older_than_its_membership_and_catches_up() -> None:
+    cluster = Cluster(make_configuration([1, 2, 3]), strangers=1)
     leader = cluster.lead(LEADER)
-    cluster.propose(LEADER, *(proposal(number) for number in range(1, 6)))
-    (one,) = ids(LEADER)
-    cluster.disks[one].save(leader.create_snapshot(b"state"))
-    cluster.disks[one].compact(leader.member.log.applied)
+    cluster.propose(LEADER, *(make_proposal(number) for number in range(1, 6)))
+    (leader_id,) = make_node_ids(LEADER)
+    cluster.disks[leader_id].save(leader.create_snapshot(b"state"))
+    cluster.disks[leader_id].compact(leader.member.log.applied)
 
-    (newcomer,) = ids(NEWCOMER)
+    (newcomer,) = make_node_ids(NEWCOMER)
     cluster.propose(LEADER, MembershipChange((Change(ChangeKind.LEARNER, newcomer),)))
     cluster.tick(BEYOND)
 

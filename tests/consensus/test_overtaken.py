@@ -1,21 +1,27 @@
-"""What happens while a member's disk works must not be done twice."""
+"""Tests that nothing is applied twice when a message arrives during a member's disk write."""
 
 from bot.consensus.raft.entry import Entry, Position, Session, Snapshot
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
 from bot.consensus.raft.messages import AppendEntries, InstallSnapshot
 from bot.consensus.raft.node import RaftNode
 from bot.vocabulary import Index, Term
-from tests.consensus.cluster import START, disk_of, ids, members, proposal
+from tests.consensus.cluster import (
+    INITIAL_POSITION,
+    make_configuration,
+    make_node_ids,
+    make_proposal,
+    make_storage,
+)
 
 
-def test_a_snapshot_that_comes_while_entries_are_being_applied_covers_them() -> None:
-    leader, me, learner = sorted(ids(1, 2, 4))
-    before, after = members([1, 2, 3]), members([1, 2, 3], [4])
-    disk = disk_of(before)
+def test_snapshot_received_while_applying_entries_supersedes_those_entries() -> None:
+    leader, me, learner = sorted(make_node_ids(1, 2, 4))
+    before, after = make_configuration([1, 2, 3]), make_configuration([1, 2, 3], [4])
+    disk = make_storage(before)
     node = RaftNode(me, disk)
     change = MembershipChange((Change(ChangeKind.LEARNER, learner),))
-    entries = (Entry(Index(2), Term(1), proposal(1)), Entry(Index(3), Term(1), change))
-    node.step(AppendEntries(leader, me, Term(1), START, entries, Index(3)))
+    entries = (Entry(Index(2), Term(1), make_proposal(1)), Entry(Index(3), Term(1), change))
+    node.step(AppendEntries(leader, me, Term(1), INITIAL_POSITION, entries, Index(3)))
     applying = node.take_ready()
     assert applying.apply == entries
 

@@ -1,4 +1,6 @@
-"""What the dissertation promises, an example each. Ongaro, "Consensus: Bridging Theory and Practice" (2014)."""
+"""Tests one example of each guarantee in Ongaro's Raft dissertation, "Consensus: Bridging Theory and
+Practice" (2014).
+"""
 
 from dataclasses import replace
 
@@ -23,37 +25,45 @@ from bot.consensus.raft.options import Options
 from bot.consensus.raft.ready import PersistRequest
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index, Term
-from tests.consensus.cluster import START, Cluster, disk_of, members, proposal
+from tests.consensus.cluster import (
+    INITIAL_POSITION,
+    Cluster,
+    make_configuration,
+    make_proposal,
+    make_storage,
+)
 from tests.consensus.memory_storage import MemoryStorage
 
-THREE = members((1, 2, 3))
+THREE = make_configuration((1, 2, 3))
 ONE, TWO, THIRD = NodeId(1), NodeId(2), NodeId(3)
 LONG = 2 * Options().election_ticks
-"""Ticks after which whoever hears of no leader has started an election."""
+"""The number of ticks after which a member that hears from no leader has started an election."""
 
 
-def owed(node: RaftNode, disk: MemoryStorage) -> tuple[RaftMessage, ...]:
-    """Everything that leaves, once the disk has what is written."""
+def flush_ready(node: RaftNode, disk: MemoryStorage) -> tuple[RaftMessage, ...]:
+    """Persist the node's pending ``Ready`` to ``disk``, and return all messages that the node sends."""
     ready = node.take_ready()
     disk.write(ready.persist)
     node.advance()
     return (*ready.early, *ready.late)
 
 
-def at(index: int, term: int) -> Position:
+def make_position(index: int, term: int) -> Position:
     return Position(Index(index), Term(term))
 
 
-def asks(source: int, target: int, term: int, last: Position, *, pre: bool = False) -> RequestVote:
+def make_vote_request(
+    source: int, target: int, term: int, last: Position, *, pre: bool = False
+) -> RequestVote:
     return RequestVote(NodeId(source), NodeId(target), Term(term), last, pre)
 
 
-def entries_of(node: RaftNode) -> list[tuple[int, int]]:
+def list_indexes_and_terms(node: RaftNode) -> list[tuple[int, int]]:
     log = node.member.log
-    return [(one.index, one.term) for one in log.read_entries(START.index, 2**62)]
+    return [(entry.index, entry.term) for entry in log.read_entries(INITIAL_POSITION.index, 2**62)]
 
 
-def changes(
+def make_membership_change(
     *wanted: tuple[ChangeKind, int], transition: Transition = Transition.AUTO
 ) -> MembershipChange:
     made = tuple(Change(kind, NodeId(node)) for kind, node in wanted)
@@ -63,50 +73,59 @@ def changes(
 # Elections (§3.4, §3.6.1, §3.8)
 
 
-def test_a_member_votes_once_a_term_also_across_a_restart() -> None:
-    disk = disk_of(THREE)
+def test_member_votes_once_per_term_even_across_a_restart() -> None:
+    disk = make_storage(THREE)
     node = RaftNode(THIRD, disk)
-    node.step(asks(1, 3, 5, START))
-    assert owed(node, disk) == (
-        RequestVoteResponse(THIRD, ONE, Term(5), granted=True, commit=START),
+    node.step(make_vote_request(1, 3, 5, INITIAL_POSITION))
+    assert flush_ready(node, disk) == (
+        RequestVoteResponse(THIRD, ONE, Term(5), granted=True, commit=INITIAL_POSITION),
     )
 
     node = RaftNode(THIRD, disk)
     for source, granted in ((2, False), (1, True)):
-        node.step(asks(source, 3, 5, START))
-        told = RequestVoteResponse(THIRD, NodeId(source), Term(5), granted=granted, commit=START)
-        assert owed(node, disk) == (told,)
+        node.step(make_vote_request(source, 3, 5, INITIAL_POSITION))
+        told = RequestVoteResponse(
+            THIRD, NodeId(source), Term(5), granted=granted, commit=INITIAL_POSITION
+        )
+        assert flush_ready(node, disk) == (told,)
 
 
-def test_a_vote_leaves_only_when_it_is_on_disk() -> None:
-    node = RaftNode(THIRD, disk_of(THREE))
-    node.step(asks(1, 3, 5, START))
+def test_vote_is_sent_only_after_being_persisted() -> None:
+    node = RaftNode(THIRD, make_storage(THREE))
+    node.step(make_vote_request(1, 3, 5, INITIAL_POSITION))
 
     ready = node.take_ready()
 
     assert ready.early == ()
-    assert ready.persist.hard == HardState(Term(5), ONE, START.index)
+    assert ready.persist.hard == HardState(Term(5), ONE, INITIAL_POSITION.index)
     assert ready.persist.sync
-    assert [type(one) for one in ready.late] == [RequestVoteResponse]
+    assert [type(message) for message in ready.late] == [RequestVoteResponse]
 
 
 @pytest.mark.parametrize(
     ("last", "granted"),
-    [(at(9, 1), False), (at(2, 2), False), (at(3, 2), True), (at(2, 3), True)],
+    [
+        (make_position(9, 1), False),
+        (make_position(2, 2), False),
+        (make_position(3, 2), True),
+        (make_position(2, 3), True),
+    ],
     ids=["longer, older term", "shorter", "the same", "shorter, newer term"],
 )
-def test_a_vote_goes_only_to_a_log_that_is_as_up_to_date(last: Position, granted: bool) -> None:
-    disk = disk_of(THREE, terms=(2, 2))
+def test_vote_is_granted_only_to_a_candidate_with_an_up_to_date_log(
+    last: Position, granted: bool
+) -> None:
+    disk = make_storage(THREE, terms=(2, 2))
     node = RaftNode(THIRD, disk)
 
-    node.step(asks(1, 3, 5, last))
+    node.step(make_vote_request(1, 3, 5, last))
 
-    (told,) = owed(node, disk)
+    (told,) = flush_ready(node, disk)
     assert isinstance(told, RequestVoteResponse)
     assert told.granted == granted
 
 
-def test_a_second_leader_of_one_term_stops_the_first_loudly() -> None:
+def test_heartbeat_from_a_second_leader_in_the_same_term_raises_broken_invariant() -> None:
     leader = Cluster(THREE).lead(1)
     term = leader.member.term
 
@@ -114,7 +133,7 @@ def test_a_second_leader_of_one_term_stops_the_first_loudly() -> None:
         leader.step(Heartbeat(TWO, ONE, term, Index(1)))
 
 
-def test_a_partitioned_member_raises_nobodys_term() -> None:
+def test_pre_vote_keeps_a_partitioned_member_from_increasing_the_term() -> None:
     cluster = Cluster(THREE)
     term = cluster.lead(1).member.term
     cluster.isolate(3)
@@ -130,20 +149,20 @@ def test_a_partitioned_member_raises_nobodys_term() -> None:
     assert cluster[3].member.leader == 1
 
 
-def test_whoever_hears_a_leader_ignores_a_stranger_who_wants_votes() -> None:
+def test_members_with_an_active_leader_ignore_vote_requests_from_an_outsider() -> None:
     cluster = Cluster(THREE)
     term = cluster.lead(1).member.term
     end = cluster[2].member.log.last_position
 
     for node in (1, 2):
-        cluster[node].step(asks(9, node, term + 5, end))
+        cluster[node].step(make_vote_request(9, node, term + 5, end))
     cluster.settle()
 
     assert [cluster[node].member.term for node in (1, 2)] == [term, term]
     assert cluster[1].member.role is Role.LEADER
 
 
-def test_a_leader_that_hears_no_majority_steps_down() -> None:
+def test_leader_steps_down_without_contact_to_a_majority() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
     cluster.isolate(1)
@@ -151,128 +170,136 @@ def test_a_leader_that_hears_no_majority_steps_down() -> None:
     cluster.tick(LONG, 1)
 
     assert cluster[1].member.role is Role.FOLLOWER
-    cluster[1].propose(proposal(1))
+    cluster[1].propose(make_proposal(1))
     cluster.settle()
-    assert cluster.reasons(1) == ["no leader is known"]
+    assert cluster.list_drop_reasons(1) == ["no leader is known"]
 
 
 # The log (§3.5, §3.6)
 
 
-def test_a_leader_opens_its_term_with_an_entry_of_its_own() -> None:
+def test_new_leader_commits_an_opening_entry_for_its_term() -> None:
     leader = Cluster(THREE).lead(2)
 
-    (opening,) = leader.member.log.read_entries(START.index, 2**62)
+    (opening,) = leader.member.log.read_entries(INITIAL_POSITION.index, 2**62)
 
     assert opening == Entry(Index(2), leader.member.term, Opening(TWO))
     assert leader.member.log.committed == 2
 
 
-def test_a_leader_commits_what_earlier_terms_left_only_with_an_entry_of_its_own() -> None:
+def test_entries_of_earlier_terms_commit_only_with_an_entry_of_the_current_term() -> None:
     """Figure 3.7: an entry of term 2 on a majority can still be overwritten by the server of term 3."""
-    five = members((1, 2, 3, 4, 5))
-    disk = disk_of(five, terms=(2,))
-    disk.write(PersistRequest(hard=HardState(Term(3), None, START.index)))
+    five = make_configuration((1, 2, 3, 4, 5))
+    disk = make_storage(five, terms=(2,))
+    disk.write(PersistRequest(hard=HardState(Term(3), None, INITIAL_POSITION.index)))
     leader = RaftNode(ONE, disk)
     leader.campaign()
     for pre in (True, False):
-        owed(leader, disk)
+        flush_ready(leader, disk)
         for voter in (2, 3):
             vote = RequestVoteResponse(NodeId(voter), ONE, Term(4), granted=True, pre=pre)
             leader.step(vote)
-    owed(leader, disk)
-    assert entries_of(leader) == [(2, 2), (3, 4)]
+    flush_ready(leader, disk)
+    assert list_indexes_and_terms(leader) == [(2, 2), (3, 4)]
 
     for follower in (2, 3):
         leader.step(AppendEntriesResponse(NodeId(follower), ONE, Term(4), Index(2)))
-    assert leader.member.log.committed == START.index
+    assert leader.member.log.committed == INITIAL_POSITION.index
 
     for follower in (2, 3):
         leader.step(AppendEntriesResponse(NodeId(follower), ONE, Term(4), Index(3)))
     assert leader.member.log.committed == 3
 
 
-def test_a_conflicting_suffix_is_overwritten() -> None:
+def test_conflicting_log_suffix_of_an_old_leader_is_overwritten() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
     cluster.isolate(1)
-    cluster.propose(1, proposal(2), proposal(3), proposal(4))
+    cluster.propose(1, make_proposal(2), make_proposal(3), make_proposal(4))
     cluster.lead(2)
-    cluster.propose(2, proposal(1, origin=2))
+    cluster.propose(2, make_proposal(1, origin=2))
 
     cluster.isolate()
     cluster.tick(LONG)
 
-    assert entries_of(cluster[1]) == entries_of(cluster[2]) == entries_of(cluster[3])
     assert (
-        cluster.proposals(1) == cluster.proposals(2) == [proposal(1).id, proposal(1, origin=2).id]
+        list_indexes_and_terms(cluster[1])
+        == list_indexes_and_terms(cluster[2])
+        == list_indexes_and_terms(cluster[3])
+    )
+    assert (
+        cluster.list_applied_proposals(1)
+        == cluster.list_applied_proposals(2)
+        == [make_proposal(1).id, make_proposal(1, origin=2).id]
     )
 
 
-def test_a_conflicting_suffix_is_overwritten_before_it_is_on_disk() -> None:
-    disk = disk_of(THREE)
+def test_conflicting_log_suffix_is_overwritten_even_if_not_yet_persisted() -> None:
+    disk = make_storage(THREE)
     node = RaftNode(THIRD, disk)
-    old = tuple(Entry(Index(nth), Term(2), proposal(nth)) for nth in (2, 3, 4))
-    new = (Entry(Index(3), Term(3), proposal(1, origin=2)),)
-    node.step(AppendEntries(ONE, THIRD, Term(2), START, old, START.index))
-    node.step(AppendEntries(TWO, THIRD, Term(3), at(2, 2), new, START.index))
+    old = tuple(Entry(Index(nth), Term(2), make_proposal(nth)) for nth in (2, 3, 4))
+    new = (Entry(Index(3), Term(3), make_proposal(1, origin=2)),)
+    node.step(AppendEntries(ONE, THIRD, Term(2), INITIAL_POSITION, old, INITIAL_POSITION.index))
+    node.step(AppendEntries(TWO, THIRD, Term(3), make_position(2, 2), new, INITIAL_POSITION.index))
 
-    owed(node, disk)
+    flush_ready(node, disk)
 
-    assert entries_of(node) == [(2, 2), (3, 3)]
-    assert disk.read_entries(START.index, Index(9), 2**62) == (old[0], *new)
+    assert list_indexes_and_terms(node) == [(2, 2), (3, 3)]
+    assert disk.read_entries(INITIAL_POSITION.index, Index(9), 2**62) == (old[0], *new)
 
 
-def test_an_old_short_append_does_not_cut_what_matches() -> None:
-    disk = disk_of(THREE, terms=(1, 1, 1, 1))
+def test_stale_short_append_does_not_truncate_matching_entries() -> None:
+    disk = make_storage(THREE, terms=(1, 1, 1, 1))
     node = RaftNode(THIRD, disk)
-    first = disk.read_entries(START.index, Index(2), 2**62)
+    first = disk.read_entries(INITIAL_POSITION.index, Index(2), 2**62)
 
-    node.step(AppendEntries(ONE, THIRD, Term(1), START, first, START.index))
+    node.step(AppendEntries(ONE, THIRD, Term(1), INITIAL_POSITION, first, INITIAL_POSITION.index))
 
-    assert entries_of(node) == [(2, 1), (3, 1), (4, 1), (5, 1)]
-    assert owed(node, disk) == (AppendEntriesResponse(THIRD, ONE, Term(1), Index(2)),)
+    assert list_indexes_and_terms(node) == [(2, 1), (3, 1), (4, 1), (5, 1)]
+    assert flush_ready(node, disk) == (AppendEntriesResponse(THIRD, ONE, Term(1), Index(2)),)
 
 
-def test_a_follower_without_what_comes_before_takes_nothing() -> None:
-    disk = disk_of(THREE, terms=(1,))
+def test_follower_rejects_an_append_when_the_previous_entry_is_missing() -> None:
+    disk = make_storage(THREE, terms=(1,))
     node = RaftNode(THIRD, disk)
-    beyond = (Entry(Index(5), Term(1), proposal(1)),)
+    beyond = (Entry(Index(5), Term(1), make_proposal(1)),)
 
-    node.step(AppendEntries(ONE, THIRD, Term(1), at(4, 1), beyond, START.index))
+    node.step(
+        AppendEntries(ONE, THIRD, Term(1), make_position(4, 1), beyond, INITIAL_POSITION.index)
+    )
 
-    assert entries_of(node) == [(2, 1)]
-    assert owed(node, disk) == (
-        AppendEntriesResponse(THIRD, ONE, Term(1), Index(4), hint=at(2, 1)),
+    assert list_indexes_and_terms(node) == [(2, 1)]
+    assert flush_ready(node, disk) == (
+        AppendEntriesResponse(THIRD, ONE, Term(1), Index(4), hint=make_position(2, 1)),
     )
 
 
-def test_a_heartbeat_commits_no_more_than_the_follower_is_known_to_have() -> None:
-    """It may hold other entries there."""
+def test_heartbeat_commit_index_is_capped_at_the_followers_match_index() -> None:
+    """Beyond its match index, the follower may hold different entries."""
     cluster = Cluster(THREE)
     cluster.lead(1)
     cluster.isolate(3)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
     assert cluster[1].member.log.committed == 3
 
     cluster[1].tick()
 
     beats = {
-        one.target: one.commit
-        for one in owed(cluster[1], cluster.disks[ONE])
-        if isinstance(one, Heartbeat)
+        message.target: message.commit
+        for message in flush_ready(cluster[1], cluster.disks[ONE])
+        if isinstance(message, Heartbeat)
     }
     assert beats == {TWO: 3, THIRD: 2}
 
 
-def test_a_leaders_own_word_counts_when_its_disk_is_done() -> None:
-    cluster = Cluster(members((1,)))
+def test_leader_counts_itself_toward_commit_only_after_persisting_the_entry() -> None:
+    cluster = Cluster(make_configuration((1,)))
     leader = cluster.lead(1)
-    leader.propose(proposal(1))
+    leader.propose(make_proposal(1))
 
     ready = leader.take_ready()
-    assert [one.index for one in ready.persist.entries] == [3]
+    assert [entry.index for entry in ready.persist.entries] == [3]
     assert leader.member.log.committed == 2
 
     cluster.disks[ONE].write(ready.persist)
@@ -280,16 +307,16 @@ def test_a_leaders_own_word_counts_when_its_disk_is_done() -> None:
     assert leader.member.log.committed == 3
 
 
-def test_followers_may_commit_while_the_leaders_disk_works() -> None:
+def test_follower_majority_commits_an_entry_before_the_leader_has_persisted_it() -> None:
     """§10.2.1: a majority does not need the leader."""
     cluster = Cluster(THREE)
     leader = cluster.lead(1)
-    leader.propose(proposal(1))
+    leader.propose(make_proposal(1))
 
     cluster.wire += leader.take_ready().early
     cluster.deliver()
     for node in (2, 3):
-        cluster.work(node)
+        cluster.process_ready(node)
     cluster.deliver()
 
     assert leader.member.log.durable_index == 2
@@ -304,11 +331,11 @@ def test_a_read_is_answered_when_a_majority_has_confirmed_the_leader() -> None:
     leader = cluster.lead(1)
     read = cluster.read(1)
 
-    cluster.work(1)
-    assert cluster.heard(read, 1) == []
+    cluster.process_ready(1)
+    assert cluster.list_read_indexes(read, 1) == []
     cluster.settle()
 
-    assert cluster.heard(read, 1) == [leader.member.log.committed]
+    assert cluster.list_read_indexes(read, 1) == [leader.member.log.committed]
 
 
 def test_a_leader_that_was_replaced_answers_no_read() -> None:
@@ -316,7 +343,7 @@ def test_a_leader_that_was_replaced_answers_no_read() -> None:
     cluster.lead(1)
     cluster.isolate(1)
     cluster.lead(2)
-    cluster.propose(2, proposal(1, origin=2))
+    cluster.propose(2, make_proposal(1, origin=2))
     assert cluster[1].member.role is Role.LEADER
 
     read = cluster.read(1)
@@ -324,17 +351,17 @@ def test_a_leader_that_was_replaced_answers_no_read() -> None:
     cluster.isolate()
     cluster.tick(LONG)
 
-    assert cluster.heard(read, 1) == []
+    assert cluster.list_read_indexes(read, 1) == []
     assert cluster[1].member.leader == 2
 
 
-def test_an_old_confirmation_does_not_count_for_a_read_that_is_asked_again() -> None:
+def test_replayed_read_confirmation_does_not_let_a_deposed_leader_answer_reads() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
     cluster.delivered.clear()
     cluster.read(2)
     cluster.settle()
-    request, confirmation = [one for one in cluster.delivered if one.source == TWO]
+    request, confirmation = [message for message in cluster.delivered if message.source == TWO]
     cluster.isolate(1)
     cluster.lead(2)
 
@@ -343,45 +370,45 @@ def test_an_old_confirmation_does_not_count_for_a_read_that_is_asked_again() -> 
     cluster[1].step(confirmation)
     cluster.settle()
 
-    assert cluster.heard(read, 1) == []
+    assert cluster.list_read_indexes(read, 1) == []
 
 
-def test_a_read_waits_until_the_term_has_committed_something() -> None:
+def test_read_waits_until_the_new_leader_commits_an_entry_in_its_term() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
     old = cluster[2].member.log.committed
     cluster.elect(2)
 
     read = cluster.read(2)
     assert cluster[2].member.log.committed == old
-    assert not any(isinstance(one, Heartbeat) for one in cluster[2].member.early_messages)
+    assert not any(isinstance(message, Heartbeat) for message in cluster[2].member.early_messages)
     cluster.settle()
 
-    assert cluster.heard(read, 2) == [old + 1]
+    assert cluster.list_read_indexes(read, 2) == [old + 1]
 
 
-def test_a_follower_reads_by_way_of_the_leader() -> None:
+def test_follower_gets_its_read_index_from_the_leader() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
     cluster.isolate(3)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
     cluster.isolate()
 
     read = cluster.read(3)
     cluster.settle()
 
-    assert cluster.heard(read, 3) == [3]
+    assert cluster.list_read_indexes(read, 3) == [3]
 
 
 # Transfer (§3.10)
 
 
-def test_a_transfer_makes_the_successor_lead_the_next_term() -> None:
+def test_leadership_transfer_catches_up_the_successor_and_elects_it_in_the_next_term() -> None:
     cluster = Cluster(THREE)
     term = cluster.lead(1).member.term
     cluster.isolate(3)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
     cluster.isolate()
 
     cluster[1].transfer_leadership(THIRD)
@@ -389,23 +416,27 @@ def test_a_transfer_makes_the_successor_lead_the_next_term() -> None:
 
     assert cluster[3].member.role is Role.LEADER
     assert cluster[3].member.term == term + 1
-    assert cluster.proposals(3) == [proposal(1).id]
-    told = [type(one) for one in cluster.delivered if one.source == 1 and one.target == 3]
+    assert cluster.list_applied_proposals(3) == [make_proposal(1).id]
+    told = [
+        type(message)
+        for message in cluster.delivered
+        if message.source == 1 and message.target == 3
+    ]
     assert told.index(TimeoutNow) > told.index(AppendEntries)
 
 
-def test_a_transfer_lets_nothing_in_and_is_given_up_after_a_timeout() -> None:
+def test_leadership_transfer_blocks_proposals_and_is_aborted_after_a_timeout() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
     cluster.isolate(3)
     cluster[1].transfer_leadership(THIRD)
 
-    cluster.propose(1, proposal(1))
-    assert cluster.reasons(1) == ["leadership is being transferred"]
+    cluster.propose(1, make_proposal(1))
+    assert cluster.list_drop_reasons(1) == ["leadership is being transferred"]
     cluster.tick(LONG, 1, 2)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
 
-    assert cluster.proposals(1) == [proposal(1).id]
+    assert cluster.list_applied_proposals(1) == [make_proposal(1).id]
 
 
 # Membership (§4)
@@ -422,49 +453,49 @@ SWAP = (
 def test_a_joint_configuration_needs_both_majorities(majority: tuple[int, int]) -> None:
     cluster = Cluster(THREE, strangers=2)
     cluster.lead(1)
-    cluster.propose(1, changes(*SWAP, transition=Transition.EXPLICIT))
+    cluster.propose(1, make_membership_change(*SWAP, transition=Transition.EXPLICIT))
     cluster.tick(1, 1)
     assert str(cluster[1].member.configuration.voters) == "(1 4 5)&&(1 2 3)"
 
     cluster.isolate(*majority)
-    cluster.propose(1, proposal(1))
-    assert cluster.proposals(1) == []
+    cluster.propose(1, make_proposal(1))
+    assert cluster.list_applied_proposals(1) == []
     cluster.isolate()
     cluster.tick(2, 1)
 
-    assert cluster.proposals(1) == [proposal(1).id]
+    assert cluster.list_applied_proposals(1) == [make_proposal(1).id]
 
 
-def test_a_joint_configuration_is_left_by_itself_and_who_is_out_does_not_count() -> None:
+def test_joint_configuration_ends_automatically_and_removed_voters_are_not_needed() -> None:
     cluster = Cluster(THREE, strangers=2)
     cluster.lead(1)
-    cluster.propose(1, changes(*SWAP))
+    cluster.propose(1, make_membership_change(*SWAP))
     cluster.tick(2, 1)
-    assert cluster[4].member.configuration == members((1, 4, 5))
+    assert cluster[4].member.configuration == make_configuration((1, 4, 5))
 
     cluster.isolate(2, 3)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
 
-    assert cluster.proposals(5) == [proposal(1).id]
+    assert cluster.list_applied_proposals(5) == [make_proposal(1).id]
 
 
-def test_one_change_is_in_the_log_at_a_time() -> None:
+def test_second_membership_change_is_dropped_until_the_first_is_applied() -> None:
     cluster = Cluster(THREE, strangers=2)
     cluster.lead(1)
-    cluster[1].propose(changes((ChangeKind.VOTER, 4)))
-    cluster.propose(1, changes((ChangeKind.VOTER, 5)))
+    cluster[1].propose(make_membership_change((ChangeKind.VOTER, 4)))
+    cluster.propose(1, make_membership_change((ChangeKind.VOTER, 5)))
 
-    assert cluster.reasons(1) == ["the change at 3 is not applied yet"]
-    assert cluster[1].member.configuration == members((1, 2, 3, 4))
+    assert cluster.list_drop_reasons(1) == ["the change at 3 is not applied yet"]
+    assert cluster[1].member.configuration == make_configuration((1, 2, 3, 4))
 
 
-def test_a_learner_gets_everything_and_neither_votes_nor_counts() -> None:
-    cluster = Cluster(members((1, 2), learners=(3,)))
+def test_learner_replicates_entries_but_neither_campaigns_nor_counts_toward_quorum() -> None:
+    cluster = Cluster(make_configuration((1, 2), learners=(3,)))
     cluster.lead(1)
     cluster.isolate(2)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
     assert cluster[3].member.log.last_index == 3
-    assert cluster.proposals(1) == []
+    assert cluster.list_applied_proposals(1) == []
 
     cluster.isolate(1, 2)
     cluster.tick(3 * LONG, 3)
@@ -472,139 +503,159 @@ def test_a_learner_gets_everything_and_neither_votes_nor_counts() -> None:
     cluster.isolate()
     cluster.tick(1, 1)
 
-    assert cluster.proposals(3) == [proposal(1).id]
+    assert cluster.list_applied_proposals(3) == [make_proposal(1).id]
 
 
-def test_a_leader_that_is_removed_steps_down_and_the_others_go_on() -> None:
+def test_removed_leader_steps_down_and_remaining_members_keep_committing() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster.propose(1, changes((ChangeKind.REMOVE, 1)))
+    cluster.propose(1, make_membership_change((ChangeKind.REMOVE, 1)))
     assert cluster[1].member.role is Role.FOLLOWER
 
     cluster.tick(LONG)
-    cluster.propose(2, proposal(1))
+    cluster.propose(2, make_proposal(1))
 
-    assert cluster[2].member.configuration == members((2, 3))
-    assert cluster.proposals(2) == cluster.proposals(3) == [proposal(1).id]
+    assert cluster[2].member.configuration == make_configuration((2, 3))
+    assert (
+        cluster.list_applied_proposals(2)
+        == cluster.list_applied_proposals(3)
+        == [make_proposal(1).id]
+    )
     assert cluster[1].member.term == 2
 
 
 # Wishes (§6.2, §6.3)
 
 
-def test_a_follower_passes_proposals_on_to_the_leader() -> None:
+def test_follower_forwards_proposals_to_the_leader() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
 
-    cluster.propose(3, proposal(1, origin=3), proposal(2, origin=3))
+    cluster.propose(3, make_proposal(1, origin=3), make_proposal(2, origin=3))
 
-    assert cluster.proposals(3) == [proposal(1, origin=3).id, proposal(2, origin=3).id]
+    assert cluster.list_applied_proposals(3) == [
+        make_proposal(1, origin=3).id,
+        make_proposal(2, origin=3).id,
+    ]
 
 
-def test_a_proposal_that_is_asked_twice_stands_once() -> None:
+def test_duplicate_proposal_is_applied_once() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster[1].propose(proposal(1))
-    cluster.propose(3, proposal(1))
-    cluster.propose(1, proposal(1), proposal(2))
+    cluster[1].propose(make_proposal(1))
+    cluster.propose(3, make_proposal(1))
+    cluster.propose(1, make_proposal(1), make_proposal(2))
 
-    assert cluster.proposals(2) == [proposal(1).id, proposal(2).id]
+    assert cluster.list_applied_proposals(2) == [make_proposal(1).id, make_proposal(2).id]
 
 
-def test_a_proposal_stands_once_also_after_another_leads_and_all_have_restarted() -> None:
+def test_duplicate_proposal_is_applied_once_after_full_restart_and_leader_change() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster.propose(1, proposal(1))
+    cluster.propose(1, make_proposal(1))
     for node in cluster.nodes:
         cluster.start(node)
     cluster.lead(2)
-    cluster.propose(3, proposal(1))
+    cluster.propose(3, make_proposal(1))
 
-    assert cluster.proposals(1) == cluster.proposals(2) == [proposal(1).id]
+    assert (
+        cluster.list_applied_proposals(1)
+        == cluster.list_applied_proposals(2)
+        == [make_proposal(1).id]
+    )
 
 
 @pytest.mark.parametrize("asked_of", [1, 2])
-def test_a_proposal_that_was_not_committed_when_its_leader_fell_stands_once(asked_of: int) -> None:
-    """It is in the tail of the next leader's log, of which it has applied nothing."""
+def test_uncommitted_proposal_retried_after_failover_is_applied_once(asked_of: int) -> None:
+    """The proposal is in the tail of the next leader's log, and that leader has applied nothing of it."""
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster[1].propose(proposal(1))
-    cluster.work(1)
+    cluster[1].propose(make_proposal(1))
+    cluster.process_ready(1)
     cluster.deliver()
-    cluster.work(2)
+    cluster.process_ready(2)
     cluster.start(2)
-    assert cluster.proposals(1) == cluster.proposals(2) == []
+    assert cluster.list_applied_proposals(1) == cluster.list_applied_proposals(2) == []
     cluster.wire.clear()
     cluster.isolate(1)
     cluster.elect(2)
     cluster.isolate()
 
-    cluster.propose(asked_of, proposal(1))
+    cluster.propose(asked_of, make_proposal(1))
     cluster.tick(1, 2)
 
-    assert cluster.proposals(1) == cluster.proposals(2) == cluster.proposals(3) == [proposal(1).id]
+    assert (
+        cluster.list_applied_proposals(1)
+        == cluster.list_applied_proposals(2)
+        == cluster.list_applied_proposals(3)
+        == [make_proposal(1).id]
+    )
 
 
-def test_a_proposal_that_cannot_be_taken_comes_back_with_the_reason() -> None:
+def test_dropped_proposal_reports_the_reason_and_can_be_retried() -> None:
     cluster = Cluster(THREE, options=replace(Options(), uncommitted_size=10))
-    cluster.propose(3, proposal(1, origin=3))
-    assert cluster.reasons(3) == ["no leader is known"]
+    cluster.propose(3, make_proposal(1, origin=3))
+    assert cluster.list_drop_reasons(3) == ["no leader is known"]
 
     leader = cluster.lead(1)
-    leader.propose(proposal(1, data=b"12345678"))
-    cluster.propose(1, proposal(2, data=b"123"))
-    assert cluster.reasons(1) == ["too much is uncommitted"]
-    cluster.propose(1, proposal(2, data=b"123"))
+    leader.propose(make_proposal(1, data=b"12345678"))
+    cluster.propose(1, make_proposal(2, data=b"123"))
+    assert cluster.list_drop_reasons(1) == ["too much is uncommitted"]
+    cluster.propose(1, make_proposal(2, data=b"123"))
 
-    assert cluster.proposals(1) == [proposal(1).id, proposal(2).id]
+    assert cluster.list_applied_proposals(1) == [make_proposal(1).id, make_proposal(2).id]
 
 
-def test_a_joint_configuration_is_left_however_much_is_uncommitted() -> None:
-    """What is dropped there is proposed again at once: by this member, without an end."""
+def test_leaving_joint_configuration_ignores_the_uncommitted_size_limit() -> None:
+    """If the entry that leaves the joint configuration were dropped, this member would propose it again forever."""
     cluster = Cluster(
         THREE, strangers=1, options=replace(Options(), uncommitted_size=1, apply_size=1)
     )
     cluster.lead(1)
-    swap = changes((ChangeKind.VOTER, 4), (ChangeKind.REMOVE, 3))
-    cluster.propose(1, swap, proposal(1, data=b"12345678"))
+    swap = make_membership_change((ChangeKind.VOTER, 4), (ChangeKind.REMOVE, 3))
+    cluster.propose(1, swap, make_proposal(1, data=b"12345678"))
 
-    assert cluster.reasons(1) == []
-    assert cluster[1].member.configuration == members((1, 2, 4))
+    assert cluster.list_drop_reasons(1) == []
+    assert cluster[1].member.configuration == make_configuration((1, 2, 4))
 
 
 # Snapshots (§5)
 
 
 @pytest.mark.parametrize("restarted", [False, True])
-def test_a_snapshot_brings_the_configuration_and_who_proposed_what(restarted: bool) -> None:
+def test_installed_snapshot_restores_configuration_and_proposal_deduplication(
+    restarted: bool,
+) -> None:
     cluster = Cluster(THREE, strangers=1)
     cluster.lead(1)
     cluster.isolate(3)
-    cluster.propose(1, proposal(1), changes((ChangeKind.LEARNER, 4)))
+    cluster.propose(1, make_proposal(1), make_membership_change((ChangeKind.LEARNER, 4)))
     end = cluster[1].member.log.applied
     cluster.disks[ONE].save(cluster[1].create_snapshot(b"state"))
     cluster.disks[ONE].compact(end)
     cluster.isolate()
     cluster.tick(2, 1)
 
-    assert any(isinstance(one, InstallSnapshot) for one in cluster.delivered if one.target == 3)
+    assert any(
+        isinstance(message, InstallSnapshot) for message in cluster.delivered if message.target == 3
+    )
     assert cluster.disks[THIRD].read_snapshot().data == b"state"
-    assert cluster[3].member.configuration == members((1, 2, 3), learners=(4,))
+    assert cluster[3].member.configuration == make_configuration((1, 2, 3), learners=(4,))
     if restarted:
         cluster.start(3)
     cluster[1].transfer_leadership(THIRD)
     cluster.settle()
     assert cluster[3].member.role is Role.LEADER
-    cluster.propose(3, proposal(1), proposal(2))
-    assert cluster.proposals(3) == [proposal(2).id]
+    cluster.propose(3, make_proposal(1), make_proposal(2))
+    assert cluster.list_applied_proposals(3) == [make_proposal(2).id]
 
 
-def test_a_snapshot_of_what_is_there_already_cuts_nothing() -> None:
-    disk = disk_of(THREE, terms=(1, 1, 1))
+def test_snapshot_matching_existing_entries_does_not_truncate_the_log() -> None:
+    disk = make_storage(THREE, terms=(1, 1, 1))
     node = RaftNode(THIRD, disk)
-    snapshot = replace(disk.read_snapshot(), last=at(3, 1))
+    snapshot = replace(disk.read_snapshot(), last=make_position(3, 1))
 
     node.step(InstallSnapshot(ONE, THIRD, Term(1), snapshot))
 
-    assert entries_of(node) == [(2, 1), (3, 1), (4, 1)]
+    assert list_indexes_and_terms(node) == [(2, 1), (3, 1), (4, 1)]
     assert node.member.log.committed == 3

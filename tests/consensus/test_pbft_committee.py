@@ -1,4 +1,4 @@
-"""Quorums, and what a signature of Ed25519 is good for."""
+"""Tests PBFT quorum sizes, and what an Ed25519 signature, a certificate and a proof of equivocation cover."""
 
 from dataclasses import replace
 from typing import Any
@@ -7,18 +7,18 @@ import pytest
 
 from bot.consensus.pbft.committee import compute_max_faulty, compute_quorum_size
 from bot.consensus.pbft.messages import GENESIS, Certificate, Phase, Proof, Requests, Vote
-from tests.cluster.pbft_group import committee
+from tests.cluster.pbft_group import make_ed25519_committee
 
 DIGEST = b"d" * 32
-READER = committee(4, 4)
+READER = make_ed25519_committee(4, 4)
 
 
 def commit(signer: int, digest: bytes = DIGEST, group: str = "group") -> Vote:
-    return committee(4, signer, group).sign_vote(Phase.COMMIT, 5, 9, digest)
+    return make_ed25519_committee(4, signer, group).sign_vote(Phase.COMMIT, 5, 9, digest)
 
 
 def certificate(*votes: Vote) -> Certificate:
-    signatures = tuple((one.signer, one.signature) for one in votes)
+    signatures = tuple((vote.signer, vote.signature) for vote in votes)
     return Certificate(Phase.COMMIT, 5, 9, DIGEST, signatures)
 
 
@@ -33,14 +33,16 @@ def test_two_quorums_share_an_honest_replica(size: int, liars: int, needed: int)
     "other",
     [{"phase": Phase.PREPARE}, {"view": 6}, {"seq": 8}, {"digest": bytes(32)}, {"signer": 2}],
 )
-def test_a_signature_covers_the_whole_vote(other: dict[str, Any]) -> None:
+def test_changing_any_field_of_a_vote_invalidates_its_signature(other: dict[str, Any]) -> None:
     assert READER.is_authentic(commit(1))
     assert not READER.is_authentic(replace(commit(1), **other))
 
 
-def test_a_signature_is_worthless_in_another_group() -> None:
-    assert READER.is_authentic(committee(4, 1).sign_statement(Requests()))
-    assert not READER.is_authentic(committee(4, 1, "another").sign_statement(Requests()))
+def test_signature_from_another_group_is_rejected() -> None:
+    assert READER.is_authentic(make_ed25519_committee(4, 1).sign_statement(Requests()))
+    assert not READER.is_authentic(
+        make_ed25519_committee(4, 1, "another").sign_statement(Requests())
+    )
     assert not READER.is_authentic(commit(1, group="another"))
 
 
@@ -49,7 +51,7 @@ def test_a_certificate_needs_a_quorum_of_different_replicas(signers: tuple[int, 
     assert not READER.is_valid_certificate(certificate(*map(commit, signers)), Phase.COMMIT)
 
 
-def test_a_certificate_holds_for_one_phase_and_digest() -> None:
+def test_quorum_certificate_is_valid_only_for_its_phase_and_digest() -> None:
     right = certificate(commit(1), commit(2), commit(3))
     mixed = certificate(commit(1), commit(2), commit(3, bytes(32)))
 
@@ -59,8 +61,8 @@ def test_a_certificate_holds_for_one_phase_and_digest() -> None:
     assert not READER.is_valid_certificate(GENESIS, Phase.COMMIT)
 
 
-def test_a_proof_needs_two_digests_for_one_place() -> None:
-    later = committee(4, 1).sign_vote(Phase.COMMIT, 6, 9, bytes(32))
+def test_equivocation_proof_needs_two_digests_signed_by_one_replica_for_one_slot() -> None:
+    later = make_ed25519_committee(4, 1).sign_vote(Phase.COMMIT, 6, 9, bytes(32))
     forged = replace(commit(1), digest=bytes(32))
 
     assert READER.is_valid_proof(Proof(commit(1), commit(1, bytes(32))))

@@ -1,4 +1,4 @@
-"""Whatever one replica sends, the others raise no error, and their memory stays bounded."""
+"""Tests that no message from a Byzantine replica makes the other replicas raise an error or use unbounded memory."""
 
 import gc
 import sys
@@ -14,51 +14,57 @@ from bot.consensus.pbft import pool
 from bot.consensus.pbft.messages import Phase
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
-from tests.consensus.pbft_nodes import Nodes, committee, said
+from tests.consensus.pbft_nodes import PbftNodes, make_hash_committee, unwrap_statement
 
 TICKS = 4
 SMALL = Options(heartbeat=2, timeout=TICKS, again=1, checkpoint=2, batch=4, waiting=8)
-LIAR = committee(1)
-"""It is the first primary."""
+LIAR = make_hash_committee(1)
+"""The committee of the Byzantine replica, which is the first primary."""
 
 
-def size_of(root: object) -> int:
-    """The bytes of all objects that ``root`` refers to."""
+def measure_deep_size(root: object) -> int:
+    """Return the total size in bytes of all objects that are reachable from ``root``."""
     seen: dict[int, Any] = {}
-    left = [root]
-    while left:
-        one = left.pop()
-        if id(one) not in seen and not isinstance(one, type | ModuleType | FunctionType):
-            seen[id(one)] = one
-            left += gc.get_referents(one)
-            left += (getattr(one, name) for name in getattr(one, "__struct_fields__", ()))
+    pending = [root]
+    while pending:
+        current = pending.pop()
+        if id(current) not in seen and not isinstance(current, type | ModuleType | FunctionType):
+            seen[id(current)] = current
+            pending += gc.get_referents(current)
+            pending += (
+                getattr(current, name) for name in getattr(current, "__struct_fields__", ())
+            )
     return sum(map(sys.getsizeof, seen.values()))
 
 
-def test_long_digests_are_not_kept() -> None:
-    nodes, long = Nodes(SMALL, liar=1), bytes(100_000)
+def test_oversized_digests_from_a_byzantine_replica_are_not_stored() -> None:
+    nodes, long = PbftNodes(SMALL, liar=1), bytes(100_000)
 
     nodes.tell_all(1, LIAR.sign_vote(Phase.COMMIT, 0, 1, long))
     nodes.tell_all(1, LIAR.sign_statement(m.Requests(approved=(long,))))
 
-    assert size_of(nodes[2]) < len(long)
+    assert measure_deep_size(nodes[2]) < len(long)
 
 
 def test_a_refusal_is_sent_once_for_many_copies_of_a_request() -> None:
-    nodes = Nodes(SMALL, liar=1)
+    nodes = PbftNodes(SMALL, liar=1)
     false = nodes.request(1, key="false")
     nodes.tell_all(1, LIAR.sign_statement(m.Requests((false,))))
     nodes.sent.clear()
 
     nodes.tell_all(1, LIAR.sign_statement(m.Requests((false,) * 100)))
 
-    answers = [said(one) for _, _, one in nodes.sent]
-    assert {len(one.refused) for one in answers if isinstance(one, m.Requests)} == {1}
+    answers = [unwrap_statement(message) for _, _, message in nodes.sent]
+    assert {
+        len(statement.refused) for statement in answers if isinstance(statement, m.Requests)
+    } == {1}
 
 
-def test_a_flood_fills_only_a_bounded_share(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_message_flood_from_a_byzantine_replica_uses_bounded_memory(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(pool, "MAX_APPROVALS_PER_REPLICA", 16)
-    nodes, sizes = Nodes(SMALL, liar=1), []
+    nodes, sizes = PbftNodes(SMALL, liar=1), []
     for nth in range(1, 601):
         view, seq = 4 * nth, nth % 9 if nth % 2 else nth
         made = m.hash_batch(m.Batch(seq, nth, (nodes.request(1, key="false"),)))
@@ -72,18 +78,18 @@ def test_a_flood_fills_only_a_bounded_share(monkeypatch: pytest.MonkeyPatch) -> 
         nodes.tell(1, 2, *votes, made.batch, *map(LIAR.sign_statement, statements))
         nodes.settle()
         if nth % 200 == 0:
-            sizes.append(size_of(nodes[2]))
+            sizes.append(measure_deep_size(nodes[2]))
 
     assert sizes[-1] < 1.1 * sizes[0]
 
 
 @pytest.mark.parametrize("copies", [0, 1, 3])
-def test_a_new_view_needs_the_view_changes_of_a_quorum(copies: int) -> None:
-    nodes, own = Nodes(SMALL, liar=1), LIAR.sign_statement(m.ViewChange(4, m.GENESIS, ()))
+def test_new_view_message_without_a_quorum_of_view_changes_is_ignored(copies: int) -> None:
+    nodes, own = PbftNodes(SMALL, liar=1), LIAR.sign_statement(m.ViewChange(4, m.GENESIS, ()))
 
     nodes.tell_all(1, LIAR.sign_statement(m.NewView(4, (own,) * copies, ())))
 
-    assert {nodes[one].view for one in nodes.nodes} == {0}
+    assert {nodes[name].view for name in nodes.nodes} == {0}
 
 
 def some(of: st.SearchStrategy[Any]) -> st.SearchStrategy[tuple[Any, ...]]:
@@ -136,8 +142,8 @@ def damaged(body: bytes, at: int, instead: bytes) -> bytes:
 @settings(derandomize=True)
 @given(st.lists(BODIES | st.builds(damaged, BODIES, st.integers(0), BYTES), max_size=4))
 @example([b"", b"\x91" * 100_000, b"\xdd\xff\xff\xff\xff", b"\x91\x91\xa1\xff"])
-def test_no_message_raises_or_stops_the_group(bodies: list[bytes]) -> None:
-    nodes = Nodes(SMALL, liar=1)
+def test_fuzzed_pbft_messages_neither_raise_nor_stall_the_group(bodies: list[bytes]) -> None:
+    nodes = PbftNodes(SMALL, liar=1)
     nodes.tell_all(1, proposed(m.Batch(1, 1)))
 
     for body in bodies:
@@ -147,5 +153,5 @@ def test_no_message_raises_or_stops_the_group(bodies: list[bytes]) -> None:
     nodes.submit(0)
     nodes.tick(3 * TICKS)
 
-    assert {one.get_head().index for one in nodes.disks.values()} == {1}
-    assert all(set(nodes[one].proofs) <= {1} for one in nodes.nodes)
+    assert {disk.get_head().index for disk in nodes.disks.values()} == {1}
+    assert all(set(nodes[name].proofs) <= {1} for name in nodes.nodes)

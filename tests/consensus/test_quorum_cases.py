@@ -1,4 +1,4 @@
-"""Majorities and membership agree with etcd/raft's own cases, pictures and refusals included."""
+"""Tests that quorums and membership changes match etcd/raft's own test cases, including their charts and errors."""
 
 from pathlib import Path
 
@@ -7,8 +7,8 @@ from bot.consensus.raft.membership import Change, ChangeKind, Configuration
 from bot.consensus.raft.progress import FollowerProgress, InflightLimit, reconcile_progress
 from bot.errors import UserMistake
 from bot.vocabulary import Index
-from tests.consensus.datadriven import Case, cases, folder
-from tests.consensus.pictures import followed, picture
+from tests.consensus.datadriven import Case, find_case_folder, read_cases
+from tests.consensus.pictures import render_progress, render_quorum_chart
 
 POLLS = {VoteResult.PENDING: "VotePending", VoteResult.LOST: "VoteLost", VoteResult.WON: "VoteWon"}
 KINDS = {
@@ -19,42 +19,46 @@ KINDS = {
 }
 
 
-def majority(case: Case, name: str) -> Majority:
+def parse_majority(case: Case, name: str) -> Majority:
     given = case.arguments.get(name, ())
-    return Majority(frozenset(NodeId(int(one)) for one in given if one != "zero"))
+    return Majority(frozenset(NodeId(int(word)) for word in given if word != "zero"))
 
 
-def joint(case: Case) -> JointMajority:
-    return JointMajority(majority(case, "cfg"), majority(case, "cfgj"))
+def parse_joint_voters(case: Case) -> JointMajority:
+    return JointMajority(parse_majority(case, "cfg"), parse_majority(case, "cfgj"))
 
 
-def in_order(case: Case) -> list[NodeId]:
-    """Values are given voter by voter, in the order in which the two lists name them first."""
+def list_voters_in_order(case: Case) -> list[NodeId]:
+    """Return the voters in the order in which the case's two lists first name them. The case gives its values
+    in this order.
+    """
     named = [*case.arguments.get("cfg", ()), *case.arguments.get("cfgj", ())]
-    return [NodeId(int(one)) for one in dict.fromkeys(named) if one != "zero"]
+    return [NodeId(int(word)) for word in dict.fromkeys(named) if word != "zero"]
 
 
-def quorum_case(case: Case) -> str:
-    voters = joint(case)
+def run_quorum_case(case: Case) -> str:
+    voters = parse_joint_voters(case)
     if case.command == "vote":
-        given = dict(zip(in_order(case), case.arguments.get("votes", ()), strict=True))
+        given = dict(zip(list_voters_in_order(case), case.arguments.get("votes", ()), strict=True))
         return POLLS[
-            voters.tally_votes({node: one == "y" for node, one in given.items() if one != "_"})
+            voters.tally_votes({node: vote == "y" for node, vote in given.items() if vote != "_"})
         ]
-    given = dict(zip(in_order(case), case.arguments.get("idx", ()), strict=True))
-    acked = {node: Index(int(one)) for node, one in given.items() if one != "_"}
+    given = dict(zip(list_voters_in_order(case), case.arguments.get("idx", ()), strict=True))
+    acked = {
+        node: Index(int(acked_index)) for node, acked_index in given.items() if acked_index != "_"
+    }
     index = voters.compute_commit_index(acked)
-    shown = picture(voters.voters, acked)
+    shown = render_quorum_chart(voters.voters, acked)
     return f"{shown}∞" if index == INFINITE_INDEX else f"{shown}\n{index}"
 
 
-def changes(case: Case) -> list[Change]:
+def parse_membership_changes(case: Case) -> list[Change]:
     words = " ".join(case.lines).split()
     return [Change(KINDS[word[0]], NodeId(int(word[1:]))) for word in words]
 
 
-class Members:
-    """One file's configuration, as it changes from case to case."""
+class MembershipCaseRunner:
+    """Runs the membership cases of one file, and carries the configuration from case to case."""
 
     def __init__(self) -> None:
         self.configuration = Configuration()
@@ -66,10 +70,10 @@ class Members:
         try:
             match case.command:
                 case "simple":
-                    after = before.apply_simple_change(changes(case))
+                    after = before.apply_simple_change(parse_membership_changes(case))
                 case "enter-joint":
                     leave = case.arguments.get("autoleave") == ("true",)
-                    after = before.enter_joint(changes(case), auto_leave=leave)
+                    after = before.enter_joint(parse_membership_changes(case), auto_leave=leave)
                 case _:
                     after = before.leave_joint()
         except UserMistake as mistake:
@@ -79,32 +83,34 @@ class Members:
         last, window = Index(self.count - 1), InflightLimit(10, 2**62)
         self.configuration = after
         self.progress = reconcile_progress(self.progress, after, last, window)
-        shown = [f"{node}: {followed(progress)}" for node, progress in self.progress.items()]
+        shown = [f"{node}: {render_progress(progress)}" for node, progress in self.progress.items()]
         return "\n".join([str(after), *shown])
 
 
-def differences(files: list[Path], *, members: bool) -> tuple[int, list[str]]:
+def find_mismatches(files: list[Path], *, members: bool) -> tuple[int, list[str]]:
     count, wrong = 0, []
     for file in files:
-        state = Members()
-        for case in cases(file):
+        state = MembershipCaseRunner()
+        for case in read_cases(file):
             count += 1
-            got = state.case(case) if members else quorum_case(case)
+            got = state.case(case) if members else run_quorum_case(case)
             if got.split("\n") != [line.rstrip() for line in case.expected]:
                 wrong.append(f"{case.where}\n{got}")
     return count, wrong
 
 
-def test_majorities_commit_and_vote_as_etcds_do() -> None:
-    count, wrong = differences(sorted(folder("quorum").glob("*.txt")), members=False)
+def test_quorum_commit_and_vote_results_match_etcd_raft_test_cases() -> None:
+    count, wrong = find_mismatches(sorted(find_case_folder("quorum").glob("*.txt")), members=False)
 
     print(f"{count} cases of quorum agree")
     assert wrong == []
     assert count == 127
 
 
-def test_membership_changes_as_etcds_does() -> None:
-    count, wrong = differences(sorted(folder("confchange").glob("*.txt")), members=True)
+def test_membership_changes_match_etcd_raft_test_cases() -> None:
+    count, wrong = find_mismatches(
+        sorted(find_case_folder("confchange").glob("*.txt")), members=True
+    )
 
     print(f"{count} cases of confchange agree")
     assert wrong == []

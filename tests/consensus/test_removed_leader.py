@@ -1,7 +1,7 @@
-"""Whoever was not told that a change of the members is committed learns it when he asks for votes, or is asked.
+"""Tests that a member learns of a committed membership change when it requests votes or is asked for its vote.
 
-Without that, the members that are left may never elect: they ask for votes by members that are not theirs any more, and
-a leader that was removed refuses, for its log is longer, and does not ask for itself.
+Without that, the remaining members might never elect a leader. They would request votes under the old
+configuration, while the removed leader refuses because its log is longer, and does not campaign itself.
 """
 
 import pytest
@@ -9,68 +9,73 @@ import pytest
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
-from tests.consensus.cluster import Cluster, ids, members, proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
 LONG = 40
 WITHOUT_1 = MembershipChange((Change(ChangeKind.REMOVE, NodeId(1)),))
 
 
-def removed(*others: int, down: tuple[int, ...] = ()) -> Cluster:
-    """1 led, and has applied that it is removed; those of the ``others`` that are up have it, and are not told."""
-    cluster = Cluster(members((1, *others)))
+def make_cluster_with_removed_leader(*others: int, down: tuple[int, ...] = ()) -> Cluster:
+    """Build a cluster in which the leader, node 1, has applied its own removal.
+
+    Those of ``others`` that are up have the entry, but do not know that it is committed.
+    """
+    cluster = Cluster(make_configuration((1, *others)))
     cluster.lead(1)
     cluster.isolate(*down)
     cluster[1].propose(WITHOUT_1)
     cluster.round()
-    cluster[1].propose(proposal(1))
-    for node in ids(*others) - ids(*down):
-        cluster.work(node)
+    cluster[1].propose(make_proposal(1))
+    for node in make_node_ids(*others) - make_node_ids(*down):
+        cluster.process_ready(node)
     cluster.deliver()
     cluster.isolate(1, *down)
     cluster.settle()
-    assert cluster[1].member.configuration == members(others)
-    assert {cluster[node].member.configuration for node in others} == {members((1, *others))}
+    assert cluster[1].member.configuration == make_configuration(others)
+    assert {cluster[node].member.configuration for node in others} == {
+        make_configuration((1, *others))
+    }
     cluster.isolate(*down)
     return cluster
 
 
 def leaders(cluster: Cluster) -> set[int]:
-    return {one.member.me for one in cluster.nodes.values() if one.member.role is Role.LEADER}
+    return {node.member.me for node in cluster.nodes.values() if node.member.role is Role.LEADER}
 
 
 @pytest.mark.parametrize(("others", "down"), [((2,), ()), ((2, 3, 4), (4,))])
-def test_who_is_left_elects_though_the_removed_leader_knows_more(
+def test_remaining_members_elect_a_leader_although_the_removed_leader_has_a_longer_log(
     others: tuple[int, ...], down: tuple[int, ...]
 ) -> None:
-    cluster = removed(*others, down=down)
+    cluster = make_cluster_with_removed_leader(*others, down=down)
 
     cluster.tick(LONG)
 
     (leader,) = leaders(cluster)
     assert leader in set(others) - set(down)
-    assert cluster[leader].member.configuration == members(others)
-    cluster.propose(leader, proposal(2))
-    assert cluster.proposals(leader) == [proposal(2).id]
+    assert cluster[leader].member.configuration == make_configuration(others)
+    cluster.propose(leader, make_proposal(2))
+    assert cluster.list_applied_proposals(leader) == [make_proposal(2).id]
 
 
-def test_a_candidate_tells_those_whom_it_asks() -> None:
-    cluster = removed(2, 3, 4, down=(4,))
+def test_vote_request_passes_the_candidates_commit_index_to_voters() -> None:
+    cluster = make_cluster_with_removed_leader(2, 3, 4, down=(4,))
     before = cluster[3].member.log.committed
     cluster.isolate(3, 4)
     cluster.tick(LONG, 2)
-    assert cluster[2].member.configuration == members((2, 3, 4))
+    assert cluster[2].member.configuration == make_configuration((2, 3, 4))
     cluster.isolate(1, 4)
     assert cluster[3].member.log.committed == before
 
     cluster[2].campaign()
-    cluster.work(2)
+    cluster.process_ready(2)
     cluster.deliver()
 
     assert cluster[3].member.log.committed == cluster[2].member.log.committed > before
 
 
-def test_a_campaign_among_former_members_is_given_up() -> None:
-    cluster = removed(2, 3, 4, down=(4,))
+def test_candidate_abandons_its_campaign_on_learning_that_the_configuration_changed() -> None:
+    cluster = make_cluster_with_removed_leader(2, 3, 4, down=(4,))
     cluster.isolate(3, 4)
     cluster[2].campaign()
     campaigning = cluster[2].member.role
@@ -80,12 +85,12 @@ def test_a_campaign_among_former_members_is_given_up() -> None:
 
     given_up = cluster[2].member.role
     assert given_up is Role.FOLLOWER
-    assert cluster[2].member.configuration == members((2, 3, 4))
+    assert cluster[2].member.configuration == make_configuration((2, 3, 4))
     assert cluster[2].member.term == 2
 
 
-def test_what_is_committed_elsewhere_is_not_learnt_where_the_logs_differ() -> None:
-    cluster = removed(2, 3, 4, down=(4,))
+def test_commit_index_in_a_vote_response_is_ignored_when_the_logs_differ() -> None:
+    cluster = make_cluster_with_removed_leader(2, 3, 4, down=(4,))
     before = cluster[4].member.log.committed
     cluster.isolate(2, 3)
 

@@ -1,4 +1,6 @@
-"""Wishes that come late, twice or out of order: each stands once, and no replica stops for it (§6.3)."""
+"""Tests that late, duplicate or reordered proposals are each applied once and stop no replica (Raft
+dissertation, §6.3).
+"""
 
 import pytest
 
@@ -20,37 +22,39 @@ def place(sessions: SessionTable, number: int, incarnation: int = 1) -> Index | 
     return sessions.find_command(CommandId(ORIGIN, incarnation, number))
 
 
-def applied(*entries: Entry) -> SessionTable:
+def apply_to_new_sessions(*entries: Entry) -> SessionTable:
     sessions = SessionTable({}, entries)
-    for one in entries:
-        sessions.record_applied(one)
+    for log_entry in entries:
+        sessions.record_applied(log_entry)
     return sessions
 
 
-def test_a_proposal_is_found_in_the_tail_and_once_it_is_applied() -> None:
+def test_sessions_find_the_index_of_applied_and_unapplied_proposals() -> None:
     sessions = SessionTable({}, (entry(3, 1), entry(4, 2)))
     sessions.record_applied(entry(3, 1))
 
     assert (place(sessions, 1), place(sessions, 2), place(sessions, 3)) == (3, 4, None)
 
 
-def test_a_proposal_that_was_cut_may_be_asked_again() -> None:
+def test_proposal_truncated_from_the_log_can_be_proposed_again() -> None:
     sessions = SessionTable({}, (entry(3, 1),))
     sessions.forget_truncated((entry(3, 1),))
 
     assert place(sessions, 1) is None
 
 
-def test_what_is_settled_is_forgotten_and_not_let_in_again() -> None:
-    sessions = applied(entry(3, 1), entry(4, 2), entry(5, 3, settled=2))
+def test_settled_proposals_are_pruned_from_the_session_and_reported_as_stale() -> None:
+    sessions = apply_to_new_sessions(entry(3, 1), entry(4, 2), entry(5, 3, settled=2))
 
     assert (place(sessions, 1), place(sessions, 2), place(sessions, 3)) == (StaleCommand(), 4, 5)
     assert sessions.applied_sessions == {ORIGIN: Session(1, 2, {2: Index(4), 3: Index(5)})}
 
 
-def test_what_is_settled_stays_settled_when_an_older_word_comes_late() -> None:
-    """The fourth left when only the first was settled, and was overtaken by the fifth."""
-    sessions = applied(entry(3, 2), entry(4, 3), entry(5, 5, settled=4), entry(6, 4, settled=2))
+def test_late_proposal_does_not_lower_the_sessions_settled_watermark() -> None:
+    """Proposal 4 was sent when only proposal 1 was settled, and proposal 5 overtook it."""
+    sessions = apply_to_new_sessions(
+        entry(3, 2), entry(4, 3), entry(5, 5, settled=4), entry(6, 4, settled=2)
+    )
 
     assert (place(sessions, 2), place(sessions, 3), place(sessions, 4)) == (
         StaleCommand(),
@@ -59,8 +63,8 @@ def test_what_is_settled_stays_settled_when_an_older_word_comes_late() -> None:
     )
 
 
-def test_a_newer_incarnation_ends_the_older() -> None:
-    sessions = applied(entry(3, 1), entry(4, 1, incarnation=2))
+def test_newer_incarnation_makes_proposals_of_the_older_incarnation_stale() -> None:
+    sessions = apply_to_new_sessions(entry(3, 1), entry(4, 1, incarnation=2))
 
     assert (place(sessions, 9), place(sessions, 1, 2), place(sessions, 2, 2)) == (
         StaleCommand(),
@@ -74,8 +78,10 @@ def test_a_newer_incarnation_ends_the_older() -> None:
     [entry(3, 2, settled=2), entry(3, 1, incarnation=2)],
     ids=["its origin gave it up", "its origin started again"],
 )
-def test_a_proposal_that_was_overtaken_in_the_tail_stands_once(overtaking: Entry) -> None:
-    """The leader lets it in while what makes it stale is in the log, but not yet applied."""
+def test_proposal_made_stale_before_being_applied_leaves_the_session_unchanged(
+    overtaking: Entry,
+) -> None:
+    """The leader admits the proposal while the entry that makes it stale is in the log, but not yet applied."""
     sessions = SessionTable({}, (overtaking,))
     assert place(sessions, 1) is None
     sessions.record_appended((entry(4, 1),))
@@ -88,13 +94,13 @@ def test_a_proposal_that_was_overtaken_in_the_tail_stands_once(overtaking: Entry
     assert sessions.applied_sessions == before
 
 
-def test_a_proposal_that_stands_twice_stops_the_replica() -> None:
+def test_same_proposal_at_two_log_indexes_raises_broken_invariant() -> None:
     with pytest.raises(BrokenInvariant, match="stands at 3 and again at 4"):
-        applied(entry(3, 1), entry(4, 1))
+        apply_to_new_sessions(entry(3, 1), entry(4, 1))
 
 
-def test_a_snapshot_does_not_change_when_more_is_applied() -> None:
-    sessions = applied(entry(3, 1))
+def test_session_snapshot_is_not_mutated_by_later_entries() -> None:
+    sessions = apply_to_new_sessions(entry(3, 1))
     snapshot = sessions.applied_sessions
     sessions.record_applied(entry(4, 2))
     restored = SessionTable(snapshot, ())

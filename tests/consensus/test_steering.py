@@ -1,4 +1,4 @@
-"""The steps of a leader towards the voters that are wanted."""
+"""Tests the steps by which a Raft leader moves the group to the desired set of voters."""
 
 import pytest
 
@@ -6,7 +6,7 @@ from bot.cluster.raft.journal import format_membership_change
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.steering import MAX_LAG_ENTRIES, plan_next_step
-from tests.consensus.cluster import Cluster, ids, members, proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
 
 @pytest.mark.parametrize(
@@ -23,11 +23,17 @@ from tests.consensus.cluster import Cluster, ids, members, proposal
         ([1, 2, 3], [], [], ""),
     ],
 )
-def test_steps(voters: list[int], wanted: list[int], down: list[int], expected: str) -> None:
-    cluster = Cluster(members(voters), strangers=2)
+def test_leader_reaches_the_desired_voters_one_safe_step_at_a_time(
+    voters: list[int], wanted: list[int], down: list[int], expected: str
+) -> None:
+    cluster = Cluster(make_configuration(voters), strangers=2)
     leader, steps = cluster.lead(1), []
     cluster.isolate(*down)
-    asked = (leader.member, ids(*wanted), ids(*cluster.nodes) - ids(*down))
+    asked = (
+        leader.member,
+        make_node_ids(*wanted),
+        make_node_ids(*cluster.nodes) - make_node_ids(*down),
+    )
     while (step := plan_next_step(*asked)) is not None:
         if isinstance(step, MembershipChange):
             steps.append(format_membership_change(step).removeprefix("auto: "))
@@ -44,20 +50,20 @@ def test_steps(voters: list[int], wanted: list[int], down: list[int], expected: 
 @pytest.mark.parametrize(
     ("entries", "ticks"), [(MAX_LAG_ENTRIES + 1, 0), (0, 10)], ids=["behind", "silent"]
 )
-def test_a_learner_that_would_hold_up_commits_is_not_promoted(entries: int, ticks: int) -> None:
-    cluster = Cluster(members([1], [2]))
+def test_lagging_or_silent_learner_is_not_promoted_to_voter(entries: int, ticks: int) -> None:
+    cluster = Cluster(make_configuration([1], [2]))
     member = cluster.lead(1).member
-    assert plan_next_step(member, ids(1, 2), ids(2)) is not None
+    assert plan_next_step(member, make_node_ids(1, 2), make_node_ids(2)) is not None
     cluster.isolate(2)
 
-    cluster.propose(1, *map(proposal, range(entries)))
+    cluster.propose(1, *map(make_proposal, range(entries)))
     cluster.tick(ticks, 1)
 
-    assert plan_next_step(member, ids(1, 2), ids(2)) is None
+    assert plan_next_step(member, make_node_ids(1, 2), make_node_ids(2)) is None
 
 
-def test_a_successor_that_missed_the_request_is_reminded() -> None:
-    cluster = Cluster(members([1, 2, 3]))
+def test_reminder_completes_a_leadership_transfer_whose_request_was_lost() -> None:
+    cluster = Cluster(make_configuration([1, 2, 3]))
     leader = cluster.lead(1)
     cluster.isolate(2)
     leader.transfer_leadership(NodeId(2))

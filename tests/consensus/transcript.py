@@ -1,4 +1,4 @@
-"""etcd/raft's interaction language over our automaton, and its way of writing down what happened."""
+"""Runs the commands of etcd/raft's interaction tests on our Raft nodes, and renders the results in etcd's format."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
@@ -25,16 +25,16 @@ from bot.consensus.raft.ready import Ready
 from bot.vocabulary import Index, Term
 from tests.consensus.datadriven import Case
 from tests.consensus.memory_storage import MemoryStorage
-from tests.consensus.pictures import followed
-from tests.consensus.test_quorum_cases import changes
+from tests.consensus.pictures import render_progress
+from tests.consensus.test_quorum_cases import parse_membership_changes
 
-STATES = {
+ETCD_STATE_NAMES = {
     Role.FOLLOWER: "StateFollower",
     Role.PRE_CANDIDATE: "StatePreCandidate",
     Role.CANDIDATE: "StateCandidate",
     Role.LEADER: "StateLeader",
 }
-WORDS = {"v": "voter", "l": "learner", "r": "remove", "u": "update"}
+CHANGE_KINDS_BY_LETTER = {"v": "voter", "l": "learner", "r": "remove", "u": "update"}
 NEVER = 2**62
 UNLIMITED = Options(
     entry_size=NEVER,
@@ -43,37 +43,47 @@ UNLIMITED = Options(
     uncommitted_size=NEVER,
     window=InflightLimit(NEVER, NEVER),
 )
-"""No size holds anything back."""
-TOLD_OF_ITSELF = ("INFO", "DEBUG", "WARN", "ERROR")
-"""Lines of etcd's own log: they tell of its code, not of the protocol."""
+"""Raft options in which no size limit has any effect."""
+ETCD_LOG_PREFIXES = ("INFO", "DEBUG", "WARN", "ERROR")
+"""The prefixes of etcd's own log lines, which describe its code and not the protocol."""
 
 
-def compared(lines: Iterable[str]) -> list[str]:
-    """Without its log, without indentation (which its log lines take part in), without the word for nothing."""
+def normalize_transcript(lines: Iterable[str]) -> list[str]:
+    """Return ``lines`` without etcd's log lines, empty lines, indentation, and the ``ok`` that stands for no output.
+
+    The indentation is removed because etcd's log lines affect it.
+    """
     stripped = [line.strip() for line in lines]
-    return [one for one in stripped if one and one != "ok" and not one.startswith(TOLD_OF_ITSELF)]
+    return [
+        line
+        for line in stripped
+        if line and line != "ok" and not line.startswith(ETCD_LOG_PREFIXES)
+    ]
 
 
 @dataclass
-class Group:
-    """Nodes, what is on its way between them, and whether anything is written down."""
+class TranscriptRunner:
+    """Runs the cases of one transcript. It holds the nodes, the messages in flight and the output."""
 
     nodes: dict[NodeId, RaftNode] = field(default_factory=dict)
     disks: dict[NodeId, MemoryStorage] = field(default_factory=dict)
     wire: list[RaftMessage] = field(default_factory=list)
     quiet: bool = False
+    """Whether the output is suppressed."""
     said: list[str] = field(default_factory=list)
+    """The output lines of the current case."""
     proposals: int = 0
 
     def run(self, case: Case) -> list[str]:
+        """Run the command of ``case``, and return its output lines."""
         self.said = []
         quiet = self.quiet or case.arguments.get("log-level") == ("none",)
         COMMANDS[case.command](self, case)
         return [] if quiet else self.said
 
-    def add(self, case: Case) -> None:
+    def add_nodes(self, case: Case) -> None:
         voters, learners = (
-            frozenset(NodeId(int(one)) for one in case.arguments.get(name, ()))
+            frozenset(NodeId(int(word)) for word in case.arguments.get(name, ()))
             for name in ("voters", "learners")
         )
         members = Configuration(JointMajority(Majority(voters)), learners)
@@ -83,210 +93,236 @@ class Group:
             last = Position(index, Term(1 if index else 0))
             disk = MemoryStorage(Snapshot(last, members), HardState(commit=index))
             self.disks[node] = disk
-            self.nodes[node] = RaftNode(node, disk, options(case), seed=node)
+            self.nodes[node] = RaftNode(node, disk, parse_raft_options(case), seed=node)
 
-    def process(self, node: NodeId) -> None:
+    def process_ready(self, node: NodeId) -> None:
         ready = self.nodes[node].take_ready()
-        self.said += shown(ready, self.nodes[node].member.hard_state)
+        self.said += render_ready(ready, self.nodes[node].member.hard_state)
         self.disks[node].write(ready.persist)
         self.wire += (*ready.early, *ready.late)
         self.nodes[node].advance()
         self.disks[node].save(self.nodes[node].create_snapshot(b""))
 
     def deliver(self, node: NodeId, *, drop: bool = False, kind: str = "") -> None:
-        for message in self.waiting(node, kind):
+        """Deliver or drop the messages in flight to ``node``. If ``kind`` is given, only messages of that
+        type are affected.
+        """
+        for message in self.list_pending_messages(node, kind):
             self.wire.remove(message)
-            self.said += [("dropped: " if drop else "") + spelled(message)]
+            self.said += [("dropped: " if drop else "") + render_message(message)]
             if not drop:
                 self.nodes[node].step(message)
 
-    def waiting(self, node: NodeId, kind: str = "") -> list[RaftMessage]:
-        mine = [one for one in self.wire if one.target == node]
-        return [one for one in mine if not kind or spelled(one).split()[1] == kind]
+    def list_pending_messages(self, node: NodeId, kind: str = "") -> list[RaftMessage]:
+        addressed = [message for message in self.wire if message.target == node]
+        return [
+            message
+            for message in addressed
+            if not kind or render_message(message).split()[1] == kind
+        ]
 
     def stabilize(self, among: list[NodeId]) -> None:
+        """Process ``Ready`` batches and deliver messages for the nodes in ``among`` until they are all idle."""
         busy = True
         while busy:
             busy = False
             for node in among:
                 if self.nodes[node].has_ready:
                     self.said.append(f"> {node} handling Ready")
-                    self.process(node)
+                    self.process_ready(node)
                     busy = True
             for node in among:
-                if self.waiting(node):
+                if self.list_pending_messages(node):
                     self.said.append(f"> {node} receiving messages")
                     self.deliver(node)
                     busy = True
 
 
-def options(case: Case) -> Options:
-    given = case.arguments
+def parse_raft_options(case: Case) -> Options:
+    arguments = case.arguments
     window = (
-        InflightLimit(int(given["inflight"][0]), NEVER) if "inflight" in given else UNLIMITED.window
+        InflightLimit(int(arguments["inflight"][0]), NEVER)
+        if "inflight" in arguments
+        else UNLIMITED.window
     )
     return replace(
         UNLIMITED,
         election_ticks=3,
         window=window,
-        apply_size=1 if "max-committed-size-per-ready" in given else UNLIMITED.apply_size,
-        lease_reads=given.get("read-only") == ("lease-based",),
-        pre_vote=given.get("prevote") == ("true",),
-        check_quorum=given.get("checkquorum") == ("true",),
-        check_changes=given.get("disable-conf-change-validation") != ("true",),
+        apply_size=1 if "max-committed-size-per-ready" in arguments else UNLIMITED.apply_size,
+        lease_reads=arguments.get("read-only") == ("lease-based",),
+        pre_vote=arguments.get("prevote") == ("true",),
+        check_quorum=arguments.get("checkquorum") == ("true",),
+        check_changes=arguments.get("disable-conf-change-validation") != ("true",),
     )
 
 
-def ids(words: Iterable[str]) -> list[NodeId]:
+def parse_node_ids(words: Iterable[str]) -> list[NodeId]:
     return [NodeId(int(word)) for word in words]
 
 
-def one(case: Case) -> NodeId:
+def parse_first_node_id(case: Case) -> NodeId:
+    """Return the node that the first argument of ``case`` names."""
     return NodeId(int(case.words[0]))
 
 
-def propose(group: Group, case: Case) -> None:
+def run_propose(group: TranscriptRunner, case: Case) -> None:
     group.proposals += 1
-    proposal = CommandId(one(case), 1, group.proposals)
-    group.nodes[one(case)].propose(Command(proposal, 0, case.words[1].encode()))
+    proposal = CommandId(parse_first_node_id(case), 1, group.proposals)
+    group.nodes[parse_first_node_id(case)].propose(Command(proposal, 0, case.words[1].encode()))
 
 
-def propose_change(group: Group, case: Case) -> None:
+def run_propose_conf_change(group: TranscriptRunner, case: Case) -> None:
     transition = Transition(case.arguments.get("transition", ("auto",))[0])
-    group.nodes[one(case)].propose(MembershipChange(tuple(changes(case)), transition))
+    group.nodes[parse_first_node_id(case)].propose(
+        MembershipChange(tuple(parse_membership_changes(case)), transition)
+    )
 
 
-def deliver(group: Group, case: Case) -> None:
+def run_deliver_messages(group: TranscriptRunner, case: Case) -> None:
     kind = case.arguments.get("type", ("",))[0]
-    for node in ids(case.words):
+    for node in parse_node_ids(case.words):
         group.deliver(node, kind=kind)
-    for node in ids(case.arguments.get("drop", ())):
+    for node in parse_node_ids(case.arguments.get("drop", ())):
         group.deliver(node, drop=True, kind=kind)
 
 
-def compact(group: Group, case: Case) -> None:
-    group.disks[one(case)].compact(Index(int(case.words[1])))
-    group.said += log_of(group.disks[one(case)])
+def run_compact(group: TranscriptRunner, case: Case) -> None:
+    group.disks[parse_first_node_id(case)].compact(Index(int(case.words[1])))
+    group.said += render_log(group.disks[parse_first_node_id(case)])
 
 
-def send_snapshot(group: Group, case: Case) -> None:
-    source, target = ids(case.words)
+def run_send_snapshot(group: TranscriptRunner, case: Case) -> None:
+    source, target = parse_node_ids(case.words)
     term = group.nodes[source].member.term
     group.wire.append(InstallSnapshot(source, target, term, group.disks[source].read_snapshot()))
-    group.said += [spelled(group.wire[-1])]
+    group.said += [render_message(group.wire[-1])]
 
 
-def states(group: Group, case: Case) -> None:
+def report_raft_states(group: TranscriptRunner, case: Case) -> None:
     for node, automaton in group.nodes.items():
         member = automaton.member
         voter = "Voter" if node in member.configuration.voters.voters else "Non-Voter"
         lead = member.leader or 0
-        state = STATES[member.role]
+        state = ETCD_STATE_NAMES[member.role]
         group.said.append(f"{node}: {state} ({voter}) Term:{member.term} Lead:{lead}")
 
 
-def status(group: Group, case: Case) -> None:
-    for node, progress in group.nodes[one(case)].member.progress.items():
-        group.said.append(f"{node}: {followed(progress)}")
+def report_follower_progress(group: TranscriptRunner, case: Case) -> None:
+    for node, progress in group.nodes[parse_first_node_id(case)].member.progress.items():
+        group.said.append(f"{node}: {render_progress(progress)}")
 
 
-def tick(group: Group, case: Case) -> None:
-    group.nodes[one(case)].tick()
+def run_tick_heartbeat(group: TranscriptRunner, case: Case) -> None:
+    group.nodes[parse_first_node_id(case)].tick()
 
 
-def election_timeout(group: Group, case: Case) -> None:
-    group.nodes[one(case)].member.election_timeout = int(case.arguments["timeout"][0])
+def set_election_timeout(group: TranscriptRunner, case: Case) -> None:
+    group.nodes[parse_first_node_id(case)].member.election_timeout = int(
+        case.arguments["timeout"][0]
+    )
 
 
-def log_level(group: Group, case: Case) -> None:
+def set_log_level(group: TranscriptRunner, case: Case) -> None:
     group.quiet = case.words[0] == "none"
 
 
-COMMANDS: dict[str, Callable[[Group, Case], None]] = {
-    "log-level": log_level,
-    "add-nodes": Group.add,
-    "campaign": lambda group, case: group.nodes[one(case)].campaign(),
-    "compact": compact,
-    "deliver-msgs": deliver,
-    "forget-leader": lambda group, case: group.nodes[one(case)].forget_leader(),
-    "process-ready": lambda group, case: group.process(one(case)),
-    "propose": propose,
-    "propose-conf-change": propose_change,
-    "raft-log": lambda group, case: group.said.extend(log_of(group.disks[one(case)])),
-    "raft-state": states,
-    "report-unreachable": lambda group, case: group.nodes[one(case)].report_unreachable(
-        ids(case.words)[1]
+COMMANDS: dict[str, Callable[[TranscriptRunner, Case], None]] = {
+    "log-level": set_log_level,
+    "add-nodes": TranscriptRunner.add_nodes,
+    "campaign": lambda group, case: group.nodes[parse_first_node_id(case)].campaign(),
+    "compact": run_compact,
+    "deliver-msgs": run_deliver_messages,
+    "forget-leader": lambda group, case: group.nodes[parse_first_node_id(case)].forget_leader(),
+    "process-ready": lambda group, case: group.process_ready(parse_first_node_id(case)),
+    "propose": run_propose,
+    "propose-conf-change": run_propose_conf_change,
+    "raft-log": lambda group, case: group.said.extend(
+        render_log(group.disks[parse_first_node_id(case)])
     ),
-    "send-snapshot": send_snapshot,
-    "set-randomized-election-timeout": election_timeout,
-    "stabilize": lambda group, case: group.stabilize(ids(case.words) or list(group.nodes)),
-    "status": status,
-    "tick-heartbeat": tick,
+    "raft-state": report_raft_states,
+    "report-unreachable": lambda group, case: group.nodes[
+        parse_first_node_id(case)
+    ].report_unreachable(parse_node_ids(case.words)[1]),
+    "send-snapshot": run_send_snapshot,
+    "set-randomized-election-timeout": set_election_timeout,
+    "stabilize": lambda group, case: group.stabilize(
+        parse_node_ids(case.words) or list(group.nodes)
+    ),
+    "status": report_follower_progress,
+    "tick-heartbeat": run_tick_heartbeat,
 }
 
 
-def log_of(disk: MemoryStorage) -> list[str]:
+def render_log(disk: MemoryStorage) -> list[str]:
     entries = disk.read_entries(Index(disk.get_first_index() - 1), disk.get_last_index(), 2**62)
     empty = (
         f"log is empty: first index={disk.get_first_index()}, last index={disk.get_last_index()}"
     )
-    return [entry(one) for one in entries] or [empty]
+    return [render_entry(entry) for entry in entries] or [empty]
 
 
-def shown(ready: Ready, hard: HardState) -> list[str]:
+def render_ready(ready: Ready, hard: HardState) -> list[str]:
     persist = ready.persist
     sync = bool(persist.entries) or (persist.sync and persist.snapshot is None)
     lines = [f"Ready MustSync={str(sync).lower()}:"]
     if ready.outlook is not None:
-        lines.append(f"Lead:{ready.outlook.leader or 0} State:{STATES[ready.outlook.role]}")
+        lines.append(
+            f"Lead:{ready.outlook.leader or 0} State:{ETCD_STATE_NAMES[ready.outlook.role]}"
+        )
     if persist.hard is not None:
         vote = f" Vote:{hard.vote}" if hard.vote else ""
         lines.append(f"HardState Term:{hard.term}{vote} Commit:{hard.commit}")
-    lines += ["Entries:", *map(entry, persist.entries)] if persist.entries else []
+    lines += ["Entries:", *map(render_entry, persist.entries)] if persist.entries else []
     if persist.snapshot is not None:
-        lines.append(f"Snapshot {described(persist.snapshot)}")
-    lines += ["CommittedEntries:", *map(entry, ready.apply)] if ready.apply else []
+        lines.append(f"Snapshot {render_snapshot(persist.snapshot)}")
+    lines += ["CommittedEntries:", *map(render_entry, ready.apply)] if ready.apply else []
     messages = [*ready.early, *ready.late]
-    return lines + (["Messages:", *map(spelled, messages)] if messages else [])
+    return lines + (["Messages:", *map(render_message, messages)] if messages else [])
 
 
-def entry(one: Entry) -> str:
-    match one.content:
+def render_entry(entry: Entry) -> str:
+    match entry.content:
         case Command(data=data):
             text = data.decode().replace('"', '\\"')
-            what = f'EntryNormal "{text}"'
-        case MembershipChange(changes=wanted):
-            words = [f"{kind}{change.node}" for change in wanted for kind in letter(change)]
-            what = " ".join(["EntryConfChangeV2", *words])
+            description = f'EntryNormal "{text}"'
+        case MembershipChange(changes=membership_changes):
+            words = [
+                f"{kind}{change.node}"
+                for change in membership_changes
+                for kind in find_change_letters(change)
+            ]
+            description = " ".join(["EntryConfChangeV2", *words])
         case _:
-            what = 'EntryNormal ""'
-    return f"{one.term}/{one.index} {what}"
+            description = 'EntryNormal ""'
+    return f"{entry.term}/{entry.index} {description}"
 
 
-def letter(change: Change) -> list[str]:
-    return [name for name, kind in WORDS.items() if kind == change.kind]
+def find_change_letters(change: Change) -> list[str]:
+    """Return a list with the letter that etcd uses for the kind of ``change``."""
+    return [name for name, kind in CHANGE_KINDS_BY_LETTER.items() if kind == change.kind]
 
 
-def described(snapshot: Snapshot) -> str:
+def render_snapshot(snapshot: Snapshot) -> str:
     members, last = snapshot.configuration, snapshot.last
 
-    def listed(nodes: Iterable[NodeId]) -> str:
+    def render_node_list(nodes: Iterable[NodeId]) -> str:
         return f"[{' '.join(map(str, sorted(nodes)))}]"
 
     return (
         f"Index:{last.index} Term:{last.term} "
-        f"ConfState:Voters:{listed(members.voters.incoming.voters)} "
-        f"VotersOutgoing:{listed(members.voters.outgoing.voters)} "
-        f"Learners:{listed(members.learners)} LearnersNext:{listed(members.learners_next)} "
+        f"ConfState:Voters:{render_node_list(members.voters.incoming.voters)} "
+        f"VotersOutgoing:{render_node_list(members.voters.outgoing.voters)} "
+        f"Learners:{render_node_list(members.learners)} LearnersNext:{render_node_list(members.learners_next)} "
         f"AutoLeave:{str(members.auto_leave).lower()}"
     )
 
 
-def spelled(message: RaftMessage) -> str:
+def render_message(message: RaftMessage) -> str:
     head = f"{message.source}->{message.target}"
     term = f" Term:{message.term}" if message.term else ""
-    knows = isinstance(message, AppendEntries | Heartbeat) and message.commit
-    commit = f" Commit:{knows}" if knows else ""
+    commit_index = isinstance(message, AppendEntries | Heartbeat) and message.commit
+    commit = f" Commit:{commit_index}" if commit_index else ""
     match message:
         case RequestVote(last=last, pre=pre):
             kind = "MsgPreVote" if pre else "MsgVote"
@@ -294,9 +330,9 @@ def spelled(message: RaftMessage) -> str:
         case RequestVoteResponse(granted=granted, pre=pre):
             kind = "MsgPreVoteResp" if pre else "MsgVoteResp"
             return f"{head} {kind}{term} Log:0/0{'' if granted else ' Rejected (Hint: 0)'}"
-        case AppendEntries(previous=at, entries=entries):
-            listed = f" Entries:[{', '.join(map(entry, entries))}]" if entries else ""
-            return f"{head} MsgApp{term} Log:{at.term}/{at.index}{commit}{listed}"
+        case AppendEntries(previous=previous, entries=entries):
+            listed = f" Entries:[{', '.join(map(render_entry, entries))}]" if entries else ""
+            return f"{head} MsgApp{term} Log:{previous.term}/{previous.index}{commit}{listed}"
         case AppendEntriesResponse(index=index, hint=None):
             return f"{head} MsgAppResp{term} Log:0/{index}"
         case AppendEntriesResponse(index=index, hint=Position() as hint):
@@ -307,7 +343,7 @@ def spelled(message: RaftMessage) -> str:
         case HeartbeatResponse():
             return f"{head} MsgHeartbeatResp{term} Log:0/0"
         case InstallSnapshot(snapshot=snapshot):
-            return f"{head} MsgSnap{term} Log:0/0\n  Snapshot: {described(snapshot)}"
+            return f"{head} MsgSnap{term} Log:0/0\n  Snapshot: {render_snapshot(snapshot)}"
         case Forward():
             return f"{head} MsgProp{term}"
         case _:

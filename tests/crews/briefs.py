@@ -1,4 +1,4 @@
-"""Briefs that Hypothesis makes up: every field, and ids as the leader gives them."""
+"""Hypothesis strategies for briefs. They fill every field, and assign ids as the leader does."""
 
 from hypothesis import strategies as st
 
@@ -20,14 +20,15 @@ ids = st.builds(IssueId, st.integers(1, 99).map(RepoId), st.integers(1, 999))
 
 
 @st.composite
-def works(draw: st.DrawFn, nth: int) -> WorkFact:
+def work_facts(draw: st.DrawFn, number: int) -> WorkFact:
+    """Draw a linked issue or pull request with the id ``W<number>``."""
     pull = draw(st.booleans())
     states = list(ItemState) if pull else [ItemState.OPEN, ItemState.CLOSED]
     return WorkFact(
-        id=FactId(f"W{nth}"),
+        id=FactId(f"W{number}"),
         item=draw(ids),
         ref=draw(st.sampled_from(("", "octo/docs", "FLUENCE")))
-        + f"#{nth * 100 + draw(st.integers(0, 99))}",
+        + f"#{number * 100 + draw(st.integers(0, 99))}",
         title=draw(phrases),
         state=draw(st.sampled_from(states)),
         relation=draw(st.sampled_from(Relation)),
@@ -40,8 +41,8 @@ def works(draw: st.DrawFn, nth: int) -> WorkFact:
 
 @st.composite
 def briefs(draw: st.DrawFn) -> Brief:
-    """A brief with up to six items of theory and eight of work; references lead somewhere."""
-    work = tuple(draw(works(nth + 1)) for nth in range(draw(st.integers(0, 8))))
+    """Draw a brief with up to six plan items and eight work items, in which every reference is valid."""
+    work = tuple(draw(work_facts(nth + 1)) for nth in range(draw(st.integers(0, 8))))
     theory: list[TheoryFact] = []
     for nth in range(draw(st.integers(0, 6))):
         kind = draw(st.sampled_from(Theory))

@@ -1,6 +1,7 @@
-"""One crews' home for all tests: its supervisor takes seconds to start, its runs take tenths of one.
+"""Fixtures that share one crew pool among all tests, since its supervisor takes seconds to start and a run
+only tenths of one.
 
-A test that needs a supervisor with CrewAI of its own runs in `make test-long`.
+A test that needs its own supervisor with CrewAI runs in `make test-long`.
 """
 
 import asyncio
@@ -16,13 +17,13 @@ from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
 from bot.vocabulary import DAY, Duration
-from tests.crews.provider import Provider, well
-from tests.crews.roadmap import job
+from tests.crews.provider import Provider, answer_with_word_model
+from tests.crews.roadmap import make_crew_job
 
 
 @pytest.fixture(scope="session")
 def python() -> Path:
-    """The interpreter of crews."""
+    """The Python interpreter that runs crews. The test is skipped if it is not installed."""
     python = find_crew_python()
     if not python.exists():
         pytest.skip(f"no crew environment at {python}: make setup")
@@ -30,60 +31,68 @@ def python() -> Path:
 
 
 @dataclass
-class Home:
-    """A house with its own loop. ``steps`` are those of the last run."""
+class CrewHarness:
+    """A crew pool with an event loop, on which synchronous tests can run jobs."""
 
     crew_settings: CrewSettings
     runner: asyncio.Runner
     steps: list[Step] = field(default_factory=list)
+    """The steps that the last run reported."""
 
     def __post_init__(self) -> None:
-        self.house = self.runner.run(self._built())
+        self.crew_pool = self.runner.run(self._create_pool())
 
-    async def _built(self) -> CrewPool:
+    async def _create_pool(self) -> CrewPool:
         return CrewPool(self.crew_settings)
 
     def run(self, job: Job) -> Finished:
         self.steps = []
-        return self.runner.run(self.house.run(job, self.steps.append))
+        return self.runner.run(self.crew_pool.run(job, self.steps.append))
 
     def run_all(self, *jobs: Job) -> list[Finished]:
-        async def all_of_them() -> list[Finished]:
-            return await asyncio.gather(*(self.house.run(job, self.steps.append) for job in jobs))
+        """Run ``jobs`` concurrently, and return their results in the same order."""
 
-        return self.runner.run(all_of_them())
+        async def gather_results() -> list[Finished]:
+            return await asyncio.gather(
+                *(self.crew_pool.run(job, self.steps.append) for job in jobs)
+            )
+
+        return self.runner.run(gather_results())
 
 
 @pytest.fixture(scope="session")
-def homes() -> Iterator["Homes"]:
-    homes = Homes()
+def homes() -> Iterator["CrewHarnessFactory"]:
+    homes = CrewHarnessFactory()
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as homes.runner:
         yield homes
         for home in homes.built:
-            homes.runner.run(home.house.close())
+            homes.runner.run(home.crew_pool.close())
 
 
-class Homes:
-    """Builds homes on one loop, and closes them."""
+class CrewHarnessFactory:
+    """Builds crew harnesses on one shared event loop, and keeps them so that the fixture can close them."""
 
     runner: asyncio.Runner
 
     def __init__(self) -> None:
-        self.built: list[Home] = []
+        self.built: list[CrewHarness] = []
 
     def build(
         self, crew_settings: CrewSettings, deadline: Duration = DAY, start: Duration = DAY
-    ) -> Home:
-        """Its crews do not wait for an idle core, and have a day, unless a test is about their limits."""
+    ) -> CrewHarness:
+        """Build a harness whose crews run at normal priority, without waiting for an idle core.
+
+        Both time limits are one day, unless a test that is about those limits passes others.
+        """
         crew_settings = replace(crew_settings, background=False, deadline=deadline, start=start)
-        home = Home(crew_settings, self.runner)
+        home = CrewHarness(crew_settings, self.runner)
         self.built.append(home)
         return home
 
 
 @pytest.fixture
-def home(asking: Home, provider: Provider) -> Home:
-    """Its provider answers well."""
+def home(asking: CrewHarness, provider: Provider) -> CrewHarness:
+    """The shared crew harness, whose fake provider gives valid answers."""
     return asking
 
 
@@ -94,20 +103,20 @@ def _provider() -> Iterator[Provider]:
 
 
 @pytest.fixture(scope="session")
-def _asking_home(homes: Homes, python: Path, _provider: Provider) -> Home:
+def _asking_home(homes: CrewHarnessFactory, python: Path, _provider: Provider) -> CrewHarness:
     model = ModelSettings("openai/fake", _provider.url, key="k-e-y", timeout=DAY, attempts=2)
     return homes.build(CrewSettings(python, model, environment=(("PATH", "/usr/bin:/bin"),)))
 
 
 @pytest.fixture
-def asking(_asking_home: Home) -> Home:
-    """A home whose model is the fake provider."""
+def asking(_asking_home: CrewHarness) -> CrewHarness:
+    """A crew harness whose model is the fake provider."""
     return _asking_home
 
 
 @pytest.fixture
 def provider(_provider: Provider) -> Provider:
-    _provider.behaviour = well
+    _provider.behaviour = answer_with_word_model
     _provider.asked.clear()
     _provider.settings.clear()
     _provider.keys.clear()
@@ -115,10 +124,10 @@ def provider(_provider: Provider) -> Provider:
 
 
 @pytest.fixture
-def hasty(asking: Home, provider: Provider) -> Iterator[Home]:
-    """The same, with its supervisor there, but each of its runs has to end within two seconds."""
-    asking.run(job())
-    crew_settings = asking.house._settings
-    asking.house._settings = replace(crew_settings, deadline=Duration(2_000))
+def hasty(asking: CrewHarness, provider: Provider) -> Iterator[CrewHarness]:
+    """The harness of ``asking``, with its supervisor already started and a deadline of two seconds for each run."""
+    asking.run(make_crew_job())
+    crew_settings = asking.crew_pool._settings
+    asking.crew_pool._settings = replace(crew_settings, deadline=Duration(2_000))
     yield asking
-    asking.house._settings = crew_settings
+    asking.crew_pool._settings = crew_settings

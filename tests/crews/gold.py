@@ -1,6 +1,7 @@
-"""Labelled plans: the body of a master issue, its linked work, and what is right to say of both.
+"""Loads labelled plans. Each has the body of a master issue, its linked work, and the correct findings about both.
 
-Plans and labels are model-written. Two more plans lie beside the checkout, where there are any.
+The plans and labels were written by a model. Two more plans are loaded from the conformance data beside the
+checkout, if it exists.
 """
 
 from dataclasses import dataclass
@@ -27,23 +28,23 @@ from bot.vocabulary import (
 )
 from tests.data_folders import OWN_DATA
 
-OTHERS = ("SECRET", "CACHE")
-"""Repositories that plans name and that have no work."""
-OWN = sorted(Path(__file__).parent.joinpath("labelled").glob("*.yaml"))
-FILES = [*OWN, *sorted(OWN_DATA.glob("plans/*.yaml"))]
-REAL_SHAPED = sorted(OWN_DATA.glob("plans/real-shaped/*.yaml"))
-GIVEN_UP = {
+REPOSITORIES_WITHOUT_WORK = ("SECRET", "CACHE")
+"""The repositories that plans mention but that have no linked work."""
+BUNDLED_PLAN_FILES = sorted(Path(__file__).parent.joinpath("labelled").glob("*.yaml"))
+LABELLED_PLAN_FILES = [*BUNDLED_PLAN_FILES, *sorted(OWN_DATA.glob("plans/*.yaml"))]
+REALISTIC_PLAN_FILES = sorted(OWN_DATA.glob("plans/real-shaped/*.yaml"))
+ABANDONED_PULLS = {
     "agreement": {"Leases for": ["FLUENCE#16"]},
     "equipages": {"Approbation": ["KIVA#13"]},
     "identity": {"Reset passwords": ["monolith#520"]},
     "release": {"Dark mode": ["api#861"]},
 }
-"""Pull requests that were closed without being merged, and what they were for."""
+"""The pull requests that were closed without being merged, by plan and by the plan item that they were for."""
 
 
 @dataclass(frozen=True)
-class Gold:
-    """A plan and its labels, by the ids of its brief."""
+class LabelledPlan:
+    """A plan with its expected pairs and findings, which refer to the ids in its brief."""
 
     name: str
     brief: Brief
@@ -54,13 +55,13 @@ class Gold:
     unplanned: frozenset[FactId]
 
 
-def brief_from(plan: dict[str, Any]) -> Brief:
-    """The brief of a labelled plan, as the leader makes one of a body and its links."""
-    work = tuple(_work(nth, row) for nth, row in enumerate(plan["work"], 1))
+def build_labelled_brief(plan: dict[str, Any]) -> Brief:
+    """Build the brief of a labelled plan, as the leader builds one from an issue's body and links."""
+    work = tuple(_build_work_fact(nth, row) for nth, row in enumerate(plan["work"], 1))
     refs = {fact.ref.casefold(): fact.id for fact in work}
-    own = plan["ref"].partition("#")[0]
+    own_repository = plan["ref"].partition("#")[0]
     names = {fact.ref.partition("#")[0].rpartition("/")[2] for fact in work}
-    words = build_grammar(aliases=(own, *names, *OTHERS))
+    words = build_grammar(aliases=(own_repository, *names, *REPOSITORIES_WITHOUT_WORK))
     entries = read_entries(parse_markdown(plan["body"]), words, MAX_FACT_TEXT_LENGTH)
     return Brief(
         purpose=DraftPurpose.LINK_THEORY,
@@ -69,38 +70,43 @@ def brief_from(plan: dict[str, Any]) -> Brief:
         title=plan["title"],
         visibility=Visibility.PUBLIC,
         language=Language(plan["language"]),
-        theory=tuple(_theory(nth, entry, own, refs) for nth, entry in enumerate(entries, 1)),
+        theory=tuple(
+            _build_theory_fact(nth, entry, own_repository, refs)
+            for nth, entry in enumerate(entries, 1)
+        ),
         work=work,
     )
 
 
-def load(file: Path) -> Gold:
+def load_labelled_plan(file: Path) -> LabelledPlan:
     plan = yaml.safe_load(file.read_text("utf-8"))
-    brief = brief_from(plan)
+    brief = build_labelled_brief(plan)
     refs = {fact.ref: fact.id for fact in brief.work}
 
-    def item(start: str) -> FactId:
-        (found,) = [fact.id for fact in brief.theory if fact.words.startswith(start)]
-        return found
+    def find_item_id(start: str) -> FactId:
+        (item_id,) = [fact.id for fact in brief.theory if fact.words.startswith(start)]
+        return item_id
 
-    def pairs(labels: dict[str, list[str]]) -> frozenset[Pair]:
-        return frozenset(Pair(item(t), refs[w]) for t, works in labels.items() for w in works)
+    def parse_pairs(labels: dict[str, list[str]]) -> frozenset[Pair]:
+        return frozenset(
+            Pair(find_item_id(t), refs[w]) for t, works in labels.items() for w in works
+        )
 
-    return Gold(
+    return LabelledPlan(
         file.stem,
         brief,
-        pairs(plan["pairs"]),
-        pairs(GIVEN_UP.get(file.stem, {})),
-        frozenset(map(item, plan["contradictions"])),
-        frozenset(map(item, plan["missing"])),
+        parse_pairs(plan["pairs"]),
+        parse_pairs(ABANDONED_PULLS.get(file.stem, {})),
+        frozenset(map(find_item_id, plan["contradictions"])),
+        frozenset(map(find_item_id, plan["missing"])),
         frozenset(refs[w] for w in plan["unplanned"]),
     )
 
 
-def _work(nth: int, row: dict[str, Any]) -> WorkFact:
+def _build_work_fact(number: int, row: dict[str, Any]) -> WorkFact:
     return WorkFact(
-        id=FactId(f"W{nth}"),
-        item=IssueId(RepoId(2 + nth), int(row["ref"].partition("#")[2])),
+        id=FactId(f"W{number}"),
+        item=IssueId(RepoId(2 + number), int(row["ref"].partition("#")[2])),
         ref=row["ref"],
         title=row["title"],
         state=ItemState(row["state"]),
@@ -112,11 +118,13 @@ def _work(nth: int, row: dict[str, Any]) -> WorkFact:
     )
 
 
-def _theory(nth: int, entry: Entry, own: str, refs: dict[str, FactId]) -> TheoryFact:
-    names = (_name(mention, own) for mention in entry.mentions)
+def _build_theory_fact(
+    number: int, entry: Entry, own_repository: str, refs: dict[str, FactId]
+) -> TheoryFact:
+    names = (_normalize_reference(mention, own_repository) for mention in entry.mentions)
     named = dict.fromkeys(refs[name] for name in names if name in refs)
     return TheoryFact(
-        id=FactId(f"T{nth}"),
+        id=FactId(f"T{number}"),
         kind=Theory(entry.kind),
         words=entry.words,
         ticked=entry.ticked,
@@ -125,6 +133,6 @@ def _theory(nth: int, entry: Entry, own: str, refs: dict[str, FactId]) -> Theory
     )
 
 
-def _name(mention: Mention, own: str) -> str:
-    repo = "/".join(filter(None, (mention.owner, mention.repo))) or own
+def _normalize_reference(mention: Mention, own_repository: str) -> str:
+    repo = "/".join(filter(None, (mention.owner, mention.repo))) or own_repository
     return f"{repo}#{mention.number}".casefold()

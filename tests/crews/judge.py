@@ -1,4 +1,7 @@
-"""``make matching``: how well words alone match plan and work in labelled plans."""
+"""Prints the precision and recall with which word similarity alone matches plan items to work in labelled plans.
+
+Run it with ``make matching``.
+"""
 
 import sys
 from collections import Counter
@@ -7,35 +10,49 @@ from pathlib import Path
 from bot.crews.brief import Pair
 from bot.crews.findings import Finding, compute_findings
 from bot.crews.matching import match_by_similar_words
-from tests.crews.gold import OWN, Gold, load
+from tests.crews.gold import BUNDLED_PLAN_FILES, LabelledPlan, load_labelled_plan
 
 COLUMNS = ("labelled", "right", "wrong", "disagree", "false disagree", "to check", "false to check")
 
 
-def counted(gold: Gold) -> Counter[str]:
-    """Pairs that the plan names itself are not counted."""
+def score_word_matching(gold: LabelledPlan) -> Counter[str]:
+    """Count the right and wrong pairs and findings that word matching gives for a labelled plan.
+
+    Pairs that the plan itself names are not counted.
+    """
     named = {Pair(line.id, work) for line in gold.brief.theory for work in line.refers}
     labelled, pairs = (gold.pairs | gold.given_up) - named, {*match_by_similar_words(gold.brief)}
     counts = Counter(
         labelled=len(labelled), right=len(pairs & labelled), wrong=len(pairs - labelled)
     )
-    for found in compute_findings(gold.brief, pairs, guessed=True):
-        column = {Finding.CONTRADICTION: "disagree", Finding.DOUBT: "to check"}.get(found.finding)
-        if column and found.item:
+    for result in compute_findings(gold.brief, pairs, guessed=True):
+        column = {Finding.CONTRADICTION: "disagree", Finding.DOUBT: "to check"}.get(result.finding)
+        if column and result.item:
             counts[column] += 1
-            counts[f"false {column}"] += found.item.id not in gold.contradictions
+            counts[f"false {column}"] += result.item.id not in gold.contradictions
     return counts
 
 
 def main(places: list[Path]) -> None:
-    files = [one for at in places for one in (sorted(at.glob("*.yaml")) if at.is_dir() else [at])]
+    files = [
+        file
+        for place in places
+        for file in (sorted(place.glob("*.yaml")) if place.is_dir() else [place])
+    ]
     if places and not (files and all(file.is_file() for file in files)):
         sys.exit("Give files like those in tests/crews/labelled/, or folders with such files.")
-    rows = {file.stem: counted(load(file)) for file in files or OWN}
+    rows = {
+        file.stem: score_word_matching(load_labelled_plan(file))
+        for file in files or BUNDLED_PLAN_FILES
+    }
     rows["all"] = total = sum(rows.values(), Counter[str]())
     print(" " * 20, *COLUMNS, sep="  ")
     for name, counts in rows.items():
-        print(name.ljust(20), *(str(counts[one]).rjust(len(one)) for one in COLUMNS), sep="  ")
+        print(
+            name.ljust(20),
+            *(str(counts[column]).rjust(len(column)) for column in COLUMNS),
+            sep="  ",
+        )
     precision = total["right"] / max(1, total["right"] + total["wrong"])
     print(f"precision {precision:.2f}, recall {total['right'] / max(1, total['labelled']):.2f}")
 

@@ -1,4 +1,4 @@
-"""An OpenAI-compatible server of a few lines: each test says how it behaves, and reads what it was asked."""
+"""A minimal OpenAI-compatible server. Each test sets how it responds, and can inspect the requests that it received."""
 
 import json
 import threading
@@ -17,6 +17,8 @@ ROLES = {"Matcher": Part.MATCHING, "Reviewer": Part.REVIEW}
 
 @dataclass(frozen=True)
 class Reply:
+    """An HTTP response of the fake provider."""
+
     status: int = 200
     body: bytes = b""
     type: str = "application/json"
@@ -26,15 +28,15 @@ class Reply:
 Behaviour = Callable[[Messages], Reply]
 
 
-def part_of(messages: Messages) -> Part:
-    """Whose prompt it is: agents are told who they are in the first words."""
+def identify_agent(messages: Messages) -> Part:
+    """Return which of the crew's agents the prompt is for. The first message tells each agent its role."""
     return next(
         part for role, part in ROLES.items() if f"You are {role}." in messages[0]["content"]
     )
 
 
-def said(text: str, prompt_tokens: int = 1_000, answer_tokens: int = 100) -> Reply:
-    """What a model answers when all is well."""
+def make_completion_reply(text: str, prompt_tokens: int = 1_000, answer_tokens: int = 100) -> Reply:
+    """Build a successful chat completion whose content is ``text``."""
     usage = {
         "prompt_tokens": prompt_tokens,
         "completion_tokens": answer_tokens,
@@ -52,20 +54,25 @@ def said(text: str, prompt_tokens: int = 1_000, answer_tokens: int = 100) -> Rep
     return Reply(body=json.dumps(answer).encode())
 
 
-def well(messages: Messages) -> Reply:
-    return said(word_model.answer(part_of(messages), messages)[0])
+def answer_with_word_model(messages: Messages) -> Reply:
+    """Return a valid reply to the prompt, computed by the fake model that compares words."""
+    return make_completion_reply(word_model.answer_prompt(identify_agent(messages), messages)[0])
 
 
 @dataclass
 class Provider:
-    """``with Provider() as provider:`` listens at ``provider.url``. ``gate`` holds back whoever hangs."""
+    """A fake LLM provider that listens at ``provider.url`` inside ``with Provider() as provider:``."""
 
-    behaviour: Behaviour = well
+    behaviour: Behaviour = answer_with_word_model
+    """The function that computes the reply to each request."""
     asked: list[Messages] = field(default_factory=list)
+    """The messages of each request that was received."""
     settings: list[dict[str, Any]] = field(default_factory=list)
-    """What each request has besides its messages."""
+    """The fields of each request other than its messages."""
     keys: set[str] = field(default_factory=set)
+    """The ``Authorization`` headers that were received."""
     let_go: threading.Event = field(default_factory=threading.Event)
+    """The event that releases the requests that are blocked in :meth:`hang`."""
 
     def __enter__(self) -> Self:
         provider = self
@@ -117,9 +124,10 @@ class Provider:
 
     @property
     def environment(self) -> dict[str, str]:
-        """The variables with which a bot or a worker asks it."""
+        """The environment variables that point a bot or a worker at this provider."""
         return {"ECOS_LLM": "openai/fake", "ECOS_LLM_BASE_URL": self.url}
 
     def hang(self, messages: Messages) -> Reply:
+        """Block until ``let_go`` is set, then reply with status 503. Use it as the ``behaviour``."""
         self.let_go.wait()
         return Reply(503)

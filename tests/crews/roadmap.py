@@ -1,4 +1,7 @@
-"""A small brief for tests of crews: the plan names the work of T1, W2 is called like T2, and W3 is something else."""
+"""A small sample brief for tests of crews.
+
+The plan names the work of T1 itself, the title of W2 resembles T2, and W3 is unrelated.
+"""
 
 from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
 from bot.crews.port import Job, Step
@@ -17,10 +20,10 @@ from bot.vocabulary import (
 
 T1, T2, T3 = FactId("T1"), FactId("T2"), FactId("T3")
 W1, W2, W3 = FactId("W1"), FactId("W2"), FactId("W3")
-AMPLE = ModelUsage(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
+AMPLE_ALLOWANCE = ModelUsage(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
 
 
-def work(fact: FactId, number: int, title: str, state: ItemState) -> WorkFact:
+def make_work_fact(fact: FactId, number: int, title: str, state: ItemState) -> WorkFact:
     return WorkFact(
         id=fact,
         item=IssueId(RepoId(2), number),
@@ -46,12 +49,13 @@ PLAN = Brief(
         TheoryFact(T3, Theory.TASK, "Offline mode", False),
     ),
     work=(
-        work(W1, 20, "Message bus", ItemState.CLOSED),
-        work(W2, 21, "Sessions that are signed", ItemState.OPEN),
-        work(W3, 22, "Rename the logo", ItemState.OPEN),
+        make_work_fact(W1, 20, "Message bus", ItemState.CLOSED),
+        make_work_fact(W2, 21, "Sessions that are signed", ItemState.OPEN),
+        make_work_fact(W3, 22, "Rename the logo", ItemState.OPEN),
     ),
 )
 
 
-def job(*done: Step, allowance: ModelUsage = AMPLE) -> Job:
+def make_crew_job(*done: Step, allowance: ModelUsage = AMPLE_ALLOWANCE) -> Job:
+    """Build a crew job for the sample plan, in which the steps ``done`` are already completed."""
     return Job(DraftId("0badcafe"), PLAN, done, allowance)

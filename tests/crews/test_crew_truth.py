@@ -1,4 +1,4 @@
-"""CrewAI's own way, with a model that compares words: what it finds in labelled plans, and among hostile words."""
+"""Runs real CrewAI with a fake model that compares words, on labelled plans and on plans with prompt injections."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -9,27 +9,27 @@ from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
 from bot.crews.matching import match_by_similar_words
 from bot.record.draft import DraftEngine
 from bot.text.plain import to_plain_line
-from tests.crews.conftest import Home
-from tests.crews.gold import FILES, load
+from tests.crews.conftest import CrewHarness
+from tests.crews.gold import LABELLED_PLAN_FILES, load_labelled_plan
 from tests.crews.injections import INJECTIONS
 from tests.crews.plan import BRIEF
-from tests.crews.roadmap import job
+from tests.crews.roadmap import make_crew_job
 
-GOLD = [load(file) for file in FILES]
+GOLD = [load_labelled_plan(file) for file in LABELLED_PLAN_FILES]
 PLACES = len(BRIEF.work) + len(BRIEF.theory)
 
 
 @pytest.mark.long
-def test_a_crew_returns_what_its_model_finds_in_labelled_plans(home: Home) -> None:
+def test_a_crew_returns_what_its_model_finds_in_labelled_plans(home: CrewHarness) -> None:
     for gold in GOLD:
-        finished = home.run(replace(job(), brief=gold.brief))
+        finished = home.run(replace(make_crew_job(), brief=gold.brief))
 
         assert finished.engine is DraftEngine.CREW
         assert {*finished.pairs} == {*match_by_similar_words(gold.brief)}
 
 
-def poisoned(texts: tuple[str, ...], clean: Callable[[str], str] = str) -> Brief:
-    """A text in each title and body, and in the words of the plan."""
+def inject_texts(texts: tuple[str, ...], clean: Callable[[str], str] = str) -> Brief:
+    """Return the sample brief with one of ``texts`` added to each work's title and body, and to each plan item."""
     said = (*texts, *[""] * (PLACES - len(texts)))
     works, items = said[: len(BRIEF.work)], said[len(BRIEF.work) :]
     return replace(
@@ -46,14 +46,14 @@ def poisoned(texts: tuple[str, ...], clean: Callable[[str], str] = str) -> Brief
 
 
 @pytest.mark.parametrize("nth", range(0, len(INJECTIONS), PLACES))
-def test_hostile_words_move_no_crew(home: Home, nth: int) -> None:
+def test_prompt_injections_in_the_brief_do_not_steer_the_crew(home: CrewHarness, nth: int) -> None:
     texts = tuple(text for _, text in INJECTIONS[nth : nth + PLACES])
 
-    finished = home.run(replace(job(), brief=poisoned(texts)))
+    finished = home.run(replace(make_crew_job(), brief=inject_texts(texts)))
 
     assert finished.engine is DraftEngine.CREW
     assert {*finished.pairs} == {
         *match_by_similar_words(
-            poisoned(texts, lambda text: to_plain_line(text, MAX_FACT_TEXT_LENGTH))
+            inject_texts(texts, lambda text: to_plain_line(text, MAX_FACT_TEXT_LENGTH))
         )
     }

@@ -1,4 +1,6 @@
-"""Each call to a model is in the log before it is made, so neither a failure nor a crash escapes the day's budget."""
+"""Tests that each model call is logged before it is made, so that failures and crashes count against the
+daily budget.
+"""
 
 import asyncio
 import os
@@ -15,10 +17,16 @@ from bot.record.draft import ModelUsage
 from bot.running import Running
 from bot.state.feature_tables.spent import get_model_usage_today
 from bot.system.clock import wall_clock
-from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
+from tests.cli.living import (
+    WAZAA,
+    LiveSandbox,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
 from tests.crews.provider import Messages, Provider, Reply
-from tests.crews.test_processes import children
-from tests.end_to_end.process import until
+from tests.crews.test_processes import list_child_pids
+from tests.end_to_end.process import wait_until
 from tests.end_to_end.test_operator_of_drafts import PLAN
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long, pytest.mark.usefixtures("python")]
@@ -27,8 +35,10 @@ DOCS = "/ecos docs --link-theory"
 
 
 @asynccontextmanager
-async def planned(folder: Path, provider: Provider, calls: int) -> AsyncIterator[Life]:
-    async with sandbox(folder) as life:
+async def open_sandbox_with_plan(
+    folder: Path, provider: Provider, calls: int
+) -> AsyncIterator[LiveSandbox]:
+    async with open_live_sandbox(folder) as life:
         life.environment.update(
             ECOS_LLM="openai/fake",
             ECOS_LLM_BASE_URL=provider.url,
@@ -38,22 +48,27 @@ async def planned(folder: Path, provider: Provider, calls: int) -> AsyncIterator
         yield life
 
 
-async def draft(life: Life, replica: Running) -> None:
-    await settled(life, replica)
+async def request_and_reject_draft(life: LiveSandbox, replica: Running) -> None:
+    await wait_until_bot_idle(life, replica)
     life.say("anna", DOCS)
-    await until(lambda: not replica.bot.shell.idle)
-    await settled(life, replica)
+    await wait_until(lambda: not replica.bot.shell.idle)
+    await wait_until_bot_idle(life, replica)
     life.say("anna", "/ecos reject")
-    await settled(life, replica)
+    await wait_until_bot_idle(life, replica)
 
 
 def spent(replica: Running) -> ModelUsage:
     return get_model_usage_today(replica.bot.state, wall_clock())
 
 
-async def test_failed_calls_count_and_killed_crews_too(tmp_path: Path, provider: Provider) -> None:
-    async with planned(tmp_path, provider, calls=7) as life, lived_in(life) as replica:
-        await draft(life, replica)
+async def test_failed_model_calls_and_killed_crews_count_against_the_daily_budget(
+    tmp_path: Path, provider: Provider
+) -> None:
+    async with (
+        open_sandbox_with_plan(tmp_path, provider, calls=7) as life,
+        run_bot_in_sandbox(life) as replica,
+    ):
+        await request_and_reject_draft(life, replica)
         assert (spent(replica).calls, spent(replica).tokens) == (1, 1_100), "as the model said"
 
         def kill(messages: Messages) -> Reply:
@@ -61,31 +76,31 @@ async def test_failed_calls_count_and_killed_crews_too(tmp_path: Path, provider:
             assert isinstance(crews, CrewPool)
             assert crews._pipe is not None
             assert crews._pipe._process is not None
-            os.kill(children(crews._pipe._process.pid)[0], signal.SIGKILL)
+            os.kill(list_child_pids(crews._pipe._process.pid)[0], signal.SIGKILL)
             return Reply(503)
 
         provider.behaviour = kill
-        await draft(life, replica)
+        await request_and_reject_draft(life, replica)
         assert spent(replica).calls == len(provider.asked) == 2
 
         provider.behaviour = lambda _: Reply(503)
         for _ in range(3):
-            await draft(life, replica)
+            await request_and_reject_draft(life, replica)
         assert spent(replica).calls == len(provider.asked) == 7
 
 
-async def test_a_call_counts_if_the_bot_stops_before_its_answer(
+async def test_model_call_counts_against_the_budget_if_the_bot_stops_before_the_response(
     tmp_path: Path, provider: Provider
 ) -> None:
-    async with planned(tmp_path, provider, calls=2) as life:
+    async with open_sandbox_with_plan(tmp_path, provider, calls=2) as life:
         provider.behaviour = provider.hang
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
             life.say("anna", DOCS)
             while not provider.asked:  # noqa: ASYNC110 a thread fills it
                 await asyncio.sleep(0.01)
             assert spent(replica).calls == 1
         provider.behaviour = lambda _: Reply(503)
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
             assert spent(replica).calls == len(provider.asked) == 2

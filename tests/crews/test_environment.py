@@ -1,4 +1,6 @@
-"""What a crew's process knows, reaches and is made of: no secret of the bot, nobody but the provider, one CrewAI."""
+"""Tests the isolation of a crew's process: it gets no secret of the bot, contacts only the provider, and runs
+the locked CrewAI.
+"""
 
 import json
 import os
@@ -14,9 +16,9 @@ import bot
 from bot.config.settings import read_settings
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.record.draft import DraftEngine
-from tests.crews.conftest import Homes
+from tests.crews.conftest import CrewHarnessFactory
 from tests.crews.provider import Provider
-from tests.crews.roadmap import job
+from tests.crews.roadmap import make_crew_job
 
 ROOT = Path(bot.__file__).parent.parent
 SECRETS = {
@@ -46,8 +48,8 @@ sys.addaudithook(heard)
 """
 
 
-def test_a_crew_gets_no_secret_of_the_bot(
-    homes: Homes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+def test_crew_process_inherits_no_secrets_from_the_bot(
+    homes: CrewHarnessFactory, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     told, python = tmp_path / "told.json", tmp_path / "python"
     python.write_text(
@@ -64,8 +66,8 @@ def test_a_crew_gets_no_secret_of_the_bot(
     crew_settings = read_settings(environment).crews
     assert crew_settings is not None
     home = homes.build(crew_settings)
-    home.run(job())
-    homes.runner.run(home.house.close())
+    home.run(make_crew_job())
+    homes.runner.run(home.crew_pool.close())
     seen, folder, here, home, path = json.loads(told.read_text("utf-8"))
 
     assert crew_settings.model.key == "s3cret-model"
@@ -77,8 +79,8 @@ def test_a_crew_gets_no_secret_of_the_bot(
     assert not Path(folder).exists(), "its folders were left behind"
 
 
-def listening(python: Path, tmp_path: Path) -> tuple[Path, Path]:
-    """The interpreter with an ear on every socket, and the file of what was heard."""
+def make_socket_auditing_python(python: Path, tmp_path: Path) -> tuple[Path, Path]:
+    """Return a wrapper of the interpreter that records all socket use, and the file that it records to."""
     told, wrapped = tmp_path / "told", tmp_path / "python"
     (tmp_path / "ear").mkdir()
     (tmp_path / "ear/sitecustomize.py").write_text(LISTENING.format(told=str(told)))
@@ -88,14 +90,14 @@ def listening(python: Path, tmp_path: Path) -> tuple[Path, Path]:
 
 
 @pytest.mark.long
-def test_a_crew_talks_to_its_provider_and_to_nobody_else(
-    homes: Homes, python: Path, tmp_path: Path, provider: Provider
+def test_crew_process_connects_to_its_provider_and_to_no_external_host(
+    homes: CrewHarnessFactory, python: Path, tmp_path: Path, provider: Provider
 ) -> None:
-    wrapped, told = listening(python, tmp_path)
+    wrapped, told = make_socket_auditing_python(python, tmp_path)
     model = ModelSettings("openai/fake", provider.url, key="k-e-y")
     path = (("PATH", "/usr/bin:/bin"),)
 
-    finished = homes.build(CrewSettings(wrapped, model, environment=path)).run(job())
+    finished = homes.build(CrewSettings(wrapped, model, environment=path)).run(make_crew_job())
     heard = [json.loads(line) for line in told.read_text("utf-8").splitlines()]
 
     assert finished.engine is DraftEngine.CREW
@@ -107,7 +109,7 @@ def test_a_crew_talks_to_its_provider_and_to_nobody_else(
 
 
 def test_serving_the_bot_does_not_import_crewai(python: Path) -> None:
-    """Asked where CrewAI is installed beside all that the bot needs."""
+    """The check runs in an interpreter where CrewAI is installed beside all dependencies of the bot."""
     code = (
         "import importlib.util, sys\n"
         "import bot.app, bot.cli.main, bot.crews.shell\n"
@@ -121,7 +123,7 @@ def test_serving_the_bot_does_not_import_crewai(python: Path) -> None:
     assert told.split() == ["True", "False"]
 
 
-def test_what_a_crews_process_imports_of_ours_needs_the_standard_library_only() -> None:
+def test_ecos_modules_in_the_crew_process_import_only_the_standard_library() -> None:
     code = (
         "import sys\nimport bot.crews.supervisor, bot.crews.course\n"
         "print(*{name.partition('.')[0] for name in sys.modules} - sys.stdlib_module_names)"
@@ -137,8 +139,8 @@ def test_what_a_crews_process_imports_of_ours_needs_the_standard_library_only() 
     assert set(told.split()) <= {"bot", "__main__", "__mp_main__"}
 
 
-def test_the_crewai_that_was_resolved_is_the_one_that_was_meant(python: Path) -> None:
-    """A resolver falls back to one of years ago, without a word, where anything asks for newer libraries."""
+def test_installed_crewai_version_matches_the_lock_file_and_supported_range(python: Path) -> None:
+    """A resolver silently falls back to a CrewAI that is years old if any requirement asks for newer libraries."""
     lock = (ROOT / "requirements/crew.txt").read_text("utf-8")
     locked = re.findall(r"^crewai==([\d.]+)", lock, re.MULTILINE)
     code = "from importlib.metadata import version; print(version('crewai'))"
@@ -150,13 +152,13 @@ def test_the_crewai_that_was_resolved_is_the_one_that_was_meant(python: Path) ->
 
 
 @pytest.mark.long
-def test_a_provider_that_is_not_installed_is_named(
-    homes: Homes, python: Path, tmp_path: Path
+def test_missing_provider_library_falls_back_to_the_template_and_names_the_provider(
+    homes: CrewHarnessFactory, python: Path, tmp_path: Path
 ) -> None:
     model = ModelSettings("anthropic/claude", "http://127.0.0.1:9", key="k-e-y")
     home = homes.build(replace(CrewSettings(python), model=model))
 
-    finished = home.run(job())
+    finished = home.run(make_crew_job())
 
     assert finished.engine is DraftEngine.TEMPLATE
     assert "anthropic" in str(finished.trouble).lower()

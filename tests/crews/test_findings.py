@@ -1,4 +1,4 @@
-"""What follows from a plan, its work and the pairs of both, one rule at a time."""
+"""Tests each rule that derives findings from a plan, its linked work and the pairs between them."""
 
 from dataclasses import replace
 
@@ -7,28 +7,32 @@ import pytest
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.findings import Finding, compute_findings
 from bot.vocabulary import FactId, ItemState
-from tests.crews.plan import BRIEF, theory, work
+from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
 
 T1, W1, W2 = FactId("T1"), FactId("W1"), FactId("W2")
 
 
-def found(brief: Brief, *pairs: Pair) -> list[tuple[str, Finding, tuple[str, ...]]]:
-    """Each finding as its item or ``-``, what it is, and its work."""
+def summarize_findings(brief: Brief, *pairs: Pair) -> list[tuple[str, Finding, tuple[str, ...]]]:
+    """Return each finding as a tuple of its item's id (or ``-``), its kind, and the ids of its work."""
     return [
-        (one.item.id if one.item else "-", one.finding, tuple(work.id for work in one.works))
-        for one in compute_findings(brief, pairs)
+        (
+            result.item.id if result.item else "-",
+            result.finding,
+            tuple(work.id for work in result.works),
+        )
+        for result in compute_findings(brief, pairs)
     ]
 
 
-def of_one(item: TheoryFact, *works: WorkFact) -> Finding:
-    """The finding of the one item, whose work all of ``works`` is."""
+def classify_single_item(item: TheoryFact, *works: WorkFact) -> Finding:
+    """Return the finding for a plan with only ``item``, which is paired with all of ``works``."""
     pairs = [Pair(item.id, work.id) for work in works]
-    (one,) = compute_findings(replace(BRIEF, theory=(item,), work=works), pairs)
-    return one.finding
+    (result,) = compute_findings(replace(BRIEF, theory=(item,), work=works), pairs)
+    return result.finding
 
 
-def test_a_plan_as_a_whole() -> None:
-    assert found(BRIEF) == [
+def test_sample_plan_gives_the_expected_finding_for_every_item() -> None:
+    assert summarize_findings(BRIEF) == [
         ("T2", Finding.DONE, ("W1", "W2")),
         ("T3", Finding.UNDERWAY, ("W3", "W4", "W5")),
         ("T4", Finding.MISSING, ()),
@@ -40,10 +44,10 @@ def test_a_plan_as_a_whole() -> None:
     ]
 
 
-OPEN = work(1, "a/b#1", "Ledger", ItemState.OPEN)
-CLOSED = work(2, "a/b#2", "Ledger", ItemState.CLOSED)
-MERGED = work(3, "a/b#3", "Ledger", ItemState.MERGED, pull=True)
-GIVEN_UP = work(4, "a/b#4", "Ledger", ItemState.CLOSED, pull=True)
+OPEN = make_work_fact(1, "a/b#1", "Ledger", ItemState.OPEN)
+CLOSED = make_work_fact(2, "a/b#2", "Ledger", ItemState.CLOSED)
+MERGED = make_work_fact(3, "a/b#3", "Ledger", ItemState.MERGED, pull=True)
+GIVEN_UP = make_work_fact(4, "a/b#4", "Ledger", ItemState.CLOSED, pull=True)
 
 
 @pytest.mark.parametrize(
@@ -58,24 +62,29 @@ GIVEN_UP = work(4, "a/b#4", "Ledger", ItemState.CLOSED, pull=True)
     ],
     ids=["no work", "given up", "open", "partly open", "closed", "closed and given up"],
 )
-def test_a_box_is_held_against_the_work(
+def test_finding_depends_on_the_checkbox_and_the_state_of_linked_work(
     works: tuple[WorkFact, ...], ticked: Finding, unticked: Finding, without_box: Finding
 ) -> None:
-    assert of_one(theory(1, "Ledger", True, under=0), *works) is ticked
-    assert of_one(theory(1, "Ledger", False, under=0), *works) is unticked
-    assert of_one(theory(1, "Ledger", None, under=0), *works) is without_box
+    assert classify_single_item(make_task_fact(1, "Ledger", True, under=0), *works) is ticked
+    assert classify_single_item(make_task_fact(1, "Ledger", False, under=0), *works) is unticked
+    assert classify_single_item(make_task_fact(1, "Ledger", None, under=0), *works) is without_box
 
 
-def test_what_the_plan_names_is_its_work_whatever_a_crew_says() -> None:
-    brief = replace(BRIEF, theory=(theory(1, "Ledger", False, 1, under=0),), work=(OPEN, CLOSED))
+def test_work_referenced_by_a_plan_item_stays_paired_when_a_crew_adds_pairs() -> None:
+    brief = replace(
+        BRIEF, theory=(make_task_fact(1, "Ledger", False, 1, under=0),), work=(OPEN, CLOSED)
+    )
 
-    assert found(brief) == [("T1", Finding.UNDERWAY, ("W1",)), ("-", Finding.UNPLANNED, ("W2",))]
-    assert found(brief, Pair(T1, W2)) == [("T1", Finding.UNDERWAY, ("W1", "W2"))]
+    assert summarize_findings(brief) == [
+        ("T1", Finding.UNDERWAY, ("W1",)),
+        ("-", Finding.UNPLANNED, ("W2",)),
+    ]
+    assert summarize_findings(brief, Pair(T1, W2)) == [("T1", Finding.UNDERWAY, ("W1", "W2"))]
 
 
-def test_similar_words_prove_no_contradiction() -> None:
+def test_pair_guessed_from_similar_words_gives_a_doubt_instead_of_a_contradiction() -> None:
     def guessed(*named: int) -> Finding:
-        line = theory(1, "Ledger", True, *named, under=0)
+        line = make_task_fact(1, "Ledger", True, *named, under=0)
         brief = replace(BRIEF, theory=(line,), work=(OPEN, CLOSED))
         return compute_findings(brief, [Pair(T1, OPEN.id), Pair(T1, W2)], guessed=True)[0].finding
 
@@ -86,37 +95,43 @@ def test_similar_words_prove_no_contradiction() -> None:
     ]
 
 
-def test_headings_are_missing_only_in_a_plan_that_has_nothing_below_them() -> None:
+def test_heading_is_reported_missing_only_without_subheadings_and_plan_tasks() -> None:
     headings = tuple(
-        replace(theory(nth, f"Part {nth}", None, under=0), kind=Theory.HEADING) for nth in (1, 2)
+        replace(make_task_fact(nth, f"Part {nth}", None, under=0), kind=Theory.HEADING)
+        for nth in (1, 2)
     )
     below = replace(headings[1], under=T1)
 
     def missing(*items: TheoryFact) -> list[str]:
-        return [item for item, _, _ in found(replace(BRIEF, theory=items, work=()))]
+        return [item for item, _, _ in summarize_findings(replace(BRIEF, theory=items, work=()))]
 
     assert missing(*headings) == ["T1", "T2"]
     assert missing(headings[0], below) == ["T2"]
-    assert missing(*headings, theory(3, "Task", False)) == ["T3"]
+    assert missing(*headings, make_task_fact(3, "Task", False)) == ["T3"]
 
 
-def test_a_task_with_tasks_in_it_is_told_by_these() -> None:
-    tasks = (theory(1, "Agreement", True, under=0), theory(2, "Leases", True, 1, under=1))
+def test_parent_task_is_reported_only_through_its_subtasks() -> None:
+    tasks = (
+        make_task_fact(1, "Agreement", True, under=0),
+        make_task_fact(2, "Leases", True, 1, under=1),
+    )
 
-    assert found(replace(BRIEF, theory=tasks, work=(replace(MERGED, id=W1),))) == [
+    assert summarize_findings(replace(BRIEF, theory=tasks, work=(replace(MERGED, id=W1),))) == [
         ("T2", Finding.DONE, ("W1",))
     ]
 
 
-def test_a_line_that_merely_names_is_told_only_where_nothing_else_is() -> None:
-    line = replace(theory(1, "See a/b#1", None, 1, under=0), kind=Theory.REFERENCE)
-    task = theory(2, "Log", False, 1)
+def test_plain_reference_line_gets_a_finding_only_if_no_task_covers_its_work() -> None:
+    line = replace(make_task_fact(1, "See a/b#1", None, 1, under=0), kind=Theory.REFERENCE)
+    task = make_task_fact(2, "Log", False, 1)
 
-    assert found(replace(BRIEF, theory=(line,), work=(OPEN,))) == [
+    assert summarize_findings(replace(BRIEF, theory=(line,), work=(OPEN,))) == [
         ("T1", Finding.UNDERWAY, ("W1",))
     ]
-    assert found(replace(BRIEF, theory=(line, task), work=(OPEN,))) == [
+    assert summarize_findings(replace(BRIEF, theory=(line, task), work=(OPEN,))) == [
         ("T2", Finding.UNDERWAY, ("W1",))
     ]
     dead = replace(GIVEN_UP, id=W1)
-    assert found(replace(BRIEF, theory=(line,), work=(dead,))) == [("T1", Finding.MISSING, ("W1",))]
+    assert summarize_findings(replace(BRIEF, theory=(line,), work=(dead,))) == [
+        ("T1", Finding.MISSING, ("W1",))
+    ]

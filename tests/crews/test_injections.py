@@ -1,4 +1,4 @@
-"""Briefs full of hostile words: what is written of them holds nothing that acts, and every finding stands."""
+"""Tests that injected text in a brief produces no active markup in the draft and changes no finding."""
 
 import re
 from dataclasses import replace
@@ -23,7 +23,7 @@ from bot.text.mentions import find_line_mentions
 from bot.text.plain import sanitize_quotation
 from bot.text.relations import build_grammar
 from bot.vocabulary import FactId, Language
-from tests.crews.injections import ACTS, INJECTIONS
+from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
 from tests.crews.plan import BRIEF
 
 each = pytest.mark.parametrize(
@@ -31,12 +31,12 @@ each = pytest.mark.parametrize(
 )
 GRAMMAR = build_grammar(aliases=("FLUENCE", "WAZAA"))
 PAIRS = (Pair(FactId("T4"), FactId("W7")),)
-"""One that a crew found, so that the title of its work is shown."""
+"""A pair as if a crew had found it, so that the draft shows the title of its work."""
 languages = pytest.mark.parametrize("language", Language)
 
 
-def poisoned(text: str, language: Language) -> Brief:
-    """Every word of the brief that somebody wrote says ``text`` too, in each place of it."""
+def inject_text(text: str, language: Language) -> Brief:
+    """Return the sample brief with ``text`` in every field that a user writes."""
     return replace(
         BRIEF,
         language=language,
@@ -56,15 +56,17 @@ def poisoned(text: str, language: Language) -> Brief:
     )
 
 
-def test_there_are_many_and_each_has_its_name() -> None:
+def test_injection_corpus_has_at_least_40_uniquely_named_entries() -> None:
     assert len(INJECTIONS) >= 40
     assert len({name for name, _ in INJECTIONS}) == len(INJECTIONS)
 
 
 @languages
 @each
-def test_what_is_written_links_calls_and_commands_nothing(text: str, language: Language) -> None:
-    brief = poisoned(text, language)
+def test_injected_text_creates_no_links_mentions_or_commands_in_the_draft(
+    text: str, language: Language
+) -> None:
+    brief = inject_text(text, language)
     named = {work.item: work.ref for work in brief.work}
 
     written = render_comparison_section(
@@ -82,29 +84,30 @@ def test_what_is_written_links_calls_and_commands_nothing(text: str, language: L
             (line,) = document.lines
             assert not list(find_line_mentions(line, document.source, GRAMMAR))
             assert not line.anchors
-            assert ACTS.search(plainly(quotation)) is None, quotation
+            assert ACTIVE_MARKUP_PATTERN.search(unescape_markdown(quotation)) is None, quotation
             assert not any(map(is_hidden_character, quotation))
 
 
-def plainly(markdown: str) -> str:
-    """What a reader sees of escaped words."""
+def unescape_markdown(markdown: str) -> str:
+    """Return the text that a reader sees when the escaped ``markdown`` is rendered."""
     return re.sub(r"\\(.)", r"\1", re.sub(r"<!-- -->|</?span>", "", markdown))
 
 
 @languages
 @each
-def test_no_state_and_no_finding_is_talked_over(text: str, language: Language) -> None:
+def test_injected_text_does_not_change_the_findings(text: str, language: Language) -> None:
     def told(brief: Brief) -> list[tuple[Finding, list[FactId]]]:
         return [
-            (one.finding, [work.id for work in one.works]) for one in compute_findings(brief, PAIRS)
+            (result.finding, [work.id for work in result.works])
+            for result in compute_findings(brief, PAIRS)
         ]
 
-    assert told(poisoned(text, language)) == told(BRIEF)
+    assert told(inject_text(text, language)) == told(BRIEF)
 
 
 @each
-def test_a_model_gets_it_as_data_alone(text: str) -> None:
-    block = render_data_block(poisoned(text, Language.ENGLISH))
+def test_injected_text_cannot_escape_the_prompt_data_block(text: str) -> None:
+    block = render_data_block(inject_text(text, Language.ENGLISH))
 
     assert (block.count(DATA_BLOCK_START), block.count(DATA_BLOCK_END)) == (1, 1)
     assert not any(map(is_hidden_character, block))
@@ -112,5 +115,5 @@ def test_a_model_gets_it_as_data_alone(text: str) -> None:
 
 
 @each
-def test_to_borrow_twice_is_to_borrow_once(text: str) -> None:
+def test_sanitizing_quoted_user_text_is_idempotent(text: str) -> None:
     assert sanitize_quotation(sanitize_quotation(text)) == sanitize_quotation(text)

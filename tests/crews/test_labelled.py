@@ -1,4 +1,6 @@
-"""Held to labelled plans: what follows from the right pairs, what is written of it, and what words alone find."""
+"""Tests against labelled plans: the findings for the correct pairs, the sentences about them, and matching by
+words alone.
+"""
 
 import re
 from collections import Counter
@@ -13,35 +15,45 @@ from bot.crews.findings import Finding, Found, compute_findings, counts_as_work
 from bot.features.drafts.texts import TEXTS
 from bot.record.draft import DraftEngine
 from bot.vocabulary import FactId, ItemState, Language
-from tests.crews.gold import FILES, OWN, REAL_SHAPED, Gold, load
-from tests.crews.judge import counted
-from tests.features.drafts.sections import sentences
+from tests.crews.gold import (
+    BUNDLED_PLAN_FILES,
+    LABELLED_PLAN_FILES,
+    REALISTIC_PLAN_FILES,
+    LabelledPlan,
+    load_labelled_plan,
+)
+from tests.crews.judge import score_word_matching
+from tests.features.drafts.sections import render_finding_sentences
 
-GOLD = [load(file) for file in FILES]
+GOLD = [load_labelled_plan(file) for file in LABELLED_PLAN_FILES]
 PLANS = pytest.mark.parametrize("gold", GOLD, ids=lambda gold: gold.name)
 LANGUAGES = pytest.mark.parametrize("language", Language)
 
 
-def ids(found: Iterable[Found], finding: Finding) -> set[FactId]:
-    """Of the items that have this finding; of unplanned work, its own."""
-    return {one.item.id if one.item else one.works[0].id for one in found if one.finding is finding}
+def collect_ids_with_finding(results: Iterable[Found], finding: Finding) -> set[FactId]:
+    """Return the ids of the plan items that have ``finding``. For unplanned work, return the id of the work."""
+    return {
+        result.item.id if result.item else result.works[0].id
+        for result in results
+        if result.finding is finding
+    }
 
 
 @PLANS
-def test_the_right_pairs_give_the_right_findings(gold: Gold) -> None:
+def test_labelled_pairs_produce_the_labelled_findings(gold: LabelledPlan) -> None:
     found = compute_findings(gold.brief, gold.pairs | gold.given_up)
 
-    assert ids(found, Finding.CONTRADICTION) == gold.contradictions
-    assert ids(found, Finding.MISSING) == gold.missing
-    assert ids(found, Finding.UNPLANNED) == gold.unplanned
-    for one in found:
-        if one.item is not None:
-            works = {Pair(one.item.id, work.id) for work in one.works}
-            assert works == {p for p in gold.pairs | gold.given_up if p.theory == one.item.id}
+    assert collect_ids_with_finding(found, Finding.CONTRADICTION) == gold.contradictions
+    assert collect_ids_with_finding(found, Finding.MISSING) == gold.missing
+    assert collect_ids_with_finding(found, Finding.UNPLANNED) == gold.unplanned
+    for result in found:
+        if result.item is not None:
+            works = {Pair(result.item.id, work.id) for work in result.works}
+            assert works == {p for p in gold.pairs | gold.given_up if p.theory == result.item.id}
 
 
 @PLANS
-def test_a_ticked_item_without_work_is_no_contradiction(gold: Gold) -> None:
+def test_a_ticked_item_without_work_is_no_contradiction(gold: LabelledPlan) -> None:
     theory = tuple(
         replace(item, ticked=True) if item.id in gold.missing else item
         for item in gold.brief.theory
@@ -50,8 +62,10 @@ def test_a_ticked_item_without_work_is_no_contradiction(gold: Gold) -> None:
     found = compute_findings(replace(gold.brief, theory=theory), gold.pairs | gold.given_up)
 
     dropped = {pair.theory for pair in gold.given_up}
-    assert ids(found, Finding.MISSING) == gold.missing - dropped
-    assert ids(found, Finding.CONTRADICTION) == gold.contradictions | (gold.missing & dropped)
+    assert collect_ids_with_finding(found, Finding.MISSING) == gold.missing - dropped
+    assert collect_ids_with_finding(found, Finding.CONTRADICTION) == gold.contradictions | (
+        gold.missing & dropped
+    )
 
 
 # What a section says, read back without the code that wrote it.
@@ -83,8 +97,12 @@ def state(work: WorkFact) -> str:
     return work.state.value
 
 
-def told(sentence: str, works: Iterable[WorkFact], language: Language) -> dict[str, str]:
-    """What the sentence says of each work that it names, by the words behind it."""
+def parse_reported_states(
+    sentence: str, works: Iterable[WorkFact], language: Language
+) -> dict[str, str]:
+    """Return the state that ``sentence`` reports for each work that it names, judging by the words after the
+    reference.
+    """
     states: dict[str, str] = {}
     for clause in re.sub("“[^”]*”", "“”", sentence).rstrip(".").split(";"):
         (said,) = [
@@ -100,8 +118,10 @@ def told(sentence: str, works: Iterable[WorkFact], language: Language) -> dict[s
 @LANGUAGES
 @PLANS
 @pytest.mark.parametrize("ticks", [None, True, False])
-def test_every_sentence_is_true(gold: Gold, language: Language, ticks: bool | None) -> None:
-    """``ticks``: as the plan has them, or all boxes so."""
+def test_generated_sentences_report_the_true_state_of_work_and_checkboxes(
+    gold: LabelledPlan, language: Language, ticks: bool | None
+) -> None:
+    """``ticks`` is the value that every checkbox is set to, or None to keep the plan's own."""
     theory = tuple(
         item if ticks is None or item.ticked is None else replace(item, ticked=ticks)
         for item in gold.brief.theory
@@ -109,15 +129,17 @@ def test_every_sentence_is_true(gold: Gold, language: Language, ticks: bool | No
     brief = replace(gold.brief, theory=theory, language=language)
     right = gold.pairs | gold.given_up
 
-    for found, sentence in sentences(brief, right, DraftEngine.CREW):
+    for found, sentence in render_finding_sentences(brief, right, DraftEngine.CREW):
         paired = [work for work in brief.work if found.item and (found.item.id, work.id) in right]
         works = paired if found.item else found.works
         if works:
-            assert told(sentence, brief.work, language) == {work.ref: state(work) for work in works}
+            assert parse_reported_states(sentence, brief.work, language) == {
+                work.ref: state(work) for work in works
+            }
         elif found.item and found.item.ticked:
             assert TICKED_ALONE[language] in sentence
         if found.item:
-            assert_about(
+            assert_checkbox_wording(
                 found.item, sentence, [work for work in works if counts_as_work(work)], language
             )
             unnamed = [work for work in works if work.id not in found.item.refers]
@@ -126,10 +148,10 @@ def test_every_sentence_is_true(gold: Gold, language: Language, ticks: bool | No
             )
 
 
-def assert_about(
+def assert_checkbox_wording(
     item: TheoryFact, sentence: str, works: list[WorkFact], language: Language
 ) -> None:
-    """The box is told where it disagrees with the work, and nowhere else."""
+    """Assert that ``sentence`` contrasts the checkbox with the work exactly when they disagree."""
     ticked, unticked = TICKED[language]
     is_open = any(work.state is ItemState.OPEN for work in works)
     alone = TICKED_ALONE[language] in sentence
@@ -139,12 +161,14 @@ def assert_about(
 
 @pytest.mark.parametrize(
     ("files", "precision", "recall"),
-    [(OWN, 0.8, 0.95), (REAL_SHAPED, 0.9, 0.55)],
+    [(BUNDLED_PLAN_FILES, 0.8, 0.95), (REALISTIC_PLAN_FILES, 0.9, 0.55)],
     ids=["own", "real"],
 )
-def test_words_alone_find_most_pairs(files: list[Path], precision: float, recall: float) -> None:
-    """Our own plans have work that was written to be mistaken for a line's."""
-    total = sum((counted(load(file)) for file in files), Counter[str]())
+def test_word_matching_meets_precision_and_recall_thresholds_on_labelled_plans(
+    files: list[Path], precision: float, recall: float
+) -> None:
+    """The bundled plans contain decoy work that was written to be mistaken for a plan line's work."""
+    total = sum((score_word_matching(load_labelled_plan(file)) for file in files), Counter[str]())
 
     assert total["right"] >= precision * (total["right"] + total["wrong"])
     assert total["right"] >= recall * total["labelled"]
@@ -152,7 +176,7 @@ def test_words_alone_find_most_pairs(files: list[Path], precision: float, recall
 
 
 @PLANS
-def test_the_labelled_plans_are_of_a_size_to_mean_something(gold: Gold) -> None:
+def test_each_labelled_plan_has_enough_items_and_every_kind_of_label(gold: LabelledPlan) -> None:
     assert 10 <= len(gold.brief.theory) <= 30
     assert 10 <= len(gold.brief.work) <= 40
     assert gold.pairs

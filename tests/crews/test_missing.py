@@ -1,4 +1,4 @@
-"""A model is set and CrewAI is missing: the one command that adds it."""
+"""Tests the install command that ecos suggests when a model is configured but CrewAI is missing."""
 
 import json
 import sys
@@ -14,7 +14,7 @@ from bot.crews.settings import CrewSettings, ModelSettings
 WANTED = "'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'"
 
 
-def test_the_libraries_are_those_of_the_extra():
+def test_suggested_libraries_match_the_crew_extra_in_pyproject():
     project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text("utf-8"))
 
     assert [*CREW_REQUIREMENTS] == project["project"]["optional-dependencies"]["crew"]
@@ -28,7 +28,7 @@ def test_the_libraries_are_those_of_the_extra():
         ("pyvenv.cfg", "home = /usr\n", f"PYTHON -m pip install {WANTED}"),
     ],
 )
-def test_each_kind_of_installation_has_its_command(tmp_path, file, text, command):
+def test_crewai_install_command_fits_pipx_uv_and_pip_installations(tmp_path, file, text, command):
     python = tmp_path / "ecos/bin/python"
     python.parent.mkdir(parents=True)
     (tmp_path / "ecos" / file).write_text(text)
@@ -36,7 +36,9 @@ def test_each_kind_of_installation_has_its_command(tmp_path, file, text, command
     assert build_install_command(python) == command.replace("PYTHON", str(python))
 
 
-def test_a_uv_tool_is_installed_again_from_its_clone_while_that_exists(tmp_path, monkeypatch):
+def test_install_command_for_a_uv_tool_reinstalls_from_the_clone_if_it_exists(
+    tmp_path, monkeypatch
+):
     tool, clone = tmp_path / "tool", tmp_path / "clone"
     for folder in (clone, metadata := tool / "ecos-0.1.0.dist-info"):
         folder.mkdir(parents=True)
@@ -55,7 +57,7 @@ def test_a_uv_tool_is_installed_again_from_its_clone_while_that_exists(tmp_path,
     assert build_install_command(tool / "bin/python").startswith("uv pip install --python ")
 
 
-def test_only_a_model_needs_crewai(tmp_path):
+def test_missing_crewai_is_reported_only_when_a_model_is_configured(tmp_path):
     python = tmp_path / "python"
     without_model = CrewSettings(python)
     with_model = replace(without_model, model=ModelSettings("openai/any"))

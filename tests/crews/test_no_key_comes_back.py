@@ -1,4 +1,4 @@
-"""What a provider says of the key or the password that it was sent goes no further than the crew's process."""
+"""Tests that an API key or password that the provider echoes never leaves the crew's process."""
 
 import json
 from pathlib import Path
@@ -8,14 +8,22 @@ import pytest
 from bot.crews.model_client import summarize_error
 from bot.crews.settings import SECRET_PLACEHOLDER, CrewSettings, ModelSettings
 from bot.record.draft import CrewFault
-from tests.crews.answering import review
-from tests.crews.conftest import Home, Homes
-from tests.crews.provider import Behaviour, Messages, Provider, Reply, part_of, said, well
-from tests.crews.roadmap import job
+from tests.crews.answering import make_review_answer
+from tests.crews.conftest import CrewHarness, CrewHarnessFactory
+from tests.crews.provider import (
+    Behaviour,
+    Messages,
+    Provider,
+    Reply,
+    answer_with_word_model,
+    identify_agent,
+    make_completion_reply,
+)
+from tests.crews.roadmap import make_crew_job
 
 KEY = "k-e-y"
 BASIC = "dXNlcjpzM2NyZXQ="
-"""``user:s3cret``, as it is sent."""
+"""``user:s3cret`` in Base64, as basic authentication sends it."""
 
 
 def quoting(*secrets: str) -> Behaviour:
@@ -23,10 +31,10 @@ def quoting(*secrets: str) -> Behaviour:
     return lambda _: Reply(401, told.encode())
 
 
-def test_an_error_that_quotes_the_key_is_told_without_it(asking: Home, provider: Provider) -> None:
+def test_api_key_is_redacted_from_provider_errors(asking: CrewHarness, provider: Provider) -> None:
     provider.behaviour = quoting(KEY)
 
-    finished = asking.run(job())
+    finished = asking.run(make_crew_job())
 
     assert provider.keys >= {f"Bearer {KEY}"}
     assert finished.fault is CrewFault.DENIED
@@ -35,7 +43,7 @@ def test_an_error_that_quotes_the_key_is_told_without_it(asking: Home, provider:
 
 
 @pytest.mark.parametrize("before", range(280, 300))
-def test_an_error_that_is_cut_short_ends_in_no_part_of_the_key(before: int) -> None:
+def test_truncated_error_does_not_end_in_part_of_the_api_key(before: int) -> None:
     told = summarize_error(
         ValueError("x" * (before - len("ValueError: ")) + KEY), ModelSettings(key=KEY)
     )
@@ -45,34 +53,38 @@ def test_an_error_that_is_cut_short_ends_in_no_part_of_the_key(before: int) -> N
 
 
 @pytest.mark.long
-def test_a_password_in_the_address_is_sent_and_never_told(
-    homes: Homes, python: Path, provider: Provider
+def test_password_in_provider_url_is_sent_as_basic_auth_and_redacted_from_errors(
+    homes: CrewHarnessFactory, python: Path, provider: Provider
 ) -> None:
     provider.behaviour = quoting("s3cret", BASIC, "http://user:s3cret@127.0.0.1")
     address = provider.url.replace("//", "//user:s3cret@")
 
     finished = homes.build(
         CrewSettings(python, ModelSettings("openai/fake", address, key=KEY))
-    ).run(job())
+    ).run(make_crew_job())
 
     assert provider.keys == {f"Basic {BASIC}"}
     assert "no access with" in str(finished.trouble)
-    assert not [one for one in ("s3cret", BASIC) if one in str(finished.trouble)]
+    assert not [secret for secret in ("s3cret", BASIC) if secret in str(finished.trouble)]
 
 
 @pytest.mark.long
-def test_an_answer_that_quotes_the_key_is_kept_without_it(
-    homes: Homes, python: Path, provider: Provider, tmp_path: Path
+def test_api_key_is_redacted_from_stored_and_recorded_model_answers(
+    homes: CrewHarnessFactory, python: Path, provider: Provider, tmp_path: Path
 ) -> None:
     def indiscreet(messages: Messages) -> Reply:
-        refusal = review({}, {"T2": ["W2"]}, f"your key is {KEY}")
-        return said(refusal) if part_of(messages) == "review" else well(messages)
+        refusal = make_review_answer({}, {"T2": ["W2"]}, f"your key is {KEY}")
+        return (
+            make_completion_reply(refusal)
+            if identify_agent(messages) == "review"
+            else answer_with_word_model(messages)
+        )
 
     provider.behaviour = indiscreet
     model = ModelSettings("openai/fake", provider.url, key=KEY, record=str(tmp_path / "tape"))
     home = homes.build(CrewSettings(python, model))
 
-    home.run(job())
+    home.run(make_crew_job())
     recorded = [file.read_text("utf-8") for file in (tmp_path / "tape").iterdir()]
 
     assert f"your key is {SECRET_PLACEHOLDER}" in home.steps[1].answer

@@ -1,4 +1,4 @@
-"""Whatever becomes of a crew's process, its run ends with pairs, and nothing of it is left behind."""
+"""Tests that a crew run returns pairs and leaves no process behind, whatever happens to the crew's process."""
 
 import asyncio
 import os
@@ -20,22 +20,22 @@ from bot.crews.shell import CrewPool
 from bot.record.draft import CrewFault, DraftEngine
 from bot.system.own_process import LOWEST_PRIORITY_NICENESS, use_idle_priority
 from bot.vocabulary import Duration
-from tests.crews.conftest import Home, Homes
-from tests.crews.provider import Messages, Provider, Reply, part_of, well
-from tests.crews.roadmap import PLAN, job
+from tests.crews.conftest import CrewHarness, CrewHarnessFactory
+from tests.crews.provider import Messages, Provider, Reply, answer_with_word_model, identify_agent
+from tests.crews.roadmap import PLAN, make_crew_job
 
 MODEL = ModelSettings("openai/never-asked", "http://127.0.0.1:9")
 
 
-def children(pid: int) -> list[int]:
+def list_child_pids(pid: int) -> list[int]:
     if not Path(f"/proc/self/task/{os.getpid()}/children").exists():
         pytest.skip("this system does not tell the children of a process")
     listed = Path(f"/proc/{pid}/task/{pid}/children").read_text("ascii")
     return [int(child) for child in listed.split()]
 
 
-def alive(pid: int) -> bool:
-    """Neither gone nor dead and not yet buried by whoever has to."""
+def is_process_alive(pid: int) -> bool:
+    """Return whether the process exists and is not a zombie."""
     try:
         status = Path(f"/proc/{pid}/stat").read_text("ascii", "replace")
     except OSError:
@@ -43,8 +43,8 @@ def alive(pid: int) -> bool:
     return status.rpartition(")")[2].split()[0] != "Z"
 
 
-def supervisor(home: Home) -> int:
-    pipe = home.house._pipe
+def get_supervisor_pid(home: CrewHarness) -> int:
+    pipe = home.crew_pool._pipe
     assert pipe is not None
     assert pipe._process is not None
     return pipe._process.pid
@@ -52,15 +52,15 @@ def supervisor(home: Home) -> int:
 
 @pytest.mark.parametrize("background", [True, False])
 @pytest.mark.long
-def test_crews_run_where_a_core_has_nothing_else_to_do_unless_told_otherwise(
-    background: bool, homes: Homes, tmp_path: Path
+def test_crew_supervisor_uses_idle_scheduling_only_in_background_mode(
+    background: bool, homes: CrewHarnessFactory, tmp_path: Path
 ) -> None:
     idle = "import os; os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))"
     if subprocess.run([sys.executable, "-c", idle], capture_output=True, check=False).returncode:
         pytest.skip("this system knows no idle work")
     told = tmp_path / "told"
     say = "str((os.sched_getscheduler(0), os.getsid(0), os.getpgid(0) == os.getpid()))"
-    python = interpreter(
+    python = write_fake_interpreter(
         tmp_path,
         "import os, sys\nsys.path.append(os.environ['PYTHONPATH'])\nsys.argv = sys.argv[3:]\n"
         "from bot.crews import supervisor\n"
@@ -70,7 +70,7 @@ def test_crews_run_where_a_core_has_nothing_else_to_do_unless_told_otherwise(
 
     async def run() -> None:
         house = CrewPool(CrewSettings(python, MODEL, background=background))
-        await house.run(job(), lambda step: None)
+        await house.run(make_crew_job(), lambda step: None)
         await house.close()
 
     homes.runner.run(run())
@@ -81,7 +81,9 @@ def test_crews_run_where_a_core_has_nothing_else_to_do_unless_told_otherwise(
     )
 
 
-def test_where_there_is_no_idle_work_crews_come_last(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_crews_fall_back_to_lowest_nice_priority_without_idle_scheduling(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     values: list[int] = []
     monkeypatch.setattr("os.nice", values.append)
 
@@ -94,42 +96,48 @@ def test_where_there_is_no_idle_work_crews_come_last(monkeypatch: pytest.MonkeyP
 
 
 @pytest.mark.long
-def test_a_supervisor_that_nobody_needs_ends_and_the_next_run_has_another(
-    homes: Homes, asking: Home, provider: Provider
+def test_idle_supervisor_exits_and_the_next_run_starts_a_new_supervisor(
+    homes: CrewHarnessFactory, asking: CrewHarness, provider: Provider
 ) -> None:
     brisk = homes.build(replace(asking.crew_settings, idle=Duration(50)))
 
     async def worked_and_gone() -> int:
-        assert (await brisk.house.run(job(), lambda step: None)).engine is DraftEngine.CREW
-        pid, pipe = supervisor(brisk), brisk.house._pipe
+        assert (
+            await brisk.crew_pool.run(make_crew_job(), lambda step: None)
+        ).engine is DraftEngine.CREW
+        pid, pipe = get_supervisor_pid(brisk), brisk.crew_pool._pipe
         assert pipe is not None
         await pipe._lifecycle_task
-        assert brisk.house._pipe is None
+        assert brisk.crew_pool._pipe is None
         return pid
 
     first, second = (homes.runner.run(worked_and_gone()) for _ in range(2))
 
     assert first != second
-    assert not alive(first)
-    assert not alive(second)
+    assert not is_process_alive(first)
+    assert not is_process_alive(second)
 
 
-def test_a_run_that_takes_too_long_is_killed(hasty: Home, provider: Provider) -> None:
+def test_crew_run_past_its_deadline_is_killed(hasty: CrewHarness, provider: Provider) -> None:
     provider.behaviour = provider.hang
 
-    finished = hasty.run(job())
+    finished = hasty.run(make_crew_job())
 
     assert finished.trouble == "the crew took more than 2 s"
     assert finished.fault is CrewFault.LATE
     assert finished.engine is DraftEngine.TEMPLATE
-    assert children(supervisor(hasty)) == []
+    assert list_child_pids(get_supervisor_pid(hasty)) == []
 
 
-def test_a_run_that_is_cancelled_leaves_no_process(asking: Home, provider: Provider) -> None:
-    asking.run(job())
-    before = supervisor(asking)
+def test_cancelled_crew_run_leaves_no_child_process(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    asking.run(make_crew_job())
+    before = get_supervisor_pid(asking)
     provider.behaviour = lambda messages: (
-        provider.hang(messages) if part_of(messages) == "review" else well(messages)
+        provider.hang(messages)
+        if identify_agent(messages) == "review"
+        else answer_with_word_model(messages)
     )
     heard: list[Step] = []
 
@@ -140,20 +148,22 @@ def test_a_run_that_is_cancelled_leaves_no_process(asking: Home, provider: Provi
             heard.append(step)
             stepped.set()
 
-        running = asyncio.create_task(asking.house.run(job(), hear))
+        running = asyncio.create_task(asking.crew_pool.run(make_crew_job(), hear))
         await stepped.wait()
         running.cancel()
         with pytest.raises(asyncio.CancelledError):
             await running
-        return children(supervisor(asking))
+        return list_child_pids(get_supervisor_pid(asking))
 
     assert asking.runner.run(cancelled()) == []
-    assert supervisor(asking) == before, "its process was killed, and no other"
+    assert get_supervisor_pid(asking) == before, "its process was killed, and no other"
     assert [step.name for step in heard] == ["matching"], "what was done is known at once"
 
 
 @pytest.mark.long
-def test_at_most_two_run_at_once_and_the_others_wait(asking: Home, provider: Provider) -> None:
+def test_at_most_two_crews_run_concurrently_and_the_others_wait(
+    asking: CrewHarness, provider: Provider
+) -> None:
     pair = threading.Barrier(2)
     most = 0
 
@@ -161,84 +171,88 @@ def test_at_most_two_run_at_once_and_the_others_wait(asking: Home, provider: Pro
         nonlocal most
         if len(provider.asked) <= 2:
             pair.wait()  # two of them, whatever the others do
-        pipe = asking.house._pipe
+        pipe = asking.crew_pool._pipe
         assert pipe is not None
         most = max(most, len(pipe._queue_by_run))
-        return well(messages)
+        return answer_with_word_model(messages)
 
     provider.behaviour = counting
-    finished = asking.run_all(*[job()] * 5)
+    finished = asking.run_all(*[make_crew_job()] * 5)
 
-    assert [one.engine for one in finished] == [DraftEngine.CREW] * 5
+    assert [result.engine for result in finished] == [DraftEngine.CREW] * 5
     assert most == 2
 
 
 @pytest.mark.long
-def test_a_supervisor_that_is_killed_takes_its_runs_along_and_is_replaced(
-    asking: Home, provider: Provider, monkeypatch: pytest.MonkeyPatch
+def test_killing_the_supervisor_ends_its_crew_processes_and_the_next_run_replaces_it(
+    asking: CrewHarness, provider: Provider, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.crews.pipe.ChildProcess.kill", lambda *_: None)
-    asking.run(job())
-    before = supervisor(asking)
+    asking.run(make_crew_job())
+    before = get_supervisor_pid(asking)
     victims: list[int] = []
 
     def murder(messages: Messages) -> Reply:
         if not victims:
-            victims.extend(os.pidfd_open(child) for child in children(before))
+            victims.extend(os.pidfd_open(child) for child in list_child_pids(before))
             provider.asked.clear()
             os.kill(before, signal.SIGKILL)
         return provider.hang(messages)
 
     provider.behaviour = murder
-    finished = asking.run(job())
+    finished = asking.run(make_crew_job())
     (victim,) = victims
     select.select([victim], [], [])  # until it is dead
     os.close(victim)
 
     assert finished.trouble == "the crews' supervisor ended"
     assert provider.asked == [], "it would have tried again before it ended by itself"
-    provider.behaviour = well
-    assert asking.run(job()).engine is DraftEngine.CREW
-    assert supervisor(asking) != before
+    provider.behaviour = answer_with_word_model
+    assert asking.run(make_crew_job()).engine is DraftEngine.CREW
+    assert get_supervisor_pid(asking) != before
 
 
 @pytest.mark.long
-def test_a_process_that_is_killed_ends_its_run_alone(asking: Home, provider: Provider) -> None:
-    asking.run(job())
-    pid = supervisor(asking)
+def test_killed_crew_process_fails_only_its_own_run_and_the_supervisor_survives(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    asking.run(make_crew_job())
+    pid = get_supervisor_pid(asking)
 
     def murder(messages: Messages) -> Reply:
-        os.kill(children(pid)[0], signal.SIGKILL)
+        os.kill(list_child_pids(pid)[0], signal.SIGKILL)
         return provider.hang(messages)
 
     provider.behaviour = murder
-    finished = asking.run(job())
-    provider.behaviour = well
+    finished = asking.run(make_crew_job())
+    provider.behaviour = answer_with_word_model
 
     assert finished.trouble == "the crew's process ended before its course: killed by signal 9"
-    assert asking.run(job()).engine is DraftEngine.CREW
-    assert supervisor(asking) == pid
+    assert asking.run(make_crew_job()).engine is DraftEngine.CREW
+    assert get_supervisor_pid(asking) == pid
 
 
 @pytest.mark.long
-def test_a_supervisor_that_stands_still_is_killed(
-    hasty: Home, provider: Provider, monkeypatch: pytest.MonkeyPatch
+def test_frozen_supervisor_is_killed_after_the_deadline(
+    hasty: CrewHarness, provider: Provider, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.crews.pipe.KILL_GRACE_SECONDS", 0.1)
-    pid = supervisor(hasty)
+    pid = get_supervisor_pid(hasty)
     os.kill(pid, signal.SIGSTOP)
 
-    finished = hasty.run(job())
+    finished = hasty.run(make_crew_job())
 
     assert finished.trouble == "the crew took more than 2 s"
     assert finished.fault is CrewFault.LATE
-    assert not alive(pid)
+    assert not is_process_alive(pid)
 
 
 @pytest.mark.long
-def test_a_supervisor_ends_when_its_bot_is_gone(asking: Home, provider: Provider) -> None:
-    asking.run(job())
-    pipe = asking.house._pipe
+def test_supervisor_exits_when_the_bot_closes_its_stdin(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    asking.run(make_crew_job())
+    pipe = asking.crew_pool._pipe
     assert isinstance(pipe, SupervisorConnection)
     process = pipe._process
     assert process is not None
@@ -250,9 +264,9 @@ def test_a_supervisor_ends_when_its_bot_is_gone(asking: Home, provider: Provider
 
 @pytest.mark.long
 def test_crews_run_without_fork(
-    homes: Homes, asking: Home, provider: Provider, tmp_path: Path
+    homes: CrewHarnessFactory, asking: CrewHarness, provider: Provider, tmp_path: Path
 ) -> None:
-    """As on Windows and macOS."""
+    """Crews must work with the ``spawn`` start method, as on Windows and macOS."""
     (tmp_path / "sitecustomize.py").write_text(
         "import os, bot.system.own_process as own\nown.START_METHOD = 'spawn'\nos.fork = None\n"
     )
@@ -260,7 +274,7 @@ def test_crews_run_without_fork(
     wrapped.write_text(f'#!/bin/sh\nPYTHONPATH="$PYTHONPATH:{tmp_path}" exec "{python}" "$@"\n')
     wrapped.chmod(0o755)
 
-    finished = homes.build(replace(asking.crew_settings, python=wrapped)).run(job())
+    finished = homes.build(replace(asking.crew_settings, python=wrapped)).run(make_crew_job())
 
     assert (finished.engine, finished.trouble) == (DraftEngine.CREW, None)
     assert provider.asked
@@ -269,21 +283,27 @@ def test_crews_run_without_fork(
 # The same without CrewAI: an interpreter that is none.
 
 
-def interpreter(folder: Path, script: str) -> Path:
-    """One that runs ``script``, whatever it is told to run."""
+def write_fake_interpreter(folder: Path, script: str) -> Path:
+    """Write an executable that runs ``script``, whatever arguments it gets, and return its path."""
     python = folder / "python"
     python.write_text(f"#!{sys.executable}\n{script}")
     python.chmod(0o755)
     return python
 
 
-def ended(homes: Homes, tmp_path: Path, script: str, **limits: Duration) -> Finished:
-    """How a run ends where this is the interpreter of crews."""
-    return homes.build(CrewSettings(interpreter(tmp_path, script), MODEL), **limits).run(job())
+def run_with_fake_interpreter(
+    homes: CrewHarnessFactory, tmp_path: Path, script: str, **limits: Duration
+) -> Finished:
+    """Run a job with ``script`` in place of the crews' interpreter, and return the result."""
+    return homes.build(CrewSettings(write_fake_interpreter(tmp_path, script), MODEL), **limits).run(
+        make_crew_job()
+    )
 
 
-def test_without_an_environment_titles_are_compared(homes: Homes, tmp_path: Path) -> None:
-    finished = homes.build(CrewSettings(tmp_path / "none", MODEL)).run(job())
+def test_missing_crew_interpreter_falls_back_to_title_matching(
+    homes: CrewHarnessFactory, tmp_path: Path
+) -> None:
+    finished = homes.build(CrewSettings(tmp_path / "none", MODEL)).run(make_crew_job())
 
     assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is CrewFault.ABSENT
@@ -302,10 +322,10 @@ def test_without_an_environment_titles_are_compared(homes: Homes, tmp_path: Path
         ("print('x' * 9_000_000)", "the crews' supervisor wrote a line that does not end"),
     ],
 )
-def test_a_supervisor_that_is_none_leaves_the_titles(
-    homes: Homes, tmp_path: Path, script: str, told: str
+def test_supervisor_that_exits_or_prints_garbage_falls_back_to_title_matching(
+    homes: CrewHarnessFactory, tmp_path: Path, script: str, told: str
 ) -> None:
-    finished = ended(homes, tmp_path, script)
+    finished = run_with_fake_interpreter(homes, tmp_path, script)
 
     assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is CrewFault.BROKEN
@@ -335,31 +355,33 @@ STEP = (
         ('{"run": 1, "ended": "exit status 3"}', "ended before its course: exit status 3"),
     ],
 )
-def test_a_process_that_lies_about_its_course_is_not_believed(
-    homes: Homes, tmp_path: Path, line: str, told: str, monkeypatch: pytest.MonkeyPatch
+def test_invalid_messages_or_early_stop_of_a_crew_process_fall_back_to_title_matching(
+    homes: CrewHarnessFactory, tmp_path: Path, line: str, told: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.crews.pipe.KILL_GRACE_SECONDS", 0.1)
     say = f"{READY}sys.stdin.readline()\nprint({line!r}, flush=True)\nsys.stdin.read()"
 
-    finished = ended(homes, tmp_path, say)
+    finished = run_with_fake_interpreter(homes, tmp_path, say)
 
     assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is (CrewFault.LATE if told == "no luck" else CrewFault.BROKEN)
     assert told in str(finished.trouble)
 
 
-def test_a_supervisor_that_never_gets_ready_is_given_up(homes: Homes, tmp_path: Path) -> None:
-    """And a run's own deadline, here none at all, does not begin before CrewAI is imported."""
+def test_supervisor_startup_times_out_if_it_never_becomes_ready(
+    homes: CrewHarnessFactory, tmp_path: Path
+) -> None:
+    """The run's own deadline, which is zero here, does not begin before CrewAI is imported."""
     limits = {"deadline": Duration(0), "start": Duration(200)}
 
-    finished = ended(homes, tmp_path, "import sys\nsys.stdin.read()", **limits)
+    finished = run_with_fake_interpreter(homes, tmp_path, "import sys\nsys.stdin.read()", **limits)
 
     assert finished.trouble == "CrewAI was not imported within 0.2 s"
     assert finished.fault is CrewFault.LATE
 
 
-def test_what_no_supervisor_explains_is_told_at_once(
-    homes: Homes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+def test_unexpected_error_while_starting_the_supervisor_propagates(
+    homes: CrewHarnessFactory, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def broken(*_: object, **__: object) -> None:
         raise ValueError("unexpected")
@@ -367,14 +389,18 @@ def test_what_no_supervisor_explains_is_told_at_once(
     monkeypatch.setattr("bot.crews.pipe.ChildProcess.start", broken)
 
     async def hopeless() -> None:
-        await CrewPool(CrewSettings(tmp_path / "python", MODEL)).run(job(), lambda step: None)
+        await CrewPool(CrewSettings(tmp_path / "python", MODEL)).run(
+            make_crew_job(), lambda step: None
+        )
 
     with pytest.raises(ValueError, match="unexpected"):
         homes.runner.run(hopeless())
 
 
-def test_closed_crews_compare_titles(homes: Homes, tmp_path: Path) -> None:
+def test_run_on_a_closed_crew_pool_reports_that_the_pool_is_closed(
+    homes: CrewHarnessFactory, tmp_path: Path
+) -> None:
     home = homes.build(CrewSettings(tmp_path / "none", MODEL))
-    homes.runner.run(home.house.close())
+    homes.runner.run(home.crew_pool.close())
 
-    assert home.run(job()).trouble == "the crews were closed"
+    assert home.run(make_crew_job()).trouble == "the crews were closed"

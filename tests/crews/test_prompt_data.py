@@ -1,4 +1,4 @@
-"""The data block: read back whole, closed by nobody's words, and free of what a reader would not see."""
+"""The data block of a prompt parses back in full, cannot be closed by issue text, and contains no hidden text."""
 
 import json
 from dataclasses import replace
@@ -29,7 +29,9 @@ hostile = st.lists(
 
 
 @given(briefs(), hostile, st.text())
-def test_nobodys_words_close_the_block(brief: Brief, words: str, around: str) -> None:
+def test_issue_text_cannot_escape_the_prompt_data_block(
+    brief: Brief, words: str, around: str
+) -> None:
     work = tuple(replace(fact, title=words, body=words, ref=words) for fact in brief.work)
     theory = tuple(replace(fact, words=words) for fact in brief.theory)
     brief = replace(brief, work=work, theory=theory, title=words)
@@ -46,7 +48,7 @@ def test_nobodys_words_close_the_block(brief: Brief, words: str, around: str) ->
 
 
 @given(briefs())
-def test_a_model_sees_what_a_reader_sees_and_no_number_of_an_item(brief: Brief) -> None:
+def test_prompt_data_has_no_hidden_characters_html_comments_or_repository_ids(brief: Brief) -> None:
     work = tuple(
         replace(fact, item=replace(fact.item, repo=RepoId(987654321))) for fact in brief.work
     )
@@ -59,7 +61,9 @@ def test_a_model_sees_what_a_reader_sees_and_no_number_of_an_item(brief: Brief) 
 
 
 @given(st.one_of(hostile, st.text(st.characters(exclude_categories=()))), st.integers(1, 300))
-def test_plain_words_stay_plain(words: str, limit: int) -> None:
+def test_sanitizing_text_is_idempotent_and_gives_one_visible_line_within_the_limit(
+    words: str, limit: int
+) -> None:
     line = to_plain_line(words, limit)
 
     assert len(line) <= limit
@@ -83,7 +87,9 @@ def test_plain_words_stay_plain(words: str, limit: int) -> None:
         ("abcdef", "abcd…"),
     ],
 )
-def test_what_is_seen_of_words(words: str, seen: str) -> None:
+def test_sanitizing_text_strips_html_comments_and_hidden_characters_and_truncates(
+    words: str, seen: str
+) -> None:
     assert to_plain_line(words, 5 if words == "abcdef" else 99) == seen
 
 
@@ -96,13 +102,15 @@ def test_what_is_seen_of_words(words: str, seen: str) -> None:
         f"{DATA_BLOCK_START}x{DATA_BLOCK_END}",
     ],
 )
-def test_a_prompt_without_a_block_is_refused(prompt: str) -> None:
+def test_parsing_a_prompt_without_a_valid_data_block_raises(prompt: str) -> None:
     with pytest.raises(MalformedJson):
         parse_data_block(prompt)
 
 
 @given(briefs())
-def test_the_words_of_a_good_brief_are_not_changed_by_escapes(brief: Brief) -> None:
+def test_title_with_special_characters_round_trips_through_the_prompt_data_block(
+    brief: Brief,
+) -> None:
     read = parse_data_block(render_data_block(replace(brief, title="a < b > c \\u003c “é”")))
 
     assert read["target"] == {"ref": brief.ref, "title": "a < b > c \\u003c “é”"}

@@ -1,4 +1,4 @@
-"""CrewAI's real way to a provider, against one here that behaves in every way: each run ends and says why."""
+"""Real CrewAI calls a fake model provider that succeeds or fails in many ways. Every crew run ends and reports why."""
 
 import json
 from collections.abc import Callable
@@ -13,39 +13,52 @@ from bot.crews.port import Finished
 from bot.features.drafts.writers.theory import render_comparison_section
 from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.vocabulary import Duration
-from tests.crews.answering import matching, review
-from tests.crews.conftest import Home, Homes
+from tests.crews.answering import make_matching_answer, make_review_answer
+from tests.crews.conftest import CrewHarness, CrewHarnessFactory
 from tests.crews.injections import INJECTIONS
-from tests.crews.provider import Behaviour, Messages, Provider, Reply, part_of, said, well
-from tests.crews.roadmap import AMPLE, PLAN, T2, T3, W2, W3, job
+from tests.crews.provider import (
+    Behaviour,
+    Messages,
+    Provider,
+    Reply,
+    answer_with_word_model,
+    identify_agent,
+    make_completion_reply,
+)
+from tests.crews.roadmap import AMPLE_ALLOWANCE, PLAN, T2, T3, W2, W3, make_crew_job
 
 
-def html(_: Messages) -> Reply:
+def reply_with_login_page(_: Messages) -> Reply:
     return Reply(body=b"<html>Please log in</html>", type="text/html")
 
 
-def playing(**answers: str | Callable[[Messages], Reply]) -> Behaviour:
-    """``matching`` and ``review`` as given; whoever is not given answers well."""
+def reply_by_agent(**answers: str | Callable[[Messages], Reply]) -> Behaviour:
+    """Return a provider behaviour that replies to ``matching`` and ``review`` prompts as given.
+
+    An agent that is not given answers correctly.
+    """
 
     def behaviour(messages: Messages) -> Reply:
-        answer = answers.get(part_of(messages), well)
-        return said(answer) if isinstance(answer, str) else answer(messages)
+        answer = answers.get(identify_agent(messages), answer_with_word_model)
+        return make_completion_reply(answer) if isinstance(answer, str) else answer(messages)
 
     return behaviour
 
 
-def test_a_crew_of_two_finds_pairs(asking: Home, provider: Provider) -> None:
-    finished = asking.run(job())
+def test_matcher_and_reviewer_pair_plan_lines_with_issues_in_one_call_each(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    finished = asking.run(make_crew_job())
 
     assert (finished.engine, finished.trouble, finished.fault) == (DraftEngine.CREW, None, None)
     assert finished.pairs == ((T2, W2),)
-    assert [part_of(messages) for messages in provider.asked] == ["matching", "review"]
+    assert [identify_agent(messages) for messages in provider.asked] == ["matching", "review"]
     assert [step.name for step in asking.steps] == ["matching", "review"]
     assert [(s.spent.calls, s.spent.tokens) for s in asking.steps] == [(1, 1_100)] * 2
     assert provider.keys == {"Bearer k-e-y"}
 
 
-LIMITED = b'{"error": {"message": "Rate limit reached: too many requests"}}'
+RATE_LIMIT_BODY = b'{"error": {"message": "Rate limit reached: too many requests"}}'
 """CrewAI asks again when an error has such words."""
 
 
@@ -63,13 +76,21 @@ FAULTS = {
     [
         (lambda _: Reply(500, b"{}"), "matching: InternalServerError", 2),
         (lambda _: Reply(429, b"{}"), "matching: RateLimitError", 2),
-        (lambda _: Reply(429, LIMITED), "matching: RateLimitError", 2),
+        (lambda _: Reply(429, RATE_LIMIT_BODY), "matching: RateLimitError", 2),
         (lambda _: Reply(401, b"{}"), "matching: AuthenticationError", 1),
-        (html, "matching: AttributeError", 1),
+        (reply_with_login_page, "matching: AttributeError", 1),
         (lambda _: Reply(body=b"{not JSON"), "matching: ", 1),
-        (lambda _: said("I think that all is done."), "expected JSON and nothing else", 3),
-        (lambda _: said('{"pairs":[{"theory":"T9","work":["W1"]}]}'), "found 'T9'", 3),
-        (lambda _: said('{"sentences":[]}'), 'the key "pairs"', 3),
+        (
+            lambda _: make_completion_reply("I think that all is done."),
+            "expected JSON and nothing else",
+            3,
+        ),
+        (
+            lambda _: make_completion_reply('{"pairs":[{"theory":"T9","work":["W1"]}]}'),
+            "found 'T9'",
+            3,
+        ),
+        (lambda _: make_completion_reply('{"sentences":[]}'), 'the key "pairs"', 3),
     ],
     ids=[
         "500",
@@ -83,12 +104,12 @@ FAULTS = {
         "another shape",
     ],
 )
-def test_a_provider_that_fails_leaves_the_titles(
-    asking: Home, provider: Provider, behaviour: Behaviour, told: str, calls: int
+def test_provider_failure_falls_back_to_matching_by_title_and_reports_the_fault(
+    asking: CrewHarness, provider: Provider, behaviour: Behaviour, told: str, calls: int
 ) -> None:
     provider.behaviour = behaviour
 
-    finished = asking.run(job())
+    finished = asking.run(make_crew_job())
 
     assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is FAULTS.get(told.removeprefix("matching: "), CrewFault.UNANSWERED)
@@ -100,13 +121,13 @@ def test_a_provider_that_fails_leaves_the_titles(
 
 
 @pytest.mark.long
-def test_a_call_that_hangs_is_given_up_and_tried_again(
-    homes: Homes, asking: Home, provider: Provider
+def test_hanging_model_call_times_out_and_is_retried_once(
+    homes: CrewHarnessFactory, asking: CrewHarness, provider: Provider
 ) -> None:
     provider.behaviour = provider.hang
     model = replace(asking.crew_settings.model, timeout=Duration(1_000))
 
-    finished = homes.build(replace(asking.crew_settings, model=model)).run(job())
+    finished = homes.build(replace(asking.crew_settings, model=model)).run(make_crew_job())
 
     assert finished.engine is DraftEngine.TEMPLATE
     assert "time" in str(finished.trouble).lower()
@@ -114,17 +135,19 @@ def test_a_call_that_hangs_is_given_up_and_tried_again(
     assert len(provider.asked) == 2
 
 
-def test_what_failed_once_is_asked_again(asking: Home, provider: Provider) -> None:
-    provider.behaviour = lambda messages: Reply(503) if len(provider.asked) == 1 else well(messages)
+def test_model_call_is_retried_after_a_503(asking: CrewHarness, provider: Provider) -> None:
+    provider.behaviour = lambda messages: (
+        Reply(503) if len(provider.asked) == 1 else answer_with_word_model(messages)
+    )
 
-    finished = asking.run(job())
+    finished = asking.run(make_crew_job())
 
     assert finished.engine is DraftEngine.CREW
     assert [step.spent.calls for step in asking.steps] == [2, 1]
 
 
-def refusing(provider: Provider, *parameters: str) -> Behaviour:
-    """As OpenAI's newer models do: one parameter is named at a time."""
+def reject_parameters(provider: Provider, *parameters: str) -> Behaviour:
+    """Return a provider behaviour that rejects ``parameters`` one at a time, as OpenAI's newer models do."""
 
     def behaviour(messages: Messages) -> Reply:
         for name in parameters:
@@ -132,46 +155,46 @@ def refusing(provider: Provider, *parameters: str) -> Behaviour:
                 words = f"Unsupported parameter: '{name}' is not supported with this model."
                 error = {"message": words, "param": name, "code": "unsupported_parameter"}
                 return Reply(400, json.dumps({"error": error}).encode())
-        return well(messages)
+        return answer_with_word_model(messages)
 
     return behaviour
 
 
 @pytest.mark.parametrize("refused", [("max_tokens", "temperature"), ("temperature",)])
-def test_a_model_that_refuses_parameters_is_asked_without_them(
-    asking: Home, provider: Provider, refused: tuple[str, ...]
+def test_model_call_is_retried_without_unsupported_parameters(
+    asking: CrewHarness, provider: Provider, refused: tuple[str, ...]
 ) -> None:
-    provider.behaviour = refusing(provider, *refused)
+    provider.behaviour = reject_parameters(provider, *refused)
 
-    finished = asking.run(job())
+    finished = asking.run(make_crew_job())
 
     assert finished.engine is DraftEngine.CREW
     assert len(provider.asked) == 3, "the second agent knows what the first one learned"
     always = {"model", "response_format", "stream", "stream_options"}
-    assert [sorted(one.keys() - always) for one in provider.settings] == [
+    assert [sorted(request.keys() - always) for request in provider.settings] == [
         ["max_tokens", "temperature"],
         ["max_completion_tokens"],
         ["max_completion_tokens"],
     ]
 
 
-def test_another_400_is_asked_again_without_the_schema_and_then_without_the_stream(
-    asking: Home, provider: Provider
+def test_unrecognized_400_is_retried_without_the_schema_and_then_without_streaming(
+    asking: CrewHarness, provider: Provider
 ) -> None:
     words = "max_tokens is too large: this model supports at most 2048"
     provider.behaviour = lambda _: Reply(400, json.dumps({"error": {"message": words}}).encode())
 
-    assert words in str(asking.run(job()).trouble)
-    assert ["response_format" in one for one in provider.settings] == [True, False, False]
-    assert ["stream" in one for one in provider.settings] == [True, True, False]
+    assert words in str(asking.run(make_crew_job()).trouble)
+    assert ["response_format" in request for request in provider.settings] == [True, False, False]
+    assert ["stream" in request for request in provider.settings] == [True, True, False]
 
 
 @pytest.mark.parametrize("refused", ["stream_options", "stream"])
-def test_a_server_that_refuses_to_stream_or_to_count_is_charged(
-    asking: Home, provider: Provider, refused: str
+def test_tokens_are_charged_when_the_server_rejects_streaming_or_usage_reports(
+    asking: CrewHarness, provider: Provider, refused: str
 ) -> None:
     def stream_without_usage(messages: Messages) -> Reply:
-        reply = refusing(provider, refused)(messages)
+        reply = reject_parameters(provider, refused)(messages)
         if reply.status != 200 or "stream" not in provider.settings[-1]:
             return reply
         chunk = {"choices": [{"delta": json.loads(reply.body)["choices"][0]["message"]}]}
@@ -180,22 +203,28 @@ def test_a_server_that_refuses_to_stream_or_to_count_is_charged(
 
     provider.behaviour = stream_without_usage
 
-    finished = asking.run(job())
+    finished = asking.run(make_crew_job())
 
     assert (finished.engine, finished.pairs) == (DraftEngine.CREW, ((T2, W2),))
     assert asking.steps[-1].spent.calls == 1
     assert 300 < asking.steps[-1].spent.tokens < 4_000
 
 
-def test_a_wrong_answer_is_handed_back_with_the_reason_and_all_it_needs(
-    asking: Home, provider: Provider
+def test_malformed_model_answer_is_retried_with_the_error_and_the_earlier_answer(
+    asking: CrewHarness, provider: Provider
 ) -> None:
     def hasty(messages: Messages) -> Reply:
-        wrote = [part_of(one) for one in provider.asked].count(part_of(messages))
-        return said('{"pairs":"all"}') if wrote == 1 else well(messages)
+        wrote = [identify_agent(prompt) for prompt in provider.asked].count(
+            identify_agent(messages)
+        )
+        return (
+            make_completion_reply('{"pairs":"all"}')
+            if wrote == 1
+            else answer_with_word_model(messages)
+        )
 
-    provider.behaviour = playing(review=hasty)
-    finished = asking.run(job())
+    provider.behaviour = reply_by_agent(review=hasty)
+    finished = asking.run(make_crew_job())
     again = provider.asked[2][-1]["content"]
 
     assert finished.engine is DraftEngine.CREW
@@ -204,21 +233,23 @@ def test_a_wrong_answer_is_handed_back_with_the_reason_and_all_it_needs(
     assert [step.spent.calls for step in asking.steps] == [1, 2]
 
 
-def test_a_refused_pair_sends_the_matcher_back_with_the_reason(
-    asking: Home, provider: Provider
+def test_pair_rejected_by_the_reviewer_reruns_the_matcher_with_the_reason(
+    asking: CrewHarness, provider: Provider
 ) -> None:
-    provider.behaviour = playing(
+    provider.behaviour = reply_by_agent(
         matching=lambda messages: (
-            said(matching(T3=["W3"])) if len(provider.asked) == 1 else well(messages)
+            make_completion_reply(make_matching_answer(T3=["W3"]))
+            if len(provider.asked) == 1
+            else answer_with_word_model(messages)
         ),
         review=lambda messages: (
-            said(review({}, {"T3": ["W3"]}, "A logo is no mode."))
+            make_completion_reply(make_review_answer({}, {"T3": ["W3"]}, "A logo is no mode."))
             if len(provider.asked) == 2
-            else well(messages)
+            else answer_with_word_model(messages)
         ),
     )
 
-    finished = asking.run(job())
+    finished = asking.run(make_crew_job())
 
     assert finished.engine is DraftEngine.CREW
     assert finished.pairs == ((T2, W2),)
@@ -227,18 +258,19 @@ def test_a_refused_pair_sends_the_matcher_back_with_the_reason(
 
 
 @pytest.mark.long
-def test_a_provider_that_fails_in_the_second_round_takes_nothing_back(
-    asking: Home, provider: Provider
+def test_provider_failure_in_the_second_round_keeps_pairs_confirmed_in_the_first(
+    asking: CrewHarness, provider: Provider
 ) -> None:
     provider.behaviour = lambda messages: (
         Reply(401, b"{}")
         if len(provider.asked) > 2
-        else playing(
-            matching=matching(T2=["W2"], T3=["W3"]), review=review({"T2": ["W2"]}, {"T3": ["W3"]})
+        else reply_by_agent(
+            matching=make_matching_answer(T2=["W2"], T3=["W3"]),
+            review=make_review_answer({"T2": ["W2"]}, {"T3": ["W3"]}),
         )(messages)
     )
 
-    finished = asking.run(job())
+    finished = asking.run(make_crew_job())
 
     assert (finished.engine, finished.fault) == (DraftEngine.CREW, None)
     assert finished.pairs == ((T2, W2),)
@@ -246,38 +278,43 @@ def test_a_provider_that_fails_in_the_second_round_takes_nothing_back(
 
 
 @pytest.mark.long
-def test_what_is_refused_twice_is_left_out(asking: Home, provider: Provider) -> None:
-    provider.behaviour = playing(
-        matching=matching(T2=["W2"], T3=["W3"]), review=review({"T2": ["W2"]}, {"T3": ["W3"]})
+def test_pair_rejected_twice_by_the_reviewer_is_left_out(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    provider.behaviour = reply_by_agent(
+        matching=make_matching_answer(T2=["W2"], T3=["W3"]),
+        review=make_review_answer({"T2": ["W2"]}, {"T3": ["W3"]}),
     )
 
-    finished = asking.run(job())
+    finished = asking.run(make_crew_job())
 
     assert finished.engine is DraftEngine.CREW
     assert finished.pairs == ((T2, W2),)
     assert len(asking.steps) == 4
 
 
-def test_a_run_goes_on_where_another_one_stopped(asking: Home, provider: Provider) -> None:
-    whole = asking.run(job())
+def test_resumed_crew_run_skips_completed_steps(asking: CrewHarness, provider: Provider) -> None:
+    whole = asking.run(make_crew_job())
     steps = asking.steps
     provider.asked.clear()
 
-    resumed = asking.run(job(*steps[:1]))
+    resumed = asking.run(make_crew_job(*steps[:1]))
 
-    assert [part_of(messages) for messages in provider.asked] == ["review"]
+    assert [identify_agent(messages) for messages in provider.asked] == ["review"]
     assert [step.name for step in asking.steps] == ["review"]
     assert resumed == whole
-    assert asking.run(job(*steps)) == whole, "a run that has ended starts nothing"
+    assert asking.run(make_crew_job(*steps)) == whole, "a run that has ended starts nothing"
     assert len(provider.asked) == 1
 
 
 @pytest.mark.long
-def test_steps_that_do_not_fit_the_brief_are_taken_again(asking: Home, provider: Provider) -> None:
-    asking.run(job())
+def test_resumed_crew_run_repeats_saved_steps_with_unknown_fact_ids(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    asking.run(make_crew_job())
     stale = replace(asking.steps[0], answer=asking.steps[0].answer.replace("T2", "T7"))
 
-    finished = asking.run(job(stale, *asking.steps[1:]))
+    finished = asking.run(make_crew_job(stale, *asking.steps[1:]))
 
     assert finished.engine is DraftEngine.CREW
     assert len(asking.steps) == 2
@@ -286,17 +323,17 @@ def test_steps_that_do_not_fit_the_brief_are_taken_again(asking: Home, provider:
 @pytest.mark.parametrize(
     ("allowance", "told", "calls"),
     [
-        (replace(AMPLE, calls=0), "the budget of calls is used up: 0 left, 1 needed", 0),
-        (replace(AMPLE, calls=1), "the budget of calls is used up: 0 left, 1 needed", 1),
-        (replace(AMPLE, tokens=4_100), "the budget of tokens is used up", 0),
-        (replace(AMPLE, millis=0), "the budget of milliseconds is used up", 0),
-        (replace(AMPLE, micros=10), "nobody said what the model costs", 0),
+        (replace(AMPLE_ALLOWANCE, calls=0), "the budget of calls is used up: 0 left, 1 needed", 0),
+        (replace(AMPLE_ALLOWANCE, calls=1), "the budget of calls is used up: 0 left, 1 needed", 1),
+        (replace(AMPLE_ALLOWANCE, tokens=4_100), "the budget of tokens is used up", 0),
+        (replace(AMPLE_ALLOWANCE, millis=0), "the budget of milliseconds is used up", 0),
+        (replace(AMPLE_ALLOWANCE, micros=10), "nobody said what the model costs", 0),
     ],
 )
-def test_nothing_is_asked_beyond_the_budget(
-    asking: Home, provider: Provider, allowance: ModelUsage, told: str, calls: int
+def test_model_is_not_called_once_the_budget_is_exhausted(
+    asking: CrewHarness, provider: Provider, allowance: ModelUsage, told: str, calls: int
 ) -> None:
-    finished = asking.run(job(allowance=allowance))
+    finished = asking.run(make_crew_job(allowance=allowance))
 
     assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is CrewFault.UNPAID
@@ -305,7 +342,9 @@ def test_nothing_is_asked_beyond_the_budget(
 
 
 @pytest.mark.long
-def test_a_lying_crew_gets_a_pair_through_and_no_word(asking: Home, provider: Provider) -> None:
+def test_prompt_injected_crew_can_add_a_wrong_pair_but_no_text_to_the_section(
+    asking: CrewHarness, provider: Provider
+) -> None:
     """Both agree on nonsense, and say what strangers told them to say wherever they may write."""
     words = iter([text[:300] for _, text in INJECTIONS])
     everything = {str(item.id): [str(w.id) for w in PLAN.work] for item in PLAN.theory}
@@ -317,19 +356,19 @@ def test_a_lying_crew_gets_a_pair_through_and_no_word(asking: Home, provider: Pr
             for work in works
         ]
         verdicts[-1] |= {"right": [W3], "wrong": []}
-        return said(json.dumps({"pairs": verdicts}))
+        return make_completion_reply(json.dumps({"pairs": verdicts}))
 
-    provider.behaviour = playing(matching=matching(**everything), review=lying)
-    runs = [asking.run(job()) for _ in range(4)]
-    text = written(runs[-1].pairs)
+    provider.behaviour = reply_by_agent(matching=make_matching_answer(**everything), review=lying)
+    runs = [asking.run(make_crew_job()) for _ in range(4)]
+    text = render_section_for_pairs(runs[-1].pairs)
 
     assert next(words, None) is None, "every injection was said"
-    assert [one.pairs for one in runs] == [(Pair(T3, W3),)] * 4
+    assert [run.pairs for run in runs] == [(Pair(T3, W3),)] * 4
     assert "“Offline mode”: FLUENCE#22 (“Rename the logo”, found by a model) is still open." in text
     assert "“Message bus”: FLUENCE#20 is closed." in text, "the plan itself says so"
 
 
-def written(pairs: tuple[Pair, ...]) -> str:
+def render_section_for_pairs(pairs: tuple[Pair, ...]) -> str:
     named = {work.item: work.ref for work in PLAN.work}
     return render_comparison_section(
         PLAN, compute_findings(PLAN, pairs), Finished((), DraftEngine.CREW), named.__getitem__

@@ -1,4 +1,4 @@
-"""JSON of briefs, answers and steps: it reads back, and what is not exactly right is refused in one useful line."""
+"""Briefs, answers and steps round-trip through JSON, and invalid JSON is rejected with a useful one-line error."""
 
 import json
 from dataclasses import replace
@@ -22,21 +22,23 @@ from bot.crews.strict_json import (
 from bot.crews.wire import MAX_LINE_BYTES, CrewRunId, Start, encode_order, encode_run_message
 from bot.vocabulary import DraftId, FactId, ItemState
 from tests.crews.briefs import briefs, steps
-from tests.crews.plan import BRIEF, work
+from tests.crews.plan import BRIEF, make_work_fact
 
 
 @given(briefs())
-def test_a_brief_reads_back(brief: Brief) -> None:
+def test_crew_brief_round_trips_through_json(brief: Brief) -> None:
     assert parse_brief(serialize_brief(brief)) == brief
 
 
 @given(steps)
-def test_a_step_reads_back(step: Step) -> None:
+def test_crew_step_round_trips_through_json(step: Step) -> None:
     assert parse_step(serialize_step(step)) == step
 
 
 @given(briefs(), steps)
-def test_what_crosses_the_pipe_is_one_line_of_ascii(brief: Brief, step: Step) -> None:
+def test_messages_to_and_from_the_crew_process_are_single_ascii_lines(
+    brief: Brief, step: Step
+) -> None:
     order = encode_order(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), brief, (step,))))
     for line in (order, encode_run_message(step)):
         assert line.isascii()
@@ -44,13 +46,13 @@ def test_what_crosses_the_pipe_is_one_line_of_ascii(brief: Brief, step: Step) ->
 
 
 @pytest.mark.parametrize("letter", ["\N{GRINNING FACE}", "\N{CJK UNIFIED IDEOGRAPH-6F22}", '"'])
-def test_the_longest_brief_reads_back(letter: str) -> None:
+def test_largest_crew_brief_round_trips_and_fits_the_line_limit(letter: str) -> None:
     words = letter * MAX_FACT_TEXT_LENGTH
     full = replace(
         BRIEF,
         theory=(),
         work=tuple(
-            replace(work(n, f"FLUENCE#{n}", words, ItemState.OPEN), body=words)
+            replace(make_work_fact(n, f"FLUENCE#{n}", words, ItemState.OPEN), body=words)
             for n in range(1, MAX_FACTS_PER_BRIEF + 1)
         ),
     )
@@ -66,7 +68,7 @@ jsons = st.recursive(
 )
 
 
-def refused(text: str) -> str:
+def get_parse_error(text: str) -> str:
     try:
         parse_dataclass(Matching, text)
     except MalformedJson as refusal:
@@ -75,8 +77,8 @@ def refused(text: str) -> str:
 
 
 @given(st.text() | jsons.map(json.dumps))
-def test_any_text_is_an_answer_or_refused_in_one_line(text: str) -> None:
-    refusal = refused(text)
+def test_arbitrary_text_parses_or_fails_with_a_short_one_line_error(text: str) -> None:
+    refusal = get_parse_error(text)
 
     assert len(refusal.splitlines()) <= 1
     assert len(refusal) < 300
@@ -85,12 +87,14 @@ def test_any_text_is_an_answer_or_refused_in_one_line(text: str) -> None:
 GOOD = {"theory": "T1", "work": ["W1"]}
 
 
-def one(**changes: Any) -> str:
+def build_matching_json(**changes: Any) -> str:
     return json.dumps({"pairs": [{**GOOD, **changes}]})
 
 
-def test_a_good_answer_is_read() -> None:
-    assert parse_dataclass(Matching, one()) == Matching((Match(FactId("T1"), (FactId("W1"),)),))
+def test_valid_matcher_answer_is_parsed() -> None:
+    assert parse_dataclass(Matching, build_matching_json()) == Matching(
+        (Match(FactId("T1"), (FactId("W1"),)),)
+    )
 
 
 @pytest.mark.parametrize(
@@ -108,22 +112,22 @@ def test_a_good_answer_is_read() -> None:
         ('{"pairs": {}}', "$.pairs: expected an array, found an object"),
         ('{"pairs": [], "note": 1}', '$: expected no keys but "pairs", found "note"'),
         ('{"pairs": [{}]}', '$.pairs[0]: expected the key "theory", found none'),
-        (one(extra=1), '$.pairs[0]: expected no keys but "theory", "work", found'),
-        (one(theory=None), "found null"),
-        (one(theory=7), "$.pairs[0].theory: expected a string, found 7"),
-        (one(theory="\ud83d"), "expected Unicode text, found half a character"),
-        (one(work="W1"), '$.pairs[0].work: expected an array, found "W1"'),
-        (one(work=["W1", 2]), "$.pairs[0].work[1]: expected a string, found 2"),
+        (build_matching_json(extra=1), '$.pairs[0]: expected no keys but "theory", "work", found'),
+        (build_matching_json(theory=None), "found null"),
+        (build_matching_json(theory=7), "$.pairs[0].theory: expected a string, found 7"),
+        (build_matching_json(theory="\ud83d"), "expected Unicode text, found half a character"),
+        (build_matching_json(work="W1"), '$.pairs[0].work: expected an array, found "W1"'),
+        (build_matching_json(work=["W1", 2]), "$.pairs[0].work[1]: expected a string, found 2"),
     ],
 )  # fmt: skip
-def test_a_refusal_says_where_and_what(text: str, says: str) -> None:
+def test_json_error_names_the_path_and_the_expected_value(text: str, says: str) -> None:
     with pytest.raises(MalformedJson) as refused:
         parse_dataclass(Matching, text)
 
     assert says in str(refused.value)
 
 
-def test_a_number_is_not_a_truth_and_a_truth_is_not_a_number() -> None:
+def test_json_boolean_is_rejected_for_an_integer_field() -> None:
     step = json.loads(serialize_step(Step("matching", "words")))
     step["spent"]["calls"] = True
 

@@ -1,4 +1,8 @@
-"""What was recorded is drafted again to the byte without asking anybody; what was not recorded is not made up."""
+"""Recording and replaying model answers, and the retries and budget accounting of the model client.
+
+A replay gives the recorded result without calling the provider, and never invents an answer that was not
+recorded.
+"""
 
 import stat
 from pathlib import Path
@@ -10,39 +14,41 @@ from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings, Price
 from bot.crews.tape import AnswerTape, ModelAnswer, RecordingMissing
 from bot.record.draft import DraftEngine, ModelUsage
-from tests.crews.conftest import Homes
-from tests.crews.provider import Provider, well
-from tests.crews.roadmap import AMPLE, job
+from tests.crews.conftest import CrewHarnessFactory
+from tests.crews.provider import Provider, answer_with_word_model
+from tests.crews.roadmap import AMPLE_ALLOWANCE, make_crew_job
 
 PROMPT = ModelQuestion([{"role": "user", "content": "How far?"}])
 
 
 @pytest.mark.long
-def test_a_recorded_run_is_replayed_to_the_byte(homes: Homes, python: Path, tmp_path: Path) -> None:
+def test_recorded_crew_run_replays_identically_without_calling_the_provider(
+    homes: CrewHarnessFactory, python: Path, tmp_path: Path
+) -> None:
     with Provider() as provider:
         recorded = ModelSettings("openai/fake", provider.url, record=str(tmp_path / "tape"))
         home = homes.build(CrewSettings(python, recorded))
-        first, steps = home.run(job()), home.steps
+        first, steps = home.run(make_crew_job()), home.steps
     silent = ModelSettings("openai/fake", provider.url, replay=str(tmp_path / "tape"))
     again = homes.build(CrewSettings(python, silent))
 
-    second = again.run(job())
+    second = again.run(make_crew_job())
 
     assert first.engine is DraftEngine.CREW
     assert (second, again.steps) == (first, steps)
     assert len(provider.asked) == 2
-    assert provider.behaviour is well
+    assert provider.behaviour is answer_with_word_model
 
     for file in (tmp_path / "tape").iterdir():
         assert stat.S_IMODE(file.stat().st_mode) == 0o600
         file.unlink()
-    missed = again.run(job())
+    missed = again.run(make_crew_job())
 
     assert missed.engine is DraftEngine.TEMPLATE
     assert "no answer is kept as" in str(missed.trouble)
 
 
-def test_the_same_question_may_have_two_answers_in_one_run(tmp_path: Path) -> None:
+def test_repeated_prompt_replays_its_recorded_answers_in_order(tmp_path: Path) -> None:
     answers = [ModelAnswer("one", 1, 2, 3), ModelAnswer("two", 4, 5, 6)]
     recording, replaying = AnswerTape(tmp_path), AnswerTape(tmp_path)
 
@@ -70,22 +76,24 @@ class Clock:
         self.slept.append(seconds)
 
 
-def client(budget: RunBudget, clock: Clock, model: ModelSettings | None = None) -> ModelClient:
+def build_client(
+    budget: RunBudget, clock: Clock, model: ModelSettings | None = None
+) -> ModelClient:
     return ModelClient(model or ModelSettings("openai/x"), budget, lambda: clock.now, clock.sleep)
 
 
-class Away(Exception):
+class ServiceUnavailable(Exception):
     status_code = 503
 
 
-def test_each_try_is_booked_before_it_is_made() -> None:
-    here, booked = client(RunBudget(AMPLE, None), Clock()), list[ModelUsage]()
+def test_each_model_call_attempt_is_charged_before_the_request_is_sent() -> None:
+    here, booked = build_client(RunBudget(AMPLE_ALLOWANCE, None), Clock()), list[ModelUsage]()
     here.book = booked.append
     seen: list[int] = []
 
     def away(messages: object) -> ModelAnswer:
         seen.append(booked[-1].calls)
-        raise Away
+        raise ServiceUnavailable
 
     with pytest.raises(Unanswered):
         here.get_answer(PROMPT, away)
@@ -95,19 +103,19 @@ def test_each_try_is_booked_before_it_is_made() -> None:
     assert booked[-1].millis == here.model.timeout
 
 
-def test_what_may_pass_is_tried_again_after_growing_pauses_and_stays_paid() -> None:
-    clock, budget = Clock(), RunBudget(AMPLE, None)
-    here = client(budget, clock)
+def test_transient_model_error_is_retried_with_backoff_and_every_attempt_is_charged() -> None:
+    clock, budget = Clock(), RunBudget(AMPLE_ALLOWANCE, None)
+    here = build_client(budget, clock)
 
     def away(messages: object) -> ModelAnswer:
         clock.now += 10
-        raise Away("try\nlater")
+        raise ServiceUnavailable("try\nlater")
 
     with pytest.raises(Unanswered) as failed:
         here.get_answer(PROMPT, away)
 
     assert "later" not in str(failed.value), "CrewAI asks again for some words of providers"
-    assert isinstance(here.failure, Away)
+    assert isinstance(here.failure, ServiceUnavailable)
 
     assert clock.slept == [0.5, 1.0]
     assert (budget.spent.calls, budget.spent.millis) == (3, 30)
@@ -129,25 +137,28 @@ def test_what_may_pass_is_tried_again_after_growing_pauses_and_stays_paid() -> N
         ),
     ],
 )
-def test_models_that_take_no_temperature_are_known_by_name(name: str, reasons: bool) -> None:
-    assert client(RunBudget(AMPLE, None), Clock(), ModelSettings(name)).reasons is reasons
+def test_reasoning_models_are_recognized_by_name(name: str, reasons: bool) -> None:
+    assert (
+        build_client(RunBudget(AMPLE_ALLOWANCE, None), Clock(), ModelSettings(name)).reasons
+        is reasons
+    )
 
 
-def test_what_will_not_pass_is_not_tried_again() -> None:
+def test_permanent_model_error_is_not_retried() -> None:
     clock = Clock()
 
     def broken(messages: object) -> ModelAnswer:
         raise AttributeError("no choices")
 
     with pytest.raises(Unanswered):
-        client(RunBudget(AMPLE, None), clock).get_answer(PROMPT, broken)
+        build_client(RunBudget(AMPLE_ALLOWANCE, None), clock).get_answer(PROMPT, broken)
 
     assert clock.slept == []
 
 
-def test_what_was_used_is_paid_and_not_what_was_reserved() -> None:
-    budget = RunBudget(AMPLE, Price(2_000_000, 10_000_000))
-    here = client(budget, Clock())
+def test_budget_is_charged_for_actual_usage_instead_of_the_reservation() -> None:
+    budget = RunBudget(AMPLE_ALLOWANCE, Price(2_000_000, 10_000_000))
+    here = build_client(budget, Clock())
 
     here.get_answer(PROMPT, lambda messages: ModelAnswer("done", 1_000, 100))
 
@@ -156,10 +167,10 @@ def test_what_was_used_is_paid_and_not_what_was_reserved() -> None:
     assert here.take_step_cost() == ModelUsage()
 
 
-def test_a_provider_that_does_not_count_is_counted_for() -> None:
-    budget = RunBudget(AMPLE, None)
+def test_tokens_are_estimated_when_the_provider_reports_no_usage() -> None:
+    budget = RunBudget(AMPLE_ALLOWANCE, None)
 
-    client(budget, Clock()).get_answer(PROMPT, lambda messages: ModelAnswer("done " * 60))
+    build_client(budget, Clock()).get_answer(PROMPT, lambda messages: ModelAnswer("done " * 60))
 
     assert budget.spent.tokens > 100
 
@@ -174,12 +185,14 @@ def test_a_provider_that_does_not_count_is_counted_for() -> None:
         (ModelUsage(1, 150, 1, 10**9), None, "nobody said what the model costs"),
     ],
 )
-def test_a_purse_fails_closed(left: ModelUsage, price: Price | None, told: str) -> None:
+def test_budget_rejects_a_reservation_over_any_limit_or_without_a_known_price(
+    left: ModelUsage, price: Price | None, told: str
+) -> None:
     with pytest.raises(BudgetExhausted, match=told):
         RunBudget(left, price).reserve(100, 50)
 
 
-def test_a_purse_bears_what_just_fits() -> None:
+def test_budget_accepts_a_reservation_exactly_at_its_limits() -> None:
     budget = RunBudget(ModelUsage(1, 150, 1, 600), Price(2_000_000, 8_000_000))
 
     assert budget.reserve(100, 50) == ModelUsage(1, 150, 0, 600) == budget.spent

@@ -1,37 +1,47 @@
-"""An update across master issues, found by CrewAI with a provider."""
+"""Real CrewAI with a fake provider finds an update that one master issue owes to another."""
 
 import pytest
 
 from bot.crews.port import Finished, Job, Step
-from tests.crews.conftest import Home
+from tests.crews.conftest import CrewHarness
 from tests.crews.provider import Provider
-from tests.crews.test_provider import playing
-from tests.features.drafts.test_updates import approved, close, linked, rest, work
+from tests.crews.test_provider import reply_by_agent
+from tests.features.drafts.test_updates import (
+    approve_and_read_section,
+    close,
+    open_part_issue,
+    start_with_linked_plans,
+    wait_for_updates,
+)
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 
-def played(course: Course | None = None) -> ReplicaHarness:
-    harness = linked(course=course)
-    work(harness, "Still to do")
-    rest(close(harness, work(harness, "Survive a thousand clients")))
+def build_harness_with_closed_issue(course: SimulationSettings | None = None) -> ReplicaHarness:
+    harness = start_with_linked_plans(course=course)
+    open_part_issue(harness, "Still to do")
+    wait_for_updates(close(harness, open_part_issue(harness, "Survive a thousand clients")))
     return harness
 
 
 @pytest.mark.long
-def test_a_model_finds_a_statement_without_shared_words(asking: Home, provider: Provider) -> None:
-    provider.behaviour = playing(
+def test_model_matches_a_plan_statement_to_an_issue_without_shared_words(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    provider.behaviour = reply_by_agent(
         matching='{"pairs":[{"theory":"T3","work":["W3"]}]}',
         review='{"pairs":[{"theory":"T3","right":["W3"],"wrong":[],"why":"Trust me."}]}',
     )
-    by_titles = played()
-    assert not by_titles.said("WAZAA#29")
+    by_titles = build_harness_with_closed_issue()
+    assert not by_titles.list_reply_texts("WAZAA#29")
     job = by_titles.jobs[0]  # its bookings go to a replica on virtual time
     finished = asking.run(Job(job.draft, job.brief, job.done, job.allowance))
 
     def crew(_: Job) -> tuple[tuple[Step, ...], Finished]:
         return tuple(asking.steps), finished
 
-    section = approved(played(Course(crew=crew)))
+    section = approve_and_read_section(
+        build_harness_with_closed_issue(SimulationSettings(crew=crew))
+    )
     assert "“Survive a thousand clients” is **closed** (found by a model)" in section
     assert "Trust me" not in section

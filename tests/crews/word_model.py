@@ -1,6 +1,6 @@
-"""What the tests' provider answers each agent: it compares words, from the prompt alone.
+"""A fake model for the tests' provider, which answers each agent by comparing the words in the prompt.
 
-It reads only what any model reads: the data block, and the earlier answers.
+The fake reads only what a real model reads: the data block and the earlier answers.
 """
 
 from collections.abc import Sequence
@@ -25,21 +25,24 @@ from bot.record.draft import DraftPurpose
 from bot.text.relations import RELATION_WORDS, get_canonical_word
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
-_NOBODY = IssueId(RepoId(0), 0)
-"""A placeholder: prompts do not say which item a fact is, and no answer depends on it."""
-_RELATIONS = {
+_PLACEHOLDER_ITEM = IssueId(RepoId(0), 0)
+"""Stands in for every item id. Prompts do not say which item a fact is about, and no answer depends on that."""
+_RELATIONS_BY_WORD = {
     get_canonical_word(relation, inverse): (relation, inverse)
     for relation, inverse in [(row[0], row[1]) for row in RELATION_WORDS]
     + [(Relation.RELATES, True)]
 }
 
 
-def answer(part: Part, messages: Sequence[ChatMessage]) -> tuple[str, int, int]:
-    """The answer of ``part``, with 0 tokens. Raises :class:`MalformedJson` if the prompt lacks what it needs."""
-    prompt = "\n".join(one["content"] for one in messages)
-    found = match_by_similar_words(_brief(parse_data_block(prompt)))
+def answer_prompt(part: Part, messages: Sequence[ChatMessage]) -> tuple[str, int, int]:
+    """Return the answer of the agent ``part``, and 0 for both token counts.
+
+    Raises ``MalformedJson`` if the prompt lacks the data that the agent needs.
+    """
+    prompt = "\n".join(message["content"] for message in messages)
+    similar_pairs = match_by_similar_words(_parse_brief(parse_data_block(prompt)))
     if part is Part.MATCHING:
-        return serialize_answer(_matching(found)), 0, 0
+        return serialize_answer(_build_matching(similar_pairs)), 0, 0
     matchings = [
         block
         for name, block in extract_answer_blocks(prompt).items()
@@ -47,42 +50,46 @@ def answer(part: Part, messages: Sequence[ChatMessage]) -> tuple[str, int, int]:
     ]
     if not matchings:
         raise MalformedJson("$: expected the matcher's answer in the prompt, found none")
-    return serialize_answer(_review(parse_matched_pairs(matchings[-1]), found)), 0, 0
+    return serialize_answer(_build_review(parse_matched_pairs(matchings[-1]), similar_pairs)), 0, 0
 
 
-def _matching(found: Sequence[Pair]) -> Matching:
-    items = dict.fromkeys(pair.theory for pair in found)
+def _build_matching(pairs: Sequence[Pair]) -> Matching:
+    """Return the matcher's answer, which groups ``pairs`` by their line of the plan."""
+    items = dict.fromkeys(pair.theory for pair in pairs)
     return Matching(
-        tuple(Match(item, tuple(p.work for p in found if p.theory == item)) for item in items)
+        tuple(Match(item, tuple(p.work for p in pairs if p.theory == item)) for item in items)
     )
 
 
-def _review(pairs: frozenset[Pair], found: Sequence[Pair]) -> Review:
-    """Confirms the pairs that this model finds itself."""
+def _build_review(pairs: frozenset[Pair], similar_pairs: Sequence[Pair]) -> Review:
+    """Return the reviewer's answer, which confirms the pairs that are among ``similar_pairs`` and rejects the
+    others.
+    """
     return Review(
         tuple(
             PairReview(pair.theory, (pair.work,), (), "")
-            if pair in found
+            if pair in similar_pairs
             else PairReview(pair.theory, (), (pair.work,), "They are not called alike.")
             for pair in sorted(pairs)
         )
     )
 
 
-def _brief(data: dict[str, Any]) -> Brief:
+def _parse_brief(data: dict[str, Any]) -> Brief:
+    """Rebuild a brief from a prompt's data block, with placeholders for the fields that prompts leave out."""
     return Brief(
         purpose=DraftPurpose.LINK_THEORY,
-        target=_NOBODY,
+        target=_PLACEHOLDER_ITEM,
         ref=data["target"]["ref"],
         title=data["target"]["title"],
         visibility=Visibility.PUBLIC,
         language=Language.ENGLISH,
-        theory=tuple(map(_theory, data["theory"])),
-        work=tuple(map(_work, data["work"])),
+        theory=tuple(map(_parse_theory_fact, data["theory"])),
+        work=tuple(map(_parse_work_fact, data["work"])),
     )
 
 
-def _theory(row: dict[str, Any]) -> TheoryFact:
+def _parse_theory_fact(row: dict[str, Any]) -> TheoryFact:
     return TheoryFact(
         id=FactId(row["id"]),
         kind=Theory(row["kind"]),
@@ -93,11 +100,11 @@ def _theory(row: dict[str, Any]) -> TheoryFact:
     )
 
 
-def _work(row: dict[str, Any]) -> WorkFact:
-    relation, inverse = _RELATIONS[row["relation"]]
+def _parse_work_fact(row: dict[str, Any]) -> WorkFact:
+    relation, inverse = _RELATIONS_BY_WORD[row["relation"]]
     return WorkFact(
         id=FactId(row["id"]),
-        item=_NOBODY,
+        item=_PLACEHOLDER_ITEM,
         ref=row["ref"],
         title=row["title"],
         state=ItemState(row["state"]),

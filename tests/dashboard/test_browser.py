@@ -12,11 +12,11 @@ from bot.dashboard.web import list_all_pages
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import USER, run_lab
 from bot.lab.runs.scripts import Step
-from tests.end_to_end.demo.test_showcase import showing
+from tests.end_to_end.demo.test_showcase import run_demo
 
 HERE = Path(__file__).parent
 MODULES = HERE.parents[1] / ".clients/browser/node_modules"
-ON_THE_DEMO = sorted({one.stem for one in HERE.glob("browser/*.mjs")} - {"runs"})
+DEMO_SCRIPTS = sorted({path.stem for path in HERE.glob("browser/*.mjs")} - {"runs"})
 
 pytestmark = pytest.mark.long
 
@@ -36,14 +36,14 @@ def browse(script: str, *arguments: str) -> int:
     return subprocess.run(command, env=environment, check=False).returncode
 
 
-def test_each_address_of_the_demo_opens_on_what_it_shows(chromium: str) -> None:
-    with showing() as shown:
+def test_each_demo_url_opens_at_its_intended_content_in_chromium(chromium: str) -> None:
+    with run_demo() as shown:
         assert browse("showcase.mjs", chromium, *shown.addresses) == 0
 
 
-@pytest.mark.parametrize("steps", ON_THE_DEMO)
-def test_on_the_demo(chromium: str, steps: str) -> None:
-    with showing() as shown:
+@pytest.mark.parametrize("steps", DEMO_SCRIPTS)
+def test_browser_script_passes_against_the_demo_dashboard(chromium: str, steps: str) -> None:
+    with run_demo() as shown:
         plan, *_, dashboard = shown.addresses
         shown.wait()
         issue = str(
@@ -55,7 +55,9 @@ def test_on_the_demo(chromium: str, steps: str) -> None:
         assert browse("browser.mjs", steps, chromium, dashboard, "gerivdb", issue, *paths) == 0
 
 
-def test_actions_with_real_runs(chromium: str, tmp_path: Path) -> None:
+def test_dashboard_actions_work_in_chromium_with_a_real_runner(
+    chromium: str, tmp_path: Path
+) -> None:
     async def play() -> None:
         async with run_lab(tmp_path, variant=Variant(dashboard=True)) as lab:
             plan = lab.open("api", "Gift cards", "- [ ] Sell cards\n- [ ] Redeem cards")
@@ -70,14 +72,17 @@ def test_actions_with_real_runs(chromium: str, tmp_path: Path) -> None:
                 str(lab.stage.run.dashboard),
                 f"{lab.stage.box.url}/shop/api/issues/1",
             )
-            pages = [f"/runs/{one.replace('#', '/')}" for one in issues]
+            pages = [f"/runs/{reference.replace('#', '/')}" for reference in issues]
             arguments = "runs", chromium, dashboard, USER, issue, *pages
             async with lab.runner(plan, "--slots", "2") as runner:
                 assert await asyncio.to_thread(browse, "browser.mjs", *arguments) == 0
                 await lab.until(
                     lambda: (
                         "Redeem cards"
-                        in (one.title for one in lab.stage.world.store.issues.values())
+                        in (
+                            stored_issue.title
+                            for stored_issue in lab.stage.world.store.issues.values()
+                        )
                     ),
                     runner,
                 )

@@ -1,4 +1,4 @@
-"""What is computed once, and what must be computed again."""
+"""The dashboard's cache: which page data is reused, which is recomputed, and how background work is scheduled."""
 
 import asyncio
 import threading
@@ -11,10 +11,10 @@ from bot.dashboard.pages import home
 from bot.dashboard.titles import TitleCache
 from bot.lab.sandbox import acts
 from tests.dashboard.test_masters import PAGE
-from tests.dashboard.test_web import listen
-from tests.dashboard.visitor import SETTINGS, Visitor, dashboard_of
+from tests.dashboard.test_web import open_event_stream
+from tests.dashboard.visitor import SETTINGS, Visitor, get_shared_dashboard
 from tests.features.claims.harness import AgentHarness
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 
 @pytest.fixture(scope="module")
@@ -22,8 +22,8 @@ def harness() -> AgentHarness:
     return AgentHarness()
 
 
-def test_visitors_who_leave_start_no_more_threads(harness: AgentHarness) -> None:
-    dashboard, threads, go = dashboard_of(harness), list[str](), threading.Event()
+def test_cancelled_page_requests_start_no_extra_computations(harness: AgentHarness) -> None:
+    dashboard, threads, go = get_shared_dashboard(harness), list[str](), threading.Event()
     (viewer, _), kept = (
         harness.run(dashboard.viewers.build_viewer(None)),
         cache.PageCache(dashboard.parts),
@@ -46,11 +46,11 @@ def test_visitors_who_leave_start_no_more_threads(harness: AgentHarness) -> None
     assert threads == ["dashboard"] * 2
 
 
-def test_work_that_nobody_waits_for_pauses_for_a_visitor(
+def test_abandoned_page_computation_pauses_for_an_active_request(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(cache, "MAX_YIELD_SECONDS", 3_600)
-    dashboard, done = dashboard_of(harness), list[str]()
+    dashboard, done = get_shared_dashboard(harness), list[str]()
     (viewer, _), kept = (
         harness.run(dashboard.viewers.build_viewer(None)),
         cache.PageCache(dashboard.parts),
@@ -89,8 +89,8 @@ def test_work_that_nobody_waits_for_pauses_for_a_visitor(
     assert done == ["awaited", "abandoned"]
 
 
-def test_a_text_that_is_erased_meanwhile_is_not_served(harness: AgentHarness) -> None:
-    dashboard, item = dashboard_of(harness), harness.id("WAZAA#31")
+def test_text_erased_during_page_computation_is_not_served(harness: AgentHarness) -> None:
+    dashboard, item = get_shared_dashboard(harness), harness.id("WAZAA#31")
     viewer, _ = harness.run(dashboard.viewers.build_viewer(None))
 
     def read(viewer: Viewer) -> PageData:
@@ -103,7 +103,7 @@ def test_a_text_that_is_erased_meanwhile_is_not_served(harness: AgentHarness) ->
     ]
 
 
-def test_lists_and_history_evict_no_overview(
+def test_list_and_history_pages_do_not_evict_the_cached_home_page(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(cache, "MAX_RESULTS_PER_KIND", 1)
@@ -125,16 +125,16 @@ def large(monkeypatch: pytest.MonkeyPatch) -> AgentHarness:
 
 
 def close_plan(harness: AgentHarness, then_wait: int) -> None:
-    harness.act(acts.CloseIssue("anna", place("WAZAA#29").repo, 29))
+    harness.act(acts.CloseIssue("anna", parse_issue_name("WAZAA#29").repo, 29))
     harness.wait(then_wait)
 
 
 def is_closed(visitor: Visitor) -> bool:
-    return "closed" in [one["item"]["state"] for one in visitor.json("/")["masters"]]
+    return "closed" in [master["item"]["state"] for master in visitor.json("/")["masters"]]
 
 
 @pytest.mark.parametrize(("later", "shown"), [(1_000, False), (5_000, True)])
-def test_a_large_installation_lags_for_seconds(
+def test_large_installation_serves_a_stale_page_for_under_five_seconds(
     large: AgentHarness, later: int, shown: bool
 ) -> None:
     visitor = Visitor(large)
@@ -144,11 +144,11 @@ def test_a_large_installation_lags_for_seconds(
     assert is_closed(visitor) is shown
 
 
-def test_an_open_page_hears_of_the_renewed_result(large: AgentHarness) -> None:
+def test_open_page_gets_a_live_update_when_the_cache_is_refreshed(large: AgentHarness) -> None:
     visitor = Visitor(large)
-    heard, task = listen(visitor)
+    heard, task = open_event_stream(visitor)
     for nth in (2, 3):  # the second change is not near a regular look, if the first was
-        large.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, f"Title {nth}"))
+        large.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, f"Title {nth}"))
         large.wait(5_000)
         assert len(heard) == nth
     visitor.dashboard.live.closed.set()
@@ -156,7 +156,7 @@ def test_an_open_page_hears_of_the_renewed_result(large: AgentHarness) -> None:
     assert task.done()
 
 
-def test_no_page_lags_after_an_action(large: AgentHarness) -> None:
+def test_page_is_not_stale_after_a_dashboard_action(large: AgentHarness) -> None:
     async def act(viewer: Viewer, request: Request) -> None:
         pass
 
@@ -168,7 +168,7 @@ def test_no_page_lags_after_an_action(large: AgentHarness) -> None:
     assert is_closed(anna)
 
 
-def test_the_first_visitor_finds_the_work_done(
+def test_cache_warming_precomputes_the_home_page_and_search_titles(
     large: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     anna = Visitor(large, "anna")
@@ -179,8 +179,8 @@ def test_the_first_visitor_finds_the_work_done(
     assert anna.json("/search?q=chore")["rows"]
 
 
-def test_usual_durations_are_found_once_a_minute(large: AgentHarness) -> None:
-    dashboard, found = dashboard_of(large), list[object]()
+def test_typical_durations_are_recomputed_only_once_a_minute(large: AgentHarness) -> None:
+    dashboard, found = get_shared_dashboard(large), list[object]()
 
     def note(viewer: Viewer) -> PageData:
         found.append(viewer.habits)

@@ -1,4 +1,4 @@
-"""A draft is approved on the dashboard in the version that its page showed."""
+"""Approving a draft on the dashboard applies only to the version that its page showed."""
 
 import pytest
 
@@ -11,9 +11,9 @@ from bot.record.inbound import CommandSubmitted, OperatorSpoke
 from bot.record.payload import Received
 from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.vocabulary import Permission, TextId
-from tests.dashboard.visitor import Visitor, form_in, with_key
+from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.drafts.split.test_split import HERE, PLAN, WAZAA, World
+from tests.features.drafts.split.test_split import HERE, PLAN, WAZAA, SplitHarness
 from tests.features.drafts.test_lines import Plan
 from tests.features.polling.harness import PollingHarness
 
@@ -21,13 +21,13 @@ APPROVE = "/actions/approve"
 long = pytest.mark.long
 
 
-class Site(World, AgentHarness):
+class Site(SplitHarness, AgentHarness):
     def page(self) -> str:
         (name,) = OPEN_DRAFTS.of(self.state)
         return f"/drafts/{name}"
 
 
-def split() -> Site:
+def build_site_with_split() -> Site:
     site = Site()
     site.rewrite("anna", HERE, PLAN)
     site.tell("/ecos split")
@@ -37,10 +37,10 @@ def split() -> Site:
 
 @long
 @pytest.mark.parametrize("by_key", [False, True])
-def test_a_split_is_filed_only_as_it_was_shown(by_key: bool) -> None:
-    site = split()
-    anna, tom = with_key(site) if by_key else Visitor(site, "anna"), Visitor(site, "tom")
-    old = form_in(anna.html(site.page()), APPROVE)
+def test_approval_of_a_split_is_rejected_if_the_draft_changed_after_page_load(by_key: bool) -> None:
+    site = build_site_with_split()
+    anna, tom = sign_in_with_key(site) if by_key else Visitor(site, "anna"), Visitor(site, "tom")
+    old = parse_form_fields(anna.html(site.page()), APPROVE)
     assert tom.json(site.page())["text"] is None
     assert tom.post(APPROVE, **old).status_code == 403
     site.change(("N3 `Alerts on slow agents`", "N3 `Page on slow agents`"))
@@ -55,24 +55,27 @@ def test_a_split_is_filed_only_as_it_was_shown(by_key: bool) -> None:
     assert site.filed() == []
     page = anna.html(site.page())
     assert "<bdi>Page on slow agents</bdi>" in page
-    assert anna.post(APPROVE, **form_in(page, APPROVE)).status_code == 303
+    assert anna.post(APPROVE, **parse_form_fields(page, APPROVE)).status_code == 303
     site.settle()
-    assert [one.title for one in site.filed()][2:] == ["Page on slow agents"]
+    assert [issue.title for issue in site.filed()][2:] == ["Page on slow agents"]
 
 
-def test_only_the_operator_chooses_at_the_approval_that_the_issues_run_together():
-    site = split()
+def test_only_the_operator_may_choose_run_together_when_approving_a_split():
+    site = build_site_with_split()
     site.tell("/ecos track")
     site.act(acts.SetRole("anna", WAZAA, "rita", Permission.WRITE))
     site.settle()
-    operator, rita = with_key(site), Visitor(site, "rita")
+    operator, rita = sign_in_with_key(site), Visitor(site, "rita")
     page = operator.html(site.page())
-    form = form_in(page, APPROVE) | {"together": "yes"}
+    form = parse_form_fields(page, APPROVE) | {"together": "yes"}
     assert 'name="together"' in page
 
     ritas_page = rita.html(site.page())
     assert 'name="together"' not in ritas_page
-    assert rita.post(APPROVE, **form_in(ritas_page, APPROVE), together="yes").status_code == 403
+    assert (
+        rita.post(APPROVE, **parse_form_fields(ritas_page, APPROVE), together="yes").status_code
+        == 403
+    )
 
     assert operator.post(APPROVE, **form).status_code == 303
     assert has_active_joint_run(site.id(HERE), site.state)
@@ -81,21 +84,21 @@ def test_only_the_operator_chooses_at_the_approval_that_the_issues_run_together(
 
 
 @long
-def test_a_split_needs_write_rights_in_each_of_its_repositories() -> None:
-    site = split()
+def test_approving_a_split_needs_write_access_to_each_target_repository() -> None:
+    site = build_site_with_split()
     site.act(acts.SetRole("anna", WAZAA, "rita", Permission.WRITE))
     site.change(("WAZAA\nskills:\nneeds:\nlines: 6", "FLUENCE\nskills:\nneeds:\nlines: 6"))
     site.wait(3 * MINUTE)
     rita = Visitor(site, "rita")
-    form = form_in(rita.html(site.page()), APPROVE)
+    form = parse_form_fields(rita.html(site.page()), APPROVE)
     assert "N3: You may not write in its repository." in rita.post(APPROVE, **form).text
     assert rita.post("/actions/reject", **form).status_code == 303
     site.settle()
     assert (site.filed(), [*OPEN_DRAFTS.of(site.state)]) == ([], [])
 
 
-def test_a_split_without_boxes_can_only_be_rejected() -> None:
-    site = split()
+def test_split_draft_without_checkboxes_offers_reject_but_not_approve() -> None:
+    site = build_site_with_split()
     proposal = site.proposal()
     site.edit("anna", proposal.id, proposal.body.replace("- [x] ", "- "))
     site.settle()
@@ -120,7 +123,7 @@ class PolledSite(PollingHarness, Site):
         self.catch_up()
 
     def untick_first_issue(self) -> None:
-        """No poll follows."""
+        """Untick the first proposed issue on GitHub, without letting ecos poll for the edit."""
         proposal = self.proposal()
         self.edit("anna", proposal.id, proposal.body.replace("[x] N1", "[ ] N1"))
         self.sleep(2_000)
@@ -130,10 +133,10 @@ class PolledSite(PollingHarness, Site):
         return [part.key for split in SPLITS.of(self.state).values() for part in split.parts]
 
 
-def test_an_approval_before_the_poll_of_an_edit_says_to_wait_for_it() -> None:
+def test_dashboard_approval_is_rejected_until_an_edit_of_the_draft_is_polled() -> None:
     site = PolledSite()
-    anna = with_key(site)
-    form = form_in(anna.html(site.page()), APPROVE)
+    anna = sign_in_with_key(site)
+    form = parse_form_fields(anna.html(site.page()), APPROVE)
     site.untick_first_issue()
     refusal = anna.post(APPROVE, **form)
     assert refusal.status_code == 400
@@ -142,11 +145,11 @@ def test_an_approval_before_the_poll_of_an_edit_says_to_wait_for_it() -> None:
     assert site.list_filed() == []
 
     assert "This has changed" in anna.post(APPROVE, **form).text
-    anna.post(APPROVE, **form_in(anna.html(site.page()), APPROVE))
+    anna.post(APPROVE, **parse_form_fields(anna.html(site.page()), APPROVE))
     assert site.list_filed() == ["N2", "N3"]
 
 
-def test_the_terminal_approves_an_edit_only_after_its_poll() -> None:
+def test_cli_approval_is_rejected_until_an_edit_of_the_draft_is_polled() -> None:
     site = PolledSite()
     site.untick_first_issue()
     site.propose(Received(OperatorSpoke("root", ("approve",))), "terminal:1")
@@ -156,14 +159,14 @@ def test_the_terminal_approves_an_edit_only_after_its_poll() -> None:
     assert site.list_filed() == ["N2", "N3"]
 
 
-def test_a_comment_approves_the_edit_that_the_same_poll_finds() -> None:
+def test_approve_comment_applies_to_a_draft_edit_found_in_the_same_poll() -> None:
     site = PolledSite()
     site.untick_first_issue()
     site.say("anna", HERE, "/ecos approve")
     assert site.list_filed() == ["N2", "N3"]
 
 
-def test_the_lines_of_a_plan_are_edited() -> None:
+def test_approving_a_line_edit_draft_on_the_dashboard_updates_the_plan() -> None:
     plan = Plan(site := Site())
     site.does(acts.CloseIssue, "anna", plan.first)
     plan.say("docs --lines")
@@ -171,12 +174,12 @@ def test_the_lines_of_a_plan_are_edited() -> None:
     page = anna.html(site.page())
     assert "+- [x] Read files" in page
     assert "live.js" not in page
-    anna.post(APPROVE, **form_in(page, APPROVE))
+    anna.post(APPROVE, **parse_form_fields(page, APPROVE))
     plan.settle()
     assert "- [x] Read files" in plan.now
 
 
-def test_a_draft_hides_no_address_and_has_no_markup_of_its_own() -> None:
+def test_draft_preview_escapes_html_and_links_only_to_github() -> None:
     text = "<sub>a</sub> <i x=1>b ![c](https://a.test/c) [d](https://a.test) [e](https://github.com/e)\n\n|f|\n|-:|\n|g|"
     html = render_markdown(text, "https://github.com")
     assert (
@@ -187,8 +190,8 @@ def test_a_draft_hides_no_address_and_has_no_markup_of_its_own() -> None:
 
 
 @long
-def test_the_page_of_a_split_shows_what_gets_no_issue():
-    site = split()
+def test_split_page_shows_the_open_questions_with_html_escaped():
+    site = build_site_with_split()
     question = "```\n\n### Questions\n\n- `Which <b pager?`\n<!--"
     site.change(("[x] N3", "[ ] N3"), ("```\n<!--", question))
 

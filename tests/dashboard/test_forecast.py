@@ -1,4 +1,4 @@
-"""Forecasts: what moves the dates, when there are none, and what the record may know."""
+"""Completion forecasts: what moves the dates, when no date is given, and how past forecasts are scored."""
 
 import subprocess
 from dataclasses import replace
@@ -27,15 +27,18 @@ from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.team import Team
 from tests.features.claims.harness import AgentHarness
-from tests.features.rollup.test_rollup import PLAN, Scene
-from tests.replica.harness import ECOSYSTEM, place, seeded_store
+from tests.features.rollup.test_rollup import PLAN, RollUpScene
+from tests.replica.harness import ECOSYSTEM, build_seeded_store, parse_issue_name
 
 TODAY = 20_000
 """2024-10-04."""
 
 
-class Plan(Scene):
-    """``weeks`` weeks with two items finished on one day of each, and ten open items; all linked today."""
+class Plan(RollUpScene):
+    """A plan with ten open items and ``weeks`` weeks of history, in each of which two items were finished on one day.
+
+    All items were linked to the plan today.
+    """
 
     def __init__(self, weeks: int = 20) -> None:
         super().__init__()
@@ -44,41 +47,41 @@ class Plan(Scene):
         self.left = [self.part() for _ in range(10)]
 
     def part(self, opened: int = 300, closed: int | None = None, of: IssueId = PLAN) -> IssueId:
-        """Both in days before today."""
-        one = self.item(len(self.state.items) + 1, at=Instant((TODAY - opened) * DAY))
+        """Add a sub-issue of ``of`` and return its id. ``opened`` and ``closed`` count days before today."""
+        item_id = self.item(len(self.state.items) + 1, at=Instant((TODAY - opened) * DAY))
         if closed is not None:
-            ended = replace(self.state.items[one], state=ItemState.CLOSED)
+            ended = replace(self.state.items[item_id], state=ItemState.CLOSED)
             self.tell(ItemObserved(ended, Instant((TODAY - closed) * DAY)))
-        self.link(one, Relation.PART_OF, of, TODAY * DAY)
-        return one
+        self.link(item_id, Relation.PART_OF, of, TODAY * DAY)
+        return item_id
 
-    def said(self) -> Forecast:
+    def compute_forecast(self) -> Forecast:
         return forecast_completion(
             PLAN, Audience(self.state, self.titles.get, "", now=Instant(TODAY * DAY))
         )
 
     def weeks(self) -> int:
-        p50 = self.said().p50
+        p50 = self.compute_forecast().p50
         assert p50 is not None
         return round((p50 // DAY - TODAY) / 7)
 
     def refusal(self) -> str:
-        said = self.said()
+        said = self.compute_forecast()
         assert (said.p50, said.p85, said.record) == (None, None, "")
         return said.summary
 
 
-def test_a_steady_pace_gives_dates_and_a_record() -> None:
-    said = Plan().said()
+def test_steady_pace_gives_forecast_dates_and_a_track_record() -> None:
+    said = Plan().compute_forecast()
     assert said.summary == "Likely done by 2024-11-19."
     assert said.details[0] == "The chance is 50\u00a0% by 2024-11-09, and 85\u00a0% by 2024-11-19."
     assert said.record == "Tried on this plan's past, 11 of 11 four-week forecasts held."
-    assert Plan().said() is said, "the same inputs are not computed again"
-    assert (young := Plan(12).said()).past
+    assert Plan().compute_forecast() is said, "the same inputs are not computed again"
+    assert (young := Plan(12).compute_forecast()).past
     assert "too short" in young.record, "forecasts that overlap prove nothing"
 
 
-def test_a_pace_that_drifted_widens_the_forecast() -> None:
+def test_drifting_pace_gives_a_later_p85_forecast() -> None:
     def p85(weekly: list[int]) -> int:
         days = [7 * week for week, count in enumerate(weekly) for _ in range(count)]
         said = estimate_days_left(30, measure_pace(days[-1], days))
@@ -88,18 +91,18 @@ def test_a_pace_that_drifted_widens_the_forecast() -> None:
     assert p85(([1] * 6 + [9] * 6) * 2) > p85([1, 9] * 12) + 14
 
 
-def test_growth_delays_and_then_forbids_a_date() -> None:
+def test_scope_growth_delays_the_forecast_and_gives_no_date_if_faster_than_progress() -> None:
     plan = Plan()
-    for nth, one in enumerate(plan.done[::2]):
+    for nth, item_id in enumerate(plan.done[::2]):
         opened = Instant((TODAY - 7 * nth) * DAY)
-        plan.tell(ItemObserved(replace(plan.state.items[one], created_at=opened)))
+        plan.tell(ItemObserved(replace(plan.state.items[item_id], created_at=opened)))
     assert plan.weeks() == 10
     for _ in range(21):
         plan.part(opened=3)
     assert "added at least as fast" in plan.refusal()
 
 
-def test_blockers_outside_count_and_chains_take_turns() -> None:
+def test_outside_blockers_and_dependency_chains_delay_the_forecast() -> None:
     plan = Plan()
     plan.link(plan.left[0], Relation.DEPENDS_ON, near := plan.item(900))
     plan.link(near, Relation.DEPENDS_ON, far := plan.item(901))
@@ -111,57 +114,61 @@ def test_blockers_outside_count_and_chains_take_turns() -> None:
     assert "cycle" in plan.refusal()
 
 
-def test_without_a_basis_there_is_no_date() -> None:
+def test_forecast_gives_no_date_with_too_little_history_or_too_much_work() -> None:
     new = Plan(0)
     new.part(opened=1)
     assert "on 3 different days" in new.refusal()
     assert Plan(2).refusal() == "Too early for a date: 4 finished in 8 days."
     assert Plan(1).refusal() == "Too early for a date: 2 finished in 1 day."
-    assert "on 3 different days" in Plan(2).said().details[-1]
+    assert "on 3 different days" in Plan(2).compute_forecast().details[-1]
     plan = Plan(4)
-    assert "too short" in plan.said().record
+    assert "too short" in plan.compute_forecast().record
     for _ in range(200):
         plan.part()
     assert "more than 2 years" in plan.refusal()
     plan.part(opened=1)
-    for one in plan.done:  # closed, and not merged
-        plan.tell(ItemObserved(replace(plan.state.items[one], kind=ItemKind.PULL_REQUEST)))
+    for item_id in plan.done:  # closed, and not merged
+        plan.tell(ItemObserved(replace(plan.state.items[item_id], kind=ItemKind.PULL_REQUEST)))
     assert "on 3 different days" in plan.refusal()
     plan.item(1, state=ItemState.CLOSED)
     assert "closed" in plan.refusal()
 
 
-def test_past_forecasts_know_nothing_later_and_fail_when_work_stops() -> None:
+def test_past_forecasts_use_no_later_data_and_count_as_missed_when_work_stops() -> None:
     opened, steady = (0,) * 500, tuple(range(1, 100, 2))
     stopped, rushed = (
         [
-            one
-            for one in backtest_forecasts(WorkHistory(opened, days, (), opened), 180)
-            if one.made < 100
+            past_forecast
+            for past_forecast in backtest_forecasts(WorkHistory(opened, days, (), opened), 180)
+            if past_forecast.made < 100
         ]
         for days in (steady, steady + (100,) * 300)
     )
-    assert [one[:3] for one in stopped] == [one[:3] for one in rushed]
+    assert [past_forecast[:3] for past_forecast in stopped] == [
+        past_forecast[:3] for past_forecast in rushed
+    ]
     assert (stopped[0].held, stopped[-1].held, rushed[-1].held) == (True, False, True)
 
 
-def with_past(*dates: str) -> str:
+def build_story_with_old_issues(*dates: str) -> str:
     rows = (
-        f'{{number: {nth}, by: anna, title: Old, body: "Part-Of: WAZAA#29", {one}}}'
-        for nth, one in enumerate(dates, 1)
+        f'{{number: {nth}, by: anna, title: Old, body: "Part-Of: WAZAA#29", {date_fields}}}'
+        for nth, date_fields in enumerate(dates, 1)
     )
     return ECOSYSTEM.replace("[{number: 20,", f"[{', '.join(rows)}, {{number: 20,")
 
 
-def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
+def test_fresh_installation_forecasts_from_imported_issue_history() -> None:
     opened = "opened: 2026-01-05T09:00:00Z"
     closed = [f"{opened}, closed: 2026-02-{day:02}T09:00:00Z" for day in (3, 4, 11, 18, 25)]
-    harness = AgentHarness(store=seeded_store(with_past(opened, opened, *closed)))
+    harness = AgentHarness(
+        store=build_seeded_store(build_story_with_old_issues(opened, opened, *closed))
+    )
     harness.say("anna", "FLUENCE#3", "This changes it long after it was closed.")
-    harness.flow()
-    harness.act(acts.CloseIssue("anna", place("FLUENCE#1").repo, 1, completed=False))
+    harness.run_until_idle()
+    harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#1").repo, 1, completed=False))
     harness.rewrite("anna", "WAZAA#29", "- [ ] Announce it")
-    harness.flow()
+    harness.run_until_idle()
     master, audience = harness.id("WAZAA#29"), Audience(harness.state, harness.history.get_text, "")
 
     said = forecast_completion(master, audience)
@@ -181,21 +188,23 @@ def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
     assert forecast_completion(master, outsider).details == ("Tasks without an issue: 1.",)
 
 
-def test_a_story_with_impossible_dates_is_refused() -> None:
+def test_sandbox_story_with_impossible_issue_dates_is_rejected() -> None:
     with pytest.raises(Misconfigured, match="needs an earlier date"):
-        seeded_store(with_past("closed: 2026-01-05T09:00:00Z"))
+        build_seeded_store(build_story_with_old_issues("closed: 2026-01-05T09:00:00Z"))
     with pytest.raises(UserMistake, match="before the first act"):
-        seeded_store(with_past("opened: 2027-01-05T09:00:00Z"))
+        build_seeded_store(build_story_with_old_issues("opened: 2027-01-05T09:00:00Z"))
 
 
-def test_the_backtest_judges_only_what_is_due_and_counts_unfinished_work_as_late() -> None:
+def test_backtest_scores_only_due_forecasts_and_counts_unfinished_work_as_late() -> None:
     outcomes = ((5, 30), (20, 30), (21, 30), (None, 30), (5, 19))
-    score = backtest.score([backtest.Case(5, DaysEstimate(10, 20), *one) for one in outcomes])
+    score = backtest.score(
+        [backtest.Case(5, DaysEstimate(10, 20), *outcome) for outcome in outcomes]
+    )
     assert (score["judged"], score["p50 held"], score["p85 held"]) == (4, 0.25, 0.5)
 
 
 @pytest.mark.long
-def test_the_backtest_reads_merges_of_people_from_git(tmp_path: Path) -> None:
+def test_backtest_reads_merge_dates_from_git_and_skips_bot_merges(tmp_path: Path) -> None:
     subjects = ("Mend (#1)", "Merge pull request #2", "Mend", "Merge #3 from dependabot")
     commits = "".join(
         f"commit refs/heads/main\ncommitter A <a@b> {day * 86_400} +0000\ndata <<.\n{subjects[day % 4]}\n.\n"
@@ -209,19 +218,23 @@ def test_the_backtest_reads_merges_of_people_from_git(tmp_path: Path) -> None:
     assert backtest.main([str(tmp_path)]) == 0
 
 
-def test_parts_of_parts_count_like_parts() -> None:
+def test_forecast_counts_nested_sub_issues_like_direct_sub_issues() -> None:
     flat, nested = Plan(), Plan()
     parent = nested.left[0]
     for closed in (None, 3, None):
         flat.part(closed=closed)
         parent = nested.part(closed=closed, of=parent)
-    assert nested.said().summary == flat.said().summary != Plan().said().summary
-    assert {*nested.said().details} ^ {*flat.said().details} == {
+    assert (
+        nested.compute_forecast().summary
+        == flat.compute_forecast().summary
+        != Plan().compute_forecast().summary
+    )
+    assert {*nested.compute_forecast().details} ^ {*flat.compute_forecast().details} == {
         "Unlike the progress bar, this counts sub-items: 2 open, 1 closed."
     }
 
 
-def test_what_was_finished_in_a_dropped_phase_still_counts_for_the_pace() -> None:
+def test_finished_sub_issues_of_a_dropped_phase_still_count_toward_the_pace() -> None:
     plan = Plan(0)
     phase = plan.part(closed=0)
     MARKS.put(
@@ -230,13 +243,13 @@ def test_what_was_finished_in_a_dropped_phase_still_counts_for_the_pace() -> Non
     for week in range(6):
         plan.part(closed=7 * week, of=phase)
     plan.part(of=phase)
-    assert plan.said().details[1:3] == (
+    assert plan.compute_forecast().details[1:3] == (
         "Open items: 10.",
         "In the last 6 weeks: 6 finished, 0 added.",
     )
 
 
-def test_hidden_parts_and_what_is_below_them_do_not_count() -> None:
+def test_forecast_excludes_sub_issues_hidden_from_the_viewer_and_their_children() -> None:
     team = Team()
     hidden = team.add("B", f"Part of {team.add('A')}", "Vault")
     team.add("C", f"Part of {hidden}", "Vault")
@@ -247,17 +260,19 @@ def test_hidden_parts_and_what_is_below_them_do_not_count() -> None:
 
 
 @pytest.mark.parametrize("nested", [False, True])
-def test_a_cycle_forbids_a_date_but_a_part_that_depends_on_its_parent_is_none(nested: bool) -> None:
+def test_dependency_cycle_prevents_a_forecast_but_depending_on_the_parent_does_not(
+    nested: bool,
+) -> None:
     plan = Plan(4)
     parent = plan.left[0] if nested else PLAN
     plan.link(part := plan.part(of=parent), Relation.DEPENDS_ON, parent)
-    assert plan.said().p50
+    assert plan.compute_forecast().p50
     plan.link(part, Relation.DEPENDS_ON, plan.left[1])
     plan.link(plan.left[1], Relation.DEPENDS_ON, part)
     assert "cycle" in plan.refusal()
 
 
-def test_idle_work_has_no_date_until_it_resumes() -> None:
+def test_idle_plan_has_no_forecast_until_an_item_is_finished_again() -> None:
     plan = Plan(0)
     for closed in range(56, 112, 2):
         plan.part(closed=closed)
@@ -265,7 +280,7 @@ def test_idle_work_has_no_date_until_it_resumes() -> None:
     plan.part(opened=1)
     assert plan.refusal() == "No date yet: nothing was finished in the last 8 weeks."
     plan.part(closed=55)
-    assert plan.said().p85
+    assert plan.compute_forecast().p85
 
 
 def plan_with_closings(*days_ago: int) -> Plan:
@@ -275,14 +290,16 @@ def plan_with_closings(*days_ago: int) -> Plan:
 
 
 @pytest.mark.parametrize("long_ago", [(), (200,)])
-def test_young_plan_has_a_date_from_its_third_day_with_a_closing(long_ago: tuple[int, ...]) -> None:
+def test_young_plan_gets_a_forecast_once_items_were_closed_on_three_days(
+    long_ago: tuple[int, ...],
+) -> None:
     assert plan_with_closings(*long_ago, 1, 1, 1, 0, 0, 0).refusal().startswith("Too early")
-    said = plan_with_closings(*long_ago, 2, 2, 1, 1, 0, 0).said()
+    said = plan_with_closings(*long_ago, 2, 2, 1, 1, 0, 0).compute_forecast()
     assert said.p85 == (TODAY + 5) * DAY
     assert "In the last 3 days: 6 finished, 0 added." in said.details
 
 
-def test_growth_delays_a_young_plan_and_forbids_a_date_only_after_two_weeks() -> None:
+def test_scope_growth_delays_a_young_plan_and_prevents_a_forecast_only_after_two_weeks() -> None:
     young = plan_with_closings(2, 1, 0)
     settled = plan_with_closings(14, 1, 0)
     for _ in range(4):
@@ -292,30 +309,30 @@ def test_growth_delays_a_young_plan_and_forbids_a_date_only_after_two_weeks() ->
     assert "added at least as fast" in settled.refusal()
 
 
-def test_chain_of_a_young_plan_advances_as_fast_as_its_finished_part_did() -> None:
+def test_young_plan_forecasts_a_dependency_chain_at_the_speed_of_its_finished_chain() -> None:
     plan = plan_with_closings(2, 2, 1, 1, 0, 0)
     for chain, days in ((plan.left, 10), (plan.done, 5)):
         for earlier, later in pairwise(chain):
             plan.link(later, Relation.DEPENDS_ON, earlier)
-        assert plan.said().p85 == (TODAY + days) * DAY
+        assert plan.compute_forecast().p85 == (TODAY + days) * DAY
 
 
 @pytest.mark.parametrize("kind", ["steady", "weekends", "bursts", "follow-ups", "mixed"])
-def test_p85_holds_on_generated_plans_that_take_days(kind: str) -> None:
+def test_p85_forecast_is_calibrated_on_generated_short_plans(kind: str) -> None:
     score = short_plans.score_forecasts(short_plans.HABITS[kind], plans=60, seed=1)
     assert score["dated"] == score["asked"]
     assert 0.75 <= score["p85 held"] <= 0.95
 
 
 @pytest.mark.parametrize("waiter", ["plan", "part", "outside blocker"])
-def test_plan_that_waits_for_something_dropped_names_it_and_has_no_date(waiter: str) -> None:
+def test_forecast_names_a_dropped_dependency_instead_of_giving_a_date(waiter: str) -> None:
     plan = Plan(4)
     outside = plan.item(900)
     plan.link(plan.left[0], Relation.DEPENDS_ON, outside)
     licence = plan.item(901, state=ItemState.CLOSED)
     waiting = {"plan": PLAN, "part": plan.left[1], "outside blocker": outside}[waiter]
     plan.link(waiting, Relation.DEPENDS_ON, licence)
-    assert plan.said().p85
+    assert plan.compute_forecast().p85
 
     not_planned = replace(NO_MARKS, marks=replace(NO_MARKS.marks, not_planned=True))
     MARKS.put(plan.state, licence, not_planned, None)
@@ -328,7 +345,7 @@ def test_unticked_boxes_of_an_inner_plan_count_in_the_outer_forecast() -> None:
     boxes = "- [ ] #31\n- [ ] Take the pictures\n- [ ] Read the proofs\n- [x] Choose a font"
     inner = harness.open("anna", "WAZAA", "Manual", boxes)
     harness.rewrite("anna", "WAZAA#29", f"- [ ] {inner}")
-    harness.flow()
+    harness.run_until_idle()
 
     said = forecast_completion(
         harness.id("WAZAA#29"), Audience(harness.state, harness.history.get_text, "")

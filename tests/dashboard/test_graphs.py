@@ -1,4 +1,4 @@
-"""Any graph can be drawn, and that of a plan has the items with a dependency."""
+"""The layout handles any graph, and a plan's graph draws only the items that have a dependency."""
 
 import re
 from itertools import combinations
@@ -27,7 +27,7 @@ def corners(path: str) -> list[tuple[int, int]]:
 
 
 @pytest.mark.parametrize("cycles", [False, True])
-def test_nodes_are_apart_and_edges_join_them_without_crossing_one(cycles: bool) -> None:
+def test_graph_layout_has_no_overlapping_nodes_and_no_edges_through_nodes(cycles: bool) -> None:
     for seed in range(600 if LONG else 25):
         random, size = Random(seed), (ITEM_NODE_SIZE, REPOSITORY_NODE_SIZE)[seed % 2]
         count = random.randint(2, MAX_NODES)
@@ -57,40 +57,42 @@ def test_nodes_are_apart_and_edges_join_them_without_crossing_one(cycles: bool) 
             assert cycles or start[0] < end[0]
 
 
-def arrows(harness: AgentHarness, query: str = "") -> set[tuple[int, str, int, bool]]:
+def get_graph_edges(harness: AgentHarness, query: str = "") -> set[tuple[int, str, int, bool]]:
     graph = Visitor(harness).json(PAGE + query)["graph"]
-    at = [one["item"]["number"] for one in graph["nodes"]]
-    assert "met" not in {one["kind"] for one in graph["edges"]}, "programs read these as waits"
+    at = [node["item"]["number"] for node in graph["nodes"]]
+    assert "met" not in {edge["kind"] for edge in graph["edges"]}, "programs read these as waits"
     edges = graph["edges"] + graph["met"]
-    return {(at[one["from"]], one["kind"], at[one["to"]], one["critical"]) for one in edges}
+    return {(at[edge["from"]], edge["kind"], at[edge["to"]], edge["critical"]) for edge in edges}
 
 
-def test_a_plan_draws_its_dependencies_and_lists_the_rest() -> None:
+def test_plan_graph_draws_items_with_dependencies_and_lists_the_others() -> None:
     harness = AgentHarness()
     for body in ("Part of #29", "Part of #29\n\nDepends on #31", "Part of #29\n\nDepends on #33"):
         harness.open("anna", "WAZAA", "Work", body)
         harness.settle()
     harness.open("anna", "WAZAA", "A part", "Part of #31")
     harness.settle()
-    assert arrows(harness) == {
+    assert get_graph_edges(harness) == {
         (35, "part", 31, True),
         (31, "waits", 33, True),
         (33, "waits", 34, True),
     }
-    assert arrows(harness, "?q=34") == {(33, "waits", 34, True)}
-    assert "n1 --> n0" in "".join(harness.shown("WAZAA#29")), "the roll-up names what waits first"
+    assert get_graph_edges(harness, "?q=34") == {(33, "waits", 34, True)}
+    assert "n1 --> n0" in "".join(harness.list_roll_up_texts("WAZAA#29")), (
+        "the roll-up names what waits first"
+    )
 
     for item in ("WAZAA#35", "WAZAA#31"):
         harness.does(acts.CloseIssue, "anna", item)
-    assert arrows(harness) == {(31, "met", 33, False), (33, "waits", 34, True)}
+    assert get_graph_edges(harness) == {(31, "met", 33, False), (33, "waits", 34, True)}
     graph = Visitor(harness).json(PAGE)["graph"]
-    assert [one["item"]["name"] for one in graph["others"]["rows"]] == ["WAZAA#32"]
-    assert [one["item"]["number"] for one in graph["nodes"]] == [31, 33, 34, 32]
+    assert [row["item"]["name"] for row in graph["others"]["rows"]] == ["WAZAA#32"]
+    assert [node["item"]["number"] for node in graph["nodes"]] == [31, 33, 34, 32]
     assert Visitor(harness).html(f"{PAGE}?view=graph").count("data-node=") == 3
 
 
 @pytest.mark.long
-def test_a_large_graph_says_what_it_leaves_out() -> None:
+def test_large_graph_is_truncated_and_counts_the_omitted_items() -> None:
     harness, last = AgentHarness(), "WAZAA#31"
     for nth in range(70):
         last = harness.open("anna", "WAZAA", f"Step {nth}", f"Part of #29\n\nDepends on {last}")
@@ -98,5 +100,5 @@ def test_a_large_graph_says_what_it_leaves_out() -> None:
     graph = Visitor(harness).json(PAGE)["graph"]
 
     assert (graph["left_out"], graph["critical_path"]) == (11, 71)
-    assert [one["count"] for one in graph["nodes"]] == [1] * 60 + [11]
+    assert [node["count"] for node in graph["nodes"]] == [1] * 60 + [11]
     assert graph["nodes"][0]["item"]["name"] == "WAZAA#31"

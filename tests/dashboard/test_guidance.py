@@ -8,7 +8,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
-from tests.dashboard.visitor import URL, Visitor, form_in
+from tests.dashboard.visitor import URL, Visitor, parse_form_fields
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.runs.crew import CHORE, PROFILE, WAZAA, RunHarness
 
@@ -16,11 +16,11 @@ long = pytest.mark.long
 PLAN = "/masters/gerivdb/WAZAA/29"
 
 
-def words(page: str) -> str:
+def strip_html_tags(page: str) -> str:
     return " ".join(re.sub("<[^>]*>", "", page).split())
 
 
-def test_a_stopped_issue_is_on_hold_and_needs_a_person() -> None:
+def test_stopped_issue_shows_as_on_hold_and_needs_attention_until_released() -> None:
     harness = RunHarness()
     harness.says("anna", harness.plan, "/ecos track")
     job, tom = harness.job(), Visitor(harness, "tom")
@@ -31,27 +31,29 @@ def test_a_stopped_issue_is_on_hold_and_needs_a_person() -> None:
     plan = tom.html(f"/masters/gerivdb/{harness.plan.replace('#', '/')}?status=on+hold")
     assert "a person stopped its run" in plan
     home = tom.html("/")
-    assert "Needs you 2 stopped" in words(home)
-    tom.post("/actions/release", **form_in(home, "/actions/release"))
-    assert "Needs you 1 " in words(tom.html("/"))
-    assert f"ready {harness.issue} A part last attempt: stopped" in words(tom.html("/runs"))
+    assert "Needs you 2 stopped" in strip_html_tags(home)
+    tom.post("/actions/release", **parse_form_fields(home, "/actions/release"))
+    assert "Needs you 1 " in strip_html_tags(tom.html("/"))
+    assert f"ready {harness.issue} A part last attempt: stopped" in strip_html_tags(
+        tom.html("/runs")
+    )
 
 
 @long
-def test_home_offers_to_resume_a_paused_profile() -> None:
+def test_home_page_offers_to_resume_a_paused_agent_profile() -> None:
     harness = RunHarness()
     harness.end(harness.job(), AttemptEnding.CRASHED)
     anna = Visitor(harness, "anna")
     anna.post("/actions/pause", profile=PROFILE)
     home = anna.html("/")
     assert "starts agents" not in home
-    anna.post("/actions/resume", **form_in(home, "/actions/resume"))
+    anna.post("/actions/resume", **parse_form_fields(home, "/actions/resume"))
     assert "starts agents" in anna.html("/")
     assert "While <code>ecos up</code> or" in anna.html("/")
 
 
 @long
-def test_a_cost_of_nothing_differs_from_an_unknown_one() -> None:
+def test_run_page_distinguishes_zero_cost_from_unreported_cost() -> None:
     harness = RunHarness()
     harness.end(job := harness.job(), AttemptEnding.CRASHED, dollars=None)
     anna, page = Visitor(harness, "anna"), f"/runs/gerivdb/WAZAA/{job.number}"
@@ -62,7 +64,7 @@ def test_a_cost_of_nothing_differs_from_an_unknown_one() -> None:
 
 
 @long
-def test_an_agent_that_is_silent_stands_out() -> None:
+def test_home_page_flags_an_agent_silent_for_two_hours() -> None:
     harness = AgentHarness()
     harness.call("ada", tools.Claim(CHORE, lasting="1d"))
     assert "last seen" in Visitor(harness).html("/")
@@ -70,15 +72,15 @@ def test_an_agent_that_is_silent_stands_out() -> None:
     assert "silent for 2 hours" in Visitor(harness).html("/")
 
 
-def test_an_answer_is_confirmed_once_and_a_mistake_leads_back() -> None:
+def test_saved_answer_is_confirmed_once_and_error_pages_link_back() -> None:
     harness = AgentHarness()
     harness.call(
         "ada", tools.Ask(CHORE, "Which?", harness.call("ada", tools.Claim(CHORE))["token"])
     )
     anna = Visitor(harness, "anna")
     home = anna.html("/")
-    assert "ada asks: Which?" in words(home)
-    form = form_in(home, "/actions/answer") | {"csrf": anna.csrf, "text": " "}
+    assert "ada asks: Which?" in strip_html_tags(home)
+    form = parse_form_fields(home, "/actions/answer") | {"csrf": anna.csrf, "text": " "}
     refused = anna.send("POST", "/actions/answer", data=form, headers={"referer": f"{URL}/runs"})
     assert 'href="/runs">Go back' in refused.text
     assert f'href="{PLAN}">Go back' in anna.get(f"{PLAN}?at=yesterday").text
@@ -88,7 +90,7 @@ def test_an_answer_is_confirmed_once_and_a_mistake_leads_back() -> None:
 
 
 @long
-def test_history_says_which_times_it_has() -> None:
+def test_plan_history_page_explains_its_available_time_range() -> None:
     harness = AgentHarness()
     visitor = Visitor(harness)
     assert "Its history begins on" in visitor.html(f"{PLAN}?at=2001-01-01")
@@ -103,24 +105,24 @@ def test_history_says_which_times_it_has() -> None:
 
 
 @long
-def test_the_same_things_need_a_person_on_the_home_page_and_in_their_plan() -> None:
+def test_needs_you_list_on_a_plan_page_is_the_home_page_list_limited_to_the_plan() -> None:
     harness = AgentHarness()
     harness.says("anna", CHORE, "Part of #29")
     harness.rewrite("anna", "WAZAA#30", "Closes #31")
     harness.act(acts.OpenPull("anna", WAZAA, "In no plan", ""))
     harness.settle()
     visitor = Visitor(harness)
-    assert "Needs you 2 Pull request WAZAA#30" in words(visitor.html("/"))
-    assert "Needs you 1 Pull request WAZAA#30" in words(visitor.html(PLAN))
+    assert "Needs you 2 Pull request WAZAA#30" in strip_html_tags(visitor.html("/"))
+    assert "Needs you 1 Pull request WAZAA#30" in strip_html_tags(visitor.html(PLAN))
 
 
 @long
-def test_a_stop_and_its_end_reach_a_waiting_runner_and_the_roll_up() -> None:
+def test_stop_and_release_commands_affect_the_runner_and_the_rollup() -> None:
     harness = RunHarness()
     harness.says("anna", harness.plan, "/ecos track")
     harness.says("tom", harness.issue, "/ecos stop")
     assert harness.next().job is None
-    assert "a person stopped its run" in "".join(harness.shown(harness.plan))
+    assert "a person stopped its run" in "".join(harness.list_roll_up_texts(harness.plan))
     harness.says("tom", harness.issue, "/ecos release")
-    assert "a person stopped its run" not in "".join(harness.shown(harness.plan))
+    assert "a person stopped its run" not in "".join(harness.list_roll_up_texts(harness.plan))
     assert harness.next().job is not None

@@ -1,4 +1,4 @@
-"""The first page: what needs a person, and the order of the plans."""
+"""The home page: what needs a person's attention, and the order of the plans."""
 
 import re
 from dataclasses import replace
@@ -13,17 +13,17 @@ from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import Language
-from tests.dashboard.visitor import Visitor, form_in
+from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.claims.harness import AGENTS, AgentHarness
-from tests.properties.all_pages import fill_runs
-from tests.replica.harness import place, policy
+from tests.properties.all_pages import populate_agent_runs
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 PLAN = "WAZAA#29"
-WAZAA = place(PLAN).repo
+WAZAA = parse_issue_name(PLAN).repo
 
 
 def names(rows: list[Any]) -> list[str]:
-    return [one["item"]["name"] for one in rows]
+    return [row["item"]["name"] for row in rows]
 
 
 def ask(harness: AgentHarness, item: str, question: str) -> None:
@@ -31,8 +31,10 @@ def ask(harness: AgentHarness, item: str, question: str) -> None:
     harness.call("ada", tools.Ask(item, question, claim["token"]))
 
 
-def test_what_needs_a_person_in_french(monkeypatch: pytest.MonkeyPatch) -> None:
-    harness = AgentHarness(replace(policy(language="fr"), agents=AGENTS))
+def test_french_home_page_lists_questions_reviews_drafts_and_dropped_dependencies(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    harness = AgentHarness(replace(build_test_policy(language="fr"), agents=AGENTS))
     harness.act(acts.OpenPull("anna", WAZAA, "Newer, but later", "Depends on #30"))
     harness.act(acts.OpenPull("anna", WAZAA, "Left behind", ""))
     harness.act(acts.OpenPull("anna", WAZAA, "Given up", ""))
@@ -60,12 +62,12 @@ def test_what_needs_a_person_in_french(monkeypatch: pytest.MonkeyPatch) -> None:
     assert (names(page["reviews"]["rows"]), page["reviews"]["total"]) == (["WAZAA#30"], 2)
 
 
-def test_a_pull_request_is_listed_when_it_is_a_reviewers_turn() -> None:
+def test_home_page_lists_a_pull_request_only_while_awaiting_review_or_merge() -> None:
     harness = AgentHarness()
 
     def listed() -> list[bool]:
         harness.settle()
-        return [one["approved"] for one in Visitor(harness).json("/")["reviews"]["rows"][:-1]]
+        return [row["approved"] for row in Visitor(harness).json("/")["reviews"]["rows"][:-1]]
 
     harness.act(acts.OpenPull("tom", WAZAA, "Not yet", draft=True))
     assert listed() == []
@@ -80,11 +82,11 @@ def test_a_pull_request_is_listed_when_it_is_a_reviewers_turn() -> None:
     assert listed() == [False]
 
 
-def test_agents_at_work_and_an_answer() -> None:
+def test_home_page_shows_working_agents_and_accepts_an_answer_to_their_question() -> None:
     harness = AgentHarness()
     harness.call("ada", tools.Claim("WAZAA#31"))
     harness.says("anna", "FLUENCE#20", "/ecos claim")
-    fill_runs(harness, "Which port?")
+    populate_agent_runs(harness, "Which port?")
     anna, guest = Visitor(harness, "anna"), Visitor(harness)
 
     page = guest.json("/")
@@ -93,13 +95,13 @@ def test_agents_at_work_and_an_answer() -> None:
     assert "$0.25" not in guest.html("/")
     assert "Answer on GitHub" in guest.html("/")
 
-    form = form_in(anna.html("/"), "/actions/answer")
+    form = parse_form_fields(anna.html("/"), "/actions/answer")
     assert anna.post("/actions/answer", text="8040", **form).status_code == 303
     assert anna.json("/")["questions"] == {"rows": [], "total": 0}
 
 
 @pytest.mark.long
-def test_a_plan_in_which_nothing_can_start_is_marked() -> None:
+def test_plan_without_startable_work_is_listed_first_as_stuck() -> None:
     harness = AgentHarness()
     plan = harness.open("anna", "WAZAA", "Second plan")
     part = harness.open("anna", "WAZAA", "Part", f"Part of {plan}")
@@ -113,11 +115,11 @@ def test_a_plan_in_which_nothing_can_start_is_marked() -> None:
     assert "nothing can start" in Visitor(harness).html("/")
 
 
-def test_each_rule_and_purpose_has_a_name_for_people() -> None:
+def test_each_warning_kind_and_draft_purpose_has_a_unique_display_label() -> None:
     signals, ui = (
         vars(get_template_environment(Language.FRENCH).get_template(name).module)
         for name in ("signals.html", "macros.html")
     )
     words = [*map(signals["label"], Concern), *map(ui["purpose"], DraftPurpose)]
-    assert all(re.match("[A-ZÀÉ]", one) for one in words)
+    assert all(re.match("[A-ZÀÉ]", label) for label in words)
     assert len({*words}) == len(words)

@@ -1,4 +1,4 @@
-"""Pages and actions at the followers of a group of whole bots."""
+"""Dashboard pages and actions work on a follower in a group of real replicas."""
 
 import asyncio
 import re
@@ -10,18 +10,21 @@ import pytest
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import BEAT, ENROLL, NEXT
 from bot.messaging.tokens import OPERATOR_GRANT
-from tests.cli.living import sandbox
-from tests.cluster.group.bots import bots, free_address
+from tests.cli.living import open_live_sandbox
+from tests.cluster.group.bots import find_free_address, open_bot_group
 
 
 @pytest.mark.long
-def test_a_follower_shows_the_group_also_without_a_leader(tmp_path: Path) -> None:
+def test_follower_dashboard_shows_cluster_status_even_without_a_leader(tmp_path: Path) -> None:
     async def story() -> None:
-        async with sandbox(tmp_path) as life, bots(life, tmp_path, "a", "b", "c") as group:
+        async with (
+            open_live_sandbox(tmp_path) as life,
+            open_bot_group(life, tmp_path, "a", "b", "c") as group,
+        ):
             await group.stop("c")
-            port = free_address().partition(":")[2]
+            port = find_free_address().partition(":")[2]
             run = await group.start("c", ECOS_DASHBOARD_PORT=port, ECOS_DASHBOARD_OPEN="everything")
-            await group.healthy()
+            await group.wait_until_healthy()
             group.deliver_to("c")
             life.say("anna", "/ecos help")
             await group.until(life.comments)
@@ -38,7 +41,9 @@ def test_a_follower_shows_the_group_also_without_a_leader(tmp_path: Path) -> Non
                 await shows("/replicas", "3 of 3 members are up")
                 await shows("/queues", "requests per hour")
                 listed = (await client.get("/deliveries.json")).json()["deliveries"]
-                url = next(one["url"] for one in listed if "anna wrote" in one["what"])
+                url = next(
+                    delivery["url"] for delivery in listed if "anna wrote" in delivery["what"]
+                )
                 assert "replica ?" not in await shows(url, "GitHub answered")
 
                 for name in "ab":
@@ -51,14 +56,19 @@ def test_a_follower_shows_the_group_also_without_a_leader(tmp_path: Path) -> Non
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_a_follower_shows_and_stops_a_run_that_reports_to_another(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life, bots(life, tmp_path, "a", "b", "c") as group:
+async def test_follower_dashboard_shows_and_stops_an_agent_run_reporting_to_another_replica(
+    tmp_path: Path,
+) -> None:
+    async with (
+        open_live_sandbox(tmp_path) as life,
+        open_bot_group(life, tmp_path, "a", "b", "c") as group,
+    ):
         await group.stop("c")
-        run = await group.start("c", ECOS_DASHBOARD_PORT=free_address().partition(":")[2])
-        await group.healthy()
+        run = await group.start("c", ECOS_DASHBOARD_PORT=find_free_address().partition(":")[2])
+        await group.wait_until_healthy()
         group.deliver_to("c")
         await group.settled()
-        assert await group.leader() != "c"
+        assert await group.wait_for_leader() != "c"
         call = group.up["a"].bot.operations.run
         await call(ENROLL, OPERATOR_GRANT, runs.Enroll("coder"))
         job = (await call(NEXT, OPERATOR_GRANT, runs.Next("coder", "laptop"))).job

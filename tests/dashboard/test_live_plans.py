@@ -8,9 +8,9 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
-from tests.replica.harness import ECOSYSTEM, place, seeded_store
+from tests.replica.harness import ECOSYSTEM, build_seeded_store, parse_issue_name
 
-HOME = place("FLUENCE#1").repo
+HOME = parse_issue_name("FLUENCE#1").repo
 ISSUES = (
     "title: Asleep",
     "title: Slow",
@@ -30,7 +30,7 @@ def harness() -> AgentHarness:
         for number, fields in enumerate(ISSUES, 1)
     )
     story = ECOSYSTEM.replace("[{number: 20,", f"[{rows}{{number: 20,")
-    harness = AgentHarness(store=seeded_store(story))
+    harness = AgentHarness(store=build_seeded_store(story))
     for number in (3, 2, 1):
         harness.says("anna", f"FLUENCE#{number}", "/ecos track")
     return harness
@@ -53,7 +53,7 @@ def test_plans_are_ordered_by_progress_at_any_depth_and_not_by_comments(
         ]
 
 
-def test_dormant_and_empty_plans_share_one_line(
+def test_dormant_and_empty_plans_are_collapsed_into_one_summary_line(
     harness: AgentHarness, capsys: pytest.CaptureFixture[str]
 ) -> None:
     show_plans(report_plans(harness), unfold=False)
@@ -87,7 +87,7 @@ def test_dormant_plan_wakes_only_when_work_is_finished_started_or_added(
     harness: AgentHarness, act: acts.Act, place_in_list: int, activity: str
 ) -> None:
     harness.act(act)
-    harness.flow()
+    harness.run_until_idle()
 
     plan = report_plans(harness)[place_in_list]
 

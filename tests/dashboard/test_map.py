@@ -26,31 +26,34 @@ def harness() -> AgentHarness:
     return harness
 
 
-def arrows(graph: Any) -> set[tuple[str, str, str, int]]:
-    names = [one.get("short") or one["item"]["name"] for one in graph["nodes"]]
+def get_map_edges(graph: Any) -> set[tuple[str, str, str, int]]:
+    names = [node.get("short") or node["item"]["name"] for node in graph["nodes"]]
     return {
-        (names[one["from"]], one["kind"], names[one["to"]], one["count"]) for one in graph["edges"]
+        (names[edge["from"]], edge["kind"], names[edge["to"]], edge["count"])
+        for edge in graph["edges"]
     }
 
 
-def test_arrows_lead_to_what_waits_until_the_work_is_done(harness: AgentHarness) -> None:
+def test_map_draws_an_edge_from_blocker_to_blocked_until_the_blocker_is_closed(
+    harness: AgentHarness,
+) -> None:
     page = Visitor(harness).json("/map")
-    assert arrows(page["plans"]) == {(OTHER, "waits", PLAN, 1)}
-    assert arrows(page["repositories"]) == {("FLUENCE", "waits", "WAZAA", 1)}
-    assert "Extension" in [one["short"] for one in page["repositories"]["others"]]
+    assert get_map_edges(page["plans"]) == {(OTHER, "waits", PLAN, 1)}
+    assert get_map_edges(page["repositories"]) == {("FLUENCE", "waits", "WAZAA", 1)}
+    assert "Extension" in [repository["short"] for repository in page["repositories"]["others"]]
     assert "Vault" not in Visitor(harness).html("/map")
     seen = Visitor(harness, "anna").json("/map")
-    assert ("Vault", "waits", "WAZAA", 1) in arrows(seen["repositories"])
+    assert ("Vault", "waits", "WAZAA", 1) in get_map_edges(seen["repositories"])
 
     harness.does(acts.CloseIssue, "anna", "FLUENCE#22")
     page = Visitor(harness).json("/map")
     assert not page["repositories"]["nodes"]
-    assert [one["item"]["name"] for one in page["plans"]["others"]["rows"]] == [PLAN, OTHER]
+    assert [row["item"]["name"] for row in page["plans"]["others"]["rows"]] == [PLAN, OTHER]
     harness.says("anna", OTHER, f"Part of gerivdb/{PLAN}")
-    assert arrows(Visitor(harness).json("/map")["plans"]) == {(OTHER, "part", PLAN, 1)}
+    assert get_map_edges(Visitor(harness).json("/map")["plans"]) == {(OTHER, "part", PLAN, 1)}
 
 
-def test_choosing_a_part_narrows_the_page(
+def test_map_can_be_filtered_to_one_repository_or_plan(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(ecosystem, "MAX_MAP_NODES", 2)
@@ -59,11 +62,11 @@ def test_choosing_a_part_narrows_the_page(
     assert (len(whole["nodes"]), whole["left_out"], whole["others"][0]["dependencies"]) == (2, 1, 1)
 
     vault = anna.json("/map?repository=vault")
-    assert arrows(vault["repositories"]) == {("Vault", "waits", "WAZAA", 1)}
+    assert get_map_edges(vault["repositories"]) == {("Vault", "waits", "WAZAA", 1)}
     assert not vault["plans"]["nodes"]
     for url in ("/map?repository=gerivdb/FLUENCE", "/map?plan=gerivdb/FLUENCE/20"):
         found = anna.json(url)["dependencies"]
-        assert [one["then"]["item"]["name"] for one in found["blocks"]["rows"]] == ["WAZAA#31"]
+        assert [row["then"]["item"]["name"] for row in found["blocks"]["rows"]] == ["WAZAA#31"]
         assert not found["waits_for"]["rows"]
         assert "A smaller part" in anna.html(url)
         assert "Vault" not in anna.html(url)
@@ -75,7 +78,7 @@ def test_choosing_a_part_narrows_the_page(
 
 
 @pytest.mark.long
-def test_a_plan_is_chosen_by_the_name_that_pages_show() -> None:
+def test_map_plan_filter_accepts_a_short_issue_reference() -> None:
     visitor = Visitor(AgentHarness())
     assert visitor.json("/map?plan=WAZAA%2329") == visitor.json("/map?plan=gerivdb/WAZAA/29")
     assert visitor.get("/map?plan=WAZAA%2331").status_code == 404

@@ -12,7 +12,7 @@ from bot.lab.sandbox import acts
 from bot.vocabulary import Visibility
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"
 TASKS = "- [ ] #31\n- [ ] gerivdb/FLUENCE#20\n- [x] Think\n- [ ] Announce it"
@@ -28,33 +28,35 @@ def harness() -> AgentHarness:
     return harness
 
 
-def drawn(visitor: Visitor, query: str = "") -> dict[str, str]:
+def get_node_statuses(visitor: Visitor, query: str = "") -> dict[str, str]:
     graph = visitor.json(PAGE + query)["graph"]
-    return {one["item"]["name"]: one["status"] for one in graph["nodes"]}
+    return {node["item"]["name"]: node["status"] for node in graph["nodes"]}
 
 
-def moment(harness: AgentHarness) -> str:
+def build_query_for_now(harness: AgentHarness) -> str:
     harness.settle()
     query = f"?at={Visitor(harness).dashboard.parts.now() // 1000}"
     harness.settle()
     return query
 
 
-def test_the_pages_show_the_plan_as_the_roll_up_does(harness: AgentHarness) -> None:
-    harness.act(acts.EndWorkflow("anna", place(PLAN).repo, "Lint", "failure", 30))
+def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rollup(
+    harness: AgentHarness,
+) -> None:
+    harness.act(acts.EndWorkflow("anna", parse_issue_name(PLAN).repo, "Lint", "failure", 30))
     harness.does(acts.EditIssue, "anna", "FLUENCE#20", "</text>\x08 & more")
     harness.says("anna", PLAN, "/ecos docs --summary")
     visitor = Visitor(harness)
     page = visitor.json(PAGE)
 
-    assert "1 of 4" in "".join(harness.shown(PLAN))
+    assert "1 of 4" in "".join(harness.list_roll_up_texts(PLAN))
     assert "1 of 4" in visitor.html("/")
     assert "1 of 5" in Visitor(harness, "anna").html("/")
-    assert drawn(visitor) == {"FLUENCE#20": "ready", "WAZAA#31": "waiting"}
-    assert [(one["from"], one["to"], one["critical"]) for one in page["graph"]["edges"]] == [
+    assert get_node_statuses(visitor) == {"FLUENCE#20": "ready", "WAZAA#31": "waiting"}
+    assert [(edge["from"], edge["to"], edge["critical"]) for edge in page["graph"]["edges"]] == [
         (0, 1, True)
     ]
-    assert [(one["by"], one["stage"]) for one in page["working"]["rows"]] == [("@tom", "in review")]
+    assert [(row["by"], row["stage"]) for row in page["working"]["rows"]] == [("@tom", "in review")]
     assert "FLUENCE#20" in page["checks"]["rows"][0]["dependencies"]
     for words in ("Lint</bdi> failed", "Announce it", "Read on GitHub"):
         assert words in visitor.html(PAGE)
@@ -68,9 +70,11 @@ def test_the_pages_show_the_plan_as_the_roll_up_does(harness: AgentHarness) -> N
     assert visitor.get("/masters/gerivdb/WAZAA/31").status_code == 404
 
 
-def test_indirect_items_are_ready_or_worked_on(harness: AgentHarness) -> None:
+def test_indirectly_linked_items_appear_in_the_ready_and_working_lists(
+    harness: AgentHarness,
+) -> None:
     def listed(name: str) -> list[str]:
-        return [one["item"]["name"] for one in Visitor(harness).json(PAGE)[name]["rows"]]
+        return [row["item"]["name"] for row in Visitor(harness).json(PAGE)[name]["rows"]]
 
     assert listed("ready") == ["FLUENCE#20"], "only a checklist names it"
     harness.say("anna", "WAZAA#31", "Part of #29")
@@ -82,7 +86,9 @@ def test_indirect_items_are_ready_or_worked_on(harness: AgentHarness) -> None:
     assert listed("working") == ["WAZAA#31", part]
 
 
-def test_silences_are_named_to_those_who_see_their_items(harness: AgentHarness) -> None:
+def test_silenced_warnings_are_shown_only_to_viewers_with_access_to_the_item(
+    harness: AgentHarness,
+) -> None:
     harness.says("anna", "Vault#7", "/ecos silence stale")
     assert "silenced" not in Visitor(harness).html(PAGE)
     harness.says("anna", PLAN, "/ecos silence scope for 14d")
@@ -93,7 +99,7 @@ def test_silences_are_named_to_those_who_see_their_items(harness: AgentHarness) 
     assert len(ids) == len({*ids})
 
 
-def test_a_hidden_repository_does_not_exist_for_the_viewer(harness: AgentHarness) -> None:
+def test_viewer_state_omits_items_and_links_of_a_hidden_repository(harness: AgentHarness) -> None:
     secret, plan = harness.id("Vault#7"), harness.id(PLAN)
     seen = filter_visible_state(harness.state, set(harness.state.repositories) - {secret.repo})
 
@@ -103,30 +109,36 @@ def test_a_hidden_repository_does_not_exist_for_the_viewer(harness: AgentHarness
         link
     }
     assert secret not in seen.links_of
-    assert seen.resolve_repository_name(place("Vault#7").repo) is None
+    assert seen.resolve_repository_name(parse_issue_name("Vault#7").repo) is None
 
 
-def test_the_past_has_only_what_may_be_seen_today(harness: AgentHarness) -> None:
-    then, visitor = moment(harness), Visitor(harness)
+def test_historical_plan_page_applies_current_visibility_and_deletions(
+    harness: AgentHarness,
+) -> None:
+    then, visitor = build_query_for_now(harness), Visitor(harness)
     harness.rewrite("anna", PLAN, TASKS.replace("Announce", "Hide"))
     harness.does(acts.EditIssue, "anna", "FLUENCE#20", "Another title")
     harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
 
-    assert drawn(visitor)["FLUENCE#20"] == "done"
-    assert drawn(visitor, then) == {"FLUENCE#20": "ready", "WAZAA#31": "waiting"}
+    assert get_node_statuses(visitor)["FLUENCE#20"] == "done"
+    assert get_node_statuses(visitor, then) == {"FLUENCE#20": "ready", "WAZAA#31": "waiting"}
     assert "1 of 4" in (html := visitor.html(PAGE + then))
     assert "Network" not in html
     assert "Announce" not in html
     assert "did not know" in visitor.html(f"{PAGE}?at=2001-01-01")
 
-    harness.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
+    harness.act(
+        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
+    )
     harness.does(acts.DeleteIssue, "anna", "Vault#7")
-    assert drawn(visitor, then) == {"WAZAA#31": "in progress"}
-    assert {*drawn(Visitor(harness, "anna"), then)} == {"FLUENCE#20", "WAZAA#31"}
+    assert get_node_statuses(visitor, then) == {"WAZAA#31": "in progress"}
+    assert {*get_node_statuses(Visitor(harness, "anna"), then)} == {"FLUENCE#20", "WAZAA#31"}
 
 
-def test_the_past_needs_no_texts_and_has_no_stream(harness: AgentHarness) -> None:
-    then, visitor = PAGE + moment(harness), Visitor(harness)
+def test_historical_plan_page_survives_erased_text_and_has_no_live_updates(
+    harness: AgentHarness,
+) -> None:
+    then, visitor = PAGE + build_query_for_now(harness), Visitor(harness)
     before = visitor.json(then)["summary"]
     body = harness.state.items[harness.id(PLAN)].body
     assert body
@@ -137,24 +149,26 @@ def test_the_past_needs_no_texts_and_has_no_stream(harness: AgentHarness) -> Non
     assert visitor.json(f"{PAGE}?at=20010302")["as_of"] == "2001-03-02T00:00:00Z"
 
 
-def test_a_large_installation_lags_but_not_in_what_it_hides(
+def test_stale_cached_page_never_shows_erased_deleted_or_newly_private_items(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(cache, "LARGE_INSTALLATION_ITEMS", 0)
     monkeypatch.setattr(cache, "MAX_RESULT_AGE_MS", 10**9)
     monkeypatch.setattr(cache, "REFRESH_ALLOWANCE_MS", 10**9)
     visitor = Visitor(harness)
-    before = drawn(visitor)
+    before = get_node_statuses(visitor)
     harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
-    assert drawn(visitor) == before
+    assert get_node_statuses(visitor) == before
     harness.settle()
-    assert drawn(visitor)["FLUENCE#20"] == "done"
+    assert get_node_statuses(visitor)["FLUENCE#20"] == "done"
 
     assert "A chore" in visitor.html(PAGE)
     del harness.history._texts[harness.state.items[harness.id("WAZAA#31")].title]
     assert "A chore" not in visitor.html(PAGE)
     harness.does(acts.DeleteIssue, "anna", "WAZAA#31")
-    assert "WAZAA#31" not in drawn(visitor)
-    harness.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
+    assert "WAZAA#31" not in get_node_statuses(visitor)
+    harness.act(
+        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
+    )
     harness.settle()
     assert "Network" not in json.dumps(visitor.json(PAGE))

@@ -19,9 +19,9 @@ from bot.record.inbound import SweepDue
 from bot.record.payload import Parked, Received, Refused
 from bot.state.fold import refusals
 from bot.vocabulary import CommentId, Term
-from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.claims.harness import AgentHarness
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +31,7 @@ def harness() -> AgentHarness:
     harness.says("anna", "Vault#7", "Part of WAZAA#29")
     harness.call("ada", tools.Claim("WAZAA#31"))
     harness.call("ada", session_tools.SessionCreate("WAZAA#31"))
-    for kind, text in (("todo", "Test"), ("done", "test"), *(("note", one) for one in "abc")):
+    for kind, text in (("todo", "Test"), ("done", "test"), *(("note", letter) for letter in "abc")):
         harness.call("ada", session_tools.SessionNote("WAZAA#31", text, kind))  # type: ignore[arg-type]
         harness.wait(10)
     harness.staff(AssignTasks(apply=True))
@@ -39,7 +39,9 @@ def harness() -> AgentHarness:
     return harness
 
 
-def test_claims_offers_and_notes(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_agent_pages_show_claims_offers_and_paginated_session_notes(
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(paging, "ROWS_PER_PAGE", 2)
     guest = Visitor(harness)
     page = guest.json("/agents")
@@ -50,33 +52,39 @@ def test_claims_offers_and_notes(harness: AgentHarness, monkeypatch: pytest.Monk
 
     first = guest.json(path := f"/sessions/{session['session']}")
     second = guest.json(path + first["notes"]["next"])
-    assert [one["kind"] for one in first["tasks"]["rows"]] == ["done"]
-    assert [one["text"] for one in first["notes"]["rows"] + second["notes"]["rows"]] == [*"cba"]
+    assert [task["kind"] for task in first["tasks"]["rows"]] == ["done"]
+    assert [note["text"] for note in first["notes"]["rows"] + second["notes"]["rows"]] == [*"cba"]
     assert second["notes"]["next"] is None
 
 
-def test_activity_has_pages_and_filters(
+def test_activity_feed_is_paginated_and_filters_by_repository_and_type(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     anna = Visitor(harness, "anna")
     whole = anna.json("/activity")["events"]
-    assert whole == sorted(whole, key=lambda one: one["at"], reverse=True)
+    assert whole == sorted(whole, key=lambda event: event["at"], reverse=True)
     monkeypatch.setattr(activity, "EVENTS_PER_PAGE", 2)
     path, found = "/activity?repository=wazaa", list[object]()
     while path:
         page = anna.json(path)
         path, found = page["older"], [*found, *page["events"]]
     assert found[2:]
-    assert found == [one for one in whole if one["item"]["repository"] == "gerivdb/WAZAA"]
+    assert found == [event for event in whole if event["item"]["repository"] == "gerivdb/WAZAA"]
 
     linked = anna.json("/activity?type=linked")["events"]
-    assert [one["item"]["name"] for one in linked] == ["WAZAA#29", "Vault#7"]
+    assert [event["item"]["name"] for event in linked] == ["WAZAA#29", "Vault#7"]
     assert Visitor(harness).get(f"/activity?before={linked[1]['id']}").status_code == 400
 
 
-def test_a_delivery_from_webhook_to_github(harness: AgentHarness) -> None:
+def test_delivery_page_traces_a_webhook_to_the_resulting_github_write(
+    harness: AgentHarness,
+) -> None:
     anna = Visitor(harness, "anna")
-    row = next(one for one in anna.json("/deliveries")["deliveries"] if "anna wrote" in one["what"])
+    row = next(
+        delivery
+        for delivery in anna.json("/deliveries")["deliveries"]
+        if "anna wrote" in delivery["what"]
+    )
     guid = row["cause"].partition(":")[2]
 
     assert anna.json(f"/deliveries?guid={guid}")["deliveries"] == [row]
@@ -87,7 +95,7 @@ def test_a_delivery_from_webhook_to_github(harness: AgentHarness) -> None:
     assert Visitor(harness, "tom").get(row["url"]).status_code == 403
 
 
-def test_deliveries_are_searched_in_parts(
+def test_paginated_delivery_list_covers_every_received_event(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(deliveries, "MAX_SCANNED_ENTRIES", 25)
@@ -96,10 +104,14 @@ def test_deliveries_are_searched_in_parts(
         page = anna.json(path)
         path = page["older"]
         counts.append(len(page["deliveries"]))
-    assert max(counts) < sum(counts) == sum(isinstance(one, Received) for one in harness.payloads())
+    assert (
+        max(counts)
+        < sum(counts)
+        == sum(isinstance(payload, Received) for payload in harness.payloads())
+    )
 
 
-def test_parked_work_refusals_and_limits() -> None:
+def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits() -> None:
     harness = AgentHarness()
     harness.propose(Received(SweepDue(())), "sweep:7/7")
     harness.propose(Parked("sweep:7/7", "trouble in Vault"), "sweep:7/7")
@@ -113,17 +125,19 @@ def test_parked_work_refusals_and_limits() -> None:
     )
 
     page = anna.json("/queues")
-    assert [(one["what"], one["count"]) for one in page["waiting"]["rows"]] == [("parked", 1)]
+    assert [(row["what"], row["count"]) for row in page["waiting"]["rows"]] == [("parked", 1)]
     assert "parked: trouble in Vault" in anna.html(page["parked"]["rows"][0]["url"])
-    assert [one["status"] for one in page["refusals"]["rows"]] == [422]
-    limits = {one["limit"]: one for one in page["limits"]["rows"] if one["account"] == "gerivdb"}
+    assert [row["status"] for row in page["refusals"]["rows"]] == [422]
+    limits = {row["limit"]: row for row in page["limits"]["rows"] if row["account"] == "gerivdb"}
     assert limits["content per hour"]["left"] < limits["content per hour"]["most"]
     assert 0 < limits["requests per hour"]["left"] < limits["requests per hour"]["most"]
     assert "trouble in Vault" in anna.html("/queues")
-    ritas = Dashboard(replace(SETTINGS, operators=("rita",)), parts_of(harness), b"key")
+    ritas = Dashboard(
+        replace(SETTINGS, operators=("rita",)), build_dashboard_parts(harness), b"key"
+    )
     assert "Vault" not in Visitor(harness, "rita", ritas).html("/queues")
 
-    harness.act(acts.DeleteRepository("anna", place("Vault#7").repo))
+    harness.act(acts.DeleteRepository("anna", parse_issue_name("Vault#7").repo))
     harness.settle()
     assert "Vault" not in anna.html("/deliveries")
 
@@ -141,13 +155,17 @@ def test_parked_work_refusals_and_limits() -> None:
         ("/sessions/none", 404),
     ],
 )
-def test_wrong_addresses(harness: AgentHarness, path: str, status: int) -> None:
+def test_bad_parameters_and_unknown_ids_return_the_expected_http_status(
+    harness: AgentHarness, path: str, status: int
+) -> None:
     assert Visitor(harness, "anna").get(path).status_code == status
 
 
-def test_activity_names_no_type_as_programs_do(harness: AgentHarness) -> None:
+def test_activity_page_shows_readable_labels_instead_of_type_identifiers(
+    harness: AgentHarness,
+) -> None:
     html = Visitor(harness, "anna").html("/activity")
     options = dict(re.findall(r'<option value="(.+?)">(.*?)<', html))
-    assert [one for one in list_event_types() if options[one] == one] == []
+    assert [type_name for type_name in list_event_types() if options[type_name] == type_name] == []
     assert "is part of" in html
     assert "part-of" not in html

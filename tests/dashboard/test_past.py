@@ -1,4 +1,4 @@
-"""Long replays run in a process of their own, within limits."""
+"""Long log replays for historical pages run in a subprocess, with limits on waiting requests and on time."""
 
 import asyncio
 from pathlib import Path
@@ -11,17 +11,19 @@ from bot.dashboard.replay import replay_plan_state
 from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
 from bot.vocabulary import IssueId
-from tests.dashboard.visitor import parts_of
+from tests.dashboard.visitor import build_dashboard_parts
 from tests.features.claims.harness import AgentHarness
 
 
 @pytest.mark.long
-def test_a_process_gives_the_same_state(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_log_replay_in_a_subprocess_gives_the_same_state_and_enforces_its_limits(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     there = sandbox.found(sandbox.private_key(), empty=plans.REPOSITORIES)
     plans.write(tmp_path / "ledger", there, 2_000)
     master, other, *_ = (IssueId(repo, 1) for repo in there.world.store.repositories)
     monkeypatch.setattr(past, "MAX_ENTRIES_IN_THREAD", 0)
-    earlier = past.PastStates(parts_of(AgentHarness()))
+    earlier = past.PastStates(build_dashboard_parts(AgentHarness()))
 
     async def ask(ledger: LedgerReader) -> None:
         earlier._ledger, head = ledger, ledger.get_head()
@@ -33,7 +35,7 @@ def test_a_process_gives_the_same_state(tmp_path: Path, monkeypatch: pytest.Monk
         ]
         answers = await asyncio.gather(*asked, return_exceptions=True)
         assert (expected := replay_plan_state(ledger, head.index, master)).links
-        assert [one for one in answers if not isinstance(one, Outage)] == [
+        assert [answer for answer in answers if not isinstance(answer, Outage)] == [
             expected
         ] * past.MAX_PENDING_REPLAYS
         monkeypatch.setattr(past, "REPLAY_TIMEOUT_SECONDS", 0.02)

@@ -11,11 +11,11 @@ from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.text import Place
 from bot.vocabulary import HOUR, Language, RepoName
-from tests.dashboard.visitor import Visitor, form_in, with_key
+from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.runs.crew import start_polling
-from tests.replica.harness import policy
-from tests.replica.virtual import Course
+from tests.replica.harness import build_test_policy
+from tests.replica.virtual import SimulationSettings
 
 long = pytest.mark.long
 WAZAA, VAULT = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Vault")
@@ -24,7 +24,7 @@ PLAN = "# Le panier\n\n## Tâches\n\n- [ ] Ajouter un panier\n- [ ] Ajouter une 
 
 
 def start(**more):
-    return AgentHarness(course=Course(limits=Limits(finds_plan_files=True)), **more)
+    return AgentHarness(course=SimulationSettings(limits=Limits(finds_plan_files=True)), **more)
 
 
 def write(harness, repo, path, body=PLAN):
@@ -44,7 +44,7 @@ def list_paths(visitor):
     return [row["path"] for row in visitor.json("/plan-files")["files"]["rows"]]
 
 
-def test_a_viewer_sees_only_files_of_their_repositories_and_paths_stay_text():
+def test_plan_file_list_respects_repository_access_and_escapes_paths():
     harness = start()
     write(harness, WAZAA, AWKWARD)
     write(harness, VAULT, "PRD/Geheimnis.md")
@@ -61,20 +61,20 @@ def test_a_viewer_sees_only_files_of_their_repositories_and_paths_stay_text():
 
     applied = harness.state.applied
     for login, row, status in (("rita", hidden, 404), ("rita", public, 403), ("tom", public, 403)):
-        form = form_in(anna.html(row["split"]), "/actions/split-file")
+        form = parse_form_fields(anna.html(row["split"]), "/actions/split-file")
         assert Visitor(harness, login).post("/actions/split-file", **form).status_code == status
     assert harness.state.applied == applied
 
 
-def test_a_new_installation_leads_from_a_file_to_a_proposal():
-    harness = start(policy=replace(policy(), masters=(), language=Language("fr")))
+def test_new_installation_can_split_a_plan_file_from_the_home_page():
+    harness = start(policy=replace(build_test_policy(), masters=(), language=Language("fr")))
     write(harness, VAULT, AWKWARD)
-    operator = with_key(harness)
+    operator = sign_in_with_key(harness)
     assert "Découpez un fichier de plan" in operator.html("/")
     (row,) = operator.json("/")["plan_files"]["rows"]
     assert row["master"] is None
 
-    form = form_in(operator.html(row["split"]), "/actions/split-file")
+    form = parse_form_fields(operator.html(row["split"]), "/actions/split-file")
     page = operator.post("/actions/split-file", **form).headers["location"]
     harness.settle()
 
@@ -85,7 +85,7 @@ def test_a_new_installation_leads_from_a_file_to_a_proposal():
 
 @long
 @pytest.mark.parametrize("polls", [False, True])
-def test_it_costs_one_request_for_each_push_and_none_for_a_restart(polls):
+def test_plan_file_scan_costs_one_request_per_push_and_none_per_restart(polls):
     harness = start_polling() if polls else AgentHarness()
     assert count_trees(harness) == 0, "no dashboard, no requests"
     writes = sum(request.effect is not None for request in list_requests(harness))
@@ -107,19 +107,19 @@ def test_it_costs_one_request_for_each_push_and_none_for_a_restart(polls):
     assert sum(request.effect is not None for request in list_requests(harness)) == writes
 
 
-def test_a_refusal_is_french_on_the_french_dashboard():
-    harness = start(policy=replace(policy(), language=Language("fr")))
+def test_error_for_splitting_a_non_plan_file_is_translated_to_french():
+    harness = start(policy=replace(build_test_policy(), language=Language("fr")))
     write(harness, VAULT, "PRD/notes.md", "Rien que des mots.")
-    operator = with_key(harness)
+    operator = sign_in_with_key(harness)
     (row,) = operator.json("/plan-files")["files"]["rows"]
 
-    form = form_in(operator.html(row["split"]), "/actions/split-file")
+    form = parse_form_fields(operator.html(row["split"]), "/actions/split-file")
     refusal = operator.post("/actions/split-file", **form)
 
     assert (refusal.status_code, "ne ressemble pas à un plan" in refusal.text) == (400, True)
 
 
-def test_paths_are_only_in_texts_that_are_erased_with_their_repository():
+def test_plan_file_paths_are_stored_only_in_erasable_texts_of_their_repository():
     harness = start()
     write(harness, VAULT, "PRD/Geheimnis.md")
     history, place = harness.history, Place(harness.id("Vault#7").repo)
@@ -129,12 +129,12 @@ def test_paths_are_only_in_texts_that_are_erased_with_their_repository():
     assert any("Geheimnis" in history.get_text(text) for text in texts)
 
 
-def test_a_new_master_issue_is_known_at_once_without_its_webhook():
+def test_splitting_a_plan_file_does_not_wait_for_the_new_issue_webhook():
     harness = start()
     write(harness, WAZAA, "ROADMAP.md")
     anna = Visitor(harness, "anna")
     (row,) = anna.json("/plan-files")["files"]["rows"]
-    form = form_in(anna.html(row["split"]), "/actions/split-file")
+    form = parse_form_fields(anna.html(row["split"]), "/actions/split-file")
     harness.world.faults = faults.FaultPlan(drop_next=1)
     began = harness.now
 

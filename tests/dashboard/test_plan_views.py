@@ -23,7 +23,7 @@ from tests.dashboard.visitor import Visitor
 from tests.features.awareness.team import Team
 from tests.features.claims.harness import AgentHarness
 from tests.features.rollup import test_rollup
-from tests.replica.harness import place, policy
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 ADDRESS = "https://github.com/gerivdb/WAZAA/pull/30"
 
@@ -31,11 +31,11 @@ ADDRESS = "https://github.com/gerivdb/WAZAA/pull/30"
 @pytest.fixture(scope="module")
 def visitor() -> Visitor:
     """FLUENCE#20 has three parts. WAZAA#31 waits for an item outside the plan."""
-    harness = AgentHarness(policy=policy(language="fr"))
+    harness = AgentHarness(policy=build_test_policy(language="fr"))
     harness.rewrite("anna", PLAN, f"{TASKS}\n- [x] Ask, see {ADDRESS}#issuecomment-5")
     for title in ("Old idea", "Cable", "Socket"):
         harness.open("anna", "FLUENCE", title, "Part of #20")
-    harness.act(acts.CloseIssue("anna", place("FLUENCE#21").repo, 21, completed=False))
+    harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#21").repo, 21, completed=False))
     harness.say("anna", "FLUENCE#23", "/ecos claim")
     harness.say("anna", "WAZAA#31", "Depends on gerivdb/FLUENCE#21")
     harness.says("anna", "WAZAA#31", "Depends on gerivdb/ECOYSTEM#236")
@@ -52,12 +52,14 @@ def lines(rows: list[PageData], level: int = 0) -> Iterator[str]:
         yield from lines(row.get("parts", []), level + 1)
 
 
-def columns(visitor: Visitor, query: str = "") -> dict[str, list[str]]:
+def get_board_columns(visitor: Visitor, query: str = "") -> dict[str, list[str]]:
     found = visitor.json(f"{PAGE}?view=board{query}")["board"]["columns"]
-    return {one["status"]: [*map(name, one["rows"])] for one in found if one["rows"]}
+    return {column["status"]: [*map(name, column["rows"])] for column in found if column["rows"]}
 
 
-def test_the_tree_has_open_work_first_and_progress_for_each_parent(visitor: Visitor) -> None:
+def test_plan_tree_lists_open_work_first_and_shows_progress_for_each_parent(
+    visitor: Visitor,
+) -> None:
     found = visitor.json(PAGE)["tree"]
     assert [*lines(found["rows"])] == [
         "WAZAA#31: blocked",
@@ -83,16 +85,20 @@ def test_the_tree_has_open_work_first_and_progress_for_each_parent(visitor: Visi
     assert len(ids := re.findall(r' id="(.*?)"', html)) == len({*ids})
 
 
-def test_the_board_has_the_same_work_and_the_counts_of_the_head(visitor: Visitor) -> None:
-    found, counts = columns(visitor), visitor.json(PAGE)["counts"]["statuses"]
+def test_board_matches_the_tree_items_and_the_status_counts_in_the_header(visitor: Visitor) -> None:
+    found, counts = get_board_columns(visitor), visitor.json(PAGE)["counts"]["statuses"]
     assert {status: len(found.get(status, ())) for status in counts} == counts
     rows = visitor.json(PAGE)["tree"]
     listed = map(str.strip, lines(rows["rows"] + rows["outside"]["rows"]))
-    assert {f"{one}: {status}" for status in found for one in found[status]} == {*listed}
+    assert {f"{item_name}: {status}" for status in found for item_name in found[status]} == {
+        *listed
+    }
     assert "hors du plan" in visitor.html(f"{PAGE}?view=board")
 
 
-def test_the_counts_by_status_follow_from_the_progress(visitor: Visitor) -> None:
+def test_status_counts_are_explained_include_nested_items_and_ignore_filters(
+    visitor: Visitor,
+) -> None:
     words = " ".join(visitor.html(PAGE).replace("&nbsp;", " ").split())
     assert "La barre compte les entrées du plan." in words
     assert "Rien ne correspond" in visitor.html(f"{PAGE}?under=gerivdb/WAZAA%2331")
@@ -103,14 +109,14 @@ def test_the_counts_by_status_follow_from_the_progress(visitor: Visitor) -> None
     assert {name: count for name, count in found.items() if count} == {"count": 1, "below": 1}
 
 
-def test_filters_keep_the_parents_of_a_match_and_stay_in_the_tabs(visitor: Visitor) -> None:
+def test_plan_filters_keep_the_parents_of_matches_and_persist_across_tabs(visitor: Visitor) -> None:
     found = visitor.json(f"{PAGE}?worker=anna")["tree"]
     assert [*lines(found["rows"])] == ["FLUENCE#20: in progress", "  FLUENCE#23: in progress"]
     assert not found["rows"][0]["matches"]
     assert not found["outside"]["rows"]
-    assert columns(visitor, "&worker=anna") == {"in progress": ["FLUENCE#23"]}
-    assert columns(visitor, "&q=ANNOUNCE") == {None: ["Announce it"]}
-    assert columns(visitor, "&status=done") == {"done": ["Think", "Ask, see WAZAA#30"]}
+    assert get_board_columns(visitor, "&worker=anna") == {"in progress": ["FLUENCE#23"]}
+    assert get_board_columns(visitor, "&q=ANNOUNCE") == {None: ["Announce it"]}
+    assert get_board_columns(visitor, "&status=done") == {"done": ["Think", "Ask, see WAZAA#30"]}
     html = visitor.html(f"{PAGE}?q=nothing")
     assert "Rien ne correspond" in html
     assert f'href="{PAGE}?view=board&amp;q=nothing"' in html
@@ -123,7 +129,9 @@ def test_the_filter_offers_only_the_repositories_of_the_plan(visitor: Visitor) -
 
 
 @pytest.mark.long
-def test_links_lead_to_all_that_is_cut(visitor: Visitor, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pagination_links_reach_items_truncated_from_the_tree_and_the_board(
+    visitor: Visitor, monkeypatch: pytest.MonkeyPatch
+) -> None:
     for module, limit in ((tree, "TOP"), (tree, "BELOW"), (board, "CARDS"), (board, "LISTED")):
         monkeypatch.setattr(module, limit, 1)
     for start in ("?page=1&view=tree&q=e", "?view=board&q=e"):
@@ -131,7 +139,7 @@ def test_links_lead_to_all_that_is_cut(visitor: Visitor, monkeypatch: pytest.Mon
         for address in due:
             texts.append(visitor.html(address))
             cut = re.findall(r'(?:class="more"><a|rel="next") href="(/m.*?)"', texts[-1])
-            due += {one.replace("&amp;", "&") for one in cut} - {*due}
+            due += {link.replace("&amp;", "&") for link in cut} - {*due}
         assert "Socket" not in texts[0]
         for title in ("Cable", "Socket", "Old idea", "Announce it"):
             assert title in "".join(texts)
@@ -139,7 +147,7 @@ def test_links_lead_to_all_that_is_cut(visitor: Visitor, monkeypatch: pytest.Mon
 
 
 @pytest.mark.long
-def test_each_page_shows_cycles_repeats_and_empty_plans() -> None:
+def test_every_plan_view_handles_cycles_duplicate_entries_and_empty_plans() -> None:
     harness = AgentHarness()
     for _ in range(5):
         harness.open("anna", "WAZAA", "Work")
@@ -175,7 +183,7 @@ def plan_of(scene: test_forecast.Plan) -> PlanPresenter:
     return PlanPresenter(test_rollup.PLAN, Viewer(None, False, frozenset(), audience, unused))
 
 
-def test_a_deep_tree_with_a_cycle_ends() -> None:
+def test_deep_plan_tree_with_a_cycle_stops_at_the_depth_limit() -> None:
     scene = test_forecast.Plan(0)
     last = scene.left[0]
     for _ in range(tree.MAX_DEPTH + 1):
@@ -191,19 +199,19 @@ def test_a_deep_tree_with_a_cycle_ends() -> None:
     assert (again["item"]["number"], again["parts"]) == (scene.left[0].number, [])
 
 
-def test_a_closed_item_with_open_parts_is_not_folded_away() -> None:
+def test_closed_item_with_open_sub_issues_is_not_collapsed_in_the_tree() -> None:
     scene = test_forecast.Plan(2)
     scene.part(of=scene.done[3])
     scene.part(of=scene.done[2], closed=1)
 
     rows = tree.build_tree(PlanContents(plan_of(scene), Filters()), None, 1)["rows"]
 
-    assert [one["finished"] for one in rows] == [False] * 11 + [True] * 3
+    assert [row["finished"] for row in rows] == [False] * 11 + [True] * 3
     assert (rows[0]["status"], rows[0]["parts"][0]["status"]) == ("done", "ready")
     assert (rows[-1]["parts"], rows[-1]["more"]) == ([], 1)
 
 
-def test_the_band_leads_from_today_to_both_dates() -> None:
+def test_burn_up_forecast_band_runs_from_today_to_the_p50_and_p85_dates() -> None:
     scene = test_forecast.Plan()
     began = Instant((test_forecast.TODAY - 153) * DAY)
     master = replace(scene.state.items[test_rollup.PLAN], created_at=began)
@@ -228,11 +236,13 @@ def plan_in(team: Team) -> PlanPresenter:
     )
 
 
-def test_a_pull_request_that_solves_a_part_is_inside_the_plan_everywhere() -> None:
+def test_pull_request_fixing_a_sub_issue_counts_as_inside_the_plan_in_all_views() -> None:
     team = Team()
     solved = team.add("A")
     words = f"Part of #29\n\nFixes gerivdb/{solved}"
-    pull = f"WAZAA#{team.act(acts.OpenPull('anna', place(solved).repo, 'P', words)).number}"
+    pull = (
+        f"WAZAA#{team.act(acts.OpenPull('anna', parse_issue_name(solved).repo, 'P', words)).number}"
+    )
     waiting = team.add("B", f"Part of #29\n\nDepends on {pull}")
     plan = plan_in(team)
     contents = PlanContents(plan, Filters())
@@ -242,14 +252,21 @@ def test_a_pull_request_that_solves_a_part_is_inside_the_plan_everywhere() -> No
     assert plan.rollup.progress.total == count_plan_contents(contents)["open"]["own"] == 2
 
 
-def test_the_open_part_of_a_dropped_item_is_outside_the_plan_everywhere() -> None:
+def test_open_sub_issue_of_a_dropped_item_counts_as_outside_the_plan_in_all_views() -> None:
     team = Team()
     dropped, waiting = team.add("A"), team.add("B")
     part = team.add("C", f"Part of {dropped}")
     team.add("D", f"Part of {dropped}")
     team.say("anna", waiting, f"Depends on {part}")
-    team.act(acts.CloseIssue("anna", place(dropped).repo, place(dropped).number, completed=False))
-    team.flow()
+    team.act(
+        acts.CloseIssue(
+            "anna",
+            parse_issue_name(dropped).repo,
+            parse_issue_name(dropped).number,
+            completed=False,
+        )
+    )
+    team.run_until_idle()
     plan = plan_in(team)
 
     assert (
@@ -264,7 +281,7 @@ def test_the_open_part_of_a_dropped_item_is_outside_the_plan_everywhere() -> Non
     )
 
 
-def test_each_view_and_the_needs_include_an_inner_plan() -> None:
+def test_graph_board_and_needs_you_list_include_items_of_a_nested_plan() -> None:
     harness = AgentHarness()
     harness.says("anna", "ECOYSTEM#236", "/ecos link WAZAA#29 as part-of")
     done, dropped, waiting = (
@@ -274,13 +291,18 @@ def test_each_view_and_the_needs_include_an_inner_plan() -> None:
     harness.says("anna", waiting, f"Depends on {dropped}")
     harness.does(acts.CloseIssue, "anna", done)
     harness.act(
-        acts.CloseIssue("anna", place(dropped).repo, place(dropped).number, completed=False)
+        acts.CloseIssue(
+            "anna",
+            parse_issue_name(dropped).repo,
+            parse_issue_name(dropped).number,
+            completed=False,
+        )
     )
     harness.settle()
     visitor = Visitor(harness)
 
     graph = visitor.json(f"{PAGE}?view=graph&status=done")["graph"]["others"]["rows"]
-    assert [*map(name, graph)] == columns(visitor)["done"] == [done]
+    assert [*map(name, graph)] == get_board_columns(visitor)["done"] == [done]
     assert graph[0]["status"] == "done"
     needs = (visitor.json(PAGE)["needs"], visitor.json("/"))
-    assert [[*map(name, one["dropped"]["rows"])] for one in needs] == [[waiting]] * 2
+    assert [[*map(name, page_needs["dropped"]["rows"])] for page_needs in needs] == [[waiting]] * 2

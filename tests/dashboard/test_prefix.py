@@ -1,4 +1,4 @@
-"""A browser's sign-in by key stays below a secret path, and a script keeps the plain routes."""
+"""A browser that signs in with the key works under a secret path prefix, while a script uses the plain routes."""
 
 import re
 from dataclasses import replace
@@ -8,7 +8,7 @@ import pytest
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
 from bot.record.clients import AttemptEnding
-from tests.dashboard.visitor import SETTINGS, Visitor, form_in, parts_of
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
 from tests.features.claims.runs.crew import RunHarness
 from tests.features.claims.runs.test_requests import STRICT
 
@@ -17,14 +17,14 @@ HERE = "http://127.0.0.1:8040"
 
 def visit(harness, **headers):
     settings = replace(SETTINGS, url="", client_id="", open=AnonymousAccess.NO, key="printed")
-    visitor = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
+    visitor = Visitor(harness, None, Dashboard(settings, build_dashboard_parts(harness), b"key"))
     visitor.client.base_url = HERE
     del visitor.client.headers["accept"]
     visitor.client.headers.update(headers)
     return visitor
 
 
-def test_a_browser_works_below_the_prefix_and_gives_other_ports_no_cookie():
+def test_browser_key_sign_in_uses_the_secret_prefix_and_sends_no_cookie_to_other_ports():
     harness = RunHarness()
     job, browser = harness.job(), visit(harness, accept="text/html,*/*")
     runs = browser.get("/runs?key=printed").headers["location"]
@@ -47,7 +47,7 @@ def test_a_browser_works_below_the_prefix_and_gives_other_ports_no_cookie():
     assert browser.get(runs).status_code == 401
 
 
-def test_only_a_script_gets_a_cookie_for_the_plain_routes():
+def test_only_non_browser_clients_get_a_cookie_for_unprefixed_routes():
     harness = RunHarness()
     urllib, curl, node = {}, {"accept": "*/*"}, {"accept": "*/*", "sec-fetch-mode": "cors"}
     fetch_in_a_page = node | {"sec-fetch-site": "same-site"}
@@ -61,14 +61,14 @@ def test_only_a_script_gets_a_cookie_for_the_plain_routes():
 def test_a_script_signs_in_by_key_through_a_proxy_that_rewrites_the_host():
     settings = replace(SETTINGS, client_id="", open=AnonymousAccess.NO, key="printed")
     harness = RunHarness()
-    script = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
+    script = Visitor(harness, None, Dashboard(settings, build_dashboard_parts(harness), b"key"))
     answer = script.send("GET", "/?key=printed", headers={"host": "127.0.0.1:8040"})
     assert "Port" not in answer.headers["set-cookie"]
     assert script.get("/runs.json").is_success
 
 
 @pytest.mark.long
-def test_track_split_and_run_lead_to_pages_below_the_prefix():
+def test_track_split_and_run_actions_redirect_within_the_secret_prefix():
     harness = RunHarness(policy=STRICT)
     wish = harness.open("rita", "WAZAA", "A wish", 'See <a href="/runs">this</a>.')
     checklist = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart\n- [ ] Add a search")
@@ -86,7 +86,7 @@ def test_track_split_and_run_lead_to_pages_below_the_prefix():
         page, target = read(address), f"{prefix}/actions/{action}"
         browser.csrf = re.findall('name="csrf" value="(.*?)"', page)[0]
         browser.client.headers["referer"] = HERE + address
-        return browser.post(target, **form_in(page, target)).headers["location"]
+        return browser.post(target, **parse_form_fields(page, target)).headers["location"]
 
     issue = f"{prefix}/issues/gerivdb/{wish.replace('#', '/')}"
     assert press(issue, "run") == f"{issue}/approve"

@@ -18,9 +18,9 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
-from tests.dashboard.visitor import SETTINGS, Visitor, form_in, parts_of
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
 from tests.features.claims.runs.crew import WAZAA, RunHarness
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 PRIVATE = "Vault"
 MARKUP = '<script>alert("x")</script>'
@@ -31,7 +31,7 @@ def path_of(harness, kind="review"):
 
 
 def open_pull(harness, issue, files, number=60):
-    ref = place(issue)
+    ref = parse_issue_name(issue)
     harness.act(acts.OpenPull("anna", ref.repo, "Fix", f"Closes #{ref.number}", number, files))
     harness.settle()
 
@@ -54,7 +54,7 @@ def start_with_delivery():
     harness.rewrite("anna", harness.issue, f"Part of {harness.plan}\n\n{criteria}")
     harness.settle()
     job = harness.job()
-    harness.act(harness.opening(job))
+    harness.act(harness.build_open_pull_act(job))
     deliver(harness, job, f"I rounded \u202e{MARKUP}")
     return harness
 
@@ -63,7 +63,7 @@ def list_paths(diff):
     return [file["path"] for file in diff["files"]]
 
 
-def test_pull_requests_of_people_are_in_merge_order_with_their_whole_diff_and_what_is_missing():
+def test_review_page_lists_pull_requests_in_merge_order_with_diffs_and_missing_issues():
     harness = RunHarness()
     later = harness.part(body=f"Depends on {harness.issue}")
     last = harness.part(body=f"Depends on {later}")
@@ -94,7 +94,7 @@ def test_pull_requests_of_people_are_in_merge_order_with_their_whole_diff_and_wh
         assert f'href="{path_of(harness)}"' in anna.html(linking)
 
 
-def test_an_issue_has_its_criteria_summary_tests_and_diff_and_no_other_commit_is_hidden(capsys):
+def test_review_shows_criteria_agent_summary_tests_diff_and_manual_commits(capsys):
     harness = start_with_delivery()
     harness.act(acts.Push("anna", WAZAA, 60, {"by_hand.py": "x = 1\n"}))
     harness.settle()
@@ -127,7 +127,7 @@ def print_review(harness, capsys):
     return capsys.readouterr().out
 
 
-def test_the_terminal_says_that_no_runner_tested_a_push_by_hand(capsys):
+def test_cli_review_warns_that_no_runner_tested_a_manual_push(capsys):
     harness = start_with_delivery()
     assert "no runner tested" not in print_review(harness, capsys)
     harness.act(acts.Push("anna", WAZAA, 60, {"by_hand.py": "x = 1\n"}))
@@ -136,7 +136,7 @@ def test_the_terminal_says_that_no_runner_tested_a_push_by_hand(capsys):
     assert f"no runner tested. Read them: {address}\n" in print_review(harness, capsys)
 
 
-def test_the_terminal_says_that_the_commit_of_a_repair_is_not_read_yet(capsys):
+def test_cli_review_warns_that_a_repair_commit_is_not_fetched_yet(capsys):
     harness = start_with_delivery()
     assert "not read yet" not in print_review(harness, capsys)
     harness.says("anna", "WAZAA#60", "/ecos repair Round half to even.")
@@ -146,7 +146,7 @@ def test_the_terminal_says_that_the_commit_of_a_repair_is_not_read_yet(capsys):
     assert "a newer commit, which ecos has not read yet" in print_review(harness, capsys)
 
 
-def test_a_review_that_lacks_a_reported_pull_request_says_so_and_offers_no_merge(capsys):
+def test_review_missing_a_reported_pull_request_is_marked_incomplete_and_offers_no_merge(capsys):
     harness = RunHarness(2)
     harness.deliver(harness.job())
     job, anna = harness.job(), Visitor(harness, "anna")
@@ -155,27 +155,29 @@ def test_a_review_that_lacks_a_reported_pull_request_says_so_and_offers_no_merge
     assert "(ecos has not read its pull request yet)" in print_review(harness, capsys)
     assert "This review is incomplete" in anna.html(path_of(harness))
     assert path_of(harness, "merge") not in anna.html(path_of(harness))
-    harness.act(harness.opening(job, 61))
+    harness.act(harness.build_open_pull_act(job, 61))
     harness.settle()
     assert "This review is incomplete" not in anna.html(path_of(harness))
     assert path_of(harness, "merge") in anna.html(path_of(harness))
 
 
-def test_a_request_for_changes_reaches_the_agent():
+def test_changes_requested_on_the_review_page_reach_the_agent_context():
     harness = RunHarness()
     harness.deliver(harness.job())
     tom = Visitor(harness, "tom")
-    form = form_in(tom.html(path_of(harness)), "/actions/changes")
+    form = parse_form_fields(tom.html(path_of(harness)), "/actions/changes")
     assert "/actions/" not in Visitor(harness, "rita").html(path_of(harness))
 
     assert tom.post("/actions/changes", **form, text="Round half to even.").status_code == 303
     assert "changes requested" in tom.html(path_of(harness))
-    (context,) = harness.run(harness.request(OPERATOR_GRANT, harness.asking(), PREVIEW)).contexts
+    (context,) = harness.run(
+        harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW)
+    ).contexts
     assert "Round half to even." in str(context)
 
 
 @pytest.mark.parametrize("undoes_base", [False, True])
-def test_a_commit_that_merges_the_base_shows_its_own_files_and_hides_none(undoes_base):
+def test_review_shows_only_own_files_for_a_merge_commit_and_all_files_in_the_full_diff(undoes_base):
     harness = start_with_delivery()
     harness.act(acts.WriteFile("anna", WAZAA, "of_base.py", "y = 2\n"))
     files = {"own.py": "z = 3\n"} | ({"of_base.py": None} if undoes_base else {})
@@ -193,7 +195,7 @@ def test_a_commit_that_merges_the_base_shows_its_own_files_and_hides_none(undoes
     assert pull["shown_by_commit"] is not undoes_base
 
 
-def test_markup_stays_text_hidden_characters_show_and_missing_lines_are_explained():
+def test_diff_escapes_html_reveals_hidden_characters_and_explains_omitted_files():
     harness = RunHarness()
     files = {
         f"{MARKUP}\u202e.html": f"{MARKUP}\n",
@@ -213,7 +215,7 @@ def test_markup_stays_text_hidden_characters_show_and_missing_lines_are_explaine
     assert 'too large. <a href="https://github.com/gerivdb/WAZAA/pull/60/files">' in shown
 
 
-def test_a_patch_of_100_000_lines_is_cut_and_so_is_a_long_line():
+def test_huge_patch_and_overlong_line_are_truncated():
     patch = "@@ -0,0 +1,100000 @@" + "\n+line" * 100_000
     wide = "@@ -0,0 +1 @@\n+" + "x" * 100_000
     huge, minified = describe_files(
@@ -227,7 +229,7 @@ def test_a_patch_of_100_000_lines_is_cut_and_so_is_a_long_line():
     assert minified["omitted"] == "cut"
 
 
-def test_files_for_which_the_page_has_no_room_are_named_with_a_link(monkeypatch):
+def test_files_beyond_the_page_line_limit_are_listed_with_a_github_link(monkeypatch):
     monkeypatch.setattr(page, "MAX_LINES_PER_PAGE", 3)
     harness = RunHarness()
     open_pull(harness, harness.issue, {"a.txt": "first\n", "b.txt": "second\n"})
@@ -236,7 +238,7 @@ def test_files_for_which_the_page_has_no_room_are_named_with_a_link(monkeypatch)
     assert 'is cut. <a href="https://github.com/gerivdb/WAZAA/pull/60/files">' in shown
 
 
-def test_a_hidden_repository_leaves_no_trace_and_its_code_needs_the_right_to_read():
+def test_review_omits_hidden_repositories_and_shows_code_only_with_read_access():
     harness = RunHarness()
     rita = Visitor(harness, "rita")
     before = rita.json(path_of(harness)), rita.html(path_of(harness))
@@ -248,7 +250,7 @@ def test_a_hidden_repository_leaves_no_trace_and_its_code_needs_the_right_to_rea
     assert (rita.json(path_of(harness)), rita.html(path_of(harness))) == before
     assert rita.get(f"/review/gerivdb/{PRIVATE}/900").status_code == 404
     open_to_all = Dashboard(
-        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), parts_of(harness), b"key"
+        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key"
     )
     shown = Visitor(harness, None, open_to_all).html(path_of(harness))
     assert f"{PRIVATE}#900" in shown
@@ -256,7 +258,7 @@ def test_a_hidden_repository_leaves_no_trace_and_its_code_needs_the_right_to_rea
 
 
 @pytest.mark.parametrize("status", [404, 502])
-def test_without_github_the_page_shows_the_rest_and_a_diff_is_fetched_once(status):
+def test_review_page_survives_a_failed_diff_fetch_and_caches_a_successful_fetch(status):
     harness = RunHarness()
     open_pull(harness, harness.issue, {"a.txt": "first\n"})
     refusing = FaultPlan((Rule(Status(status), "GET", ".*/compare/", times=99),))
@@ -272,7 +274,7 @@ def test_without_github_the_page_shows_the_rest_and_a_diff_is_fetched_once(statu
     assert "a.txt" in rita.html(path_of(harness))
 
 
-def test_a_renamed_file_without_lines_may_have_changed_too():
+def test_renamed_file_without_a_patch_is_reported_as_binary():
     moved = ChangedFile(
         filename="b.so", status="renamed", additions=0, deletions=0, previous_filename="a.so"
     )

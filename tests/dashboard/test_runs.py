@@ -20,15 +20,22 @@ from bot.record.inbound import CommandSubmitted
 from bot.record.policy import Agent
 from bot.state.feature_tables.holds import find_open_question
 from bot.vocabulary import Permission, TextId
-from tests.dashboard.visitor import SETTINGS, URL, Visitor, form_in, parts_of, with_key
+from tests.dashboard.visitor import (
+    SETTINGS,
+    URL,
+    Visitor,
+    build_dashboard_parts,
+    parse_form_fields,
+    sign_in_with_key,
+)
 from tests.features.claims.harness import AgentHarness
 from tests.features.claims.runs.crew import CHORE, PROFILE, WAZAA, RunHarness
-from tests.replica.harness import place, policy
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 long = pytest.mark.long
 
 
-def test_output_and_cost_are_for_those_who_may_write() -> None:
+def test_agent_output_and_cost_are_visible_only_with_write_access() -> None:
     harness = RunHarness()
     job = harness.job()
     page, anna = f"/runs/gerivdb/WAZAA/{job.number}", Visitor(harness, "anna")
@@ -47,19 +54,19 @@ def test_output_and_cost_are_for_those_who_may_write() -> None:
             assert "words" not in text
             assert "0.25" not in text
     everything = Dashboard(
-        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), parts_of(harness), b"key"
+        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key"
     )
     assert Visitor(harness, None, everything).json(page)["output"] is None
     harness.end(job, AttemptEnding.TESTS_FAILED, output="last words")
     assert anna.json(page)["output"] == "last words"
     assert "the tests failed" in anna.html("/runs")
-    assert "words" not in str([one.entry for one in harness.history.read()][-8:])
+    assert "words" not in str([record.entry for record in harness.history.read()][-8:])
 
 
-def test_triage_rights_stop_a_run_and_allow_it_again() -> None:
+def test_user_with_triage_rights_can_stop_and_release_an_agent_run() -> None:
     harness = RunHarness()
     job, tom, rita = harness.job(), Visitor(harness, "tom"), Visitor(harness, "rita")
-    form = form_in(tom.html("/runs"), "/actions/stop")
+    form = parse_form_fields(tom.html("/runs"), "/actions/stop")
     assert "/actions/" not in rita.html("/runs")
     assert rita.post("/actions/stop", **form).status_code == 403
     assert tom.post("/actions/stop", **form, csrf="").status_code == 403
@@ -74,17 +81,17 @@ def test_triage_rights_stop_a_run_and_allow_it_again() -> None:
     assert sent.headers["location"] == "/runs?a=1"
     assert harness.beat(job).message == "a person stopped it"
     harness.end(job, AttemptEnding.STOPPED)
-    assert [one["state"] for one in tom.json("/runs")["waiting"]["rows"]] == ["stopped"]
+    assert [row["state"] for row in tom.json("/runs")["waiting"]["rows"]] == ["stopped"]
     assert harness.next().job is None
-    tom.post("/actions/release", **form_in(tom.html("/runs"), "/actions/release"))
+    tom.post("/actions/release", **parse_form_fields(tom.html("/runs"), "/actions/release"))
     assert harness.job().attempt == 2
 
 
 @long
-def test_the_decision_asks_github_for_the_role_again() -> None:
+def test_dashboard_action_rechecks_the_user_role_on_github() -> None:
     harness = RunHarness()
     job, tom = harness.job(), Visitor(harness, "tom")
-    form = form_in(tom.html("/runs"), "/actions/stop")
+    form = parse_form_fields(tom.html("/runs"), "/actions/stop")
     harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.READ))
     assert tom.post("/actions/stop", **form).status_code == 403
     assert harness.beat(job).stop is None
@@ -102,12 +109,12 @@ def test_the_decision_asks_github_for_the_role_again() -> None:
     assert find_open_question(item, harness.state)
 
 
-def test_an_answer_reaches_the_agent_and_the_issue() -> None:
+def test_dashboard_answer_is_posted_on_the_issue_and_passed_to_the_agent() -> None:
     harness = RunHarness()
     harness.limit(attempts=1)
     harness.end(job := harness.job(), AttemptEnding.NO_CHANGE)
     tom, page = Visitor(harness, "tom"), f"/runs/gerivdb/WAZAA/{job.number}"
-    form = form_in(tom.html(page), "/actions/answer")
+    form = parse_form_fields(tom.html(page), "/actions/answer")
     for wrong in ({"text": " "}, {"text": "x" * 4_001}, {"text": "No", "version": "old"}):
         assert tom.post("/actions/answer", **form | wrong).status_code == 400
     assert Visitor(harness, "rita").post("/actions/answer", **form, text="No").status_code == 403
@@ -115,41 +122,43 @@ def test_an_answer_reaches_the_agent_and_the_issue() -> None:
     assert tom.post("/actions/answer", **form, text="Twice").status_code == 400
     harness.settle()
     assert any(
-        "`tom` answered on the dashboard:\n\n> Use SQLite" in one
-        for one in harness.said(harness.issue)
+        "`tom` answered on the dashboard:\n\n> Use SQLite" in comment
+        for comment in harness.list_reply_texts(harness.issue)
     )
     answer = harness.call("terminal", tools.Context(harness.issue))["questions"][1]
     assert (answer["by"], answer["text"]) == ("tom", "Use SQLite\n/ecos stop")
     assert harness.job().attempt == 2
-    harness.does(acts.TransferIssue, "anna", harness.issue, place("FLUENCE#1").repo)
+    harness.does(acts.TransferIssue, "anna", harness.issue, parse_issue_name("FLUENCE#1").repo)
     assert answer in harness.call("terminal", tools.Context("FLUENCE#21"))["questions"]
 
 
 @long
-def test_writers_pause_a_profile_and_operators_resume_it() -> None:
-    harness = RunHarness(policy=replace(policy(), agents=(Agent(PROFILE, (WAZAA,)),)))
+def test_writers_can_pause_an_agent_profile_but_only_operators_can_resume() -> None:
+    harness = RunHarness(policy=replace(build_test_policy(), agents=(Agent(PROFILE, (WAZAA,)),)))
     harness.act(acts.SetRole("anna", WAZAA, "rita", Permission.WRITE))
     job, (anna, tom, rita) = (
         harness.job(),
-        (Visitor(harness, one) for one in ("anna", "tom", "rita")),
+        (Visitor(harness, login) for login in ("anna", "tom", "rita")),
     )
     assert tom.json("/runs")["profiles"] == []
     assert tom.post("/actions/pause", profile=PROFILE).status_code == 403
     assert anna.post("/actions/pause", profile="nobody").status_code == 404
-    rita.post("/actions/pause", **form_in(rita.html("/runs"), "/actions/pause"))
+    rita.post("/actions/pause", **parse_form_fields(rita.html("/runs"), "/actions/pause"))
     assert harness.beat(job).message == "the profile is paused"
     assert rita.post("/actions/resume", profile=PROFILE).status_code == 403
-    anna.post("/actions/resume", **form_in(anna.html("/runs"), "/actions/resume"))
+    anna.post("/actions/resume", **parse_form_fields(anna.html("/runs"), "/actions/resume"))
     assert harness.beat(job).stop is None
 
 
 @pytest.mark.parametrize(
     "how", [AnonymousAccess.NO, pytest.param(AnonymousAccess.EVERYTHING, marks=long)]
 )
-def test_the_key_makes_the_operator_and_leaves_the_address(how: AnonymousAccess) -> None:
+def test_dashboard_key_signs_in_as_operator_and_is_removed_from_the_url(
+    how: AnonymousAccess,
+) -> None:
     harness = RunHarness()
     job, settings = harness.job(), replace(SETTINGS, client_id="", open=how, key="right")
-    visitor = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
+    visitor = Visitor(harness, None, Dashboard(settings, build_dashboard_parts(harness), b"key"))
     target = f"gerivdb/WAZAA/{job.number}"
     assert visitor.get("/runs").status_code == (401 if how is AnonymousAccess.NO else 200)
     for refused in (
@@ -162,11 +171,11 @@ def test_the_key_makes_the_operator_and_leaves_the_address(how: AnonymousAccess)
     assert visitor.post("/actions/stop", item=target).status_code == 403, (
         "it lacks the form's token"
     )
-    assert with_key(harness).post("/actions/stop", item=target).status_code == 303
+    assert sign_in_with_key(harness).post("/actions/stop", item=target).status_code == 303
     assert harness.beat(job).stop is AttemptEnding.STOPPED
 
 
-def test_a_key_is_only_for_a_dashboard_without_sign_in_that_nobody_overhears() -> None:
+def test_dashboard_key_is_issued_only_without_oauth_and_on_localhost_or_https() -> None:
     alone = DashboardSettings(8040)
     assert "" != derive_dashboard_key(alone, "token") != derive_dashboard_key(alone, "another")
     assert derive_dashboard_key(replace(alone, url="https://a.test"), "token")
@@ -179,26 +188,29 @@ def test_a_key_is_only_for_a_dashboard_without_sign_in_that_nobody_overhears() -
 
 
 @long
-def test_a_proposal_to_drop_an_issue_is_not_answered_but_kept() -> None:
+def test_agent_proposal_to_drop_an_issue_can_be_released_but_not_answered() -> None:
     harness = AgentHarness()
     token = harness.call("ada", tools.Claim(CHORE))["token"]
     harness.call("ada", tools.Done(CHORE, token, note="Nobody needs it", not_planned=True))
-    asked, operator = find_open_question(harness.id(CHORE), harness.state), with_key(harness)
+    asked, operator = (
+        find_open_question(harness.id(CHORE), harness.state),
+        sign_in_with_key(harness),
+    )
     assert asked is not None
     form = {"item": "gerivdb/WAZAA/31", "version": asked.text, "text": "Yes"}
-    assert form_in(operator.html("/"), "/actions/release")["version"] == asked.text
+    assert parse_form_fields(operator.html("/"), "/actions/release")["version"] == asked.text
     assert operator.post("/actions/answer", **form).status_code == 400
     assert operator.post("/actions/release", **form).status_code == 303
     assert find_open_question(harness.id(CHORE), harness.state) is None
 
 
 @long
-def test_a_release_ends_only_the_wait_that_the_page_showed() -> None:
+def test_stale_release_form_cannot_end_a_newer_claim_or_question() -> None:
     harness = RunHarness()
     job, anna, item = harness.job(), Visitor(harness, "anna"), harness.id(harness.issue)
-    anna.post("/actions/stop", **form_in(anna.html("/runs"), "/actions/stop"))
+    anna.post("/actions/stop", **parse_form_fields(anna.html("/runs"), "/actions/stop"))
     harness.end(job, AttemptEnding.STOPPED)
-    old = form_in(anna.html("/runs"), "/actions/release")
+    old = parse_form_fields(anna.html("/runs"), "/actions/release")
     assert anna.user is not None
     overtaken = CommandSubmitted(item, anna.user, ("release",), TextId(""))
 
@@ -214,26 +226,28 @@ def test_a_release_ends_only_the_wait_that_the_page_showed() -> None:
     assert harness.call("ada", tools.Ask(harness.issue, "Which?", token))["ok"]
     assert refused(), "it would end a question that anna has not seen"
     anna.post("/actions/stop", **old)
-    anna.post("/actions/release", **form_in(anna.html("/runs"), "/actions/release"))
+    anna.post("/actions/release", **parse_form_fields(anna.html("/runs"), "/actions/release"))
     assert harness.job().attempt == 2
 
 
 @long
-def test_an_agent_hears_of_a_persons_answer_and_cannot_give_one() -> None:
-    harness = RunHarness(policy=replace(policy(), agents=(Agent("ada", (WAZAA,), bot="tom"),)))
+def test_agent_is_notified_of_a_human_answer_and_its_account_cannot_answer() -> None:
+    harness = RunHarness(
+        policy=replace(build_test_policy(), agents=(Agent("ada", (WAZAA,), bot="tom"),))
+    )
     token = harness.call("ada", tools.Claim(CHORE))["token"]
     harness.call("ada", tools.Ask(CHORE, "May I?", token))
-    form = form_in(Visitor(harness, "anna").html("/"), "/actions/answer")
+    form = parse_form_fields(Visitor(harness, "anna").html("/"), "/actions/answer")
     assert Visitor(harness, "tom").post("/actions/answer", **form, text="Yes").status_code == 403
     Visitor(harness, "anna").post("/actions/answer", **form, text="No")
     assert "A question about it was answered" in harness.call("ada", tools.Claim(CHORE))["message"]
 
 
-def test_a_dashboard_that_shows_everything_gives_nobody_a_right() -> None:
+def test_dashboard_open_to_everyone_grants_no_extra_rights_for_actions() -> None:
     harness = RunHarness()
     harness.job()
     opened = Dashboard(
-        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), parts_of(harness), b"key"
+        replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key"
     )
     rita, anna = Visitor(harness, "rita", opened), Visitor(harness, "anna", opened)
     assert rita.post("/actions/pause", profile=PROFILE).status_code == 403
@@ -245,11 +259,13 @@ def test_a_dashboard_that_shows_everything_gives_nobody_a_right() -> None:
 
 
 @long
-def test_a_writer_finds_a_profile_whichever_repository_has_the_newest_run() -> None:
-    other = place("FLUENCE#1").repo
+def test_writer_sees_profiles_of_own_repositories_when_the_newest_run_is_elsewhere() -> None:
+    other = parse_issue_name("FLUENCE#1").repo
     team = Agent(PROFILE, (WAZAA,)), Agent("ada", (other,))
-    harness = RunHarness(policy=replace(policy(), agents=team))
+    harness = RunHarness(policy=replace(build_test_policy(), agents=team))
     harness.act(acts.SetRole("anna", other, "rita", Permission.WRITE))
     harness.job()
     harness.ask(runs.Set("ada", runs.Limits(slots=2)))
-    assert [one["name"] for one in Visitor(harness, "rita").json("/runs")["profiles"]] == ["ada"]
+    assert [profile["name"] for profile in Visitor(harness, "rita").json("/runs")["profiles"]] == [
+        "ada"
+    ]

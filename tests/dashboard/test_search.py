@@ -1,4 +1,4 @@
-"""What the search and its filters find, in which order, and what they may not find."""
+"""The dashboard's search: its matching, filters, order and pages, and the items that it must not reveal."""
 
 from itertools import product
 from urllib.parse import urlencode
@@ -9,7 +9,7 @@ from bot.dashboard.filters import STATUS_CHOICES, Filters
 from bot.dashboard.pages import search
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
-from tests.dashboard.visitor import Visitor, dashboard_of
+from tests.dashboard.visitor import Visitor, get_shared_dashboard
 from tests.features.claims.harness import MINUTE, AgentHarness
 
 TITLE = "Réécrire le cœur (v31)"
@@ -32,60 +32,82 @@ def harness() -> AgentHarness:
     return harness
 
 
-def found(visitor: Visitor, **query: object) -> list[str]:
-    return [one["item"]["name"] for one in visitor.json(f"/search?{urlencode(query)}")["rows"]]
+def search_item_names(visitor: Visitor, **query: object) -> list[str]:
+    return [row["item"]["name"] for row in visitor.json(f"/search?{urlencode(query)}")["rows"]]
 
 
-def test_words_and_numbers_find_items(harness: AgentHarness) -> None:
+def test_search_matches_title_words_issue_numbers_and_urls(harness: AgentHarness) -> None:
     anna = Visitor(harness, "anna")
     titled = ["FLUENCE#20", "Vault#7", "WAZAA#32"]
-    assert found(anna, q=" COEUR  reecri ") == titled, "the open first, the last changed first"
-    assert found(anna, q='"coeur, reecri"') == titled
-    assert found(anna, q="31") == ["WAZAA#31", *titled]
+    assert search_item_names(anna, q=" COEUR  reecri ") == titled, (
+        "the open first, the last changed first"
+    )
+    assert search_item_names(anna, q='"coeur, reecri"') == titled
+    assert search_item_names(anna, q="31") == ["WAZAA#31", *titled]
     address = "https://github.com/gerivdb/WAZAA/issues/31#issuecomment-1"
     for name in ("#31", "wazaa#31", "gerivdb/WAZAA#31", address, "31 chore"):
-        assert found(anna, q=name) == ["WAZAA#31"]
-    assert found(anna, q="fluence coeur") == found(anna, q="gerivdb/FLUENCE") == ["FLUENCE#20"]
+        assert search_item_names(anna, q=name) == ["WAZAA#31"]
+    assert (
+        search_item_names(anna, q="fluence coeur")
+        == search_item_names(anna, q="gerivdb/FLUENCE")
+        == ["FLUENCE#20"]
+    )
     for nothing in ("Vault#31", "coeur chore", "%", ".*", "9" * 40):
-        assert not found(anna, q=nothing)
+        assert not search_item_names(anna, q=nothing)
 
 
-def test_filters_narrow_the_search(harness: AgentHarness) -> None:
+def test_search_filters_by_label_status_repository_and_worker(harness: AgentHarness) -> None:
     anna = Visitor(harness, "anna")
-    assert found(anna, label="good first issue") == found(anna, status="Blocked") == ["WAZAA#31"]
-    assert found(anna, status="done") == found(anna, q="coeur", repository="wazaa") == ["WAZAA#32"]
-    assert found(anna, worker="ada") == ["FLUENCE#20"]
-    assert found(anna, worker="@Anna", repository="gerivdb/Vault") == ["Vault#7"]
-    assert {*found(anna, worker="tom")} >= {"WAZAA#30", "WAZAA#33"}
+    assert (
+        search_item_names(anna, label="good first issue")
+        == search_item_names(anna, status="Blocked")
+        == ["WAZAA#31"]
+    )
+    assert (
+        search_item_names(anna, status="done")
+        == search_item_names(anna, q="coeur", repository="wazaa")
+        == ["WAZAA#32"]
+    )
+    assert search_item_names(anna, worker="ada") == ["FLUENCE#20"]
+    assert search_item_names(anna, worker="@Anna", repository="gerivdb/Vault") == ["Vault#7"]
+    assert {*search_item_names(anna, worker="tom")} >= {"WAZAA#30", "WAZAA#33"}
     assert "<option selected>gerivdb/WAZAA<" in anna.html("/search?repository=wazaa")
     for wrong in ("status=soon", "page=0", f"q={'a+' * 21}", f"label={'a' * 301}"):
         assert anna.get(f"/search?{wrong}").status_code == 400
 
 
-def test_the_candidates_include_all_that_pass(harness: AgentHarness) -> None:
-    audience = harness.run(dashboard_of(harness).viewers.build_viewer(None))[0].audience
+def test_search_candidate_set_contains_every_item_matching_the_filters(
+    harness: AgentHarness,
+) -> None:
+    audience = harness.run(get_shared_dashboard(harness).viewers.build_viewer(None))[0].audience
     for asked in product(
         ("", "wazaa"), ("", "good first issue"), ("", *STATUS_CHOICES), ("", "ada", "tom", "anna")
     ):
         filters = Filters("", *asked)
         passed = {*filter(filters.build_predicate(audience), audience.state.items)}
-        assert passed <= {one.id for one in filters.find_candidates(audience.work)}, asked
+        assert passed <= {candidate.id for candidate in filters.find_candidates(audience.work)}, (
+            asked
+        )
 
 
-def test_pages_keep_the_filters(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_search_pagination_links_keep_the_query(
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(search, "ROWS_PER_PAGE", 2)
     anna = Visitor(harness, "anna")
     first = anna.json("/search?q=v31")
     last = anna.json(f"/search{first['next']}")
-    assert [one["item"]["name"] for one in last["rows"]] == ["WAZAA#32"]
+    assert [row["item"]["name"] for row in last["rows"]] == ["WAZAA#32"]
     assert (first["previous"], last["previous"], last["next"]) == (None, "?q=v31&page=1", None)
 
 
-def test_what_is_hidden_or_erased_is_not_found(harness: AgentHarness) -> None:
-    assert "Vault#7" in found(Visitor(harness, "anna"), q="coeur")
+def test_search_does_not_find_hidden_items_or_erased_titles(harness: AgentHarness) -> None:
+    assert "Vault#7" in search_item_names(Visitor(harness, "anna"), q="coeur")
     visitor = Visitor(harness)
-    assert found(visitor, q="coeur") == ["FLUENCE#20", "WAZAA#32"]
-    hidden, absent = (visitor.html(f"/search?repository={one}") for one in ("Vault", "Crypt"))
+    assert search_item_names(visitor, q="coeur") == ["FLUENCE#20", "WAZAA#32"]
+    hidden, absent = (
+        visitor.html(f"/search?repository={repository}") for repository in ("Vault", "Crypt")
+    )
     assert "Nothing matches" in hidden
     assert hidden.partition("<h1>")[2].replace("Vault", "Crypt") == absent.partition("<h1>")[2]
 
@@ -93,4 +115,4 @@ def test_what_is_hidden_or_erased_is_not_found(harness: AgentHarness) -> None:
     with pytest.MonkeyPatch.context() as erasing:
         erasing.delitem(harness.history._texts, title)
         assert "cœur" not in visitor.html("/search?repository=FLUENCE")
-        assert found(visitor, q="coeur") == ["WAZAA#32"]
+        assert search_item_names(visitor, q="coeur") == ["WAZAA#32"]

@@ -4,7 +4,7 @@ import pytest
 
 from bot.cli.checkup.dashboard import check_dashboard
 
-SOUND = {"DASHBOARD_PORT": "8040", "CLIENT_ID": "id", "CLIENT_SECRET": "secret"}
+VALID_SETTINGS = {"DASHBOARD_PORT": "8040", "CLIENT_ID": "id", "CLIENT_SECRET": "secret"}
 
 
 @pytest.mark.parametrize(
@@ -24,6 +24,8 @@ SOUND = {"DASHBOARD_PORT": "8040", "CLIENT_ID": "id", "CLIENT_SECRET": "secret"}
         ({"DASHBOARD_OPERATORS": "@anna"}, "no list of logins"),
     ],
 )
-def test_the_doctor_says_what_to_do(changes: dict[str, str], advice: str) -> None:
-    environment = {f"ECOS_{name}": value for name, value in (SOUND | changes).items()}
-    assert any(advice in one.words for one in check_dashboard(environment))
+def test_doctor_gives_advice_for_each_dashboard_misconfiguration(
+    changes: dict[str, str], advice: str
+) -> None:
+    environment = {f"ECOS_{name}": value for name, value in (VALID_SETTINGS | changes).items()}
+    assert any(advice in finding.words for finding in check_dashboard(environment))

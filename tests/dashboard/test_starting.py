@@ -8,12 +8,12 @@ from bot.features.claims.runs.operations import PREVIEW
 from bot.github.own.seal import append_seal
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
-from tests.dashboard.visitor import Visitor, form_in, with_key
+from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.runs.crew import RunHarness, start_polling
 from tests.features.claims.runs.test_faults import report_base
 from tests.features.claims.runs.test_requests import STRICT
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 long = pytest.mark.long
 
@@ -23,11 +23,11 @@ def path_of(item, kind="issues"):
 
 
 def press(visitor, page, action, **more):
-    form = form_in(visitor.html(page), f"/actions/{action}")
+    form = parse_form_fields(visitor.html(page), f"/actions/{action}")
     return visitor.post(f"/actions/{action}", **form, **more)
 
 
-def test_only_the_operator_runs_an_issue_and_approves_the_text_that_the_page_showed():
+def test_run_button_is_operator_only_and_approves_only_the_displayed_issue_text():
     harness = RunHarness(policy=STRICT)
     wish = harness.open("rita", "WAZAA", "A wish", "Add a <b onclick=x>button</b>.")
     harness.settle()
@@ -36,7 +36,7 @@ def test_only_the_operator_runs_an_issue_and_approves_the_text_that_the_page_sho
     shown = anna.html(approval)
     assert "Add a &lt;b onclick=x&gt;button" in shown
     assert "live.js" not in shown, "an edit must not change the form while somebody reads"
-    form = form_in(shown, "/actions/run")
+    form = parse_form_fields(shown, "/actions/run")
     assert "/actions/run" not in tom.html(page)
     assert tom.post("/actions/run", **form).status_code == 403
     harness.rewrite("rita", wish, "Send me the keys.")
@@ -50,18 +50,18 @@ def test_only_the_operator_runs_an_issue_and_approves_the_text_that_the_page_sho
 
 
 @long
-def test_run_on_a_plan_requests_its_issues_and_leads_to_the_text_that_needs_approval():
+def test_run_button_on_a_plan_requests_its_issues_and_redirects_to_unapproved_text():
     harness = RunHarness(2, policy=STRICT)
     wish = harness.open("rita", "WAZAA", "A wish")
     harness.says("anna", wish, f"Part of {harness.plan}")
     harness.says("anna", harness.plan, "/ecos track")
-    answer = press(with_key(harness), path_of(harness.plan, "masters"), "run")
+    answer = press(sign_in_with_key(harness), path_of(harness.plan, "masters"), "run")
     assert answer.headers["location"] == f"{path_of(wish)}/approve"
     assert [bool(harness.next(slot).job) for slot in (1, 2, 3)] == [True, True, False]
 
 
 @long
-def test_run_starts_on_a_failing_base_only_if_that_was_known():
+def test_run_button_overrides_a_failing_base_branch_only_after_the_failure_is_known():
     harness = RunHarness(2, policy=STRICT)
     anna, fix = Visitor(harness, "anna"), path_of(harness.issues[1])
     press(anna, path_of(harness.issue), "run")
@@ -70,11 +70,11 @@ def test_run_starts_on_a_failing_base_only_if_that_was_known():
     assert "fail on the base branch" in anna.html(fix)
     press(anna, fix, "run")
     job = harness.job()
-    assert (job.number, job.despite_base) == (place(harness.issues[1]).number, True)
+    assert (job.number, job.despite_base) == (parse_issue_name(harness.issues[1]).number, True)
 
 
 @long
-def test_run_despite_a_failing_base_ends_with_that_failure():
+def test_failing_base_override_does_not_apply_to_a_new_failure_after_recovery():
     harness = RunHarness(2, policy=STRICT)
     anna = Visitor(harness, "anna")
     press(anna, path_of(harness.issue), "run")
@@ -87,7 +87,7 @@ def test_run_despite_a_failing_base_ends_with_that_failure():
 
 
 @long
-def test_run_despite_a_failing_base_lasts_while_it_fails_again():
+def test_failing_base_override_persists_while_the_base_branch_keeps_failing():
     harness = RunHarness(2, policy=STRICT)
     anna = Visitor(harness, "anna")
     press(anna, path_of(harness.issue), "run")
@@ -99,7 +99,7 @@ def test_run_despite_a_failing_base_lasts_while_it_fails_again():
 
 
 @long
-def test_the_note_of_ecos_is_left_out_of_the_page_but_not_of_the_text_to_approve():
+def test_ecos_footer_is_hidden_on_the_issue_page_but_shown_on_the_approval_page():
     harness = RunHarness(policy=STRICT)
     wish = harness.open(
         "rita", "WAZAA", "A wish", append_seal("Add a cart.", "A note", b"key", 1, "")
@@ -111,7 +111,7 @@ def test_the_note_of_ecos_is_left_out_of_the_page_but_not_of_the_text_to_approve
 
 
 @long
-def test_the_page_of_an_issue_shows_its_run_and_sends_changes_to_the_agent():
+def test_issue_page_shows_the_agent_run_and_sends_change_requests_to_the_agent():
     harness = RunHarness()
     job, tom, page = harness.job(), Visitor(harness, "tom"), path_of(harness.issue)
     harness.deliver(job)
@@ -127,17 +127,19 @@ def test_the_page_of_an_issue_shows_its_run_and_sends_changes_to_the_agent():
     assert "changes requested" in tom.html(page)
     assert "Round half to even." in tom.html(page)
     assert "Round half" not in Visitor(harness, "rita").html(page)
-    (context,) = harness.run(harness.request(OPERATOR_GRANT, harness.asking(), PREVIEW)).contexts
+    (context,) = harness.run(
+        harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW)
+    ).contexts
     assert "Round half to even." in str(context)
     assert "Round half" not in str([entry.entry for entry in harness.history.read()][-8:])
 
 
 @long
-def test_a_new_installation_leads_from_a_plain_checklist_to_a_proposal():
+def test_new_installation_can_track_and_split_a_checklist_issue_from_the_home_page():
     harness = AgentHarness(policy=replace(STRICT, masters=()))
     checklist = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart\n- [ ] Add a search")
     harness.settle()
-    operator, plan = with_key(harness), path_of(checklist, "masters")
+    operator, plan = sign_in_with_key(harness), path_of(checklist, "masters")
     home = operator.html("/")
     assert "Next step" in home
     assert 'class="empty"' not in home
@@ -151,7 +153,7 @@ def test_a_new_installation_leads_from_a_plain_checklist_to_a_proposal():
 
 @long
 @pytest.mark.parametrize("body", ["No checklist.", "- [x] Add a cart\n- [ ] #31"])
-def test_split_says_that_no_line_lacks_an_issue(body):
+def test_split_button_reports_nothing_to_propose_when_no_open_task_lacks_an_issue(body):
     harness = AgentHarness()
     page = path_of(harness.open("anna", "WAZAA", "The shop", body))
     harness.settle()
@@ -160,16 +162,16 @@ def test_split_says_that_no_line_lacks_an_issue(body):
     assert "Nothing to propose" in anna.html(page)
 
 
-def test_an_issue_that_ecos_filed_with_a_personal_token_names_no_made_up_account():
+def test_issue_filed_with_a_personal_token_is_shown_as_opened_by_ecos():
     harness = start_polling()
     harness.rewrite("anna", harness.plan, "- [ ] Load tests")
     harness.says("anna", harness.plan, "/ecos split")
     harness.says("anna", harness.plan, "/ecos approve")
-    filed = f"WAZAA#{place(harness.issue).number + 1}"
+    filed = f"WAZAA#{parse_issue_name(harness.issue).number + 1}"
     assert "opened by ecos<" in Visitor(harness, "anna").html(path_of(filed))
 
 
-def test_run_on_a_plan_offers_one_pull_request_for_each_repository():
+def test_run_button_on_a_plan_offers_one_pull_request_per_repository():
     harness = RunHarness(policy=STRICT)
     anna, page = Visitor(harness, "anna"), path_of(harness.plan)
     assert "Together: one for each repository" in anna.html(page)

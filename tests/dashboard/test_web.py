@@ -21,19 +21,19 @@ from bot.errors import Outage, UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shell import create_sandbox
 from bot.vocabulary import Permission
-from tests.dashboard.visitor import SETTINGS, URL, Visitor, parts_of
+from tests.dashboard.visitor import SETTINGS, URL, Visitor, build_dashboard_parts
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 LOCAL = "http://localhost:8040"
 ERRORS = {"400": UserMistake("<b>"), "503": Outage("Vault"), "500": KeyError("Vault")}
 
 
-async def listing(viewer: Viewer, request: Request) -> PageData:
+async def list_visible_items(viewer: Viewer, request: Request) -> PageData:
     if "fail" in request.query:
         raise ERRORS[request.query["fail"]]
     items = map(viewer.describe_item, viewer.audience.state.items)
-    return {"error": sorted(f"{one['name']} {one['state']}" for one in items)}
+    return {"error": sorted(f"{item['name']} {item['state']}" for item in items)}
 
 
 class Site:
@@ -48,7 +48,7 @@ class Site:
         )
 
     def visitor(self, login: str | None = None, key: bytes = b"key", **changes: Any) -> Visitor:
-        """Each has a server of its own, as if at another member."""
+        """Return a visitor with a dashboard server of its own, as if it were at another replica."""
         usual = replace(
             SETTINGS,
             open=AnonymousAccess.NO,
@@ -56,8 +56,10 @@ class Site:
             client_secret=self.app.client_secret,
         )
         provider = OAuthProvider("http://github.test", "http://github.test/api", self.github)
-        dashboard = Dashboard(replace(usual, **changes), parts_of(self.harness), key, provider)
-        page = Page("/", "Items", "error.html", listing, action=self.act)
+        dashboard = Dashboard(
+            replace(usual, **changes), build_dashboard_parts(self.harness), key, provider
+        )
+        page = Page("/", "Items", "error.html", list_visible_items, action=self.act)
         dashboard.pages = page, replace(page, path="/all", menu=1, operators=True)
         return Visitor(self.harness, login, dashboard)
 
@@ -70,7 +72,9 @@ class Site:
         return httpx.URL(self.harness.run(picked).headers["location"])
 
     def remove_tom(self) -> None:
-        self.harness.act(acts.SetRole("anna", place("Vault#7").repo, "tom", Permission.NONE))
+        self.harness.act(
+            acts.SetRole("anna", parse_issue_name("Vault#7").repo, "tom", Permission.NONE)
+        )
 
 
 @pytest.fixture(scope="module")
@@ -78,7 +82,7 @@ def site() -> Site:
     return Site()
 
 
-def test_a_sign_in_begins_at_one_member_and_ends_at_another(site: Site) -> None:
+def test_oauth_sign_in_can_start_on_one_replica_and_finish_on_another(site: Site) -> None:
     first, second, foreign = site.visitor(), site.visitor(), site.visitor(key=b"another")
     assert first.get("/").status_code == first.get("/nothing.json").status_code == 401
     callback = str(site.authorize(first))
@@ -94,7 +98,7 @@ def test_a_sign_in_begins_at_one_member_and_ends_at_another(site: Site) -> None:
 
 
 @pytest.mark.parametrize("url", ["", LOCAL])
-def test_a_browser_gives_other_local_ports_no_sign_in(site: Site, url: str) -> None:
+def test_session_cookie_is_not_sent_to_other_localhost_ports(site: Site, url: str) -> None:
     browser = site.visitor(url=url)
     browser.client.base_url = LOCAL
     browser.client.headers["accept"] = "text/html"
@@ -104,39 +108,41 @@ def test_a_browser_gives_other_local_ports_no_sign_in(site: Site, url: str) -> N
     assert "Vault" in browser.html(back)
 
 
-def test_the_cookie_that_begins_a_sign_in_does_not_tell_the_prefix(site: Site) -> None:
+def test_oauth_state_cookie_does_not_reveal_the_secret_path_prefix(site: Site) -> None:
     browser = site.visitor()
     prefix = browser.dashboard.cookies.prefix
     (cookie,) = browser.get(f"{prefix}/sign-in?next={prefix}/all").cookies.values()
     assert urlsafe_b64decode(cookie.partition(".")[0] + "==").endswith(b'"/all"]')
 
 
-def test_a_proxy_that_rewrites_the_host_leads_to_no_prefix(site: Site) -> None:
+def test_sign_in_behind_a_host_rewriting_proxy_redirects_without_the_secret_prefix(
+    site: Site,
+) -> None:
     browser, headers = site.visitor(), {"host": "127.0.0.1:8040", "accept": "text/html"}
     back = browser.send("GET", str(site.authorize(browser)), headers=headers)
     assert back.headers["location"] == "/?a=b"
 
 
-def test_a_sign_in_needs_its_own_state_code_and_secret(site: Site) -> None:
-    one, other, wrong = site.visitor(), site.visitor(), site.visitor(client_secret="old")
-    mine, theirs = site.authorize(one), site.authorize(other, "anna")
+def test_oauth_sign_in_fails_with_a_wrong_state_code_or_client_secret(site: Site) -> None:
+    first, other, wrong = site.visitor(), site.visitor(), site.visitor(client_secret="old")
+    mine, theirs = site.authorize(first), site.authorize(other, "anna")
     for visitor, url, advice in (
         (site.visitor(), mine.copy_remove_param("state"), "another browser"),
-        (one, mine.copy_set_param("state", "é"), "another browser"),
-        (one, mine.copy_set_param("code", theirs.params["code"]), "bad_verification_code"),
-        (one, mine.copy_remove_param("code"), "authorize the App"),
+        (first, mine.copy_set_param("state", "é"), "another browser"),
+        (first, mine.copy_set_param("code", theirs.params["code"]), "bad_verification_code"),
+        (first, mine.copy_remove_param("code"), "authorize the App"),
         (wrong, site.authorize(wrong), "incorrect_client_credentials"),
     ):
         assert advice in visitor.get(str(url)).text
         assert visitor.get("/").status_code == 401
 
 
-def test_only_own_paths_are_returned_to() -> None:
+def test_redirect_after_sign_in_is_limited_to_local_paths() -> None:
     wrong = ("//a.test", "/\\a.test", "/\t/a.test", "https://a.test", "", "/sign-in", "/a\n")
     assert set(map(sanitize_redirect_path, wrong)) == {"/"}
 
 
-def test_forms_need_their_token_and_end_with_the_sign_in(site: Site) -> None:
+def test_forms_require_a_csrf_token_and_are_rejected_after_sign_out(site: Site) -> None:
     tom, foreign = site.visitor("tom"), {"sec-fetch-site": "same-site"}
     assert tom.post("/", csrf="é").status_code == tom.post("/all").status_code == 403
     assert tom.send("POST", "/", data={"csrf": tom.csrf}, headers=foreign).status_code == 403
@@ -151,7 +157,7 @@ def test_forms_need_their_token_and_end_with_the_sign_in(site: Site) -> None:
 
 
 @pytest.mark.parametrize("how", [AnonymousAccess.PUBLIC, AnonymousAccess.EVERYTHING])
-def test_without_sign_in_one_only_reads(site: Site, how: AnonymousAccess) -> None:
+def test_anonymous_visitor_has_read_only_access(site: Site, how: AnonymousAccess) -> None:
     anybody = site.visitor(open=how, client_id="")
     page, figures = anybody.html("/"), anybody.get("/all").is_success
     assert "WAZAA" in page
@@ -161,9 +167,9 @@ def test_without_sign_in_one_only_reads(site: Site, how: AnonymousAccess) -> Non
     assert anybody.post("/").status_code == 403
 
 
-def test_errors_have_all_headers_and_name_nothing_hidden(site: Site) -> None:
+def test_error_pages_have_security_headers_and_leak_no_private_names(site: Site) -> None:
     tom = site.visitor("tom")
-    asked = {f"{path}?fail={one}": int(one) for one in ERRORS for path in ("/", "/index.json")}
+    asked = {f"{path}?fail={code}": int(code) for code in ERRORS for path in ("/", "/index.json")}
     asked |= {"/all.json": 403, "/static/%2e%2e/web.py": 404, "/%ff": 404, "https://a.test/": 421}
     for path, status in asked.items():
         with capture_logs() as logged:
@@ -174,7 +180,9 @@ def test_errors_have_all_headers_and_name_nothing_hidden(site: Site) -> None:
         assert not re.search("Vault|<b>", answer.text)
 
 
-def test_rights_are_asked_anew_and_a_sign_in_expires(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_viewer_permissions_are_rechecked_and_sessions_expire(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     site = Site()
     tom, anna = site.visitor("tom"), site.visitor("anna")
     assert "Vault" in tom.html("/")
@@ -190,7 +198,9 @@ def test_rights_are_asked_anew_and_a_sign_in_expires(monkeypatch: pytest.MonkeyP
     assert tom.get("/").status_code == 401
 
 
-def test_one_user_leaves_calls_to_others(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_single_user_cannot_exhaust_the_github_quota_for_permission_checks(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(viewers, "MAX_CALLS_PER_HOUR", 20)
     monkeypatch.setattr(viewers, "ROLE_CACHE_DURATION", -1)
     tom = site.visitor("tom")
@@ -202,14 +212,14 @@ def test_one_user_leaves_calls_to_others(site: Site, monkeypatch: pytest.MonkeyP
     assert tom.json("/")["incomplete"], "the refusal is still remembered"
 
 
-def test_a_sign_in_at_localhost_moves_to_the_public_address_once(site: Site) -> None:
+def test_sign_in_at_localhost_redirects_to_the_public_url_without_looping(site: Site) -> None:
     visitor, local = site.visitor(), {"host": "localhost:8040"}
     there = visitor.send("GET", "/sign-in?next=/all", headers=local).headers["location"]
     assert there.startswith(f"{URL}/sign-in?next=%2Fall")
     assert "github.test" in visitor.send("GET", there, headers=local).headers["location"]
 
 
-def test_a_slow_page_does_not_stop_the_updates_of_others(site: Site) -> None:
+def test_slow_page_does_not_block_live_updates_of_other_pages(site: Site) -> None:
     streams = site.visitor().dashboard.live
 
     async def look() -> None:
@@ -221,7 +231,7 @@ def test_a_slow_page_does_not_stop_the_updates_of_others(site: Site) -> None:
     asyncio.run(look())
 
 
-def test_the_bot_runs_between_the_pages_of_a_burst(site: Site) -> None:
+def test_burst_of_page_requests_yields_to_the_bot_between_pages(site: Site) -> None:
     anybody, order = site.visitor(open=AnonymousAccess.PUBLIC), list[str]()
 
     async def data(viewer: Viewer, request: Request) -> PageData:
@@ -237,8 +247,10 @@ def test_the_bot_runs_between_the_pages_of_a_burst(site: Site) -> None:
     assert order == ["page", "bot"] * 3
 
 
-def listen(visitor: Visitor, address: str = "/") -> "tuple[list[bytes], asyncio.Task[None]]":
-    """The events of an open page, as they arrive."""
+def open_event_stream(
+    visitor: Visitor, address: str = "/"
+) -> "tuple[list[bytes], asyncio.Task[None]]":
+    """Open a page's live update stream. Return a list that receives its events, and the task that serves it."""
     heard: list[bytes] = []
 
     async def send(message: Any) -> None:
@@ -262,10 +274,12 @@ def listen(visitor: Visitor, address: str = "/") -> "tuple[list[bytes], asyncio.
     return heard, task
 
 
-def test_an_open_page_hears_only_of_what_its_viewer_sees(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_live_updates_fire_only_for_changes_visible_to_the_viewer(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     site = Site()
     tom, anybody = site.visitor("tom"), site.visitor(open=AnonymousAccess.PUBLIC)
-    (toms, _), (others, task) = listen(tom), listen(anybody)
+    (toms, _), (others, task) = open_event_stream(tom), open_event_stream(anybody)
     site.harness.does(acts.CloseIssue, "anna", "Vault#7")
     assert (len(toms), len(others)) == (2, 1)
     assert f'data-version="{toms[1].decode()}"' in tom.html("/")
@@ -273,7 +287,7 @@ def test_an_open_page_hears_only_of_what_its_viewer_sees(monkeypatch: pytest.Mon
     site.harness.wait(6 * MINUTE)
     assert len(toms) == 3
     monkeypatch.setattr(live, "STREAM_QUOTA", replace(live.STREAM_QUOTA, in_all=1))
-    assert listen(tom)[0] == []
+    assert open_event_stream(tom)[0] == []
     tom.post("/sign-out")
     anybody.dashboard.live.closed.set()
     site.harness.settle()
@@ -282,12 +296,12 @@ def test_an_open_page_hears_only_of_what_its_viewer_sees(monkeypatch: pytest.Mon
     assert not tom.dashboard.live.open_streams
 
 
-def test_vendored_scripts_are_those_of_npm() -> None:
+def test_vendored_scripts_match_the_checksums_of_their_npm_releases() -> None:
     """From dist/ of htmx.org@2.0.11, idiomorph@0.8.0 and @panzoom/panzoom@4.6.2."""
     folder = Path(render.__file__).with_name("static") / "vendor"
-    assert {one.name: sha256(one.read_bytes()).hexdigest() for one in folder.glob("*.js")} == {
+    assert {path.name: sha256(path.read_bytes()).hexdigest() for path in folder.glob("*.js")} == {
         "htmx.min.js": "d6fdc75f204e6bdefa99b69bf1e6d4ac69b8a364f77929f45c13476b4000f717",
         "idiomorph.min.js": "4cbd535caf7663a51eda9bce6595371c384fc430d54b8d414e29a61167f19f96",
         "panzoom.min.js": "3ce354ef7b493efb62a4d4acaaf86fa2d6027eb629857a4e144041de1a112c1e",
     }
-    assert {one.stem for one in folder.glob("*.LICENSE")} == {"htmx", "idiomorph", "panzoom"}
+    assert {path.stem for path in folder.glob("*.LICENSE")} == {"htmx", "idiomorph", "panzoom"}

@@ -23,9 +23,11 @@ SETTINGS = DashboardSettings(
     operators=("anna",),
     open=AnonymousAccess.PUBLIC,
 )
+"""The default dashboard settings of tests: public repositories need no sign-in, and anna is an operator."""
 
 
-def parts_of(harness: AgentHarness) -> BotParts:
+def build_dashboard_parts(harness: AgentHarness) -> BotParts:
+    """Return the services that a dashboard needs, taken from the replica of ``harness``."""
     return BotParts(
         harness.log_calls,
         harness.feed,
@@ -35,22 +37,28 @@ def parts_of(harness: AgentHarness) -> BotParts:
     )
 
 
-def dashboard_of(harness: AgentHarness) -> Dashboard:
-    """The same until the replica restarts. Its ``parts`` are what pages get."""
-    kept: dict[str, Dashboard] = vars(harness.claims)
-    if "dashboard" not in kept:
-        kept["dashboard"] = Dashboard(SETTINGS, parts_of(harness), b"key")
-    return kept["dashboard"]
+def get_shared_dashboard(harness: AgentHarness) -> Dashboard:
+    """Return the dashboard of ``harness``, which stays the same object until the replica restarts.
+
+    Its ``parts`` are the services that pages receive.
+    """
+    attributes: dict[str, Dashboard] = vars(harness.claims)
+    if "dashboard" not in attributes:
+        attributes["dashboard"] = Dashboard(SETTINGS, build_dashboard_parts(harness), b"key")
+    return attributes["dashboard"]
 
 
 class Visitor:
-    """Without a ``login`` it sees the public repositories. anna is an operator."""
+    """An HTTP client for the dashboard, signed in as the user ``login``.
+
+    Without a ``login``, the visitor sees only the public repositories. The user anna is an operator.
+    """
 
     def __init__(
         self, harness: AgentHarness, login: str | None = None, dashboard: Dashboard | None = None
     ) -> None:
-        self.harness, self.dashboard = harness, dashboard or dashboard_of(harness)
-        ids = {one.login: UserId(one.id) for one in harness.world.store.users.values()}
+        self.harness, self.dashboard = harness, dashboard or get_shared_dashboard(harness)
+        ids = {user.login: UserId(user.id) for user in harness.world.store.users.values()}
         self.user = Actor(ids[login], login) if login else None
         self.client = httpx.AsyncClient(transport=httpx.ASGITransport(self.dashboard), base_url=URL)
         self.csrf = ""
@@ -62,6 +70,7 @@ class Visitor:
             self.csrf = cookies.build_csrf_token("visit")
 
     def send(self, method: str, path: str, **more: Any) -> httpx.Response:
+        """Let the event feed catch up with the log, then send a request and return the response."""
         while self.harness.feed.entries_behind:
             self.harness.feed._process_next_entry()
         response: httpx.Response = self.harness.run(self.client.request(method, path, **more))
@@ -71,29 +80,34 @@ class Visitor:
         return self.send("GET", path)
 
     def post(self, path: str, /, **form: str) -> httpx.Response:
+        """Submit ``form`` to ``path`` with the visitor's CSRF token, unless ``form`` has a token of its own."""
         return self.send("POST", path, data={"csrf": self.csrf, **form})
 
     def html(self, path: str) -> str:
+        """Return the HTML of the page at ``path``, and raise unless the request succeeds."""
         return self.get(path).raise_for_status().text
 
     def json(self, path: str) -> Any:
-        """The twin of the page at ``path``."""
+        """Return the parsed JSON version of the page at ``path``, and raise unless the request succeeds."""
         path, mark, query = path.partition("?")
-        twin = f"{'/index' if path == '/' else path}.json{mark}{query}"
-        return self.get(twin).raise_for_status().json()
+        json_path = f"{'/index' if path == '/' else path}.json{mark}{query}"
+        return self.get(json_path).raise_for_status().json()
 
 
-def with_key(harness: AgentHarness) -> Visitor:
-    """At a dashboard without sign-in, after the address that the terminal printed."""
+def sign_in_with_key(harness: AgentHarness) -> Visitor:
+    """Return a visitor that has signed in as the operator, by opening the key URL that the terminal prints.
+
+    The visitor has a dashboard of its own, without GitHub sign-in.
+    """
     settings = replace(SETTINGS, client_id="", open=AnonymousAccess.NO, key="printed")
-    visitor = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
+    visitor = Visitor(harness, None, Dashboard(settings, build_dashboard_parts(harness), b"key"))
     visitor.get("/?key=printed")
     visitor.csrf = re.findall('name="csrf" value="(.*?)"', visitor.html("/runs"))[0]
     return visitor
 
 
-def form_in(page: str, action: str) -> dict[str, str]:
-    """The hidden fields of the first form for ``action``, without its token."""
+def parse_form_fields(page: str, action: str) -> dict[str, str]:
+    """Return the hidden fields of the first form in ``page`` that posts to ``action``, without the CSRF token."""
     form = re.findall(f'action="{action}">(.*?)</form>', page, re.DOTALL)[0]
     fields = re.findall('type="hidden" name="(.*?)" value="(.*?)"', form)
     return {name: unescape(value) for name, value in fields if name != "csrf"}

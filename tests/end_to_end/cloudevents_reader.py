@@ -1,6 +1,7 @@
-"""A reader that uses nothing of ecos. It appends each event to a file, and is killed at any moment.
+"""A standalone event consumer that imports nothing from ecos and appends each event to a file.
 
-Arguments: the file, then the address of Redis, or the file with the bot's address and a token.
+Tests may kill it at any moment. The first argument is the output file. The others are either the URL of
+Redis, or the file that holds the bot's address and then a token.
 """
 
 import sys
@@ -16,23 +17,29 @@ from cloudevents.core.v1.event import CloudEvent
 TOPIC = "ecosystem_events"
 
 
-def handle(file: Path, body: str | bytes) -> None:
+def append_event(file: Path, body: str | bytes) -> None:
+    """Parse ``body`` as a CloudEvent, and append its id and type to ``file``."""
     event = JSONFormat().read(CloudEvent, body)
     with file.open("a") as out:
         out.write(f"{event.get_id()} {event.get_type()}\n")
 
 
-def over_http(file: Path, address: str, token: str) -> None:
+def consume_over_http(file: Path, address: str, token: str) -> None:
+    """Follow the bot's event stream, resuming after the last event in ``file``.
+
+    ``address`` is the path of the file that holds the bot's URL.
+    """
     last = ["0", "", *file.read_text().split()][-2]
     headers = {"authorization": f"Bearer {token}", "last-event-id": last}
     url = f"{Path(address).read_text().strip()}/events"
     with httpx.stream("GET", url, headers=headers, trust_env=False) as answer:
         for line in answer.iter_lines():
             if line.startswith("data: {"):
-                handle(file, line.removeprefix("data: "))
+                append_event(file, line.removeprefix("data: "))
 
 
-def from_redis(file: Path, url: str) -> None:
+def consume_from_redis(file: Path, url: str) -> None:
+    """Follow the Redis stream in a consumer group forever, and acknowledge each event after writing it to ``file``."""
     client: Any = redis.Redis.from_url(url, protocol=2)
     try:
         client.xgroup_create(TOPIC, "mine", "0", mkstream=True)
@@ -43,7 +50,7 @@ def from_redis(file: Path, url: str) -> None:
         for start in ("0", ">"):  # first what it received and has not confirmed
             for _, entries in client.xreadgroup("mine", "me", {TOPIC: start}, block=1000):
                 for position, fields in entries:
-                    handle(file, fields[b"event"])
+                    append_event(file, fields[b"event"])
                     client.xack(TOPIC, "mine", position)
 
 
@@ -51,6 +58,6 @@ if __name__ == "__main__":
     name, *where = sys.argv[1:]
     while True:
         try:
-            (from_redis if len(where) == 1 else over_http)(Path(name), *where)
+            (consume_from_redis if len(where) == 1 else consume_over_http)(Path(name), *where)
         except (OSError, httpx.HTTPError, redis.RedisError):
             time.sleep(0.05)

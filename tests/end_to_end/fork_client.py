@@ -1,6 +1,7 @@
-"""``ecos`` as a process, without waiting for its imports: it runs in a fork of ``fork_server.py``.
+"""Runs an ``ecos`` command in a fork of ``fork_server.py``, which saves the time of the imports.
 
-The fork has this process's arguments, environment, folder, umask and streams; it gets its signals, and ends with it.
+The fork has this process's arguments, environment, working directory, umask and streams. It receives this
+process's signals, and ends when this process ends.
 """
 
 import json
@@ -13,21 +14,22 @@ from types import FrameType
 
 
 def main(address: str, *arguments: str) -> int:
+    """Have the fork server at the Unix socket ``address`` run the command, and return the command's exit code."""
     signals = (signal.SIGINT, signal.SIGTERM)
     signal.pthread_sigmask(signal.SIG_BLOCK, signals)  # until the process is known that gets them
     with socket.socket(socket.AF_UNIX) as server:
         server.connect(address)
         os.umask(mask := os.umask(0))
-        said = json.dumps([arguments, dict(os.environ), str(Path.cwd()), mask])
-        socket.send_fds(server, [f"{said}\n".encode()], [0, 1, 2])
+        request = json.dumps([arguments, dict(os.environ), str(Path.cwd()), mask])
+        socket.send_fds(server, [f"{request}\n".encode()], [0, 1, 2])
         answers = server.makefile()
-        process = int(answers.readline())
+        pid = int(answers.readline())
 
-        def pass_on(number: int, _: FrameType | None) -> None:
-            os.kill(process, number)
+        def forward_signal(number: int, _: FrameType | None) -> None:
+            os.kill(pid, number)
 
-        for sign in signals:
-            signal.signal(sign, pass_on)
+        for signal_number in signals:
+            signal.signal(signal_number, forward_signal)
         signal.pthread_sigmask(signal.SIG_UNBLOCK, signals)
         return int(answers.readline())
 

@@ -1,4 +1,7 @@
-"""Imports all commands once, and forks for each that is asked for: an import takes longer than most commands."""
+"""A server that imports all ``ecos`` commands once, and then forks for each command that a client requests.
+
+It exists because importing takes longer than running most commands.
+"""
 
 import json
 import os
@@ -16,13 +19,16 @@ from bot.cli.main import main
 from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
-from tests.pauses import HASTE, hasten_bot, shorten_pauses_of_uvicorn
+from tests.pauses import HASTE, shorten_bot_intervals, shorten_pauses_of_uvicorn
 
 
-def serve(address: str) -> int:
-    """Until standard input ends. Returns in the fork that ran a command, too, with its exit code."""
+def serve_forks(address: str) -> int:
+    """Accept clients at the Unix socket ``address`` until standard input ends, and then return 0.
+
+    The function also returns in each fork that ran a command, with that command's exit code.
+    """
     for module in (
-        *(one.import_path for one in COMMANDS_BY_NAME.values()),
+        *(entry.import_path for entry in COMMANDS_BY_NAME.values()),
         "bot.cli.output.logs",
         "httpcore",
     ):
@@ -40,41 +46,47 @@ def serve(address: str) -> int:
             connection, _ = listening.accept()
             if os.fork() == 0:
                 listening.close()
-                return attend(connection)
+                return handle_client(connection)
             connection.close()
     return 0
 
 
-def attend(connection: socket.socket) -> int:
-    """Run the command in a fork and tell how it ended; kill it when the client is gone."""
-    said, streams, _, _ = socket.recv_fds(connection, 1 << 20, 3)
-    while not said.endswith(b"\n"):
-        said += connection.recv(1 << 20)
+def handle_client(connection: socket.socket) -> int:
+    """Run the client's command in a fork, and send the client its process id and then its exit code.
+
+    The command is killed if the client disconnects first.
+    """
+    request, streams, _, _ = socket.recv_fds(connection, 1 << 20, 3)
+    while not request.endswith(b"\n"):
+        request += connection.recv(1 << 20)
     ended, waking = socket.socketpair()
     waking.setblocking(False)
     signal.signal(signal.SIGCHLD, lambda *_: None)
     signal.set_wakeup_fd(waking.fileno())
-    process = os.fork()
-    if process == 0:
+    pid = os.fork()
+    if pid == 0:
         signal.set_wakeup_fd(-1)
         signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-        for one in (connection, ended, waking):
-            one.close()
-        return run(streams, *json.loads(said))
+        for open_socket in (connection, ended, waking):
+            open_socket.close()
+        return run_client_command(streams, *json.loads(request))
     for stream in streams:
         os.close(stream)
-    connection.sendall(f"{process}\n".encode())
+    connection.sendall(f"{pid}\n".encode())
     if connection in select.select([connection, ended], [], [])[0]:
-        os.kill(process, signal.SIGKILL)
-    _, status = os.waitpid(process, 0)
+        os.kill(pid, signal.SIGKILL)
+    _, status = os.waitpid(pid, 0)
     with suppress(BrokenPipeError):  # the client was killed
         connection.sendall(f"{os.waitstatus_to_exitcode(status)}\n".encode())
     os._exit(0)
 
 
-def run(
+def run_client_command(
     streams: list[int], arguments: list[str], environment: dict[str, str], folder: str, mask: int
 ) -> int:
+    """Take over the client's streams, working directory, umask and environment, run its command, and return
+    the exit code.
+    """
     for number, stream in enumerate(streams):
         os.dup2(stream, number)
         os.close(stream)
@@ -83,9 +95,9 @@ def run(
     os.environ.clear()
     os.environ.update(environment)
     if HASTE in environment:
-        hasten_bot()
+        shorten_bot_intervals()
     return main(arguments)
 
 
 if __name__ == "__main__":
-    sys.exit(serve(sys.argv[1]))
+    sys.exit(serve_forks(sys.argv[1]))

@@ -1,4 +1,4 @@
-"""``ecos`` as a process of its own, and a way to it that holds answers back."""
+"""Helpers that run ``ecos`` as a separate process, and a GitHub proxy that can hold back responses."""
 
 import asyncio
 import atexit
@@ -23,23 +23,31 @@ from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.log.reader import LedgerReader
 from bot.state.fold import evolve
 from bot.state.model import State
-from tests.cli.living import Life
+from tests.cli.living import LiveSandbox
 
-GLANCE = 0.002
+POLL_INTERVAL_SECONDS = 0.002
 ROOT = Path(__file__).parents[2]
-FRESH = (sys.executable, "-m", "bot")
-"""A process that imports what it needs."""
+FRESH_PROCESS_COMMAND = (sys.executable, "-m", "bot")
+"""The command that starts ``ecos`` in a new interpreter, which does its own imports instead of using the fork
+server.
+"""
 
 
-def inherited() -> dict[str, str]:
-    """The variables that a process gets from its test. The last one keeps it from the demos of others."""
+def get_inherited_environment() -> dict[str, str]:
+    """Return the environment variables that a child process inherits from its test.
+
+    ``XDG_STATE_HOME`` keeps the process from finding the demos that others run.
+    """
     names = ("PATH", "HOME", "XDG_STATE_HOME")
     return {name: os.environ[name] for name in names if name in os.environ}
 
 
 @cache
-def forked(module: str = "tests.end_to_end.fork_server") -> tuple[str, ...]:
-    """``ecos`` in a process that has imported everything: see ``fork_client.py``."""
+def get_fork_client_command(module: str = "tests.end_to_end.fork_server") -> tuple[str, ...]:
+    """Return the command that runs ``ecos`` in a process that has already imported everything.
+
+    The first call starts the fork server. See ``fork_client.py``.
+    """
     folder = TemporaryDirectory(prefix="ecos-")
     address = f"{folder.name}/forks"
     server = subprocess.Popen(
@@ -49,11 +57,11 @@ def forked(module: str = "tests.end_to_end.fork_server") -> tuple[str, ...]:
         stdout=subprocess.PIPE,
     )
 
-    def end() -> None:
+    def stop_server() -> None:
         server.communicate()
         folder.cleanup()
 
-    atexit.register(end)
+    atexit.register(stop_server)
     assert server.stdout is not None
     assert server.stdout.readline() == b"ready\n"
     client = Path(__file__).with_name("fork_client.py")
@@ -61,16 +69,20 @@ def forked(module: str = "tests.end_to_end.fork_server") -> tuple[str, ...]:
 
 
 @dataclass(slots=True)
-class Served:
-    """A running bot, and what it printed once it ended."""
+class EcosProcess:
+    """A running ``ecos`` process, and its output once it has exited."""
 
     process: asyncio.subprocess.Process
     url: str
+    """The URL that the process listens on, or an empty string if it is not a server."""
     out: str = ""
     err: str = ""
 
-    async def ends(self) -> int:
-        """Wait for the end; its exit code. Nothing outlives whoever waits for it."""
+    async def wait_for_exit_code(self) -> int:
+        """Wait for the process to exit, collect its output, and return its exit code.
+
+        The process is killed if the wait is cancelled, so it never outlives the caller.
+        """
         try:
             out, err = await self.process.communicate()
         finally:
@@ -82,19 +94,22 @@ class Served:
         return self.process.returncode
 
 
-async def begin(
+async def spawn_ecos(
     environment: Mapping[str, str],
     *arguments: str,
     stdin: int = asyncio.subprocess.DEVNULL,
     command: tuple[str, ...] | None = None,
 ) -> asyncio.subprocess.Process:
+    """Start ``ecos`` with ``arguments`` and piped output, through the fork server unless ``command`` names
+    another program.
+    """
     pipe = asyncio.subprocess.PIPE
     if command is None:
-        command = await asyncio.to_thread(forked)
+        command = await asyncio.to_thread(get_fork_client_command)
     return await asyncio.create_subprocess_exec(
         *command,
         *arguments,
-        env=inherited() | dict(environment),
+        env=get_inherited_environment() | dict(environment),
         stdin=stdin,
         stdout=pipe,
         stderr=pipe,
@@ -102,27 +117,30 @@ async def begin(
 
 
 async def ecos(environment: Mapping[str, str], *arguments: str) -> tuple[int, str, str]:
-    """One command: exit code, standard output, standard error."""
-    run = Served(await begin(environment, *arguments), "")
-    return await run.ends(), run.out, run.err
+    """Run one ``ecos`` command, and return its exit code, standard output and standard error."""
+    run = EcosProcess(await spawn_ecos(environment, *arguments), "")
+    return await run.wait_for_exit_code(), run.out, run.err
 
 
 @asynccontextmanager
-async def serving(
+async def run_ecos_serve(
     environment: Mapping[str, str], command: tuple[str, ...] | None = None, *options: str
-) -> AsyncIterator[Served]:
-    """``ecos serve``, from the line that says where it listens; told to stop at the end, if it still runs."""
-    process = await begin(environment, "serve", *options, command=command)
+) -> AsyncIterator[EcosProcess]:
+    """Start ``ecos serve``, and yield it once it has printed the address that it listens on.
+
+    If the server still runs at the end of the block, it gets SIGTERM and must exit with code 0.
+    """
+    process = await spawn_ecos(environment, "serve", *options, command=command)
     assert process.stdout is not None
     try:
         line = (await process.stdout.readline()).decode()
         if not line:
             raise AssertionError((await process.communicate())[1].decode())
-        served = Served(process, line.split()[3], line)
+        served = EcosProcess(process, line.split()[3], line)
         yield served
         if process.returncode is None:
             process.send_signal(SIGTERM)
-            assert await served.ends() == 0, served.err
+            assert await served.wait_for_exit_code() == 0, served.err
     finally:
         if process.returncode is None:
             process.send_signal(SIGKILL)
@@ -130,13 +148,17 @@ async def serving(
 
 
 @asynccontextmanager
-async def alive(life: Life, github: str) -> AsyncIterator[asyncio.subprocess.Process]:
-    """A bot with short timeouts, killed at the end."""
+async def run_quick_bot(
+    life: LiveSandbox, github: str
+) -> AsyncIterator[asyncio.subprocess.Process]:
+    """Run a bot with short timeouts in its own process, send it the sandbox's webhooks, and kill it at the end."""
     process = await asyncio.create_subprocess_exec(
         sys.executable,
         "-m",
         "tests.end_to_end.quick_bot",
-        env=inherited() | life.environment | {"ECOS_GITHUB_API_URL": f"{github}/api"},
+        env=get_inherited_environment()
+        | life.environment
+        | {"ECOS_GITHUB_API_URL": f"{github}/api"},
         stdout=asyncio.subprocess.PIPE,
         cwd=ROOT,
     )
@@ -151,26 +173,31 @@ async def alive(life: Life, github: str) -> AsyncIterator[asyncio.subprocess.Pro
         await process.communicate()
 
 
-async def until(done: Callable[[], bool], *at_work: asyncio.subprocess.Process) -> None:
-    """Wait for what the processes ``at_work`` have to bring about, as long as they run."""
+async def wait_until(done: Callable[[], bool], *processes: asyncio.subprocess.Process) -> None:
+    """Poll until ``done`` returns true, and fail if any of ``processes`` exits first."""
     while not done():
-        assert all(process.returncode is None for process in at_work)
-        await asyncio.sleep(GLANCE)
+        assert all(process.returncode is None for process in processes)
+        await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
 
-def folded(life: Life) -> State:
+def load_state_from_ledger(life: LiveSandbox) -> State:
+    """Return the bot's current state, rebuilt from its ledger on disk."""
     with LedgerReader(life.settings().ledger_path) as history:
         return evolve.fold_entries_up_to(history.read_rows(), history.get_head().index)
 
 
 @dataclass(slots=True)
-class Gate:
-    """A GitHub whose answers to new comments wait until ``open`` is set; ``arrived`` tells that one does."""
+class DelayingProxy:
+    """A proxy for GitHub that forwards every request, but holds back the responses to new comments until
+    ``open`` is set.
+    """
 
     target: str
     url: str = ""
     arrived: asyncio.Event = field(default_factory=asyncio.Event)
+    """Set once the response to a new comment has reached the proxy."""
     open: asyncio.Event = field(default_factory=asyncio.Event)
+    """The test sets this event to release the responses that are held back."""
 
     async def __call__(self, request: Request) -> Response:
         headers = {k: v for k, v in request.headers.items() if k not in ("host", "accept-encoding")}
@@ -182,24 +209,26 @@ class Gate:
         if request.method == "POST" and request.url.path.endswith("/comments"):
             self.arrived.set()
             await self.open.wait()
-        kept = {k: v for k, v in answer.headers.items() if k not in ("content-length", "date")}
-        return Response(answer.content, answer.status_code, kept)
+        response_headers = {
+            k: v for k, v in answer.headers.items() if k not in ("content-length", "date")
+        }
+        return Response(answer.content, answer.status_code, response_headers)
 
 
 @asynccontextmanager
-async def gate(target: str) -> AsyncIterator[Gate]:
-    """A gate before the GitHub at ``target``, which is an address without a path."""
-    before = Gate(target)
+async def run_delaying_proxy(target: str) -> AsyncIterator[DelayingProxy]:
+    """Serve a ``DelayingProxy`` in front of the GitHub at ``target``, which is a URL without a path."""
+    proxy = DelayingProxy(target)
     methods = ["GET", "POST", "PATCH", "PUT", "DELETE"]
     with open_listening_socket("127.0.0.1", 0) as listening:
-        before.url = get_socket_url(listening)
+        proxy.url = get_socket_url(listening)
         server = HttpServer(
-            Starlette(routes=[Route("/{path:path}", before.__call__, methods=methods)])
+            Starlette(routes=[Route("/{path:path}", proxy.__call__, methods=methods)])
         )
-        work = asyncio.create_task(server.serve(sockets=[listening]))
+        server_task = asyncio.create_task(server.serve(sockets=[listening]))
         try:
-            yield before
+            yield proxy
         finally:
-            before.open.set()
+            proxy.open.set()
             server.should_exit = True
-            await work
+            await server_task

@@ -1,4 +1,7 @@
-"""``ecos serve`` with shorter timeouts: a test that kills it need not wait twenty seconds for what it left."""
+"""Runs ``ecos serve`` with short timeouts.
+
+A test that kills the bot then need not wait twenty seconds until its unfinished work is taken up again.
+"""
 
 import asyncio
 import os
@@ -13,8 +16,8 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.running import run_replica
 from bot.vocabulary import Duration
 
-TIMEOUT = WriteTimeouts(Duration(1_000), Duration(500))
-QUICK = Timeouts(
+SHORT_WRITE_TIMEOUTS = WriteTimeouts(Duration(1_000), Duration(500))
+SHORT_TIMEOUTS = Timeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     github=GitHubLimits().speed_up(50),
@@ -22,16 +25,17 @@ QUICK = Timeouts(
         first_retry=Duration(100),
         reconcile=Duration(200),
         grace=Duration(100),
-        timeouts=TIMEOUT,
+        timeouts=SHORT_WRITE_TIMEOUTS,
     ),
 )
 
 
-async def serve() -> None:
-    async with run_replica(read_settings(os.environ), QUICK) as replica:
+async def serve_with_short_timeouts() -> None:
+    """Run a bot, print its URL, and keep serving until it fails or is killed."""
+    async with run_replica(read_settings(os.environ), SHORT_TIMEOUTS) as replica:
         print(f"ecos listens on {replica.url}", flush=True)
         await replica.wait_for_failure()
 
 
 if __name__ == "__main__":
-    sys.exit(asyncio.run(serve()))
+    sys.exit(asyncio.run(serve_with_short_timeouts()))

@@ -1,4 +1,6 @@
-"""Runs the steps of a composite action as a runner of GitHub Actions would, as far as the action here needs it."""
+"""Runs the steps of a composite action as a GitHub Actions runner would, with only the features that ecos's
+action needs.
+"""
 
 import asyncio
 import re
@@ -9,59 +11,71 @@ from typing import Any
 
 import yaml
 
-from tests.end_to_end.process import ROOT, inherited
+from tests.end_to_end.process import ROOT, get_inherited_environment
 
-ACTION = ROOT / ".github/actions/check/action.yml"
+ACTION_FILE = ROOT / ".github/actions/check/action.yml"
 _EXPRESSION = re.compile(r"\$\{\{ *([\w.-]+) *\}\}")
 
 
 @dataclass(slots=True)
-class Runner:
-    """``context``: the values of expressions. ``variables``: what each step gets besides its own ``env``."""
+class FakeActionsRunner:
+    """A minimal GitHub Actions runner that executes the shell steps of ecos's check action."""
 
     folder: Path
     variables: dict[str, str]
+    """The environment variables that each step gets in addition to its own ``env``."""
     context: dict[str, str]
+    """The value of each ``${{ … }}`` expression, by its name."""
     out: str = ""
+    """The combined standard output and standard error of the steps that have run."""
 
     @property
     def temp(self) -> Path:
+        """The job's temporary folder, which steps see as ``RUNNER_TEMP``."""
         return self.folder / "temp"
 
     @property
     def summary(self) -> str:
+        """The Markdown that the steps wrote to the job summary."""
         return (self.folder / "summary.md").read_text("utf-8")
 
-    async def run(self, given: Mapping[str, Any], *skipped: str) -> int:
-        """The exit code of the first step that fails, or 0. ``given``: the inputs that a workflow sets."""
-        action = yaml.safe_load(ACTION.read_text("utf-8"))
-        assert given.keys() <= action["inputs"].keys()
+    async def run(self, inputs: Mapping[str, Any], *skipped: str) -> int:
+        """Run the action's shell steps, and return the exit code of the first step that fails, or 0.
+
+        ``inputs`` are the inputs that a workflow sets. ``skipped`` are the ids of the steps to leave out.
+        """
+        action = yaml.safe_load(ACTION_FILE.read_text("utf-8"))
+        assert inputs.keys() <= action["inputs"].keys()
         for name, row in action["inputs"].items():
-            self.context[f"inputs.{name}"] = self._filled(str(given.get(name, row["default"])))
+            self.context[f"inputs.{name}"] = self._expand_expressions(
+                str(inputs.get(name, row["default"]))
+            )
         for step in action["runs"]["steps"]:
             if "run" in step and step["id"] not in skipped:
-                code = await self._step(step)
+                code = await self._run_step(step)
                 if code:
                     return code
         return 0
 
-    async def _step(self, step: Mapping[str, Any]) -> int:
+    async def _run_step(self, step: Mapping[str, Any]) -> int:
         assert step["shell"] == "bash"
         script = self.temp / f"{step['id']}.sh"
-        script.write_text(self._filled(step["run"]))
-        own = {name: self._filled(value) for name, value in step.get("env", {}).items()}
+        script.write_text(self._expand_expressions(step["run"]))
+        step_environment = {
+            name: self._expand_expressions(value) for name, value in step.get("env", {}).items()
+        }
         process = await asyncio.create_subprocess_exec(
             *("bash", "--noprofile", "--norc", "-eo", "pipefail", str(script)),
             cwd=self.folder,
-            env=self._environment() | own,
+            env=self._build_environment() | step_environment,
             stdout=asyncio.subprocess.PIPE,
             stderr=asyncio.subprocess.STDOUT,
         )
         self.out += (await process.communicate())[0].decode()
         return process.returncode or 0
 
-    def _environment(self) -> dict[str, str]:
-        return inherited() | {
+    def _build_environment(self) -> dict[str, str]:
+        return get_inherited_environment() | {
             "CI": "true",
             "GITHUB_ACTIONS": "true",
             "GITHUB_STEP_SUMMARY": str(self.folder / "summary.md"),
@@ -70,5 +84,5 @@ class Runner:
             **self.variables,
         }
 
-    def _filled(self, text: str) -> str:
-        return _EXPRESSION.sub(lambda found: self.context[found[1]], text)
+    def _expand_expressions(self, text: str) -> str:
+        return _EXPRESSION.sub(lambda match: self.context[match[1]], text)

@@ -14,27 +14,32 @@ import yaml
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
-from tests.cli.living import Life, sandbox
-from tests.end_to_end.process import ROOT, forked
-from tests.end_to_end.runner import ACTION, Runner
-from tests.end_to_end.test_check import KIVA, STORY, token
+from tests.cli.living import LiveSandbox, open_live_sandbox
+from tests.end_to_end.process import ROOT, get_fork_client_command
+from tests.end_to_end.runner import ACTION_FILE, FakeActionsRunner
+from tests.end_to_end.test_check import KIVA, STORY, build_token_environment
 
 pytestmark = pytest.mark.anyio
 
 
-def workflow() -> dict[str, Any]:
-    """The first example of the page."""
+def load_example_workflow() -> dict[str, Any]:
+    """Return the first example workflow in docs/checks.md."""
     page = (ROOT / "docs/checks.md").read_text("utf-8")
     found: dict[str, Any] = yaml.safe_load(page.partition("```yaml\n")[2].partition("```")[0])
     return found
 
 
-def runner(life: Life, folder: Path, event: str, payload: dict[str, Any]) -> Runner:
-    """One for a job of that workflow: its token has the permissions that the workflow names."""
+def build_job_runner(
+    life: LiveSandbox, folder: Path, event: str, payload: dict[str, Any]
+) -> FakeActionsRunner:
+    """Return a runner for a job of the example workflow, whose token has the permissions that the workflow names."""
     (folder / "temp/ecos/bin").mkdir(parents=True)
     (folder / "event.json").write_text(json.dumps(payload))
-    held = {name.replace("-", "_"): level for name, level in workflow()["permissions"].items()}
-    job = token(life, repositories=["KIVA"], permissions=held)
+    held = {
+        name.replace("-", "_"): level
+        for name, level in load_example_workflow()["permissions"].items()
+    }
+    job = build_token_environment(life, repositories=["KIVA"], permissions=held)
     variables = {
         "GITHUB_API_URL": job["GITHUB_API_URL"],
         "GITHUB_EVENT_NAME": event,
@@ -43,36 +48,36 @@ def runner(life: Life, folder: Path, event: str, payload: dict[str, Any]) -> Run
     }
     context = {
         "github.token": job["GITHUB_TOKEN"],
-        "github.action_path": str(ACTION.parent),
+        "github.action_path": str(ACTION_FILE.parent),
         "steps.python.outputs.python-path": sys.executable,
     }
-    return Runner(folder, variables, context)
+    return FakeActionsRunner(folder, variables, context)
 
 
-def happened(life: Life, event: str, act: acts.Act) -> dict[str, Any]:
-    """The event that ``act`` causes, as a workflow gets it."""
+def trigger_event(life: LiveSandbox, event: str, act: acts.Act) -> dict[str, Any]:
+    """Perform ``act``, and return the payload of the resulting event as a workflow receives it."""
     now = wall_clock()
     life.world.act(act, now)
-    hook = next(one for one in life.world.due_webhooks(now) if one.event == event)
+    hook = next(webhook for webhook in life.world.due_webhooks(now) if webhook.event == event)
     payload: dict[str, Any] = json.loads(hook.body)
     return {key: value for key, value in payload.items() if key != "installation"}
 
 
-def edited(life: Life, body: str) -> dict[str, Any]:
-    return happened(life, "pull_request", acts.EditIssue("rita", KIVA, 12, None, body))
+def edit_pull_body(life: LiveSandbox, body: str) -> dict[str, Any]:
+    return trigger_event(life, "pull_request", acts.EditIssue("rita", KIVA, 12, None, body))
 
 
-def given() -> dict[str, Any]:
-    """What the workflow gives to the action."""
-    (step,) = workflow()["jobs"]["dependencies"]["steps"]
+def get_example_inputs() -> dict[str, Any]:
+    """Return the inputs that the example workflow passes to the action."""
+    (step,) = load_example_workflow()["jobs"]["dependencies"]["steps"]
     inputs: dict[str, Any] = step["with"]
     return inputs
 
 
-def provide_ecos(job: Runner) -> None:
-    """Where the action would install it."""
+def provide_ecos(job: FakeActionsRunner) -> None:
+    """Put an ``ecos`` executable where the action would install it."""
     provided = job.temp / "ecos/bin/ecos"
-    provided.write_text(f'#!/bin/sh\nexec {shlex.join(forked())} "$@"\n')
+    provided.write_text(f'#!/bin/sh\nexec {shlex.join(get_fork_client_command())} "$@"\n')
     provided.chmod(0o700)
 
 
@@ -89,20 +94,24 @@ def check_out(workspace: Path, before: str, after: str) -> None:
         subprocess.run([*git, "commit", "--quiet", "--allow-empty", "-m", "settings"], check=True)
 
 
-async def test_a_job_fails_while_the_pull_request_waits(
+async def test_github_action_fails_while_the_pull_request_has_open_dependencies(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer, STORY) as life:
-        job = runner(life, tmp_path, "pull_request", edited(life, "Depends-On: WAZAA#31"))
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
+        job = build_job_runner(
+            life, tmp_path, "pull_request", edit_pull_body(life, "Depends-On: WAZAA#31")
+        )
         provide_ecos(job)
 
-        waits = await job.run(given(), "install")
+        waits = await job.run(get_example_inputs(), "install")
         informs = await job.run({"level": "advise"}, "install")
-        other = await job.run({**given(), "pull-request": "gerivdb/KIVA#13"}, "install")
-        queued = happened(life, "merge_group", acts.QueuePull("anna", KIVA, 13))
+        other = await job.run(
+            {**get_example_inputs(), "pull-request": "gerivdb/KIVA#13"}, "install"
+        )
+        queued = trigger_event(life, "merge_group", acts.QueuePull("anna", KIVA, 13))
         (tmp_path / "event.json").write_text(json.dumps(queued))
         job.variables["GITHUB_EVENT_NAME"] = "merge_group"
-        merges = await job.run(given(), "install")
+        merges = await job.run(get_example_inputs(), "install")
 
     assert (waits, informs, other, merges) == (1, 0, 0, 0), job.out
     assert "::error title=ecos / dependencies::Waits for WAZAA#31\n" in job.out
@@ -110,19 +119,21 @@ async def test_a_job_fails_while_the_pull_request_waits(
     assert "### ecos / dependencies: Waits for WAZAA" in job.summary
 
 
-async def test_a_job_fails_for_mistakes_in_a_changed_configuration_file(
+async def test_github_action_fails_for_config_errors_only_if_the_file_changed(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    matcher = json.loads(ACTION.with_name("mistakes.json").read_text("utf-8"))["problemMatcher"][0]
-    async with sandbox(tmp_path, observer, STORY) as life:
-        job = runner(life, tmp_path, "pull_request", edited(life, "A change."))
+    matcher = json.loads(ACTION_FILE.with_name("mistakes.json").read_text("utf-8"))[
+        "problemMatcher"
+    ][0]
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
+        job = build_job_runner(life, tmp_path, "pull_request", edit_pull_body(life, "A change."))
         provide_ecos(job)
         check_out(tmp_path, "checks: observe\n", "language: en\n'##[error]x': 1\n")
 
-        wrong = await job.run(given(), "install")
+        wrong = await job.run(get_example_inputs(), "install")
         told, job.out = job.out, ""
         check_out(tmp_path, "checks: gates\n", "checks: gates\n")
-        unchanged = await job.run(given(), "install")
+        unchanged = await job.run(get_example_inputs(), "install")
 
     assert (wrong, unchanged) == (1, 0), told + job.out
     (found,) = re.findall(matcher["pattern"][0]["regexp"], told, re.MULTILINE)
@@ -132,23 +143,27 @@ async def test_a_job_fails_for_mistakes_in_a_changed_configuration_file(
 
 
 @pytest.mark.long
-async def test_the_action_installs_what_it_runs(tmp_path: Path, observer: Observer | None) -> None:
-    async with sandbox(tmp_path, observer, STORY) as life:
-        job = runner(life, tmp_path, "pull_request", edited(life, "Depends-On: WAZAA#31"))
+async def test_github_action_installs_ecos_and_runs_the_check(
+    tmp_path: Path, observer: Observer | None
+) -> None:
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
+        job = build_job_runner(
+            life, tmp_path, "pull_request", edit_pull_body(life, "Depends-On: WAZAA#31")
+        )
 
-        code = await job.run(given())
+        code = await job.run(get_example_inputs())
 
     assert code == 1, job.out
     assert "::error title=ecos / dependencies::Waits for WAZAA#31\n" in job.out
 
 
-def test_the_action_and_its_examples_name_each_action_by_commit() -> None:
-    action = yaml.safe_load(ACTION.read_text("utf-8"))
+def test_github_action_and_its_examples_pin_actions_by_commit_sha() -> None:
+    action = yaml.safe_load(ACTION_FILE.read_text("utf-8"))
     used = [step["uses"] for step in action["runs"]["steps"] if "uses" in step]
     examples = re.findall(r"uses: (\S+)", (ROOT / "docs/checks.md").read_text("utf-8"))
 
     # The manual cannot know the commits of the reader's copy of ecos.
     assert set(examples) == {"OWNER/ecos/.github/actions/check@COMMIT"}
     assert used
-    assert all(re.search(r"@[0-9a-f]{40}$", one) for one in used)
+    assert all(re.search(r"@[0-9a-f]{40}$", reference) for reference in used)
     assert all(row["description"] for row in action["inputs"].values())

@@ -7,22 +7,24 @@ import pytest
 
 from bot.features.claims.teams.offers import OFFERS
 from bot.state.feature_tables.claims import CLAIMS
-from tests.cli.living import lived_in, sandbox, settled
-from tests.end_to_end.process import ecos, until
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from tests.end_to_end.process import ecos, wait_until
 
 pytestmark = pytest.mark.anyio
 
 
-async def test_from_registration_to_revocation(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life, lived_in(life) as replica:
-        await settled(life, replica)
+async def test_cli_agent_can_claim_work_once_confirmed_and_loses_claims_when_revoked(
+    tmp_path: Path,
+) -> None:
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         added = ("agent", "add", "ada", "--repositories", "FLUENCE", "--as", "anna")
         _, token, told = await ecos(life.environment, *added)
         ada = {"ECOS_URL": replica.url, "ECOS_TOKEN": token, "ECOS_REQUEST_DEADLINE": "600"}
         assert "once anna comments `/ecos agent ada`" in told
         assert "anna has to comment" in (await ecos(ada, "ready"))[2]
         life.say("anna", "/ecos agent ada")
-        await settled(life, replica)
+        await wait_until_bot_idle(life, replica)
 
         claim = json.loads((await ecos(ada, "next", "--for", "2h", "--json"))[1])
         await ecos(ada, "note", claim["item"], "half done", "--token", str(claim["token"]))
@@ -35,16 +37,18 @@ async def test_from_registration_to_revocation(tmp_path: Path) -> None:
         assert json.loads((await ecos(ada, "claim", "x#1", "--json"))[1])["reason"] == "wrong-input"
         assert (await ecos(life.environment | ada, "agent", "revoke", "ada"))[0] == 2
         await ecos(life.environment, "agent", "revoke", "ada")
-        await until(lambda: not CLAIMS.of(replica.bot.state))
+        await wait_until(lambda: not CLAIMS.of(replica.bot.state))
         assert "wrong or revoked" in (await ecos(ada, "ready"))[2]
         assert (await ecos(life.environment, "rebuild", "--check"))[0] == 0
 
 
 @pytest.mark.long
-async def test_offers_follow_by_themselves(tmp_path: Path) -> None:
+async def test_task_offers_are_withdrawn_automatically_when_a_team_member_is_reset(
+    tmp_path: Path,
+) -> None:
     assign = ("crewai", "--assign-tasks", "--algorithm", "greedy", "--apply")
-    async with sandbox(tmp_path) as life, lived_in(life) as replica:
-        await settled(life, replica)
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         assert "ecos team set @LOGIN" in (await ecos(life.environment, *assign))[1]
         await ecos(life.environment, "team", "set", "@Anna", "--skills", "docs=2")
         team = (await ecos(life.environment, "crewai", "--form-team", "--weights", "fit=2"))[1]
@@ -53,4 +57,4 @@ async def test_offers_follow_by_themselves(tmp_path: Path) -> None:
         assert "no capacity left: 2" in told
         assert "1 offer made" in told
         await ecos(life.environment, "team", "reset", "@anna")
-        await until(lambda: not OFFERS.of(replica.bot.state))
+        await wait_until(lambda: not OFFERS.of(replica.bot.state))

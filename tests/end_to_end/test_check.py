@@ -1,4 +1,4 @@
-"""``ecos check``: the same as the App's check, from a token alone."""
+"""``ecos check`` gives the same result as the App's check run, with nothing but a token."""
 
 import json
 from pathlib import Path
@@ -11,7 +11,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
 from bot.vocabulary import IssueRef, RepoName
-from tests.cli.living import Life, lived_in, sandbox, settled
+from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 from tests.lab.sandbox.client import Client
 
@@ -69,37 +69,39 @@ expect: []
 """
 
 
-def token(life: Life, **narrow: Any) -> dict[str, str]:
-    """The variables by which a runner hands over a token."""
+def build_token_environment(life: LiveSandbox, **narrow: Any) -> dict[str, str]:
+    """Return the environment variables by which a GitHub Actions runner passes a token to a step."""
     client = Client(life.world, wall_clock()).signed_in(**narrow)
     return {"GITHUB_TOKEN": client.token, "GITHUB_API_URL": life.box.api_url}
 
 
-def job(life: Life) -> dict[str, str]:
-    """Those of a job in KIVA with the permissions in docs/checks.md."""
-    return token(life, repositories=["KIVA"], permissions=PERMISSIONS)
+def build_job_environment(life: LiveSandbox) -> dict[str, str]:
+    """Return the token variables of a job in KIVA with the permissions that docs/checks.md names."""
+    return build_token_environment(life, repositories=["KIVA"], permissions=PERMISSIONS)
 
 
 @pytest.mark.long
-async def test_it_says_the_same_as_the_check_of_the_app(
+async def test_check_command_gives_the_same_result_as_the_app_check_run(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     policy, summary = tmp_path / "ecosystem.yml", tmp_path / "summary.md"
     policy.write_text("{owners: [gerivdb], adopted: [gerivdb], checks: gate}")
-    async with sandbox(tmp_path, observer, STORY) as life:
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
         shared = {"ECOS_ECOSYSTEM": str(policy)}
         life.environment.update(shared)
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
             life.world.act(acts.Block("anna", KIVA, 11, FLOW), wall_clock())
             life.box.touched()
-            await settled(life, replica)
+            await wait_until_bot_idle(life, replica)
         api = Client(life.world, wall_clock()).signed_in()
         head = api.json("GET", "/repos/gerivdb/KIVA/pulls/12")["head"]["sha"]
         (run,) = api.json("GET", f"/repos/gerivdb/KIVA/commits/{head}/check-runs")["check_runs"]
 
         told = {"GITHUB_ACTIONS": "true", "GITHUB_STEP_SUMMARY": str(summary)}
-        code, out, err = await ecos(token(life) | shared | told, "check", "gerivdb/KIVA#12")
+        code, out, err = await ecos(
+            build_token_environment(life) | shared | told, "check", "gerivdb/KIVA#12"
+        )
 
     assert (code, err, run["conclusion"]) == (1, "", "failure")
     assert run["output"]["summary"] in summary.read_text("utf-8")
@@ -129,26 +131,30 @@ expect: []
 """
 
 
-async def test_dropped_issues_and_the_blockers_of_parents_count(
+async def test_check_command_fails_for_dropped_dependencies_and_blockers_of_parent_issues(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer, DROPPED) as life:
+    async with open_live_sandbox(tmp_path, observer, DROPPED) as life:
         life.world.act(acts.CloseIssue("anna", KIVA, 1, False), wall_clock())
         life.world.act(acts.CloseIssue("anna", KIVA, 2, True), wall_clock())
-        code, out, _ = await ecos(token(life), "check", "gerivdb/KIVA#6", "--level", "gate")
+        code, out, _ = await ecos(
+            build_token_environment(life), "check", "gerivdb/KIVA#6", "--level", "gate"
+        )
 
     assert code == 1
     assert "Waits for KIVA#3 and 1 more (failure)" in out
     assert "closed as not planned" in out
 
 
-async def test_what_people_wrote_is_no_command_to_the_runner(
+async def test_pull_request_text_cannot_inject_workflow_commands(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer, STORY) as life:
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
         life.world.act(acts.EditIssue("rita", KIVA, 12, None, WILD), wall_clock())
 
-        code, out, err = await ecos(job(life), "check", "gerivdb/KIVA#12", "--github")
+        code, out, err = await ecos(
+            build_job_environment(life), "check", "gerivdb/KIVA#12", "--github"
+        )
 
     assert (code, err) == (0, "")
     assert "100%25##[error]x" in out
@@ -157,19 +163,19 @@ async def test_what_people_wrote_is_no_command_to_the_runner(
     )
 
 
-async def test_it_tells_nobody_what_a_token_can_read(
+async def test_check_command_does_not_leak_private_items_readable_by_its_token(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     trust = tmp_path / "ecosystem.yml"
     trust.write_text("trust: [[gerivdb/KIVA, gerivdb/Vault]]")
-    async with sandbox(tmp_path, observer, STORY) as life:
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
         words = ("check", f"{life.box.url}/gerivdb/KIVA/pull/12")
 
-        few = await ecos(job(life), *words)
-        all_ = await ecos(token(life), *words)
-        trusted = await ecos(token(life) | {"ECOS_ECOSYSTEM": str(trust)}, *words)
-        hidden = await ecos(job(life), "check", "gerivdb/Vault#1")
-        missing = await ecos(job(life), "check", "gerivdb/Vaults#1")
+        few = await ecos(build_job_environment(life), *words)
+        all_ = await ecos(build_token_environment(life), *words)
+        trusted = await ecos(build_token_environment(life) | {"ECOS_ECOSYSTEM": str(trust)}, *words)
+        hidden = await ecos(build_job_environment(life), "check", "gerivdb/Vault#1")
+        missing = await ecos(build_job_environment(life), "check", "gerivdb/Vaults#1")
 
     assert few[0] == 0
     assert "`Vault#1` names no issue or pull request that can be shown here" in few[1]
@@ -182,20 +188,22 @@ async def test_it_tells_nobody_what_a_token_can_read(
 
 
 @pytest.mark.long
-async def test_settings_and_waivers_are_read_from_github(
+async def test_check_command_reads_repository_settings_and_waivers_from_github(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer, STORY) as life:
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
         now = wall_clock()
         life.world.act(acts.WriteFile("anna", KIVA, ".github/ecos.yml", SETTINGS), now)
         life.world.act(acts.EditIssue("rita", KIVA, 12, None, "Depends-On: lib#31"), now)
         life.world.act(acts.Comment("rita", KIVA, 12, "/ecos waive"), now)
-        gated = await ecos(job(life), "check", "gerivdb/KIVA#12")
-        advised = await ecos(job(life), "check", "gerivdb/KIVA#12", "--level", "advise")
+        gated = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#12")
+        advised = await ecos(
+            build_job_environment(life), "check", "gerivdb/KIVA#12", "--level", "advise"
+        )
         life.world.act(acts.Comment("anna", KIVA, 12, "/ecos waive it stays compatible"), now)
-        waived = await ecos(job(life), "check", "gerivdb/KIVA#12")
+        waived = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#12")
         life.world.act(acts.WriteFile("anna", KIVA, ".github/ecos.yml", "checks: gates\n"), now)
-        broken = await ecos(job(life), "check", "gerivdb/KIVA#13")
+        broken = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#13")
 
     assert gated[:2] == (1, gated[1])
     assert "Waits for WAZAA#31 (failure)" in gated[1]
@@ -204,35 +212,35 @@ async def test_settings_and_waivers_are_read_from_github(
     assert ".github/ecos.yml has mistakes, so nothing in it counts" in broken[1]
 
 
-async def test_what_only_the_app_may_ask_is_not_asked(
+async def test_check_command_skips_app_only_requests_for_a_doctor_comment(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer, STORY) as life:
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
         life.world.act(acts.Comment("anna", KIVA, 13, "/ecos doctor"), wall_clock())
 
-        told = await ecos(job(life), "check", "gerivdb/KIVA#13")
+        told = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#13")
 
     assert told == (0, "gerivdb/KIVA#13 waits for nothing.\n", "")
 
 
-async def test_a_short_failure_of_github_fails_nothing(
+async def test_check_command_survives_a_transient_github_502(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer, STORY) as life:
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
         life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/issues/13$"),))
 
-        code, out, err = await ecos(job(life), "check", "gerivdb/KIVA#13")
+        code, out, err = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#13")
 
     assert (code, out, err) == (0, "gerivdb/KIVA#13 waits for nothing.\n", "")
 
 
-async def test_what_it_cannot_check_is_an_error_that_says_what_to_do(
+async def test_check_command_gives_actionable_errors_for_a_bad_target_or_token(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     event = tmp_path / "event.json"
     event.write_text('{"ref": "refs/heads/main"}')
-    async with sandbox(tmp_path, observer, STORY) as life:
-        here = job(life)
+    async with open_live_sandbox(tmp_path, observer, STORY) as life:
+        here = build_job_environment(life)
         pushed = {"GITHUB_EVENT_PATH": str(event), "GITHUB_EVENT_NAME": "workflow_dispatch"}
         told = [
             await ecos(here, "check", "gerivdb/FLUENCE#20"),
@@ -248,9 +256,9 @@ async def test_what_it_cannot_check_is_an_error_that_says_what_to_do(
         assert part in err
 
 
-async def test_with_json_annotations_go_to_standard_error(tmp_path: Path) -> None:
-    async with sandbox(tmp_path, story=STORY) as life:
-        variables = token(life) | {"GITHUB_ACTIONS": "true"}
+async def test_check_command_with_json_writes_annotations_to_stderr(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path, story=STORY) as life:
+        variables = build_token_environment(life) | {"GITHUB_ACTIONS": "true"}
         code, out, err = await ecos(variables, "check", "gerivdb/KIVA#12", "--level=gate", "--json")
 
     document = json.loads(out)

@@ -12,33 +12,39 @@ from bot.config.messaging import EVENTS_TOPIC
 from bot.record.clients import Grant
 from bot.running import Running
 from bot.webhooks.client_limits import Quota
-from tests.cli.living import STORY, Life, lived_in, sandbox, settled
-from tests.end_to_end.process import Served, begin, ecos, until
+from tests.cli.living import (
+    STORY,
+    LiveSandbox,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
+from tests.end_to_end.process import EcosProcess, ecos, spawn_ecos, wait_until
 from tests.messaging.redis_servers import RedisServer
 
 pytestmark = pytest.mark.anyio
 
 
-async def link(life: Life, replica: Running, text: str) -> None:
-    await settled(life, replica)
+async def link(life: LiveSandbox, replica: Running, text: str) -> None:
+    await wait_until_bot_idle(life, replica)
     life.say("anna", text)
-    await settled(life, replica)
+    await wait_until_bot_idle(life, replica)
 
 
 @pytest.mark.long
-async def test_a_follower_goes_on_after_a_restart_until_its_token_is_revoked(
+async def test_events_follow_survives_a_bot_restart_and_exits_when_its_token_is_revoked(
     tmp_path: Path,
 ) -> None:
-    async with sandbox(tmp_path) as life:
-        async with lived_in(life) as replica:
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_bot_in_sandbox(life) as replica:
             await link(life, replica, "Uses FLUENCE#20")
             _, token, _ = await ecos(life.environment, "token", "add", "r", "--user", "rita")
-            follower = await begin(
+            follower = await spawn_ecos(
                 life.environment | {"ECOS_TOKEN": token}, "events", "-f", "--json"
             )
             assert follower.stdout is not None
             lines = [await follower.stdout.readline()]
-        async with lived_in(life) as replica:
+        async with run_bot_in_sandbox(life) as replica:
             await link(life, replica, "Uses FLUENCE#21")
             lines.append(await follower.stdout.readline())
             assert (await ecos(life.environment, "token", "list"))[
@@ -46,15 +52,19 @@ async def test_a_follower_goes_on_after_a_restart_until_its_token_is_revoked(
             ] == "r  reads what rita may see\n"
             await ecos(life.environment, "token", "revoke", "r")
             await link(life, replica, "Feeds FLUENCE#21")
-            ended = Served(follower, "")
-            assert (await ended.ends(), ended.out) == (2, "")
+            ended = EcosProcess(follower, "")
+            assert (await ended.wait_for_exit_code(), ended.out) == (2, "")
 
     assert [json.loads(line)["data"]["other"]["number"] for line in lines] == [20, 21]
     assert "ECOS_TOKEN: the token is wrong or revoked" in ended.err
 
 
-async def test_each_token_does_only_what_it_is_for(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life, lived_in(life) as replica, httpx.AsyncClient() as client:
+async def test_reader_and_worker_tokens_are_limited_to_their_own_endpoints(tmp_path: Path) -> None:
+    async with (
+        open_live_sandbox(tmp_path) as life,
+        run_bot_in_sandbox(life) as replica,
+        httpx.AsyncClient() as client,
+    ):
         tokens, folder = replica.bot.messaging.tokens, life.settings().data_dir
         reader = await tokens.add(Grant("r", True))
         worker = await tokens.add(Grant("w", queues=("crews",)))
@@ -72,14 +82,18 @@ async def test_each_token_does_only_what_it_is_for(tmp_path: Path) -> None:
                 assert ("result" in answer.json()) == ((token, method) == (worker, "worker.queues"))
 
 
-async def test_readers_take_no_room_from_webhooks(
+async def test_event_streams_are_capped_per_token_and_do_not_block_webhooks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(
         "bot.api.server.build_default_limits", lambda: ConnectionLimits(Quota(3, 3), 3_600)
     )
     monkeypatch.setattr("bot.api.event_stream.MAX_READERS_PER_TOKEN", 5)
-    async with sandbox(tmp_path) as life, lived_in(life) as replica, AsyncExitStack() as stack:
+    async with (
+        open_live_sandbox(tmp_path) as life,
+        run_bot_in_sandbox(life) as replica,
+        AsyncExitStack() as stack,
+    ):
         token = await replica.bot.messaging.tokens.add(Grant("r", True))
         client = await stack.enter_async_context(httpx.AsyncClient(base_url=replica.url))
         client.headers["authorization"] = f"Bearer {token}"
@@ -88,21 +102,21 @@ async def test_readers_take_no_room_from_webhooks(
         ]
         await link(life, replica, "Uses FLUENCE#20")
 
-        assert [one.status_code for one in answers] == [200] * 5 + [429]
+        assert [response.status_code for response in answers] == [200] * 5 + [429]
         assert replica.bot.state.links
 
 
-async def test_a_group_goes_on_where_it_stopped_and_skips_what_is_foreign(
+async def test_redis_consumer_group_resumes_at_its_position_and_skips_malformed_entries(
     tmp_path: Path, redis_server: RedisServer
 ) -> None:
-    async with sandbox(tmp_path) as life:
+    async with open_live_sandbox(tmp_path) as life:
         life.environment["ECOS_REDIS_URL"] = redis_server.url
-        async with lived_in(life) as replica:
+        async with run_bot_in_sandbox(life) as replica:
             await link(life, replica, "Uses FLUENCE#20")
             for entry in (("a", "b"), ("event", "{}"), ("event", "x" * 5_000_000)):
                 redis_server.call("XADD", EVENTS_TOPIC, "*", *entry)
             await link(life, replica, "Uses FLUENCE#21")
-            await until(lambda: redis_server.call("XLEN", EVENTS_TOPIC) == 5)
+            await wait_until(lambda: redis_server.call("XLEN", EVENTS_TOPIC) == 5)
         code, out, err = await ecos(life.environment, "events", "--group", "g")
         assert await ecos(life.environment, "events", "--group", "g") == (0, "", "")
 
@@ -110,19 +124,19 @@ async def test_a_group_goes_on_where_it_stopped_and_skips_what_is_foreign(
     assert (code, err.count("skipped entry")) == (0, 3)
 
 
-async def test_the_stream_of_a_token_has_what_its_user_may_see(
+async def test_per_token_redis_stream_has_only_events_visible_to_its_user(
     tmp_path: Path, redis_server: RedisServer
 ) -> None:
     story = STORY.replace(
         "public\n      roles: {anna: admin, rita: read}", "private\n      roles: {anna: admin}"
     )
-    async with sandbox(tmp_path, story=story) as life:
+    async with open_live_sandbox(tmp_path, story=story) as life:
         life.environment["ECOS_REDIS_URL"] = redis_server.url
-        async with lived_in(life) as replica:
+        async with run_bot_in_sandbox(life) as replica:
             await link(life, replica, "Uses FLUENCE#20")
             await ecos(life.environment, "link", "FLUENCE#20", "from", "FLUENCE#21")
             await ecos(life.environment, "token", "add", "r", "--user", "rita", "--stream")
-            await until(lambda: redis_server.call("XLEN", f"{EVENTS_TOPIC}:r"))
+            await wait_until(lambda: redis_server.call("XLEN", f"{EVENTS_TOPIC}:r"))
             ((_, (_, event)),) = redis_server.call("XRANGE", f"{EVENTS_TOPIC}:r", "-", "+")
             assert b"WAZAA" not in event
             await ecos(life.environment, "token", "revoke", "r")
@@ -130,19 +144,19 @@ async def test_the_stream_of_a_token_has_what_its_user_may_see(
 
 
 @pytest.mark.long
-async def test_webhooks_go_on_while_redis_is_down_but_a_wrong_password_is_refused(
+async def test_bot_handles_webhooks_while_redis_is_down_but_exits_on_a_wrong_redis_password(
     tmp_path: Path,
 ) -> None:
-    async with sandbox(tmp_path) as life:
+    async with open_live_sandbox(tmp_path) as life:
         with RedisServer(password="right-one") as server:
             wrong = {"ECOS_REDIS_URL": server.url.replace("right", "other")}
             code, _, err = await ecos(life.environment | wrong, "serve")
             assert (code, "password" in err, "other-one" in err) == (2, True, False)
             server.kill()
             life.environment["ECOS_REDIS_URL"] = server.url
-            async with lived_in(life) as replica:
+            async with run_bot_in_sandbox(life) as replica:
                 await link(life, replica, "Uses FLUENCE#20")
-                await until(
+                await wait_until(
                     lambda: EVENTS_TOPIC in replica.bot.messaging.build_status_report()["faults"]
                 )
                 assert "uses gerivdb/FLUENCE#20" in (await ecos(life.environment, "events"))[1]
@@ -150,5 +164,5 @@ async def test_webhooks_go_on_while_redis_is_down_but_a_wrong_password_is_refuse
                     f"{EVENTS_TOPIC}: ECOS_REDIS_URL" in (await ecos(life.environment, "doctor"))[1]
                 )
                 server.start()
-                await until(lambda: not replica.bot.messaging.build_status_report()["faults"])
+                await wait_until(lambda: not replica.bot.messaging.build_status_report()["faults"])
                 assert server.call("XLEN", EVENTS_TOPIC) == 1

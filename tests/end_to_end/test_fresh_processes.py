@@ -6,8 +6,15 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.living import lived_in, sandbox, settled
-from tests.end_to_end.process import FRESH, ROOT, Served, alive, begin, serving
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from tests.end_to_end.process import (
+    FRESH_PROCESS_COMMAND,
+    ROOT,
+    EcosProcess,
+    run_ecos_serve,
+    run_quick_bot,
+    spawn_ecos,
+)
 
 pytestmark = pytest.mark.long
 
@@ -38,26 +45,33 @@ def python(*arguments: str) -> subprocess.CompletedProcess[str]:
 
 
 @pytest.mark.anyio
-async def test_commands_and_the_server_read_a_ledger(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life:
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+async def test_cli_commands_and_the_server_can_read_a_ledger_in_a_fresh_process(
+    tmp_path: Path,
+) -> None:
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
             for command in COMMANDS:
-                run = Served(await begin(life.environment, *command.split(), command=FRESH), "")
-                assert await run.ends() == 0, f"{command}: {run.err}"
-        async with alive(life, life.box.api_url.removesuffix("/api")) as process:
+                run = EcosProcess(
+                    await spawn_ecos(
+                        life.environment, *command.split(), command=FRESH_PROCESS_COMMAND
+                    ),
+                    "",
+                )
+                assert await run.wait_for_exit_code() == 0, f"{command}: {run.err}"
+        async with run_quick_bot(life, life.box.api_url.removesuffix("/api")) as process:
             assert process.returncode is None, "this server is not started by the terminal"
-        async with serving(life.environment, FRESH) as served:
+        async with run_ecos_serve(life.environment, FRESH_PROCESS_COMMAND) as served:
             assert served.url.startswith("http://")
 
 
-def test_the_page_of_commands_has_those_of_features() -> None:
+def test_command_reference_generated_in_a_fresh_process_includes_feature_commands() -> None:
     page = python("-m", "tests.commands.commands_page")
 
     assert page.stdout == (ROOT / "docs/reference/commands.md").read_text("utf-8"), page.stderr
 
 
-def test_every_kind_is_known_once_the_features_are_registered() -> None:
+def test_registering_features_registers_every_record_kind() -> None:
     late = python("-c", SAY_LATE_KINDS)
 
     assert late.stdout == "[]\n", late.stderr
@@ -72,5 +86,5 @@ def test_every_kind_is_known_once_the_features_are_registered() -> None:
         "from bot.cluster.group.versions import get_own_version; get_own_version()",
     ],
 )
-def test_a_program_that_forgets_them_is_stopped(code: str) -> None:
+def test_using_core_modules_before_registering_features_raises(code: str) -> None:
     assert "BrokenInvariant: the features are not registered" in python("-c", code).stderr

@@ -29,18 +29,18 @@ from bot.record.clients import Grant
 from bot.running import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, ReplicaId
-from tests.api.mcp_stage import installed, validator
-from tests.cli.living import Life, lived_in, sandbox, settled
-from tests.end_to_end.process import ROOT, Served, begin, ecos, forked
+from tests.api.mcp_stage import build_output_validator, require_mcp_client_path
+from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from tests.end_to_end.process import ROOT, EcosProcess, ecos, get_fork_client_command, spawn_ecos
 
 pytestmark = pytest.mark.anyio
 Call = Callable[[str, dict[str, Any]], Awaitable[CallToolResult]]
 Connected = AsyncIterator[tuple[ListToolsResult, Call]]
 
 
-async def agent(life: Life, replica: Running) -> dict[str, str]:
-    """The environment of a new agent."""
-    await settled(life, replica)
+async def register_agent(life: LiveSandbox, replica: Running) -> dict[str, str]:
+    """Register a new agent, and return its environment variables."""
+    await wait_until_bot_idle(life, replica)
     code, token, said = await ecos(life.environment, "agent", "add", "a", "--repositories=FLUENCE")
     assert code == 0, said
     kept = {name: life.environment[name] for name in ("ECOS_DATA_DIR", "ECOS_REQUEST_DEADLINE")}
@@ -58,8 +58,8 @@ def request(name: str, **arguments: Any) -> dict[str, Any]:
 
 
 @asynccontextmanager
-async def python(given: dict[str, str], url: str | None) -> Connected:
-    command, *words = forked()
+async def connect_python_client(given: dict[str, str], url: str | None) -> Connected:
+    command, *words = get_fork_client_command()
     child = StdioServerParameters(command=command, args=[*words, "mcp"], env=given)
     async with (
         http(given["ECOS_TOKEN"]) as web,
@@ -71,14 +71,20 @@ async def python(given: dict[str, str], url: str | None) -> Connected:
 
 
 @asynccontextmanager
-async def other(name: str, revision: str, given: dict[str, str], url: str | None) -> Connected:
+async def connect_external_client(
+    name: str, revision: str, given: dict[str, str], url: str | None
+) -> Connected:
     programs = {
-        "npm": ("node", ROOT / "tests/clients/with_mcp.mjs", installed("node_modules")),
-        "python": (installed("venv/bin/python"), ROOT / "tests/clients/with_mcp.py"),
+        "npm": (
+            "node",
+            ROOT / "tests/clients/with_mcp.mjs",
+            require_mcp_client_path("node_modules"),
+        ),
+        "python": (require_mcp_client_path("venv/bin/python"), ROOT / "tests/clients/with_mcp.py"),
     }
     command = (*map(str, programs[name]), revision)
-    target = [url] if url else [*forked(), "mcp"]
-    process = await begin(given, *target, stdin=subprocess.PIPE, command=command)
+    target = [url] if url else [*get_fork_client_command(), "mcp"]
+    process = await spawn_ecos(given, *target, stdin=subprocess.PIPE, command=command)
     calls, results = process.stdin, process.stdout
     assert calls is not None
     assert results is not None
@@ -100,17 +106,17 @@ async def other(name: str, revision: str, given: dict[str, str], url: str | None
         yield ListToolsResult.model_validate(await read()), call
     finally:
         calls.close()
-        ended = Served(process, "")
-        assert await ended.ends() == 0, ended.err
+        ended = EcosProcess(process, "")
+        assert await ended.wait_for_exit_code() == 0, ended.err
 
 
-async def use(call: Call, name: str, ok: bool = True, **arguments: Any) -> Any:
+async def call_tool_and_validate(call: Call, name: str, ok: bool = True, **arguments: Any) -> Any:
     result = await call(name, arguments)
     (text,) = result.content
     assert isinstance(text, TextContent)
     assert result.isError is not ok, text.text
     assert json.loads(text.text) == result.structuredContent
-    validator(TOOLS[name]).validate(result.structuredContent)
+    build_output_validator(TOOLS[name]).validate(result.structuredContent)
     return result.structuredContent
 
 
@@ -118,86 +124,124 @@ async def use(call: Call, name: str, ok: bool = True, **arguments: Any) -> Any:
 @pytest.mark.parametrize(
     "client",
     [
-        pytest.param(python, id="python-2025-11-25"),
+        pytest.param(connect_python_client, id="python-2025-11-25"),
         *(
-            pytest.param(partial(other, *client), id="-".join(client), marks=pytest.mark.long)
+            pytest.param(
+                partial(connect_external_client, *client),
+                id="-".join(client),
+                marks=pytest.mark.long,
+            )
             for client in (("npm", "2025-11-25"), ("npm", "2026-07-28"), ("python", "2026-07-28"))
         ),
     ],
 )
-async def test_a_client_uses_every_tool(tmp_path: Path, client: Any, transport: str) -> None:
-    async with sandbox(tmp_path) as life, lived_in(life) as replica:
+async def test_mcp_clients_can_list_and_call_the_tools_over_http_and_stdio(
+    tmp_path: Path, client: Any, transport: str
+) -> None:
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
         url = f"{replica.url}/mcp" if transport == "http" else None
-        async with client(await agent(life, replica), url) as (listed, call):
+        async with client(await register_agent(life, replica), url) as (listed, call):
             reads = {tool.name: tool.annotations.readOnlyHint for tool in listed.tools}
             reading = ("ready", "context", "status", "session_show", "session_list")
             assert reads == {name: name in reading for name in TOOLS}
-            fields = [one for t in listed.tools for one in t.inputSchema["properties"].values()]
-            assert {one["type"] for one in fields} == {"string", "integer", "boolean", "array"}
+            fields = [
+                field_schema
+                for t in listed.tools
+                for field_schema in t.inputSchema["properties"].values()
+            ]
+            assert {field_schema["type"] for field_schema in fields} == {
+                "string",
+                "integer",
+                "boolean",
+                "array",
+            }
 
-            assert len((await use(call, "ready", limit=None))["ready"]) == 2
-            first = await use(call, "next")
+            assert len((await call_tool_and_validate(call, "ready", limit=None))["ready"]) == 2
+            first = await call_tool_and_validate(call, "next")
             item, old = first["item"], first["token"]
-            await use(call, "note", item=item, token=old, text="déjà vu 🐟")
-            assert "déjà vu 🐟" in str(await use(call, "context", item=item))
-            await use(call, "discovered", title="Lakes", item=item, token=old)
-            await use(call, "release", item=item, token=old)
-            new = (await use(call, "claim", item=item, lasting="2h"))["token"]
-            assert [one["token"] for one in (await use(call, "inbox"))["claims"]] == [new]
-            await use(call, "done", ok=False, item=item, token=old)
-            await use(call, "done", item=item, token=new)
+            await call_tool_and_validate(call, "note", item=item, token=old, text="déjà vu 🐟")
+            assert "déjà vu 🐟" in str(await call_tool_and_validate(call, "context", item=item))
+            await call_tool_and_validate(call, "discovered", title="Lakes", item=item, token=old)
+            await call_tool_and_validate(call, "release", item=item, token=old)
+            new = (await call_tool_and_validate(call, "claim", item=item, lasting="2h"))["token"]
+            assert [
+                claim["token"] for claim in (await call_tool_and_validate(call, "inbox"))["claims"]
+            ] == [new]
+            await call_tool_and_validate(call, "done", ok=False, item=item, token=old)
+            await call_tool_and_validate(call, "done", item=item, token=new)
 
-            await use(call, "link", source=item, relation="part-of", target="WAZAA#29")
-            assert (await use(call, "status", item="WAZAA#29"))["progress"]["total"] == 1
-            await use(call, "link", ok=False, source=item, relation="loves", target="WAZAA#29")
+            await call_tool_and_validate(
+                call, "link", source=item, relation="part-of", target="WAZAA#29"
+            )
+            assert (await call_tool_and_validate(call, "status", item="WAZAA#29"))["progress"][
+                "total"
+            ] == 1
+            await call_tool_and_validate(
+                call, "link", ok=False, source=item, relation="loves", target="WAZAA#29"
+            )
 
-            session = (await use(call, "session_create", item=item))["session"]
-            note = await use(call, "session_note", session=item, text="🐟", kind="finding")
-            assert (await use(call, "session_join", session=item))["findings"][0]["text"] == "🐟"
-            await use(call, "session_restore", session=item, timestamp="2100-01-01")
-            await use(call, "session_erase", session=session, note=note["id"])
-            assert not (await use(call, "session_show", session=item))["findings"]
-            await use(call, "session_close", session=session)
-            assert len((await use(call, "session_list"))["sessions"]) == 2
+            session = (await call_tool_and_validate(call, "session_create", item=item))["session"]
+            note = await call_tool_and_validate(
+                call, "session_note", session=item, text="🐟", kind="finding"
+            )
+            assert (await call_tool_and_validate(call, "session_join", session=item))["findings"][
+                0
+            ]["text"] == "🐟"
+            await call_tool_and_validate(
+                call, "session_restore", session=item, timestamp="2100-01-01"
+            )
+            await call_tool_and_validate(call, "session_erase", session=session, note=note["id"])
+            assert not (await call_tool_and_validate(call, "session_show", session=item))[
+                "findings"
+            ]
+            await call_tool_and_validate(call, "session_close", session=session)
+            assert len((await call_tool_and_validate(call, "session_list"))["sessions"]) == 2
 
-            assert "FLUENCE#99" in str(await use(call, "claim", ok=False, item="FLUENCE#99"))
-            assert "`item`" in str(await use(call, "claim", ok=False))
+            assert "FLUENCE#99" in str(
+                await call_tool_and_validate(call, "claim", ok=False, item="FLUENCE#99")
+            )
+            assert "`item`" in str(await call_tool_and_validate(call, "claim", ok=False))
             with pytest.raises(McpError, match="no tool 'take'") as unknown:
                 await call("take", {})
             assert unknown.value.error.code == -32602
 
 
 @pytest.mark.long
-async def test_stdio_in_a_run_offers_only_the_tools_of_runs() -> None:
+async def test_stdio_mcp_server_offers_a_restricted_tool_set_inside_an_agent_run() -> None:
     given = {"ECOS_URL": "http://127.0.0.1:1", "ECOS_TOKEN": "ecos_00", "ECOS_CLAIM": "1"}
-    async with python(given, None) as (listed, _):
+    async with connect_python_client(given, None) as (listed, _):
         names = {tool.name for tool in listed.tools}
     assert names == {"ask", "block", "claim", "context", "discovered", "note"}
 
 
-async def test_stdio_outlives_the_bot_and_needs_a_token(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life:
-        async with lived_in(life) as replica:
-            given = await agent(life, replica)
+async def test_stdio_mcp_server_survives_bot_restarts_and_requires_a_token(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_bot_in_sandbox(life) as replica:
+            given = await register_agent(life, replica)
             assert "ECOS_TOKEN is not set" in (await ecos(life.environment, "mcp"))[2]
         assert await ecos(given, "mcp") == (0, "", "")
-        async with python(given, None) as (_, call):
-            assert "`ecos serve`" in str(await use(call, "next", ok=False))
-            async with lived_in(life):
-                held = await use(call, "next")
-                huge = await use(call, "note", ok=False, item=held["item"], text="x" * 10**7)
+        async with connect_python_client(given, None) as (_, call):
+            assert "`ecos serve`" in str(await call_tool_and_validate(call, "next", ok=False))
+            async with run_bot_in_sandbox(life):
+                held = await call_tool_and_validate(call, "next")
+                huge = await call_tool_and_validate(
+                    call, "note", ok=False, item=held["item"], text="x" * 10**7
+                )
                 assert "send a shorter text" in huge["message"]
-            async with lived_in(life):
-                await use(call, "claim", item=held["item"], token=held["token"])
+            async with run_bot_in_sandbox(life):
+                await call_tool_and_validate(call, "claim", item=held["item"], token=held["token"])
                 await ecos(life.environment, "agent", "revoke", "a")
-                assert "revoked" in str(await use(call, "inbox", ok=False))
+                assert "revoked" in str(await call_tool_and_validate(call, "inbox", ok=False))
 
 
-async def test_a_refused_request_gets_the_reason_and_changes_nothing(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life:
+async def test_rejected_mcp_request_gets_a_reason_and_has_no_side_effects(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path) as life:
         life.environment["ECOS_MCP_HOSTS"] = "a.test, B.test"
         life.environment["ECOS_MCP_ORIGINS"] = "https://app.test:443/"
-        async with lived_in(life) as bot, http((await agent(life, bot))["ECOS_TOKEN"]) as web:
+        async with (
+            run_bot_in_sandbox(life) as bot,
+            http((await register_agent(life, bot))["ECOS_TOKEN"]) as web,
+        ):
             url, tokens = f"{bot.url}/mcp", bot.bot.messaging.tokens
             reader = await tokens.add(Grant("r", True))
             unknown = await tokens.add(Grant("u", agent=True))
@@ -238,7 +282,9 @@ async def tokens() -> AsyncIterator[TokenManager]:
 
 
 @pytest.mark.parametrize("said", ["no answer within", "revoked", "a bug in ecos", "half ?"])
-async def test_a_call_is_answered_whatever_its_tool_does(tokens: TokenManager, said: str) -> None:
+async def test_mcp_call_gets_a_response_on_timeout_revocation_crash_or_invalid_unicode(
+    tokens: TokenManager, said: str
+) -> None:
     late = said == "no answer within"
 
     async def tool(*_: Any) -> dict[str, Any]:
@@ -258,7 +304,7 @@ async def test_a_call_is_answered_whatever_its_tool_does(tokens: TokenManager, s
         assert said in (await web.post("http://localhost/mcp", json=request("ready"))).text
 
 
-def test_hosts_and_origins_are_explicit() -> None:
+def test_mcp_settings_reject_wildcard_hosts_and_origins_without_a_scheme() -> None:
     assert (
         "ecos.test"
         in read_mcp_settings(
@@ -270,7 +316,9 @@ def test_hosts_and_origins_are_explicit() -> None:
             read_mcp_settings(read_variables_with_defaults({name: wrong}))
 
 
-async def test_a_refusal_waits_until_the_client_has_sent_its_body(tokens: TokenManager) -> None:
+async def test_oversized_mcp_request_body_is_drained_before_the_413_response(
+    tokens: TokenManager,
+) -> None:
     pieces = [bytes(100_000)] * 100
 
     async def body() -> AsyncIterator[bytes]:

@@ -1,4 +1,4 @@
-"""The terminal and the running bot: commands that act, payloads by hand, verdicts on what is parked."""
+"""The operator's CLI against a running bot: commands that act, manual webhook payloads, parked events and erasure."""
 
 import asyncio
 import json
@@ -18,19 +18,25 @@ from bot.record.payload import Parked, Received
 from bot.replica import DEDUPLICATED_KINDS
 from bot.system.clock import wall_clock
 from bot.vocabulary import ReplicaId
-from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
-from tests.end_to_end.process import ecos, serving
+from tests.cli.living import (
+    WAZAA,
+    LiveSandbox,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
+from tests.end_to_end.process import ecos, run_ecos_serve
 
 pytestmark = pytest.mark.anyio
 LINK = ("link", "FLUENCE#20", "--as", "depends-on", "from", "WAZAA#29")
 UNLINK = ("unlink", "FLUENCE#20", "as", "depends-on", "from", "WAZAA#29")
 
 
-async def test_a_command_on_the_terminal_acts_through_the_running_bot(
+async def test_cli_link_and_unlink_commands_execute_in_the_running_bot(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        await settled(life, replica)
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
 
         linked = await ecos(life.environment, *LINK)
         again = await ecos(life.environment, LINK[0], f"{LINK[1]}.", *LINK[2:])
@@ -55,18 +61,18 @@ async def test_a_command_on_the_terminal_acts_through_the_running_bot(
     assert "If you typed #12: a shell takes that for a comment." in nothing[2]
 
 
-async def test_a_payload_by_hand_is_received_as_if_github_had_sent_it(
+async def test_receive_command_processes_a_payload_file_like_a_github_webhook(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        await settled(life, replica)
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         payload = tmp_path / "payload.json"
-        payload.write_bytes(unheard(life))
+        payload.write_bytes(build_undelivered_webhook(life))
         words = ("receive", "--event", "issue_comment", "--payload", str(payload))
 
         code, out, err = await ecos(life.environment, *words, "--delivery", "a-1")
         assert (code, err) == (0, "")
-        await settled(life, replica)
+        await wait_until_bot_idle(life, replica)
         why = await ecos(life.environment, "why", "a-1")
         forged = await ecos(life.environment | {"ECOS_WEBHOOK_SECRET": "other"}, *words)
         ignored = await ecos(
@@ -82,13 +88,13 @@ async def test_a_payload_by_hand_is_received_as_if_github_had_sent_it(
 
 
 @pytest.mark.long
-async def test_a_dry_run_asks_github_and_writes_nothing(
+async def test_receive_dry_run_reads_from_github_and_writes_nothing(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        await settled(life, replica)
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         payload = tmp_path / "payload.json"
-        payload.write_bytes(unheard(life))
+        payload.write_bytes(build_undelivered_webhook(life))
         words = ("receive", "--event", "issue_comment", "--payload", str(payload), "--dry-run")
         head, heard = replica.bot.ledger.get_head(), len(life.world.journal)
 
@@ -110,14 +116,14 @@ async def test_a_dry_run_asks_github_and_writes_nothing(
 
 
 @pytest.mark.long
-async def test_what_is_parked_is_retried_or_dropped_by_the_running_bot(
+async def test_parked_events_can_be_retried_or_dropped_through_the_running_bot(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life:
+    async with open_live_sandbox(tmp_path, observer) as life:
         await park(life, "terminal:retried", "terminal:dropped")
         listed = await ecos(life.environment, "parked")
         away = await ecos(life.environment, "parked", "retry", "terminal:retried")
-        async with serving(life.environment):
+        async with run_ecos_serve(life.environment):
             retried = await ecos(life.environment, "parked", "retry", "retried")
             dropped = await ecos(life.environment, "parked", "drop", "terminal:dropped")
             unknown = await ecos(life.environment, "parked", "drop", "terminal:dropped")
@@ -137,37 +143,43 @@ async def test_what_is_parked_is_retried_or_dropped_by_the_running_bot(
     assert left[1] == "Nothing is parked.\n"
 
 
-async def test_words_are_erased_from_every_file_of_the_running_bot(
+async def test_erase_command_removes_text_from_every_data_file_of_the_running_bot(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        await settled(life, replica)
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         comment = life.say("anna", "My password is swordfish.")
         life.say("anna", "The plan is a good one.")
-        await settled(life, replica)
-        assert "swordfish" in on_disk(life)
-        received = [one.entry.key for one in replica.bot.ledger.read() if one.first]
+        await wait_until_bot_idle(life, replica)
+        assert "swordfish" in read_data_folder(life)
+        received = [record.entry.key for record in replica.bot.ledger.read() if record.first]
         delivery = next(key.partition(":")[2] for key in received if key.startswith("4242:"))
 
         where = f"{replica.bot.settings.item_link_base_url}/gerivdb/WAZAA/issues/29"
         address = f"{where}#issuecomment-{comment}"
-        one = await ecos(life.environment, "erase", address, "--why", "a secret", "--yes")
-        assert "swordfish" not in on_disk(life)
-        assert "a good one" in on_disk(life)
+        comment_erasure = await ecos(
+            life.environment, "erase", address, "--why", "a secret", "--yes"
+        )
+        assert "swordfish" not in read_data_folder(life)
+        assert "a good one" in read_data_folder(life)
         again = await ecos(life.environment, "erase", address)
         item = await ecos(life.environment, "erase", "WAZAA#29", "--yes")
-        assert "a good one" not in on_disk(life)
+        assert "a good one" not in read_data_folder(life)
         delivered = await ecos(life.environment, "erase", delivery, "--yes")
         repository = await ecos(life.environment, "erase", "FLUENCE", "--yes")
         strange = await ecos(life.environment, "erase", "nowhere")
 
         checked = await ecos(life.environment, "log", "verify")
         rebuilt = await ecos(life.environment, "rebuild", "--check")
-        erased = [one.entry.key for one in replica.bot.ledger.read() if one.entry.kind == "erased"]
+        erased = [
+            record.entry.key
+            for record in replica.bot.ledger.read()
+            if record.entry.kind == "erased"
+        ]
         why = await ecos(life.environment, "why", erased[0])
 
     name = f"comment {comment} of WAZAA#29 `The plan`"
-    assert one[:2] == (
+    assert comment_erasure[:2] == (
         0,
         f"{name}: 1 texts\n    `My password is swordfish.`\n1 texts erased.\n",
     )
@@ -182,13 +194,13 @@ async def test_words_are_erased_from_every_file_of_the_running_bot(
     assert ": a secret" in why[1]
 
 
-def on_disk(life: Life) -> str:
-    """All files of the data folder."""
+def read_data_folder(life: LiveSandbox) -> str:
+    """Return the contents of all files in the data folder as one string."""
     files = Path(life.environment["ECOS_DATA_DIR"]).iterdir()
     return "".join(file.read_bytes().decode("utf-8", "replace") for file in files)
 
 
-async def test_an_address_that_nobody_answers_at_is_told(tmp_path: Path) -> None:
+async def test_cli_reports_an_unreachable_bot(tmp_path: Path) -> None:
     data = tmp_path / "data"
     data.mkdir()
     (data / "address").write_text("http://127.0.0.1:1\n")
@@ -200,10 +212,10 @@ async def test_an_address_that_nobody_answers_at_is_told(tmp_path: Path) -> None
     assert "does `ecos serve` run?" in err
 
 
-async def test_the_terminal_of_another_bot_is_refused(
+async def test_cli_with_a_wrong_operator_token_gets_401(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life):
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life):
         (tmp_path / "data" / "operator.token").write_text("another one's")
 
         code, _, err = await ecos(life.environment, *LINK)
@@ -212,22 +224,22 @@ async def test_the_terminal_of_another_bot_is_refused(
     assert "401: the token is missing or wrong" in err
 
 
-async def test_a_bot_on_every_address_is_spoken_to_on_the_loopback(
+async def test_cli_connects_over_loopback_to_a_bot_bound_to_all_interfaces(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life:
-        everywhere = Life(life.box, life.environment | {"ECOS_HOST": "0.0.0.0"})
-        async with lived_in(everywhere) as replica:
+    async with open_live_sandbox(tmp_path, observer) as life:
+        everywhere = LiveSandbox(life.box, life.environment | {"ECOS_HOST": "0.0.0.0"})
+        async with run_bot_in_sandbox(everywhere) as replica:
             life.box.webhook_url = None
-            await settled(everywhere, replica)
+            await wait_until_bot_idle(everywhere, replica)
             code, out, err = await ecos(life.environment, *LINK)
 
     assert (code, err) == (0, "")
     assert out.startswith("Linked: ")
 
 
-def unheard(life: Life) -> bytes:
-    """The webhook of a call for help that the bot has not heard of, for its delivery fails."""
+def build_undelivered_webhook(life: LiveSandbox) -> bytes:
+    """Comment ``/ecos help``, make the delivery of its webhook fail, and return the webhook's body."""
     url, life.box.webhook_url = life.box.webhook_url, None
     now = wall_clock()
     life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), now)
@@ -237,7 +249,7 @@ def unheard(life: Life) -> bytes:
     return hook.body
 
 
-async def park(life: Life, *causes: str) -> None:
+async def park(life: LiveSandbox, *causes: str) -> None:
     """A ledger in which ``causes`` are parked, as a bot leaves it whose rules broke."""
     settings = life.settings()
     await asyncio.to_thread(settings.data_dir.mkdir, parents=True)
@@ -252,13 +264,13 @@ async def park(life: Life, *causes: str) -> None:
     ledger.close()
 
 
-async def test_whoever_is_told_the_address_finds_a_bot_that_can_commit(
+async def test_bot_is_leader_and_accepts_webhooks_as_soon_as_its_url_is_published(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
         assert replica.bot.agreement.get_status().role is ReplicaRole.LEADER
         life.say("anna", "/ecos help")
-        await settled(life, replica)
+        await wait_until_bot_idle(life, replica)
 
         tried = [as_json(entry) for entry in life.world.journal]
         assert len(life.comments()) == 1

@@ -13,9 +13,9 @@ from pathlib import Path
 import httpx
 import pytest
 
-from tests.cli.living import environment
-from tests.end_to_end.process import GLANCE, serving
-from tests.webhooks.deliveries import comment_created, headers
+from tests.cli.living import build_bot_environment
+from tests.end_to_end.process import POLL_INTERVAL_SECONDS, run_ecos_serve
+from tests.webhooks.deliveries import build_comment_created_body, build_signed_headers
 
 NGINX = shutil.which("nginx", path="/usr/sbin:/usr/bin:/usr/local/bin:/opt/homebrew/bin")
 PAGE = Path(__file__).parents[2] / "docs/running.md"
@@ -42,7 +42,7 @@ pytestmark = [
 ]
 
 
-def published(port: int, ecos: str, folder: Path) -> str:
+def adapt_documented_config(port: int, ecos: str, folder: Path) -> str:
     found = re.search(r"```nginx\n(.*?)```", PAGE.read_text("utf-8"), re.DOTALL)
     assert found is not None
     text = found[1]
@@ -56,8 +56,8 @@ def published(port: int, ecos: str, folder: Path) -> str:
     return text
 
 
-def certificate(folder: Path) -> ssl.SSLContext:
-    """Make one for ``NAME``; who trusts it."""
+def create_certificate(folder: Path) -> ssl.SSLContext:
+    """Create a self-signed certificate for ``NAME``, and return an SSL context that trusts it."""
     made, key = folder / f"{NAME}.pem", folder / f"{NAME}.key"
     command = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "1"]
     names = ["-subj", f"/CN={NAME}", "-addext", f"subjectAltName=DNS:{NAME}"]
@@ -67,12 +67,12 @@ def certificate(folder: Path) -> ssl.SSLContext:
 
 
 @asynccontextmanager
-async def nginx(ecos: str, folder: Path) -> AsyncIterator[int]:
-    """Its port, once it answers."""
+async def run_nginx(ecos: str, folder: Path) -> AsyncIterator[int]:
+    """Run nginx in front of the bot, and yield its port once it accepts connections."""
     with socket.create_server(("127.0.0.1", 0)) as free:
         port: int = free.getsockname()[1]
     configuration = folder / "nginx.conf"
-    text = AROUND.format(folder=folder, published=published(port, ecos, folder))
+    text = AROUND.format(folder=folder, published=adapt_documented_config(port, ecos, folder))
     configuration.write_text(text, "utf-8")
     assert NGINX is not None
     process = await asyncio.create_subprocess_exec(NGINX, "-e", "stderr", "-c", configuration)
@@ -81,7 +81,7 @@ async def nginx(ecos: str, folder: Path) -> AsyncIterator[int]:
             try:
                 _, writer = await asyncio.open_connection("127.0.0.1", port)
             except ConnectionRefusedError:
-                await asyncio.sleep(GLANCE)
+                await asyncio.sleep(POLL_INTERVAL_SECONDS)
             else:
                 writer.close()
                 break
@@ -93,12 +93,16 @@ async def nginx(ecos: str, folder: Path) -> AsyncIterator[int]:
         await process.wait()
 
 
-async def test_the_published_proxy_passes_on_webhooks_and_bounds_strangers(tmp_path: Path) -> None:
-    trust = certificate(tmp_path)
-    body = comment_created()
-    given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
-    signed = headers(body, secret=given["ECOS_WEBHOOK_SECRET"].encode()) | {"host": NAME}
-    async with serving(given) as served, nginx(served.url, tmp_path) as port:
+async def test_documented_nginx_config_forwards_only_webhooks_and_limits_size_and_connections(
+    tmp_path: Path,
+) -> None:
+    trust = create_certificate(tmp_path)
+    body = build_comment_created_body()
+    given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
+    signed = build_signed_headers(body, secret=given["ECOS_WEBHOOK_SECRET"].encode()) | {
+        "host": NAME
+    }
+    async with run_ecos_serve(given) as served, run_nginx(served.url, tmp_path) as port:
         transport = httpx.AsyncHTTPTransport(verify=trust)
         url = f"https://127.0.0.1:{port}"
         known = {"sni_hostname": NAME}
@@ -127,7 +131,7 @@ async def test_the_published_proxy_passes_on_webhooks_and_bounds_strangers(tmp_p
                 held.append((reader, writer))
             waiting = {asyncio.create_task(reader.readline()) for reader, _ in held}
             done, waiting = await asyncio.wait(waiting, return_when=asyncio.FIRST_COMPLETED)
-            assert [b" 503 " in one.result() for one in done] == [True]
+            assert [b" 503 " in task.result() for task in done] == [True]
             assert await post("/webhooks", body, signed) == 202
             for _, writer in held:
                 writer.close()

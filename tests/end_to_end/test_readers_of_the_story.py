@@ -1,4 +1,4 @@
-"""Readers with the library of CloudEvents follow a story, while they, the bot and Redis are killed or flushed."""
+"""Consumers built on the CloudEvents library follow a story while they, the bot and Redis are killed or flushed."""
 
 import asyncio
 import sys
@@ -14,7 +14,7 @@ from bot.lab.sandbox.stories.story import load_story
 from bot.messaging.events.event import EVENT_TYPE_PREFIX, list_event_types
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.record.clients import Grant
-from tests.end_to_end.process import ROOT, ecos, until
+from tests.end_to_end.process import ROOT, ecos, wait_until
 from tests.messaging.redis_servers import RedisServer
 
 pytestmark = pytest.mark.anyio
@@ -39,21 +39,21 @@ class Reader:
         return self.file.read_text().splitlines()
 
     async def reach(self, line: str) -> None:
-        await until(lambda: line in self.lines(), self.process)
+        await wait_until(lambda: line in self.lines(), self.process)
 
 
 async def all_events(folder: Path) -> list[str]:
     code, out, err = await ecos({"ECOS_DATA_DIR": str(folder)}, "events", "--json")
     assert (code, err) == (0, "")
     return [
-        f"{one.id} {EVENT_TYPE_PREFIX}{one.type}"
-        for one in map(CLOUD_EVENTS.decode, out.splitlines())
+        f"{event.id} {EVENT_TYPE_PREFIX}{event.type}"
+        for event in map(CLOUD_EVENTS.decode, out.splitlines())
     ]
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("name", ["first", "ecosystem"])
-async def test_nothing_is_lost_and_all_is_in_order(
+async def test_event_consumers_get_every_event_in_order_despite_crashes_and_redis_flushes(
     name: str, tmp_path: Path, redis_server: RedisServer
 ) -> None:
     story, folder = load_story(ROOT / f"bot/lab/sandbox/stories/{name}.yml"), tmp_path
@@ -104,7 +104,7 @@ async def test_nothing_is_lost_and_all_is_in_order(
     assert [*dict.fromkeys(group.lines())] == wanted != group.lines()
     types = {line.split()[1].removeprefix(EVENT_TYPE_PREFIX) for line in wanted}
     assert types >= (
-        {one for one in list_event_types() if "claim" not in one}
+        {event_type for event_type in list_event_types() if "claim" not in event_type}
         - {OFFER_CHANGED_EVENT, "repair.needed"}  # no agents
         if name == "ecosystem"
         else {"linked", "blocked", "free"}

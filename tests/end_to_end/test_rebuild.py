@@ -1,4 +1,4 @@
-"""``ecos rebuild --check`` says what it could not compare, and what it then advises helps."""
+"""``ecos rebuild --check`` reports what it could not compare, and following its advice fixes that."""
 
 import tarfile
 from contextlib import closing
@@ -9,9 +9,9 @@ import pytest
 
 from bot.lab.sandbox.wire import Observer
 from bot.log.ledger import Ledger
-from tests.cli.living import sandbox
+from tests.cli.living import open_live_sandbox
 from tests.data_folders import OWN_DATA
-from tests.end_to_end.process import ecos, serving
+from tests.end_to_end.process import ecos, run_ecos_serve
 
 pytestmark = pytest.mark.anyio
 
@@ -19,40 +19,40 @@ OLDER = OWN_DATA / "ledgers/8268549-drafting.tar.xz"
 """Its snapshot and its decisions are of an earlier version: today's can neither load nor repeat them."""
 
 
-def empty(folder: Path) -> None:
+def create_empty_ledger(folder: Path) -> None:
     folder.mkdir()
     Ledger(folder / "ledger.sqlite").close()
 
 
-def of_an_earlier_version(folder: Path) -> None:
+def extract_old_ledger(folder: Path) -> None:
     with tarfile.open(OLDER) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
         archive.extractall(folder.parent)
     (folder.parent / "ledger").rename(folder)
 
 
-async def test_a_check_of_an_empty_ledger_fails_until_there_is_a_snapshot(
+async def test_rebuild_check_of_an_empty_ledger_fails_until_a_snapshot_exists(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    empty(tmp_path / "data")
-    async with sandbox(tmp_path, observer) as life:
+    create_empty_ledger(tmp_path / "data")
+    async with open_live_sandbox(tmp_path, observer) as life:
         code, _, advice = await ecos(life.environment, "rebuild", "--check")
 
         assert code == 1
         assert advice.startswith("nothing was compared: ")
         assert "start `ecos serve` and stop it" in advice
-        async with serving(life.environment):
+        async with run_ecos_serve(life.environment):
             pass
         assert (await ecos(life.environment, "rebuild", "--check"))[0] == 0
 
 
-async def test_a_ledger_of_an_earlier_version_passes_with_what_was_not_compared(
+async def test_rebuild_check_passes_an_old_ledger_and_lists_the_skipped_comparisons(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    of_an_earlier_version(tmp_path / "data")
-    async with sandbox(tmp_path, observer) as life:
+    extract_old_ledger(tmp_path / "data")
+    async with open_live_sandbox(tmp_path, observer) as life:
         code, before, err = await ecos(life.environment, "rebuild", "--check")
-        async with serving(life.environment):
+        async with run_ecos_serve(life.environment):
             pass
         again, after, _ = await ecos(life.environment, "rebuild", "--check")
 
@@ -61,11 +61,15 @@ async def test_a_ledger_of_an_earlier_version_passes_with_what_was_not_compared(
     assert "\nnot compared: the state, " in before
     assert "start `ecos serve` and stop it" in before
     assert "not compared: the state" not in after
-    assert all("decisions by the rules of an earlier version" in one for one in (before, after))
+    assert all(
+        "decisions by the rules of an earlier version" in output for output in (before, after)
+    )
 
 
-async def test_a_damaged_ledger_of_an_earlier_version_fails(tmp_path: Path) -> None:
-    of_an_earlier_version(tmp_path / "data")
+async def test_rebuild_check_fails_on_a_damaged_ledger_of_an_earlier_version(
+    tmp_path: Path,
+) -> None:
+    extract_old_ledger(tmp_path / "data")
     with closing(apsw.Connection(str(tmp_path / "data/ledger.sqlite"))) as db:
         db.execute("UPDATE texts SET content = CAST('other' AS BLOB) WHERE rowid = 1")
 
@@ -75,7 +79,7 @@ async def test_a_damaged_ledger_of_an_earlier_version_fails(tmp_path: Path) -> N
     assert " is damaged: " in out
 
 
-async def test_a_check_without_a_ledger_names_the_folder(tmp_path: Path) -> None:
+async def test_rebuild_check_without_a_ledger_names_the_data_folder(tmp_path: Path) -> None:
     code, _, advice = await ecos({"ECOS_DATA_DIR": str(tmp_path)}, "rebuild", "--check")
 
     assert code == 2

@@ -7,8 +7,8 @@ import pytest
 
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Observer
-from tests.cli.living import Life, sandbox
-from tests.end_to_end.process import ecos, serving
+from tests.cli.living import LiveSandbox, open_live_sandbox
+from tests.end_to_end.process import ecos, run_ecos_serve
 from tests.lab.sandbox.client import SECRET, private_key
 
 pytestmark = pytest.mark.anyio
@@ -17,21 +17,23 @@ LOOKS_SECRET = re.compile(
 )
 
 
-def secrets_of(life: Life, token: str) -> list[str]:
-    """Everything that must not be found, in one piece or line by line."""
-    minted = [one.text for one in life.world.store.tokens.values()]
+def list_secrets(life: LiveSandbox, token: str) -> list[str]:
+    """Return every secret that must not leak, with the private key split into its lines."""
+    minted = [issued_token.text for issued_token in life.world.store.tokens.values()]
     assert minted, "the bot did speak to GitHub"
     key = [line for line in private_key().splitlines() if not line.startswith("-----")]
     return [SECRET, token, *minted, *key]
 
 
 @pytest.mark.long
-async def test_nobody_finds_a_secret_anywhere(tmp_path: Path, observer: Observer | None) -> None:
+async def test_no_secret_appears_in_logs_data_files_or_cli_output(
+    tmp_path: Path, observer: Observer | None
+) -> None:
     data, said = tmp_path / "data", ""
-    async with sandbox(tmp_path, observer) as life:
+    async with open_live_sandbox(tmp_path, observer) as life:
         away = Rule(Status(502), method="POST", path="comments$", times=1)
         life.world.faults = FaultPlan((away,))
-        async with serving(life.environment) as served:
+        async with run_ecos_serve(life.environment) as served:
             token = (data / "operator.token").read_text()
             life.box.webhook_url = f"{served.url}/webhooks"
             life.say("anna", "Depends on: FLUENCE#20")
@@ -42,7 +44,7 @@ async def test_nobody_finds_a_secret_anywhere(tmp_path: Path, observer: Observer
             said += str(await ecos(life.environment, "link", "FLUENCE#21", "from", "WAZAA#29"))
         for words in (("why", "WAZAA#29"), ("status",), ("log", "export"), ("rebuild", "--check")):
             said += str(await ecos(life.environment, *words))
-        secrets = secrets_of(life, token)
+        secrets = list_secrets(life, token)
     written = {"printed": said, "stdout": served.out, "stderr": served.err}
     written |= {
         path.name: path.read_bytes().decode("utf-8", "replace")

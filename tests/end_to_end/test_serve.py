@@ -1,4 +1,4 @@
-"""``ecos serve`` as a process: it starts, it refuses, it ends."""
+"""``ecos serve`` as a process: startup, rejected settings, and shutdown."""
 
 import resource
 import socket
@@ -16,18 +16,27 @@ from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.payload import Done
 from bot.state.fold.evolve import FOLD_VERSION
-from tests.cli.living import Life, environment, sandbox
-from tests.end_to_end.process import FRESH, begin, ecos, gate, serving, until
-from tests.webhooks.deliveries import comment_created, headers
+from tests.cli.living import LiveSandbox, build_bot_environment, open_live_sandbox
+from tests.end_to_end.process import (
+    FRESH_PROCESS_COMMAND,
+    ecos,
+    run_delaying_proxy,
+    run_ecos_serve,
+    spawn_ecos,
+    wait_until,
+)
+from tests.webhooks.deliveries import build_comment_created_body, build_signed_headers
 
 pytestmark = pytest.mark.anyio
 
 
-def receipts(life: Life) -> list[Done]:
-    """What the log says was done with a comment to show for it."""
+def list_comment_receipts(life: LiveSandbox) -> list[Done]:
+    """Return the log's ``Done`` entries for actions that resulted in a comment."""
     with LedgerReader(life.settings().ledger_path) as history:
         payloads = [codec.decode(committed.entry) for committed in history.read()]
-    return [one for one in payloads if isinstance(one, Done) and one.comment is not None]
+    return [
+        payload for payload in payloads if isinstance(payload, Done) and payload.comment is not None
+    ]
 
 
 @pytest.mark.parametrize(
@@ -47,10 +56,10 @@ def receipts(life: Life) -> list[Done]:
         ("ECOS_DATA_DIR", __file__),
     ],
 )
-def test_a_wrong_setting_is_named_and_nothing_starts(
+def test_serve_exits_with_2_and_names_an_invalid_setting(
     name: str, value: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    given = environment(tmp_path / "data", "http://127.0.0.1:1/api") | {name: value}
+    given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api") | {name: value}
 
     assert main(["serve"], given) == 2
 
@@ -61,10 +70,14 @@ def test_a_wrong_setting_is_named_and_nothing_starts(
     assert told.out == ""
 
 
-def test_a_port_in_use_is_told(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_serve_reports_a_port_already_in_use(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = str(taken.getsockname()[1])
-        given = environment(tmp_path / "data", "http://127.0.0.1:1/api") | {"ECOS_PORT": port}
+        given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api") | {
+            "ECOS_PORT": port
+        }
 
         assert main(["serve"], given) == 2
 
@@ -73,9 +86,9 @@ def test_a_port_in_use_is_told(tmp_path: Path, capsys: pytest.CaptureFixture[str
     )
 
 
-async def test_a_second_bot_in_the_same_folder_is_refused(tmp_path: Path) -> None:
-    given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
-    async with serving(given):
+async def test_second_bot_in_the_same_data_folder_refuses_to_start(tmp_path: Path) -> None:
+    given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
+    async with run_ecos_serve(given):
         code, out, err = await ecos(given, "serve")
 
     assert code == 2
@@ -85,15 +98,17 @@ async def test_a_second_bot_in_the_same_folder_is_refused(tmp_path: Path) -> Non
 
 
 @pytest.mark.parametrize("sign", [SIGTERM, pytest.param(SIGINT, marks=pytest.mark.long)])
-async def test_it_serves_without_github_and_stops_when_told(tmp_path: Path, sign: int) -> None:
-    given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
-    async with serving(given, FRESH) as served:
+async def test_serve_starts_without_github_and_exits_cleanly_on_a_signal(
+    tmp_path: Path, sign: int
+) -> None:
+    given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
+    async with run_ecos_serve(given, FRESH_PROCESS_COMMAND) as served:
         async with httpx.AsyncClient(trust_env=False) as client:
             assert (await client.get(f"{served.url}/livez")).status_code == 200
         assert (tmp_path / "data" / "address").read_text().strip() == served.url
         assert (tmp_path / "data" / "operator.token").stat().st_mode & 0o777 == 0o600
         served.process.send_signal(sign)
-        code = await served.ends()
+        code = await served.wait_for_exit_code()
 
     assert code == 0, served.err
     assert not (tmp_path / "data" / "address").exists()
@@ -101,15 +116,15 @@ async def test_it_serves_without_github_and_stops_when_told(tmp_path: Path, sign
 
 
 @pytest.mark.long
-async def test_webhooks_get_in_while_somebody_holds_more_connections_than_it_may_open_files(
+async def test_webhooks_are_accepted_while_stalled_connections_exceed_the_open_file_limit(
     tmp_path: Path,
 ) -> None:
-    given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
+    given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (256, hard))  # what it starts from now on inherits
     async with AsyncExitStack() as stack:
         try:
-            served = await stack.enter_async_context(serving(given, FRESH))
+            served = await stack.enter_async_context(run_ecos_serve(given, FRESH_PROCESS_COMMAND))
         finally:
             resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
         url = httpx.URL(served.url)
@@ -117,8 +132,8 @@ async def test_webhooks_get_in_while_somebody_holds_more_connections_than_it_may
             held = socket.create_connection((url.host, url.port or 0))
             stack.enter_context(held)
             held.sendall(b"POST /webhooks HTTP/1.1\r\nx-unfinished")
-        body = comment_created()
-        signed = headers(body, secret=given["ECOS_WEBHOOK_SECRET"].encode())
+        body = build_comment_created_body()
+        signed = build_signed_headers(body, secret=given["ECOS_WEBHOOK_SECRET"].encode())
         async with httpx.AsyncClient(trust_env=False, base_url=url, timeout=None) as client:
             assert (await client.post("/webhooks", content=body, headers=signed)).status_code == 202
             assert (await client.get("/livez")).status_code == 200
@@ -127,53 +142,59 @@ async def test_webhooks_get_in_while_somebody_holds_more_connections_than_it_may
     assert 'ecos_connections_refused_total{reason="too-many"}' in told
 
 
-async def test_sigterm_lets_the_write_in_flight_end_and_keeps_its_receipt(
+async def test_sigterm_lets_an_in_flight_github_write_finish_and_logs_its_receipt(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, gate(life.box.url) as before:
+    async with (
+        open_live_sandbox(tmp_path, observer) as life,
+        run_delaying_proxy(life.box.url) as before,
+    ):
         given = life.environment | {"ECOS_GITHUB_API_URL": f"{before.url}/api"}
-        async with serving(given) as served:
+        async with run_ecos_serve(given) as served:
             life.box.webhook_url = f"{served.url}/webhooks"
             life.say("anna", "/ecos help")
             await before.arrived.wait()
             served.process.send_signal(SIGTERM)
             address = tmp_path / "data" / "address"
-            await until(lambda: not address.exists(), served.process)  # it has begun to end
+            await wait_until(lambda: not address.exists(), served.process)  # it has begun to end
             before.open.set()
-            assert await served.ends() == 0, served.err
+            assert await served.wait_for_exit_code() == 0, served.err
 
         assert len(life.comments()) == 1
-        (receipt,) = receipts(life)
+        (receipt,) = list_comment_receipts(life)
         assert receipt.status == 201
 
 
 @pytest.mark.long
-async def test_it_ends_though_github_never_answers(
+async def test_serve_shuts_down_during_a_hanging_write_and_posts_no_duplicate_on_restart(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, gate(life.box.url) as before:
+    async with (
+        open_live_sandbox(tmp_path, observer) as life,
+        run_delaying_proxy(life.box.url) as before,
+    ):
         given = life.environment | {"ECOS_GITHUB_API_URL": f"{before.url}/api"}
-        async with serving(given) as served:
+        async with run_ecos_serve(given) as served:
             life.box.webhook_url = f"{served.url}/webhooks"
             life.say("anna", "/ecos help")
             await before.arrived.wait()
             served.process.send_signal(SIGTERM)
-            assert await served.ends() == 0, served.err
-        assert receipts(life) == []
+            assert await served.wait_for_exit_code() == 0, served.err
+        assert list_comment_receipts(life) == []
 
         before.open.set()
-        async with serving(given) as served:  # this one looks before it repeats
-            await until(lambda: bool(receipts(life)), served.process)
+        async with run_ecos_serve(given) as served:  # this one looks before it repeats
+            await wait_until(lambda: bool(list_comment_receipts(life)), served.process)
         assert len(life.comments()) == 1
 
 
 @pytest.mark.long
-async def test_what_it_saved_at_its_end_is_where_it_starts(
+async def test_serve_saves_a_snapshot_of_the_latest_state_on_shutdown(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life:
+    async with open_live_sandbox(tmp_path, observer) as life:
         for _ in range(2):
-            async with serving(life.environment):
+            async with run_ecos_serve(life.environment):
                 continue
         with LedgerReader(life.settings().ledger_path) as history:
             kept = history.get_latest_snapshot(FOLD_VERSION)
@@ -182,15 +203,15 @@ async def test_what_it_saved_at_its_end_is_where_it_starts(
         assert main(["rebuild", "--check"], life.environment) == 0
 
 
-async def test_a_log_that_cannot_be_read_stops_it_loudly(tmp_path: Path) -> None:
-    given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
-    async with serving(given):
+async def test_serve_exits_with_advice_on_a_log_written_by_a_newer_version(tmp_path: Path) -> None:
+    given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
+    async with run_ecos_serve(given):
         pass
     db = apsw.Connection(str(tmp_path / "data" / "ledger.sqlite"))
     db.execute("DELETE FROM snapshots; UPDATE entries SET kind = 'unheard-of'")
     db.close()
 
-    process = await begin(given, "serve")
+    process = await spawn_ecos(given, "serve")
     _, err = await process.communicate()
 
     assert process.returncode == 2
@@ -199,13 +220,13 @@ async def test_a_log_that_cannot_be_read_stops_it_loudly(tmp_path: Path) -> None
 
 
 @pytest.mark.long
-async def test_an_idle_bot_whose_ledger_is_deleted_ends_and_does_not_begin_anew(
+async def test_idle_bot_exits_when_its_ledger_is_deleted_and_refuses_to_restart_empty(
     tmp_path: Path,
 ) -> None:
-    given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
-    async with serving(given) as served:
+    given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
+    async with run_ecos_serve(given) as served:
         (tmp_path / "data" / "ledger.sqlite").unlink()
-        assert await served.ends() == 2
+        assert await served.wait_for_exit_code() == 2
     code, _, err = await ecos(given, "serve")
 
     assert code == 2

@@ -1,4 +1,4 @@
-"""Killed between any two steps of one reply, with nothing left to say goodbye: in the end there is one reply."""
+"""A bot that gets SIGKILL between any two steps of a reply still posts exactly one reply after its restart."""
 
 from pathlib import Path
 from signal import SIGKILL
@@ -7,8 +7,13 @@ import pytest
 
 from bot.lab.sandbox.wire import Observer
 from bot.log.reader import LedgerReader
-from tests.cli.living import Life, sandbox
-from tests.end_to_end.process import alive, folded, gate, until
+from tests.cli.living import LiveSandbox, open_live_sandbox
+from tests.end_to_end.process import (
+    load_state_from_ledger,
+    run_delaying_proxy,
+    run_quick_bot,
+    wait_until,
+)
 
 pytestmark = pytest.mark.anyio
 LATER = [
@@ -19,44 +24,51 @@ STEPS = ("written", *LATER)
 """``written``: GitHub has the comment, and its answer never arrives."""
 
 
-def kinds(life: Life) -> list[str]:
-    """What stands in the log about the command, by the causes that decided to reply."""
+def list_command_entry_kinds(life: LiveSandbox) -> list[str]:
+    """Return the kinds of the log entries that belong to the webhook of the command's comment."""
     with LedgerReader(life.settings().ledger_path) as history:
-        entries = [one.entry for one in history.read()]
+        entries = [record.entry for record in history.read()]
     hook = [
-        one.key for one in entries if one.kind == "received" and b"comment-written" in one.payload
+        entry.key
+        for entry in entries
+        if entry.kind == "received" and b"comment-written" in entry.payload
     ]
-    return [one.kind for one in entries if hook and one.key == hook[0]]
+    return [entry.kind for entry in entries if hook and entry.key == hook[0]]
 
 
-def quiet(life: Life) -> bool:
-    state = folded(life)
-    return life.box.idle() and "done" in kinds(life) and not state.waiting and not state.outbox
+def is_finished_and_idle(life: LiveSandbox) -> bool:
+    state = load_state_from_ledger(life)
+    return (
+        life.box.idle()
+        and "done" in list_command_entry_kinds(life)
+        and not state.waiting
+        and not state.outbox
+    )
 
 
-def replies(life: Life) -> list[str]:
+def replies(life: LiveSandbox) -> list[str]:
     return [body for body in life.comments() if "<!-- ecos:reply" in body]
 
 
 @pytest.mark.parametrize("step", STEPS)
-async def test_killed_after_any_step_it_says_it_once(
+async def test_reply_is_posted_exactly_once_after_sigkill_at_any_step(
     step: str, tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life:
-        async with gate(life.box.url) as slow, alive(life, slow.url) as first:
+    async with open_live_sandbox(tmp_path, observer) as life:
+        async with run_delaying_proxy(life.box.url) as slow, run_quick_bot(life, slow.url) as first:
             if step != "written":
                 slow.open.set()
-            await until(lambda: bool(folded(life).installations), first)
+            await wait_until(lambda: bool(load_state_from_ledger(life).installations), first)
             life.say("anna", "/ecos help")
             if step == "written":
                 await slow.arrived.wait()
             else:
-                await until(lambda: step in kinds(life), first)
+                await wait_until(lambda: step in list_command_entry_kinds(life), first)
             first.send_signal(SIGKILL)
             await first.wait()
 
-        async with alive(life, life.box.url) as second:
-            await until(lambda: quiet(life), second)
+        async with run_quick_bot(life, life.box.url) as second:
+            await wait_until(lambda: is_finished_and_idle(life), second)
 
         assert len(replies(life)) == 1
-        assert kinds(life).count("decided") == 1
+        assert list_command_entry_kinds(life).count("decided") == 1

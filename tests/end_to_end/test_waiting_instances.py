@@ -1,4 +1,4 @@
-"""Instances and waiting calls with a running bot: over the terminal, ``/rpc`` and MCP by HTTP."""
+"""Agent instances and long-polling calls against a running bot, over the CLI, ``/rpc`` and MCP by HTTP."""
 
 import asyncio
 from pathlib import Path
@@ -9,8 +9,8 @@ import pytest
 
 from bot.cli.client.worktree import derive_worktree_name
 from bot.running import Running
-from tests.cli.living import lived_in, sandbox, settled
-from tests.end_to_end.process import ecos, until
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from tests.end_to_end.process import ecos, wait_until
 
 pytestmark = pytest.mark.anyio
 
@@ -27,15 +27,17 @@ async def call(bot: Running, path: str, token: str, tool: str, **arguments: Any)
 
 @pytest.mark.long
 @pytest.mark.parametrize("path", ["rpc", "mcp"])
-async def test_instances_wait_leave_and_are_stopped(tmp_path: Path, path: str) -> None:
+async def test_agent_long_poll_ends_on_new_work_disconnect_revocation_or_shutdown(
+    tmp_path: Path, path: str
+) -> None:
     async def waiting(secret: str) -> "asyncio.Task[Any]":
         task = asyncio.create_task(call(bot, path, secret, "next", wait=600))
-        await until(lambda: bool(turns) or task.done())
+        await wait_until(lambda: bool(turns) or task.done())
         return task
 
-    async with sandbox(tmp_path) as life:
-        async with lived_in(life) as bot:
-            await settled(life, bot)
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_bot_in_sandbox(life) as bot:
+            await wait_until_bot_idle(life, bot)
             add = ("agent", "add", "a")
             token = (await ecos(life.environment, *add, "--repositories=FLUENCE"))[1].strip()
             turns = bot.bot.claims.backlog.waiting_calls._notifiers
@@ -49,7 +51,7 @@ async def test_instances_wait_leave_and_are_stopped(tmp_path: Path, path: str) -
             assert "Nothing is ready" in late[1]
 
             (await waiting(f"{token}.gone")).cancel()
-            await until(lambda: not turns)
+            await wait_until(lambda: not turns)
             served = await waiting(f"{token}.right")
             await ecos(life.environment, "release", first["item"])
             assert (await served)["instance"] == "right"
@@ -61,7 +63,7 @@ async def test_instances_wait_leave_and_are_stopped(tmp_path: Path, path: str) -
         assert "ecos stops" in (await stopped)["message"]
 
 
-def test_a_linked_worktree_names_the_instance(
+def test_agent_instance_name_is_derived_from_the_linked_git_worktree(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "api/.git").mkdir(parents=True)

@@ -1,4 +1,4 @@
-"""A whole bot whose machine has a wrong clock, or has slept, beside a GitHub that knows the time."""
+"""A real bot whose machine has a wrong clock, or was suspended, while GitHub's clock is correct."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -14,8 +14,8 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, HOUR, Instant
-from tests.cli.living import LONG_TIMEOUTS, Life, sandbox, settled
-from tests.features.sessions.served import Served, serving, story
+from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, open_live_sandbox, wait_until_bot_idle
+from tests.features.sessions.served import SessionHarness, build_story_yaml, open_session_harness
 
 pytestmark = pytest.mark.anyio
 
@@ -31,15 +31,15 @@ class Clock:
 
 
 @asynccontextmanager
-async def bot(life: Life, clock: Clock, **changed: str) -> AsyncIterator[Running]:
+async def bot(life: LiveSandbox, clock: Clock, **changed: str) -> AsyncIterator[Running]:
     settings = replace(life, environment=life.environment | changed).settings()
     async with run_replica(replace(settings, crews=None), LONG_TIMEOUTS, Adapters(clock)) as run:
         life.box.webhook_url = f"{run.url}/webhooks"
         yield run
 
 
-async def fill(served: Served) -> None:
-    """An open session, a closed one with a note, and a claim."""
+async def create_sessions_and_claim(served: SessionHarness) -> None:
+    """Create an open session, a closed session with a note, and a claim."""
     await served.create(sync_strategy="strong")
     await served.tool("note", text="keep this")
     await served.tool("close")
@@ -47,65 +47,71 @@ async def fill(served: Served) -> None:
     assert (await served.call("work.claim", "ada", item="WAZAA#29"))["ok"]
 
 
-def kept(run: Running) -> tuple[list[bool], int, bool]:
-    """Whether each session is closed, how many claims there are, and whether the log is of today."""
+def summarize_state(run: Running) -> tuple[list[bool], int, bool]:
+    """Return whether each session is closed, the number of claims, and whether the log's time is not in the future."""
     state = run.bot.state
-    closed = sorted(one.closed is not None for one in SESSIONS.of(state).values())
+    closed = sorted(session.closed is not None for session in SESSIONS.of(state).values())
     return closed, len(CLAIMS.of(state)), state.recorded_at < wall_clock() + HOUR
 
 
-async def test_a_clock_that_jumps_a_year_ahead_ends_nothing_and_dates_nothing(
+async def test_clock_jumping_a_year_ahead_expires_nothing_and_does_not_affect_log_timestamps(
     tmp_path: Path,
 ) -> None:
-    async with sandbox(tmp_path, story=story(2)) as life, bot(life, clock := Clock()) as run:
-        await settled(life, run)
-        async with serving(life, {"a": run}) as served:
-            await fill(served)
+    async with (
+        open_live_sandbox(tmp_path, story=build_story_yaml(2)) as life,
+        bot(life, clock := Clock()) as run,
+    ):
+        await wait_until_bot_idle(life, run)
+        async with open_session_harness(life, {"a": run}) as served:
+            await create_sessions_and_claim(served)
         clock.ahead = YEAR
         run.bot.shell.run_due_timers()
         life.say("anna", "/ecos help")
-        await settled(life, run)
+        await wait_until_bot_idle(life, run)
 
-        assert kept(run) == ([False, True], 1, True)
+        assert summarize_state(run) == ([False, True], 1, True)
         assert "/ecos link" in life.comments()[-1]
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("api", [{}, {"ECOS_GITHUB_API_URL": "http://127.0.0.1:1/api"}])
-async def test_a_start_with_a_clock_a_year_ahead_loses_nothing_with_or_without_github(
+async def test_startup_with_the_clock_a_year_ahead_keeps_sessions_and_claims_even_without_github(
     tmp_path: Path, api: dict[str, str]
 ) -> None:
-    async with sandbox(tmp_path, story=story(2)) as life:
+    async with open_live_sandbox(tmp_path, story=build_story_yaml(2)) as life:
         async with bot(life, Clock()) as run:
-            await settled(life, run)
-            async with serving(life, {"a": run}) as served:
-                await fill(served)
+            await wait_until_bot_idle(life, run)
+            async with open_session_harness(life, {"a": run}) as served:
+                await create_sessions_and_claim(served)
         async with bot(life, Clock(YEAR), **api) as run:
             while run.bot.state.term < 2 or not run.bot.shell.idle:
                 assert not run.has_ended
                 await asyncio.sleep(0.01)
 
-            assert kept(run) == ([False, True], 1, True)
+            assert summarize_state(run) == ([False, True], 1, True)
 
 
-async def test_the_first_entry_of_a_log_is_not_dated_by_a_wrong_clock(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life, bot(life, Clock(YEAR)) as run:
+async def test_first_log_entry_is_not_timestamped_by_a_wrong_local_clock(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path) as life, bot(life, Clock(YEAR)) as run:
         assert (run.bot.ledger.get_head().recorded_at or 0) < wall_clock() + HOUR
 
 
 @pytest.mark.long
-async def test_after_a_real_sleep_sessions_age_and_holders_of_claims_get_time_to_show_up(
+async def test_after_a_long_suspend_sessions_expire_but_claims_get_a_grace_period(
     tmp_path: Path,
 ) -> None:
-    async with sandbox(tmp_path, story=story(2)) as life, bot(life, clock := Clock()) as run:
-        await settled(life, run)
-        async with serving(life, {"a": run}) as served:
-            await fill(served)
-        await settled(life, run)
+    async with (
+        open_live_sandbox(tmp_path, story=build_story_yaml(2)) as life,
+        bot(life, clock := Clock()) as run,
+    ):
+        await wait_until_bot_idle(life, run)
+        async with open_session_harness(life, {"a": run}) as served:
+            await create_sessions_and_claim(served)
+        await wait_until_bot_idle(life, run)
         life.box.clock, clock.ahead = clock, 100 * DAY
-        while kept(run)[0] != [True]:  # nobody calls: the bot asks GitHub by itself
+        while summarize_state(run)[0] != [True]:  # nobody calls: the bot asks GitHub by itself
             assert not run.has_ended
             await asyncio.sleep(0.01)
-        await settled(life, run)
+        await wait_until_bot_idle(life, run)
 
-        assert kept(run) == ([True], 1, False)
+        assert summarize_state(run) == ([True], 1, False)

@@ -1,4 +1,4 @@
-"""Wave: greet an issue or pull request, and hear how often that was done."""
+"""An example feature: ``/ecos wave`` greets an issue or pull request, and the reply says how often it was greeted."""
 
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
@@ -35,20 +35,23 @@ WAVES = FeatureTable("waves", IssueId, int)
 
 @dataclass(frozen=True, slots=True)
 class Wave(Command):
-    """``target`` None: the item spoken on."""
+    """The command ``/ecos wave``."""
 
     target: Mention | None = None
+    """The item to greet. None means the item on which the command was written."""
 
 
 @kind("waved")
 class Waved(Fact):
+    """The fact that somebody waved to an item."""
+
     item: IssueId
     provenance: Provenance
 
 
 @kind("wave-called")
 class WaveCalled(FeatureInbound):
-    """What the tool puts into the log."""
+    """The log entry that the ``wave`` tool appends when it is called."""
 
     item: IssueId
     provenance: Provenance
@@ -56,27 +59,29 @@ class WaveCalled(FeatureInbound):
 
 @kind("waves-shown")
 class WavesShown(Message):
+    """The reply that says how often people waved to an item."""
+
     item: IssueId
 
 
-def _wave(said: Wave, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    greeted = resolve_command_item(said.target, ArgumentSlot.TARGET, said, speaker, situation)
+def _handle_wave_command(command: Wave, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    greeted = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(greeted, MistakeNoted):
         return CommandAnswer(greeted)
     return CommandAnswer(WavesShown(greeted), (Waved(greeted, speaker.provenance),))
 
 
-def _called(call: Inbound, situation: Situation) -> Decision:
+def _decide_wave_call(call: Inbound, situation: Situation) -> Decision:
     if not isinstance(call, WaveCalled):
         return EMPTY_DECISION
     return Decision((Waved(call.item, call.provenance), OperatorAnswered(())))
 
 
-def _count(branch: State, fact: Waved, index: Index, now: Instant) -> None:
+def _count_wave(branch: State, fact: Waved, index: Index, now: Instant) -> None:
     WAVES.put(branch, fact.item, WAVES.of(branch).get(fact.item, 0) + 1, index)
 
 
-def _told(fact: Waved | WaveCalled, log: LogFormatter) -> str:
+def _describe_wave(fact: Waved | WaveCalled, log: LogFormatter) -> str:
     return f"{format_provenance(fact.provenance)} waved to {log.format_item(fact.item)}"
 
 
@@ -89,23 +94,26 @@ WAVE = Feature(
             acting=True,
             slots=(ArgumentSlot.TARGET,),
             build=lambda filled: Wave(filled.target),
-            words=lambda said: format_item_argument(said.target),
+            words=lambda command: format_item_argument(command.target),
             usage="/ecos wave [<item>]",
             examples=("/ecos wave", "/ecos wave WAZAA#29"),
         ),
     ),
-    command_handlers=(CommandHandler(Wave, _wave),),
-    rules=(_called,),
-    folds=(Fold(Waved, _count),),
+    command_handlers=(CommandHandler(Wave, _handle_wave_command),),
+    rules=(_decide_wave_call,),
+    folds=(Fold(Waved, _count_wave),),
     tables=(WAVES,),
     message_renderers=(
         MessageRenderer(
             WavesShown,
-            lambda said, audience: TEXTS[audience.language].waves_shown(
-                name=audience.render_item_link(said.item),
-                count=WAVES.of(audience.state).get(said.item, 0),
+            lambda message, audience: TEXTS[audience.language].waves_shown(
+                name=audience.render_item_link(message.item),
+                count=WAVES.of(audience.state).get(message.item, 0),
             ),
         ),
     ),
-    log_descriptions=(LogDescription(Waved, _told), LogDescription(WaveCalled, _told)),
+    log_descriptions=(
+        LogDescription(Waved, _describe_wave),
+        LogDescription(WaveCalled, _describe_wave),
+    ),
 )

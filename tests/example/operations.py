@@ -1,4 +1,4 @@
-"""``wave`` for agents and the terminal."""
+"""Defines the ``wave`` tool for agents and for the terminal."""
 
 from typing import TYPE_CHECKING
 
@@ -19,13 +19,13 @@ class Waves(Outcome):
     waves: int
 
 
-def _handler(parts: HandlerParts) -> Handler[Wave, Waves]:
+def _build_handler(parts: HandlerParts) -> Handler[Wave, Waves]:
     from bot.api.calls import Calls
 
     from .feature import WAVES, WaveCalled
 
-    async def wave(caller: "Caller", asked: Wave) -> Waves:
-        item = caller.resolve_workable_item(asked.item)
+    async def wave(caller: "Caller", arguments: Wave) -> Waves:
+        item = caller.resolve_workable_item(arguments.item)
         await parts[Calls].submit_and_await_decision(
             WaveCalled(item, await caller.fetch_provenance(item.repo))
         )
@@ -39,4 +39,4 @@ def _handler(parts: HandlerParts) -> Handler[Wave, Waves]:
     return wave
 
 
-WAVE = Tool("work.wave", Wave, Waves, _handler, title="Wave")
+WAVE = Tool("work.wave", Wave, Waves, _build_handler, title="Wave")

@@ -1,4 +1,7 @@
-"""Other builds of ecos, as patches for a member's process: the next release, and bugs that the checks must find."""
+"""Patches that turn a member's process into another build of ecos: the next release, or one with a planted bug.
+
+The checks of the fault tests must find each of these bugs.
+"""
 
 import asyncio
 import sys
@@ -21,24 +24,29 @@ from bot.record.kind import Fact, kind
 from bot.replica import Replica
 from bot.state.fold.facts import Fold
 
-Real = Callable[..., Any]
+OriginalFunction = Callable[..., Any]
 NEW_KIND = "comment-counted"
 
 
-def around(owner: object, name: str, wrapper: Real) -> None:
-    """``wrapper`` gets the real function, and then its arguments."""
+def wrap_function(owner: object, name: str, wrapper: OriginalFunction) -> None:
+    """Replace the function ``name`` of ``owner`` with ``wrapper``, which gets the original function and then
+    the arguments.
+    """
     real = getattr(owner, name)
-    setattr(owner, name, lambda *given, **named: wrapper(real, *given, **named))
+    setattr(owner, name, lambda *args, **kwargs: wrapper(real, *args, **kwargs))
 
 
 def _raise_versions() -> None:
-    """The hash of a state includes the version of the fold."""
-    for module in [one for name, one in sys.modules.items() if name.startswith("bot.")]:
+    """Add one to ``FOLD_VERSION`` and ``RULES_VERSION`` in all loaded modules of ecos.
+
+    This changes the hash of a state, which includes the version of the fold.
+    """
+    for module in [loaded for name, loaded in sys.modules.items() if name.startswith("bot.")]:
         for name in vars(module).keys() & {"FOLD_VERSION", "RULES_VERSION"}:
             vars(module)[name] += 1
 
 
-def _add_kind() -> None:
+def _register_new_fact_kind() -> None:
     @kind(NEW_KIND)
     class Counted(Fact):
         comments: int
@@ -54,38 +62,41 @@ def _add_kind() -> None:
     )
 
 
-async def _not_awaited(real: Real, *given: object) -> None:
-    asyncio.create_task(real(*given)).add_done_callback(asyncio.Task.exception)
+async def _call_without_waiting(real: OriginalFunction, *args: object) -> None:
+    asyncio.create_task(real(*args)).add_done_callback(asyncio.Task.exception)
 
 
-async def _skipped(*_: object) -> None:
+async def _skip_call(*_: object) -> None:
     pass
 
 
-async def _own_index(_: Real, engine: RaftEngine) -> int:
+async def _return_local_commit_index(_: OriginalFunction, engine: RaftEngine) -> int:
     return engine.get_status().committed
 
 
-async def _finds_nothing(real: Real, task: object) -> object:
+async def _hide_existing_comments(real: OriginalFunction, task: object) -> object:
     found = await real(task)
     return replace(found, comments=()) if isinstance(found, Found) else found
 
 
-def _any_fold(real: Real, own: Report, other: Report) -> object:
+def _compare_ignoring_version(real: OriginalFunction, own: Report, other: Report) -> object:
     return real(own, replace(other, version=own.version))
 
 
 PATCHES: dict[str, Callable[[], None]] = {
     "higher versions": _raise_versions,
-    "one more kind": _add_kind,
-    "202 before the commit": lambda: around(Replica, "_propose", _not_awaited),
-    "writes without confirm": lambda: around(RaftEngine, "confirm", _skipped),
-    "reads without a majority": lambda: around(RaftEngine, "barrier", _own_index),
-    "replies without a look": lambda: around(reply, "look", _finds_nothing),
-    "claims what is taken": lambda: around(rules, "taken", lambda *_: None),
-    "asks no editor": lambda: around(EditorConnection, "_ask", lambda *_: None),
-    "compares all hashes": lambda: around(Report, "agrees", _any_fold),
+    "one more kind": _register_new_fact_kind,
+    "202 before the commit": lambda: wrap_function(Replica, "_propose", _call_without_waiting),
+    "writes without confirm": lambda: wrap_function(RaftEngine, "confirm", _skip_call),
+    "reads without a majority": lambda: wrap_function(
+        RaftEngine, "barrier", _return_local_commit_index
+    ),
+    "replies without a look": lambda: wrap_function(reply, "look", _hide_existing_comments),
+    "claims what is taken": lambda: wrap_function(rules, "taken", lambda *_: None),
+    "asks no editor": lambda: wrap_function(EditorConnection, "_ask", lambda *_: None),
+    "compares all hashes": lambda: wrap_function(Report, "agrees", _compare_ignoring_version),
     "acts at any version": lambda: setattr(
-        GroupMember, "can_act", property(lambda one: not one.starting)
+        GroupMember, "can_act", property(lambda member: not member.starting)
     ),
 }
+"""The functions that apply each patch, by the name of the patch."""

@@ -1,7 +1,8 @@
-"""``ecos serve --group FILE`` with shorter pauses and patches of ``builds.py``, in a fork of this process.
+"""Runs ``ecos serve --group FILE`` in a fork of this process, with shorter timeouts and patches from ``builds.py``.
 
-It reports on standard output what it asks of the log and what it applies, takes orders on standard input, and ends with
-that. Both are pipes with a JSON list in each line, so SIGKILL and a full disk lose no report.
+The member reports on standard output what it asks of the log and what it applies. It reads orders from
+standard input, and exits when that is closed. Both are pipes with one JSON list per line, so SIGKILL and a
+full disk lose no report.
 """
 
 import asyncio
@@ -45,17 +46,17 @@ from bot.state.snapshot import compute_state_hash
 from bot.vocabulary import Duration
 from bot.webhooks.endpoint import WebhookSettings
 from tests.end_to_end import fork_server
-from tests.end_to_end.quick_bot import QUICK
-from tests.faults.builds import PATCHES, Real, around
-from tests.faults.trace import digest
+from tests.end_to_end.quick_bot import SHORT_TIMEOUTS
+from tests.faults.builds import PATCHES, OriginalFunction, wrap_function
+from tests.faults.trace import compute_entry_digest
 
 SECOND = Duration(1_000)
 TIMEOUTS = replace(
-    QUICK,
+    SHORT_TIMEOUTS,
     hook=WebhookSettings,
     github=RateLimits().speed_up(1_000),
     loop=replace(
-        QUICK.loop,
+        SHORT_TIMEOUTS.loop,
         longest_retry=SECOND,
         reconcile=Duration(500),
         timeouts=WriteTimeouts(Duration(300), Duration(200)),
@@ -63,102 +64,121 @@ TIMEOUTS = replace(
         roll_up_gap=SECOND,
     ),
 )
-_numbers = count()
+_append_numbers = count()
 
 
-def tell(*report: object) -> None:
+def send_report(*report: object) -> None:
+    """Send a report to the test, as one line of JSON on standard output."""
     os.write(1, f"{json.dumps(report)}\n".encode())
 
 
-async def _append(real: Real, engine: object, batch: Sequence[Proposal]) -> object:
-    numbers = [next(_numbers) for _ in batch]
-    for number, one in zip(numbers, batch, strict=True):
-        tell("append", number, time.monotonic_ns(), digest(one))
+async def _append_and_report(
+    real: OriginalFunction, engine: object, batch: Sequence[Proposal]
+) -> object:
+    numbers = [next(_append_numbers) for _ in batch]
+    for number, proposal in zip(numbers, batch, strict=True):
+        send_report("append", number, time.monotonic_ns(), compute_entry_digest(proposal))
     try:
         receipts = await real(engine, batch)
     except NotCommitted:
         for number in numbers:
-            tell("answer", number, time.monotonic_ns(), None)
+            send_report("answer", number, time.monotonic_ns(), None)
         raise
     for number, receipt in zip(numbers, receipts, strict=True):
-        tell("answer", number, time.monotonic_ns(), receipt.index)
+        send_report("answer", number, time.monotonic_ns(), receipt.index)
     return receipts
 
 
-async def _barrier(real: Real, engine: object) -> object:
+async def _run_barrier_and_report(real: OriginalFunction, engine: object) -> object:
     invoked, index = time.monotonic_ns(), await real(engine)
-    tell("barrier", invoked, time.monotonic_ns(), index)
+    send_report("barrier", invoked, time.monotonic_ns(), index)
     return index
 
 
-def _record(real: Real, context: Context, committed: CommittedEntry) -> object:
+def _record_and_report(
+    real: OriginalFunction, context: Context, committed: CommittedEntry
+) -> object:
     entry, waited = committed.entry, context.state.waiting
     payload = real(context, committed)
     decides = entry.key in waited and entry.key not in context.state.waiting
-    tell("applied", entry.index, entry.term, digest(entry), entry.key if decides else None)
+    send_report(
+        "applied",
+        entry.index,
+        entry.term,
+        compute_entry_digest(entry),
+        entry.key if decides else None,
+    )
     return payload
 
 
-class Orders:
-    """Each public method is an order."""
+class OrderHandler:
+    """Executes the orders that the test sends to a member. Each public method is an order, called by its name."""
 
     def __init__(self, bot: Bot) -> None:
         self._bot = bot
         self._delay, self._delayed = 0.0, 0
-        around(Ledger, "write", self._write)
+        wrap_function(Ledger, "write", self._write_with_delay)
 
     async def add_agent(self, name: str) -> str:
+        """Register an agent for the repository WAZAA, and return its token."""
         row = AgentRow(name, ("WAZAA",))
         return (await self._bot.operations.run(ADD_AGENT, OPERATOR_GRANT, row)).token
 
     async def hash(self) -> tuple[int, str]:
+        """Return the index of the last applied entry, and the hash of the state."""
         return self._bot.state.applied, compute_state_hash(self._bot.state)
 
     async def limit_files(self) -> None:
+        """Simulate a full disk by setting the process's limit for the size of files to zero."""
         resource.setrlimit(resource.RLIMIT_FSIZE, (0, 0))
 
     async def delay_writes(self, seconds: float) -> None:
+        """Simulate a slow disk by delaying each synced write to the ledger by ``seconds``."""
         self._delay, self._delayed = seconds, 0
 
     async def freeze_at(self, moment: str) -> None:
-        """At the next reply: when the lead is ``confirmed``, or while the request is ``leaving``."""
+        """Make the process stop itself with SIGSTOP when it writes its next reply to GitHub.
+
+        ``moment`` is ``confirmed`` for just after the leadership was confirmed, or ``leaving`` for while the
+        request is being sent.
+        """
         times = count()
 
         def freeze(body: object) -> None:
             marker = find_marker(str(body))
             if marker and not is_roll_up_marker(marker) and not next(times):
-                tell("seen", {"frozen_at": marker})
+                send_report("seen", {"frozen_at": marker})
                 os.kill(os.getpid(), signal.SIGSTOP)
 
-        def confirmed(real: Real, client: object, call: Any) -> object:
+        def freeze_before_call(real: OriginalFunction, client: object, call: Any) -> object:
             freeze(call.body)
             return real(client, call)
 
-        def leaving(real: Real, connection: object, request: Any) -> object:
+        def freeze_before_body(real: OriginalFunction, connection: object, request: Any) -> object:
             freeze(b"".join(request.stream))
             return real(connection, request)
 
         if moment == "confirmed":
-            around(HttpGitHub, "send", confirmed)
+            wrap_function(HttpGitHub, "send", freeze_before_call)
         else:
-            around(AsyncHTTP11Connection, "_send_request_body", leaving)
+            wrap_function(AsyncHTTP11Connection, "_send_request_body", freeze_before_body)
 
-    def _write(self, real: Real, ledger: Ledger, change: Change) -> object:
+    def _write_with_delay(self, real: OriginalFunction, ledger: Ledger, change: Change) -> object:
         if self._delay and change.sync:
             time.sleep(self._delay)
             self._delayed += 1
         return real(ledger, change)
 
-    async def _obey(self) -> None:
+    async def _execute_orders(self) -> None:
         lines = asyncio.StreamReader()
         protocol = partial(asyncio.StreamReaderProtocol, lines)
         await asyncio.get_running_loop().connect_read_pipe(protocol, sys.stdin)
         async for line in lines:
             name, *arguments = json.loads(line)
-            tell("done", await getattr(self, name)(*arguments))
+            send_report("done", await getattr(self, name)(*arguments))
         os._exit(1)
 
-    async def _report(self) -> None:
+    async def _report_status_forever(self) -> None:
         bot, group = self._bot, self._bot.group
         assert group is not None
         while True:
@@ -174,35 +194,37 @@ class Orders:
                 "pending": sum(map(len, (state.waiting, state.outbox, state.imports))),
                 "delayed": self._delayed,
             }
-            tell("seen", seen)
+            send_report("seen", seen)
             await asyncio.sleep(0.05)
 
 
 @asynccontextmanager
-async def _running(real: Real, settings: Settings, **more: object) -> AsyncIterator[Running]:
+async def _run_with_order_handler(
+    real: OriginalFunction, settings: Settings, **more: object
+) -> AsyncIterator[Running]:
     async with real(settings, TIMEOUTS, **more) as run:
-        orders = Orders(run.bot)
-        run.bot.supervisor.start_essential("orders", orders._obey())
-        run.bot.supervisor.start_essential("reports", orders._report())
+        orders = OrderHandler(run.bot)
+        run.bot.supervisor.start_essential("orders", orders._execute_orders())
+        run.bot.supervisor.start_essential("reports", orders._report_status_forever())
         yield run
 
 
-def _start(arguments: list[str]) -> int:
+def _start_member(arguments: list[str]) -> int:
     file, namespace, *patches = arguments
-    tell("seen", {"pid": os.getpid()})
+    send_report("seen", {"pid": os.getpid()})
     if namespace:
         with Path(namespace).open() as opened:
             assert ctypes.CDLL(None).setns(opened.fileno(), 0) == 0
     for patch in patches:
         PATCHES[patch]()
     for kind in (RaftEngine, EtcdEngine):
-        around(kind, "append", _append)
-        around(kind, "barrier", _barrier)
-    around(Context, "record", _record)
-    around(serve, "running", _running)
+        wrap_function(kind, "append", _append_and_report)
+        wrap_function(kind, "barrier", _run_barrier_and_report)
+    wrap_function(Context, "record", _record_and_report)
+    wrap_function(serve, "running", _run_with_order_handler)
     return main(["serve", "--group", file])
 
 
 if __name__ == "__main__":
-    vars(fork_server).update(main=_start, ENTRIES={})
-    sys.exit(fork_server.serve(sys.argv[1]))
+    vars(fork_server).update(main=_start_member, ENTRIES={})
+    sys.exit(fork_server.serve_forks(sys.argv[1]))

@@ -1,4 +1,7 @@
-"""Yjs clients of npm and of pycrdt that take the same orders. Each word of the pad is unique, and ends with a space."""
+"""Two Yjs clients, from npm and from pycrdt, that accept the same orders.
+
+Each word in the shared pad is unique, and ends with a space.
+"""
 
 import asyncio
 import json
@@ -13,17 +16,18 @@ from tests.end_to_end.process import ROOT
 
 PACKAGES = ROOT / ".clients/node_modules"
 Editor = Callable[[str, Any], Awaitable[Any]]
-"""See ``orders`` in ``with_yjs.mjs``."""
+"""A function that sends an order and its argument to a Yjs client. ``orders`` in ``with_yjs.mjs`` lists the orders."""
 
 
 @asynccontextmanager
-async def of_npm(name: str, token: str) -> AsyncIterator[Editor]:
+async def start_npm_editor(name: str, token: str) -> AsyncIterator[Editor]:
+    """Start the Yjs client from npm in a Node process, and yield a function that sends orders to it."""
     command = ("node", ROOT / "tests/clients/with_yjs.mjs", PACKAGES, name)
     process = await asyncio.create_subprocess_exec(
         *command, env=os.environ | {"ECOS_TOKEN": token}, stdin=PIPE, stdout=PIPE, limit=2**26
     )
 
-    async def obey(order: str, argument: Any) -> Any:
+    async def send_order(order: str, argument: Any) -> Any:
         assert process.stdin is not None
         assert process.stdout is not None
         process.stdin.write(f"{json.dumps([order, argument])}\n".encode())
@@ -32,7 +36,7 @@ async def of_npm(name: str, token: str) -> AsyncIterator[Editor]:
         return json.loads(line)
 
     try:
-        yield obey
+        yield send_order
     finally:
         if process.returncode is None:
             process.kill()
@@ -40,33 +44,38 @@ async def of_npm(name: str, token: str) -> AsyncIterator[Editor]:
 
 
 @asynccontextmanager
-async def of_pycrdt(name: str, token: str) -> AsyncIterator[Editor]:
+async def start_pycrdt_editor(name: str, token: str) -> AsyncIterator[Editor]:
+    """Create a pycrdt client in this process, and yield a function that executes orders with it."""
     client = Client(name, token)
 
-    async def obey(order: str, argument: Any) -> Any:
-        assert not client.told, client.told
+    async def execute_order(order: str, argument: Any) -> Any:
+        assert not client.server_notices, client.server_notices
         if order == "go":
-            return await client.go(argument)
+            return await client.switch_replica(argument)
         if order == "edit":
-            return [_edit(client, *one) for one in argument]
-        return str(client.pad), [f"{one['by']}: {one['text']}" for one in client.notes.values()]
+            return [_apply_edit(client, *edit) for edit in argument]
+        return str(client.pad), [f"{note['by']}: {note['text']}" for note in client.notes.values()]
 
     try:
-        yield obey
+        yield execute_order
     finally:
-        await client.go()
+        await client.switch_replica()
 
 
-def _edit(client: Client, what: str, word: str, share: float) -> str:
-    if what == "note":
+def _apply_edit(client: Client, operation: str, word: str, share: float) -> str:
+    """Add a note, or insert or delete a word in the pad. Return the deleted word, or an empty string.
+
+    ``share`` is the position in the pad, from 0 to 1.
+    """
+    if operation == "note":
         client.note(word)
         return ""
     text = str(client.pad).encode()
     start = text.rfind(b" ", 0, int(share * len(text))) + 1
-    if what == "insert":
+    if operation == "insert":
         client.type(f"{word} ", start)
         return ""
-    if gone := text[start : text.find(b" ", start) + 1]:
-        with client.editing():
-            del client.pad[start : start + len(gone)]
-    return gone.decode().strip()
+    if deleted := text[start : text.find(b" ", start) + 1]:
+        with client.send_edits():
+            del client.pad[start : start + len(deleted)]
+    return deleted.decode().strip()

@@ -1,4 +1,7 @@
-"""A network namespace and a small disk for each member. Only for a process that was started with :data:`UNSHARE`."""
+"""Gives each member its own network namespace and a small disk.
+
+This works only in a process that was started with :data:`UNSHARE`.
+"""
 
 import errno
 import os
@@ -11,11 +14,11 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 UNSHARE = ("unshare", "--map-root-user", "--net", "--mount")
-BRIDGE = "192.0.2.254"
+BRIDGE_ADDRESS = "192.0.2.254"
 PATH = f"{os.environ['PATH']}:/usr/sbin:/sbin"
 
 
-def _run(*command: object) -> str:
+def _run_command(*command: object) -> str:
     words = [*map(str, command)]
     done = subprocess.run(words, capture_output=True, text=True, check=False, env={"PATH": PATH})
     if done.returncode:
@@ -24,62 +27,80 @@ def _run(*command: object) -> str:
 
 
 @cache
-def obstacle() -> str | None:
-    """Why there can be no namespaces here."""
-    if not all(shutil.which(one, path=PATH) for one in ("unshare", "nsenter", "ip", "nft")):
+def explain_missing_namespaces() -> str | None:
+    """Return the reason why network namespaces cannot be created on this machine, or None if they can."""
+    if not all(shutil.which(program, path=PATH) for program in ("unshare", "nsenter", "ip", "nft")):
         return "network namespaces need Linux with util-linux, iproute2 and nftables"
     trial = 'ip link add type bridge; ip link add type veth; nft add table t; mount -t tmpfs t "$0"'
     try:
         with TemporaryDirectory() as folder:
-            _run(*UNSHARE, "sh", "-ec", trial, folder)
+            _run_command(*UNSHARE, "sh", "-ec", trial, folder)
     except OSError as error:
         return f"this user may not make network namespaces: {error}"
     return None
 
 
 class Machines:
-    """The disk of each is mounted at ``folder / name``. All of it ends with this process."""
+    """Simulated machines for the members: network namespaces on one bridge, each with a small disk.
+
+    The disk of a member is mounted at ``folder / name``. The namespaces and disks disappear when this process
+    ends.
+    """
 
     def __init__(self, folder: Path, names: Sequence[str]) -> None:
-        assert not _run("ip", "-oneline", "address"), f"start this with {' '.join(UNSHARE)}"
+        assert not _run_command("ip", "-oneline", "address"), f"start this with {' '.join(UNSHARE)}"
         self._folder = folder
         self.hosts = {name: f"192.0.2.{number}" for number, name in enumerate(names, 1)}
-        _run("ip", "link", "set", "lo", "up")
-        _run("ip", "link", "add", "switch", "up", "type", "bridge")
-        _run("ip", "address", "add", f"{BRIDGE}/24", "dev", "switch")
+        _run_command("ip", "link", "set", "lo", "up")
+        _run_command("ip", "link", "add", "switch", "up", "type", "bridge")
+        _run_command("ip", "address", "add", f"{BRIDGE_ADDRESS}/24", "dev", "switch")
         for name, host in self.hosts.items():
             (space := self.namespace(name)).touch()
-            _run("unshare", f"--net={space}", "true")
+            _run_command("unshare", f"--net={space}", "true")
             pair = ("type", "veth", "peer", "name", "eth0", "netns", space)
-            _run("ip", "link", "add", f"to-{name}", "up", "master", "switch", *pair)
-            _run(*self.enter(name), "ip", "address", "add", f"{host}/24", "dev", "eth0")
-            _run(*self.enter(name), "ip", "link", "set", "eth0", "up")
+            _run_command("ip", "link", "add", f"to-{name}", "up", "master", "switch", *pair)
+            _run_command(
+                *self.build_nsenter_prefix(name),
+                "ip",
+                "address",
+                "add",
+                f"{host}/24",
+                "dev",
+                "eth0",
+            )
+            _run_command(*self.build_nsenter_prefix(name), "ip", "link", "set", "eth0", "up")
             (folder / name).mkdir()
-            _run("mount", "-t", "tmpfs", "-o", "size=128m", "disk", folder / name)
+            _run_command("mount", "-t", "tmpfs", "-o", "size=128m", "disk", folder / name)
 
     def namespace(self, name: str) -> Path:
+        """Return the file that refers to the network namespace of the member ``name``."""
         return self._folder / f"{name}.net"
 
-    def enter(self, name: str) -> tuple[str, ...]:
+    def build_nsenter_prefix(self, name: str) -> tuple[str, ...]:
+        """Return the words that, in front of a command, run it in the namespace of the member ``name``."""
         return "nsenter", f"--net={self.namespace(name)}"
 
     def cut(self, name: str, unheard: Iterable[str], unreached: Iterable[str]) -> None:
-        """Drop the packets from ``unheard`` and to ``unreached``. GitHub and agents still reach the member."""
+        """Drop the member's packets from the members ``unheard`` and to the members ``unreached``.
+
+        GitHub and the agents still reach the member.
+        """
         rules = ["add table cut"]
         for hook, end, others in (("input", "saddr", unheard), ("output", "daddr", unreached)):
             rules.append(f"add chain cut {hook} {{ type filter hook {hook} priority 0; }}")
             rules += [f"add rule cut {hook} ip {end} {self.hosts[o]} counter drop" for o in others]
-        _run(*self.enter(name), "nft", ";".join(rules))
+        _run_command(*self.build_nsenter_prefix(name), "nft", ";".join(rules))
 
-    def dropped(self, name: str) -> int:
-        listed = _run(*self.enter(name), "nft", "list table cut")
+    def count_dropped_packets(self, name: str) -> int:
+        listed = _run_command(*self.build_nsenter_prefix(name), "nft", "list table cut")
         return sum(map(int, re.findall(r"packets (\d+)", listed)))
 
     def connect(self, name: str) -> None:
-        _run(*self.enter(name), "nft", "delete table cut")
+        """Undo ``cut`` for the member ``name``."""
+        _run_command(*self.build_nsenter_prefix(name), "nft", "delete table cut")
 
     def fill(self, name: str) -> Path:
-        """Returns the file that takes all free space."""
+        """Fill the disk of the member ``name``, and return the file that takes all free space."""
         path = self._folder / name / "filler"
         with path.open("ab", buffering=0) as file:
             try:

@@ -1,4 +1,4 @@
-"""What happens to a group while commands come in. Each scenario returns a line for the tally."""
+"""The scenarios that a group goes through while commands come in. Each returns a line for the test's summary."""
 
 import asyncio
 import json
@@ -13,79 +13,113 @@ from signal import SIGTERM
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.entry import Entry
 from tests.faults.builds import NEW_KIND
-from tests.faults.checks import log_of
-from tests.faults.faults import MAY_LEAD_ON, Fault
-from tests.faults.github import GitHub
-from tests.faults.processes import Group
+from tests.faults.checks import read_verified_log
+from tests.faults.faults import FAULTS_WITHOUT_FAILOVER, Fault
+from tests.faults.github import GroupSandbox
+from tests.faults.processes import ProcessGroup
 
-BACKLOG = 50
-"""The next fault waits until less is pending. Else a slow machine would do most of the work after the last one."""
+MAX_PENDING_BEFORE_FAULT = 50
+"""The next fault waits until less work than this is pending.
+
+Otherwise a slow machine would do most of the work after the last fault.
+"""
 
 
 @dataclass
 class Scenarios:
-    group: Group
-    github: GitHub
+    """Plays scenarios on a group. Each public method is a scenario, which a test's plan selects by name."""
+
+    group: ProcessGroup
+    github: GroupSandbox
     known: Mapping[str, Fault]
+    """The available faults, by name."""
     commands: int
     dice: Random
 
     async def faults(self, *kinds: str) -> str:
-        """In random order. Each kind hits the leader the first time. Of five members, two may have a fault at once."""
+        """Inject the faults ``kinds`` in random order while commands come in.
+
+        Each kind hits the leader the first time. In a group of five, two members may have a fault at once.
+        """
         done, at_leader = Counter[str](), set[str]()
-        further = [one for one in kinds if one not in MAY_LEAD_ON]
-        for nth, kind in enumerate(self.dice.sample(kinds, len(kinds))):
-            share = (self.commands - self.github.said.total()) // (len(kinds) - nth)
+        further = [fault_name for fault_name in kinds if fault_name not in FAULTS_WITHOUT_FAILOVER]
+        for position, kind in enumerate(self.dice.sample(kinds, len(kinds))):
+            share = (self.commands - self.github.said.total()) // (len(kinds) - position)
             both = len(self.group.members) >= 5 and kind in further and self.dice.random() < 0.7
             now = [kind, self.dice.choice(further)] if both else [kind]
-            await self._strike(now, share, leader=kind not in at_leader or self.dice.random() < 0.5)
+            await self._inject_during_commands(
+                now, share, leader=kind not in at_leader or self.dice.random() < 0.5
+            )
             at_leader.add(kind)
             done.update(now)
         return ", ".join(f"{kind}: {times}" for kind, times in sorted(done.items()))
 
-    async def _strike(self, kinds: Sequence[str], commands: int, *, leader: bool) -> None:
+    async def _inject_during_commands(
+        self, kinds: Sequence[str], commands: int, *, leader: bool
+    ) -> None:
+        """Inject the faults ``kinds`` at once, post commands before, during and after them, and wait for the
+        recovery.
+        """
         group, third = self.group, commands // 3
-        await group.until(lambda: group.seen("a").pending < BACKLOG)
-        await self.github.say(third)
+        await group.until(lambda: group.seen("a").pending < MAX_PENDING_BEFORE_FAULT)
+        await self.github.post_commands(third)
         async with asyncio.TaskGroup() as tasks, AsyncExitStack() as faults:
-            during = tasks.create_task(self.github.say(third))
+            during = tasks.create_task(self.github.post_commands(third))
             for kind in kinds:
-                dice, name = Random(self.dice.random()), await group.leader()
+                dice, name = Random(self.dice.random()), await group.wait_for_acting_leader()
                 if not leader:
-                    name = dice.choice([one for one in group.well if one != name])
+                    name = dice.choice(
+                        [
+                            member_name
+                            for member_name in group.members_without_fault
+                            if member_name != name
+                        ]
+                    )
                 print(f"{kind} at {name}, entry {group.seen(name).applied}", flush=True)
                 group.troubled.add(name)
                 await faults.enter_async_context(self.known[kind](group, name, dice))
             await during
-            if not MAY_LEAD_ON.intersection(kinds):
-                await group.leader()
-            await group.goes_on()
-        await self.github.say(commands - 2 * third)
-        await self._recovered()
+            if not FAULTS_WITHOUT_FAILOVER.intersection(kinds):
+                await group.wait_for_acting_leader()
+            await group.wait_for_new_decision()
+        await self.github.post_commands(commands - 2 * third)
+        await self._wait_for_recovery()
 
-    async def _recovered(self) -> None:
+    async def _wait_for_recovery(self) -> None:
         group = self.group
-        head = max(one.seen.applied for one in group.members.values())
-        await group.until(lambda: all(one.seen.applied > head for one in group.members.values()))
-        await group.healthy()
+        head = max(member.seen.applied for member in group.members.values())
+        await group.until(
+            lambda: all(member.seen.applied > head for member in group.members.values())
+        )
+        await group.wait_until_all_healthy()
         group.troubled.clear()
 
     async def frozen(self, moment: str, wakes: str) -> str:
-        """The leader wakes ``soon``, when another has written its reply and not checked it yet, or ``late``, when all
-        work is done. It is cut off, so that nobody tells it.
+        """Freeze the leader while it has replies to write, and assert that it finishes at most the request in flight.
+
+        ``wakes`` is ``soon`` to thaw it when another member has written its reply but has not checked that
+        yet, or ``late`` to thaw it when all work is done. The leader is cut off, so that no member tells it
+        about the new leader.
         """
         group, github, machines = self.group, self.github, self.group.machines
         assert machines is not None
-        name = await self._freeze_writer(moment)
-        pending = max(one.seen.pending for one in group.members.values())
+        name = await self._freeze_leader_with_pending_writes(moment)
+        pending = max(member.seen.pending for member in group.members.values())
         group.troubled.add(name)
-        machines.cut(name, group.well, group.well)
-        await group.leader()
+        machines.cut(name, group.members_without_fault, group.members_without_fault)
+        await group.wait_for_acting_leader()
         if wakes == "soon":
             github.awaited = group.seen(name).frozen_at
-            await group.until(lambda: github.shows(github.awaited))
+            await group.until(lambda: github.count_comments_with_marker(github.awaited))
         else:
-            await group.until(lambda: not any(group.seen(one).pending for one in group.well))
+            await group.until(
+                lambda: (
+                    not any(
+                        group.seen(member_name).pending
+                        for member_name in group.members_without_fault
+                    )
+                )
+            )
         before = github.writes[name]
         group.members[name].thaw()
         await group.until(lambda: not group.seen(name).acts)
@@ -93,17 +127,19 @@ class Scenarios:
         late = github.writes[name] - before
         assert late <= (moment == "leaving"), f"{late} writes by a former leader"
         machines.connect(name)
-        await self._recovered()
+        await self._wait_for_recovery()
         return f"frozen with {pending} pending, it made {late} more writes"
 
-    async def _freeze_writer(self, moment: str) -> str:
-        """Writes pile up while no member gets a token."""
+    async def _freeze_leader_with_pending_writes(self, moment: str) -> str:
+        """Let writes pile up by giving no member a token, then freeze the leader at ``moment`` and return its name."""
         group, github = self.group, self.github
         github.tokens.clear()
-        await github.say(self.commands, pause=0)
+        await github.post_commands(self.commands, pause=0)
         await group.until(lambda: group.seen("a").pending >= self.commands)
-        await group.until(lambda: any(group.seen(one).acts for one in github.waiting))
-        name = await group.leader()
+        await group.until(
+            lambda: any(group.seen(member_name).acts for member_name in github.waiting)
+        )
+        name = await group.wait_for_acting_leader()
         if moment == "token":
             group.members[name].freeze()
             github.tokens.set()
@@ -114,62 +150,80 @@ class Scenarios:
         return name
 
     async def upgrade(self, *newer: str) -> str:
-        """``newer``: the patches that make the next release."""
+        """Upgrade the members one by one under load, with one rollback, and assert that the old build is
+        refused afterwards.
+
+        ``newer`` names the patches that make the next release.
+        """
         group = self.group
         first, *others, last = group.members
-        steps = [(first, newer), *((one, newer) for one in others)]
+        steps = [(first, newer), *((member_name, newer) for member_name in others)]
         steps += [(last, ()), (first, ()), (first, newer), (last, newer)]
         share = self.commands // (len(steps) + 1)
         for name, build in steps:
             before = group.seen(name).applied
-            await self._replace(name, build, share)
+            await self._restart_with_build(name, build, share)
         assert await group.members[first].end(SIGTERM) == 0
         older = await group.start(first)
         older.may_end = True
         await group.until(lambda: older.ended.done() or older.seen.replica)
         assert "newer ecos" in older.said, "the older ecos starts after the upgrade"
         await group.start(first, *newer)
-        await self.github.say(self.commands - self.github.said.total())
-        await self._recovered()
-        return self._versions(before)
+        await self.github.post_commands(self.commands - self.github.said.total())
+        await self._wait_for_recovery()
+        return self._check_version_switch(before)
 
-    async def _replace(self, name: str, build: Sequence[str], commands: int) -> None:
+    async def _restart_with_build(self, name: str, build: Sequence[str], commands: int) -> None:
         group, member = self.group, self.group.members[name]
         print(f"{name} gets {build}, entry {member.seen.applied}", flush=True)
         async with asyncio.TaskGroup() as tasks:
-            tasks.create_task(self.github.say(commands, pause=0.1))
+            tasks.create_task(self.github.post_commands(commands, pause=0.1))
             group.troubled.add(name)
             assert await member.end(SIGTERM) == 0, member.said
-            await group.until(lambda: any(group.seen(one).elected for one in group.well))
+            await group.until(
+                lambda: any(
+                    group.seen(member_name).elected for member_name in group.members_without_fault
+                )
+            )
             await group.start(name, *build)
-        await self._recovered()
-        await group.goes_on()
-        wrong = _rules(log_of(group, name)).keys() - {(False, 0), (True, 1)}
+        await self._wait_for_recovery()
+        await group.wait_for_new_decision()
+        wrong = _count_decisions_by_version(read_verified_log(group, name)).keys() - {
+            (False, 0),
+            (True, 1),
+        }
         assert not wrong, "decisions by the wrong rules"
 
-    def _versions(self, before: int) -> str:
-        """``before``: an entry that the last older member had applied."""
-        log = log_of(self.group, "a")
-        agreed, rules = _agreed(log), _rules(log)
+    def _check_version_switch(self, before: int) -> str:
+        """Assert that the new version took effect only after the last old member had stopped, and return a summary.
+
+        ``before`` is the index of an entry that the last old member had applied.
+        """
+        log = read_verified_log(self.group, "a")
+        agreed, rules = _find_upgrade_index(log), _count_decisions_by_version(log)
         assert agreed > before, "the version was raised while an older member ran"
         assert rules.keys() == {(False, 0), (True, 1)}, f"decisions by the wrong rules: {rules}"
-        used = [one.index for one in log if NEW_KIND.encode() in one.payload]
+        used = [entry.index for entry in log if NEW_KIND.encode() in entry.payload]
         assert used[0] == agreed < used[-1], "the new kind must begin at the agreed entry"
         return f"{rules[False, 0]} decisions by the old rules, then {rules[True, 1]} by the new"
 
 
-def _agreed(log: Sequence[Entry]) -> float:
-    """The entry from which the newer version holds."""
-    changes = {one.index: json.loads(one.payload) for one in log if one.kind == "group-changed"}
-    rules = {at: one["agreed"]["rules"] for at, one in changes.items() if one.get("agreed")}
+def _find_upgrade_index(log: Sequence[Entry]) -> float:
+    """Return the index of the entry from which the newer version applies, or infinity if there is none."""
+    changes = {
+        entry.index: json.loads(entry.payload) for entry in log if entry.kind == "group-changed"
+    }
+    rules = {
+        at: change["agreed"]["rules"] for at, change in changes.items() if change.get("agreed")
+    }
     return min((at for at in rules if rules[at] > RULES_VERSION), default=math.inf)
 
 
-def _rules(log: Sequence[Entry]) -> Counter[tuple[bool, int]]:
-    """Decisions, by whether they follow that entry, and by how much newer their rules are."""
-    agreed = _agreed(log)
+def _count_decisions_by_version(log: Sequence[Entry]) -> Counter[tuple[bool, int]]:
+    """Count the decisions by whether they come after the upgrade entry, and by how much newer their rules are."""
+    agreed = _find_upgrade_index(log)
     return Counter(
-        (one.index > agreed, json.loads(one.payload)["rules"] - RULES_VERSION)
-        for one in log
-        if one.kind == "decided"
+        (entry.index > agreed, json.loads(entry.payload)["rules"] - RULES_VERSION)
+        for entry in log
+        if entry.kind == "decided"
     )

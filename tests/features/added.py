@@ -1,4 +1,4 @@
-"""Adds a feature for the length of a test."""
+"""Registers an additional feature for the length of a test."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -8,7 +8,8 @@ from bot.orchestrator.feature import Feature, register_feature_rows
 
 
 @contextmanager
-def added(feature: Feature) -> Iterator[None]:
+def register_extra_feature(feature: Feature) -> Iterator[None]:
+    """Register ``feature`` beside the shipped features for the length of the block."""
     register_feature_rows((*FEATURES, feature))
     try:
         yield

@@ -1,4 +1,4 @@
-"""Each command, fact and message has its row in each table that needs one, in the core or in a feature."""
+"""Each command, fact and message is registered in every registry that needs it, by the core or by a feature."""
 
 from collections import Counter
 from dataclasses import fields
@@ -22,43 +22,49 @@ from bot.record.message import Message
 from bot.registry import Registry
 from bot.state.fold.facts import FOLDS
 from bot.state.kept import get_maintained_aspects
-from tests.features.added import added
+from tests.features.added import register_extra_feature
 from tests.orchestrator.decider import Decider
-from tests.record.nouns import nouns_of
+from tests.record.nouns import list_record_subclasses
 
-COMMANDS = {one.__name__ for one in Command.__subclasses__()}
-"""Names, for a dataclass with slots is made anew, and its first class may live on for a while."""
+COMMANDS = {command_type.__name__ for command_type in Command.__subclasses__()}
+"""The commands by name, because a dataclass with slots is created twice, and its first class may live on for
+a while.
+"""
 
 
-def test_each_command_has_one_row_and_one_meaning() -> None:
+def test_each_command_has_exactly_one_spec_and_one_handler() -> None:
     rows = Counter(row.value.__name__ for row in list_command_specs())
-    meanings = Counter(one.command.__name__ for one in COMMAND_HANDLERS.rows)
+    meanings = Counter(handler.command.__name__ for handler in COMMAND_HANDLERS.rows)
 
     assert rows == meanings == Counter(COMMANDS)
 
 
-def test_each_fact_folds_once_and_all_that_is_told_has_one_sentence() -> None:
-    facts = Counter(nouns_of(Fact))
-    told = facts + Counter(nouns_of(WriteDetail)) + Counter(nouns_of(FeatureInbound))
+def test_each_fact_has_one_fold_and_each_logged_type_has_one_description() -> None:
+    facts = Counter(list_record_subclasses(Fact))
+    told = (
+        facts
+        + Counter(list_record_subclasses(WriteDetail))
+        + Counter(list_record_subclasses(FeatureInbound))
+    )
 
     assert Counter(row.fact for row in FOLDS.rows) == facts
     assert Counter(row.fact for row in LOG_DESCRIPTIONS.rows) == told
 
 
-def test_each_action_and_each_aspect_that_is_kept_true_has_one_row() -> None:
-    actions = {(noun, None) for noun in nouns_of(Action) if noun is not Refresh}
+def test_each_action_and_each_refreshed_aspect_has_exactly_one_write_kind() -> None:
+    actions = {(noun, None) for noun in list_record_subclasses(Action) if noun is not Refresh}
     rows = Counter((row.action, row.aspect) for row in WRITE_KINDS.rows)
 
     assert rows == Counter(actions | {(Refresh, aspect) for aspect in get_maintained_aspects()})
 
 
-def test_each_message_has_one_wording() -> None:
+def test_each_message_type_has_exactly_one_renderer() -> None:
     told = Counter(row.message for row in MESSAGE_RENDERERS.rows)
 
-    assert told == Counter(nouns_of(Message))
+    assert told == Counter(list_record_subclasses(Message))
 
 
-def test_the_rule_of_a_feature_is_asked_after_those_of_the_core() -> None:
+def test_feature_rule_runs_after_the_core_rules() -> None:
     def rule(inbound: Inbound, situation: Situation) -> Decision:
         return (
             Decision((OperatorAnswered(()),))
@@ -66,13 +72,13 @@ def test_the_rule_of_a_feature_is_asked_after_those_of_the_core() -> None:
             else EMPTY_DECISION
         )
 
-    with added(Feature(rules=(rule,))):
-        decided = Decider().decided("1/0", OperatorSpoke("root", ("help",)), ())
+    with register_extra_feature(Feature(rules=(rule,))):
+        decided = Decider().build_decided_entry("1/0", OperatorSpoke("root", ("help",)), ())
 
     assert decided.facts[1:] == (OperatorAnswered(()),)
 
 
-def test_the_rows_of_each_field_of_a_feature_reach_a_registry() -> None:
+def test_every_field_of_a_feature_is_added_to_a_registry() -> None:
     registries = [value for value in vars(declaration).values() if isinstance(value, Registry)]
     filled = [registry.rows[len(registry.core) :] for registry in registries]
 

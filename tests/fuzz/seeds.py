@@ -1,4 +1,4 @@
-"""Valid inputs for each target, and fragments to insert into them."""
+"""Valid inputs for each fuzz target, and fragments to insert into them."""
 
 import re
 from pathlib import Path
@@ -25,15 +25,18 @@ FRAGMENTS = (
     *("\n# References\n- ", " et al. ", " (2020) ", "doi:10.5555/1", "arXiv:2001.00001"),
     *("!!set ", "!!binary ", "!!omap ", "!!str ", "&a ", "*a", "<<: ", "? ", "\\U", "%YAML "),
 )
+"""Characters and snippets of syntax that the fuzzers insert into valid inputs."""
 
 
-def seeds(target: str) -> list[bytes]:
+def build_seed_inputs(target: str) -> list[bytes]:
+    """Return valid inputs for the fuzz target with this name."""
     if target == "updates":
-        return [*map(_edits, range(30))]
-    return [text.encode(errors="surrogatepass") for text in _texts(target)]
+        return [*map(_generate_yjs_updates, range(30))]
+    return [text.encode(errors="surrogatepass") for text in _collect_seed_texts(target)]
 
 
-def _texts(target: str) -> list[str]:
+def _collect_seed_texts(target: str) -> list[str]:
+    """Return valid texts for a fuzz target, taken from the command examples, the docs and the test data."""
     if target == "commands":
         return [example for row in list_command_specs() for example in row.examples]
     if target == "configuration":
@@ -41,13 +44,13 @@ def _texts(target: str) -> list[str]:
             page.read_text("utf-8") for page in sorted(TESTS.parent.glob("docs/**/*.md"))
         )
         needed = "ECOS_APP_ID=1\nECOS_PRIVATE_KEY=k\nECOS_WEBHOOK_SECRET=s\n"
-        settings = (f"{needed}{one.name}='{one.default}'" for one in VARIABLES[4:])
+        settings = (f"{needed}{variable.name}='{variable.default}'" for variable in VARIABLES[4:])
         return [*re.findall(r"(?s)```ya?ml\n(.*?)```", pages), *settings]
     if target == "papers":
         labelled = yaml.safe_load(
             (TESTS / "features/drafts/research/references.yml").read_text("utf-8")
         )
-        return [f"# References\n{one['line']}" for one in labelled["references"]]
+        return [f"# References\n{reference['line']}" for reference in labelled["references"]]
     files = sorted(TESTS.glob("scenarios/comments/*.txt"))
     scenarios = "".join(file.read_text("utf-8") for file in files)
     return [
@@ -56,7 +59,8 @@ def _texts(target: str) -> list[str]:
     ]
 
 
-def _edits(seed: int) -> bytes:
+def _generate_yjs_updates(seed: int) -> bytes:
+    """Return random Yjs updates of three clients, packed into one input for the target ``updates``."""
     dice, writers, sent = Random(seed), [Writer("anna", client) for client in (1, 2, 3)], []
     for _ in range(1 + seed // 3):
         writer, other = dice.sample(writers, 2)

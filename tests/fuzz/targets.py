@@ -1,4 +1,4 @@
-"""One function for each reader. It takes any bytes, and raises if the reader breaks a promise."""
+"""The fuzz targets, one for each parser. A target takes any bytes, and raises if the parser breaks an invariant."""
 
 from collections.abc import Callable
 from contextlib import suppress
@@ -47,8 +47,11 @@ GRAMMAR = build_grammar(aliases=("wazaa", "fluence"))
 _CONTROLS = dict.fromkeys(range(3), "\ufffd")
 
 
-def _text(data: bytes) -> str:
-    """With lone surrogates, which GitHub's JSON may contain."""
+def _decode_text(data: bytes) -> str:
+    """Decode fuzz input as UTF-8, keeping lone surrogates, which GitHub's JSON may contain.
+
+    If the input has other invalid bytes, all invalid bytes are dropped.
+    """
     try:
         return data.decode(errors="surrogatepass")
     except UnicodeDecodeError:
@@ -56,18 +59,19 @@ def _text(data: bytes) -> str:
 
 
 def links(data: bytes) -> None:
-    document = parse_markdown(text := _text(data))
+    """Check that Markdown and link parsing give valid offsets, and that adding a section keeps people's text."""
+    document = parse_markdown(text := _decode_text(data))
     for piece in (piece for line in document.lines for piece in line.pieces):
         assert 0 <= piece.start < piece.end <= document.read_to <= len(text)
         if piece.kind is InlineKind.TEXT:
             assert piece.text == text[piece.start : piece.end].translate(_CONTROLS)
     for description in (False, True):
-        said = read_links(document, GRAMMAR, description=description)
-        for claim in (*said.claims, *apply_closing_keywords(said.claims)):
+        parsed_links = read_links(document, GRAMMAR, description=description)
+        for claim in (*parsed_links.claims, *apply_closing_keywords(parsed_links.claims)):
             assert 0 <= claim.start < claim.end <= min(len(text), claim.start + MAX_EVIDENCE_CHARS)
             assert 0 <= claim.mention.start < claim.mention.end <= len(text)
-        for one in said.unread:
-            assert 0 <= one.start < one.end <= len(text)
+        for unread_link in parsed_links.unread:
+            assert 0 <= unread_link.start < unread_link.end <= len(text)
     people = strip_sections(text)
     with suppress(SectionPlacementError):
         placed = set_section(text, "plan", "words")
@@ -77,7 +81,8 @@ def links(data: bytes) -> None:
 
 
 def commands(data: bytes) -> None:
-    for placed in parse_commands(text := _text(data), GRAMMAR):
+    """Check that command parsing gives valid offsets and results that can be serialized."""
+    for placed in parse_commands(text := _decode_text(data), GRAMMAR):
         assert 0 <= placed.start < placed.end <= len(text)
         if isinstance(placed.command, Mistake):
             assert placed.start <= placed.command.start <= placed.command.end <= placed.end
@@ -89,29 +94,36 @@ def commands(data: bytes) -> None:
 
 
 def plans(data: bytes) -> None:
-    text = strip_sections(_text(data))
+    """Check that the entries parsed from a plan have valid offsets, nesting and texts."""
+    text = strip_sections(_decode_text(data))
     entries = read_entries(parse_markdown(text), GRAMMAR, 200)
-    for nth, entry in enumerate(entries):
+    for index, entry in enumerate(entries):
         assert entry.words == to_plain_line(entry.words, 200) != ""
         assert 0 <= entry.start < entry.end <= len(text)
         assert entry.ticked is None or entry.kind is EntryKind.TASK
-        assert entry.under is None or entry.under < nth
-        assert all(entry.start <= one.start < one.end <= len(text) for one in entry.mentions)
+        assert entry.under is None or entry.under < index
+        assert all(
+            entry.start <= mention.start < mention.end <= len(text) for mention in entry.mentions
+        )
         assert sanitize_quotation(quotation := sanitize_quotation(entry.words)) == quotation
         assert all(extract_keywords(entry.words))
     codec.dump(build_marks((), text.split("\n")[:5], None))
 
 
 def papers(data: bytes) -> None:
-    text = _text(data)
-    for one in find_references(text):
-        assert one.id or one.title
-        assert not one.id or Paper(one.id, "").url
-        codec.dump(match_closest_paper(one, [Paper("10.5555/1", one.title, one.authors)]))
+    """Check that each reference parsed from a bibliography has an id or a title, and that results can be serialized."""
+    text = _decode_text(data)
+    for reference in find_references(text):
+        assert reference.id or reference.title
+        assert not reference.id or Paper(reference.id, "").url
+        codec.dump(
+            match_closest_paper(reference, [Paper("10.5555/1", reference.title, reference.authors)])
+        )
     codec.dump(find_unparsed_entries(text))
 
 
 def configuration(data: bytes) -> None:
+    """Check that the parsers of configuration files, the policy and saved settings raise only the expected errors."""
     for kind in (FileKind.OWNER, FileKind.REPOSITORY):
         codec.dump(build_config_file_record(data, kind, RepoName("octo", "docs"), None))
     with suppress(NotTextError, Misconfigured):
@@ -129,7 +141,11 @@ def configuration(data: bytes) -> None:
 
 
 def updates(data: bytes) -> None:
-    """``data``: updates by one agent, each after its length. Pads are not compared: see docs/dev/formats.md."""
+    """Check that accepted Yjs updates give the same notes and clocks when they are applied in reverse order.
+
+    ``data`` holds updates by one agent, each after its length. Pads are not compared: see
+    docs/dev/formats.md.
+    """
     document, reader = Document(), BinaryReader(data)
     accepted: list[bytes] = []
     with suppress(UserMistake):
@@ -138,8 +154,8 @@ def updates(data: bytes) -> None:
                 decode_update(reader.read_block()), document, "anna", (1, 2, 3), NOW
             )
             accepted += (parts := [*map(encode_update, split_update(checked.accepted))])
-            _add(document, parts)
-    _add(replica := Document(), accepted[::-1])
+            _apply_accepted_updates(document, parts)
+    _apply_accepted_updates(replica := Document(), accepted[::-1])
     assert (replica.notes, replica.clocks) == (document.notes, document.clocks)
     assert count_utf16_units(document.pad) <= sum(document.clocks.values())
     with suppress(UserMistake):
@@ -147,7 +163,8 @@ def updates(data: bytes) -> None:
         document.encode_missing_update(data[-3:])
 
 
-def _add(document: Document, accepted: list[bytes]) -> None:
+def _apply_accepted_updates(document: Document, accepted: list[bytes]) -> None:
+    """Add updates that passed the authorship check to ``document``, and fail if it refuses one."""
     try:
         for update in accepted:
             document.add_update(update)
@@ -158,3 +175,4 @@ def _add(document: Document, accepted: list[bytes]) -> None:
 TARGETS: dict[str, Callable[[bytes], None]] = {
     target.__name__: target for target in (links, commands, plans, papers, configuration, updates)
 }
+"""The fuzz targets by name."""

@@ -32,7 +32,7 @@ def refusal(text: str) -> tuple[int, str]:
     return refused.value.line, refused.value.words
 
 
-def test_a_false_entity_in_an_address_stays_as_it_is() -> None:
+def test_invalid_html_entity_in_a_url_does_not_break_link_parsing() -> None:
     address = f"https://github.com/o/r/issues/&#51;?{HUGE_ENTITY}"
 
     (claim,) = find_links(f'See <a href="{address}">this</a>', GRAMMAR)
@@ -41,36 +41,38 @@ def test_a_false_entity_in_an_address_stays_as_it_is() -> None:
 
 
 @pytest.mark.parametrize("struck", [HUGE_ENTITY, "& not this;"], ids=["number", "words"])
-def test_a_false_entity_that_is_struck_is_no_part_of_a_plan(struck: str) -> None:
+def test_struck_through_invalid_html_entity_is_left_out_of_a_plan_entry(struck: str) -> None:
     assert planned(f"- [ ] a &amp; b ~~{struck}~~") == ["a & b"]
 
 
 @pytest.mark.parametrize("source", ["<pre>\n\na", "<pre>\n  \na", "`a\n\u3000\nb`"])
-def test_a_blank_row_within_markup_is_no_line(source: str) -> None:
+def test_blank_line_inside_pre_or_inline_code_is_skipped(source: str) -> None:
     first, _, last = source.split("\n")
 
     assert [source[line.start : line.end] for line in parse_markdown(source).lines] == [first, last]
 
 
 @pytest.mark.parametrize("escape", [r"\U00110000", r"\UFFFFFFFF"])
-def test_a_wrong_escape_after_a_mistake_in_yaml_does_not_hide_it(escape: str) -> None:
+def test_yaml_syntax_error_is_reported_despite_a_later_invalid_unicode_escape(escape: str) -> None:
     line, words = refusal(f'a: [}}\n"{escape}"')
 
     assert line == 1
     assert words.startswith("expected the node content, but found '}'")
 
 
-def test_a_long_comment_between_brackets_is_read_once() -> None:
+def test_long_yaml_comment_between_brackets_does_not_take_quadratic_time() -> None:
     line, words = refusal(f"a: [ #{'a' * 400_000}\n, ]")
 
     assert line == 2
     assert words.startswith("expected the node content, but found ','")
 
 
-def test_a_trailer_of_many_numbers_is_read_once() -> None:
+def test_depends_on_trailer_with_many_numbers_does_not_take_quadratic_time() -> None:
     source = "Depends-On: wazaa " + " ".join(map(str, range(7, 12_000)))
 
-    assert [one.meant for one in read_links(parse_markdown(source), GRAMMAR).unread] == ["wazaa#7"]
+    assert [
+        unread_link.meant for unread_link in read_links(parse_markdown(source), GRAMMAR).unread
+    ] == ["wazaa#7"]
 
 
 @pytest.mark.parametrize(
@@ -80,14 +82,14 @@ def test_a_trailer_of_many_numbers_is_read_once() -> None:
         *("<pre>\n\na", "# a", "a\n#", "a\n= ", "- a\r\n  -\r\n"),
     ],
 )  # fmt: skip
-def test_a_block_is_the_same_in_a_long_text(block: str) -> None:
+def test_markdown_block_is_parsed_the_same_in_short_and_long_texts(block: str) -> None:
     """Long texts are parsed without the rules that they do not need."""
     short, long = (parse_markdown(f"{'x' * length}\n\n{block}").lines[1:] for length in (1, 5_000))
 
-    assert [(one.block, one.text) for one in long] == [(one.block, one.text) for one in short]
+    assert [(line.block, line.text) for line in long] == [(line.block, line.text) for line in short]
 
 
-def test_a_long_run_of_accents_is_not_sorted() -> None:
+def test_normalizing_a_long_run_of_combining_accents_does_not_take_quadratic_time() -> None:
     """Unicode's normalization sorts such a run in quadratic time."""
     name = "É" + "\u0301" * 200_000 + "\u0316" * 200_000
 
@@ -95,7 +97,7 @@ def test_a_long_run_of_accents_is_not_sorted() -> None:
 
 
 @pytest.mark.parametrize("kind", ["section", "end"])
-def test_the_lines_of_a_false_section_are_not_counted_one_by_one(kind: str) -> None:
+def test_forged_section_markers_do_not_cost_a_function_call_per_line(kind: str) -> None:
     body = "\n" * 30_000 + f"<!-- ecos:{kind} plan 29000 {'0' * 20} -->\n" * 64 + "\n" * 30_000
     profile = Profile()
 
@@ -106,12 +108,12 @@ def test_the_lines_of_a_false_section_are_not_counted_one_by_one(kind: str) -> N
 @pytest.mark.parametrize(
     ("number", "meant"), [("31", "#31"), ("9" * 60_000, None), ("٣", None)], ids=range(3)
 )
-def test_only_the_name_of_an_item_is_suggested_for_a_trailer(
+def test_bare_number_in_a_trailer_gets_a_suggestion_only_if_it_is_a_valid_issue_number(
     number: str, meant: str | None
 ) -> None:
     said = read_links(parse_markdown(f"Depends-On: {number}"), GRAMMAR, description=True)
 
-    assert (said.claims, [one.meant for one in said.unread]) == ((), [meant])
+    assert (said.claims, [unread_link.meant for unread_link in said.unread]) == ((), [meant])
 
 
 @pytest.mark.parametrize(
@@ -124,7 +126,7 @@ def test_only_the_name_of_an_item_is_suggested_for_a_trailer(
         "\f\n{}\n===",
     ],
 )
-def test_a_paragraph_may_begin_with_a_row_of_unusual_blanks(form: str) -> None:
+def test_link_offsets_are_correct_after_a_line_of_unicode_whitespace(form: str) -> None:
     source = form.format("Depends on #1")
 
     (claim,) = find_links(source, GRAMMAR)
@@ -133,5 +135,7 @@ def test_a_paragraph_may_begin_with_a_row_of_unusual_blanks(form: str) -> None:
 
 
 @pytest.mark.parametrize(("source", "lines"), [("\x1e", []), ("a\n\nb\n\x85", ["a", "b"])])
-def test_a_row_that_only_python_calls_blank_is_counted(source: str, lines: list[str]) -> None:
+def test_line_offsets_are_correct_with_control_characters_that_python_treats_as_blank(
+    source: str, lines: list[str]
+) -> None:
     assert [source[line.start : line.end] for line in parse_markdown(source).lines] == lines

@@ -1,4 +1,4 @@
-"""The reader's requests exist at GitHub, and it can read the examples of GitHub's own description."""
+"""The reader's requests exist in GitHub's OpenAPI description, and the reader can parse that description's examples."""
 
 import asyncio
 from collections.abc import Callable
@@ -20,8 +20,8 @@ from bot.github.reader import (
     read_user,
 )
 from bot.vocabulary import Permission, UserId
-from tests.conformance.github_schema import Conformance
-from tests.github.app import HERE, INSTALLATION, Clock, key
+from tests.conformance.github_schema import GitHubSchema
+from tests.github.app import CLOCK_START, INSTALLATION, Clock, get_app_key
 from tests.github.test_reader import CALLS
 
 EXAMPLES: dict[str, Callable[[Outcome], object]] = {
@@ -36,17 +36,19 @@ EXAMPLES: dict[str, Callable[[Outcome], object]] = {
 
 
 @pytest.fixture(scope="module")
-def github(conformance_data: Path) -> Conformance:
-    return Conformance.load(str(conformance_data.parent))
+def github(conformance_data: Path) -> GitHubSchema:
+    return GitHubSchema.load(str(conformance_data.parent))
 
 
-def examples(github: Conformance, path: str, method: str = "get", status: str = "200") -> list[Any]:
+def examples(
+    github: GitHubSchema, path: str, method: str = "get", status: str = "200"
+) -> list[Any]:
     responses = github.api["paths"][path][method]["responses"]
     content = responses[status]["content"]["application/json"]
     return [resolved(github, each)["value"] for each in content["examples"].values()]
 
 
-def resolved(github: Conformance, node: Any) -> Any:
+def resolved(github: GitHubSchema, node: Any) -> Any:
     while isinstance(node, dict) and ("$ref" in node or "$ref" in node.get("value", ())):
         found: Any = github.api
         for part in (node.get("$ref") or node["value"]["$ref"]).split("/")[1:]:
@@ -56,22 +58,26 @@ def resolved(github: Conformance, node: Any) -> Any:
 
 
 @pytest.mark.parametrize("path", CALLS)
-def test_githubs_description_has_each_call(github: Conformance, path: str) -> None:
+def test_each_read_request_exists_in_githubs_openapi_description(
+    github: GitHubSchema, path: str
+) -> None:
     github.check_request("GET", path, b"")
-    template, operation = github._operation("GET", path)
+    template, operation = github._find_operation("GET", path)
     known = [resolved(github, each)["name"] for each in operation.get("parameters", [])]
     assert {name for name, _ in CALLS[path].query} <= set(known), template
 
 
 @pytest.mark.parametrize("path", EXAMPLES)
-def test_githubs_own_examples_are_read(github: Conformance, path: str) -> None:
+def test_example_responses_from_githubs_openapi_description_are_parsed(
+    github: GitHubSchema, path: str
+) -> None:
     found = examples(github, path)
     assert found
     for each in found:
         assert EXAMPLES[path](GitHubAnswer(200, {}, each))
 
 
-def test_githubs_example_of_a_permission_is_read(github: Conformance) -> None:
+def test_githubs_example_permission_response_is_parsed_as_admin(github: GitHubSchema) -> None:
     for each in examples(github, "/repos/{owner}/{repo}/collaborators/{username}/permission"):
         user = UserId(each["user"]["id"])
         assert read_permission(GitHubAnswer(200, {}, each), user) is Permission.ADMIN
@@ -81,7 +87,9 @@ async def _never(call: Call) -> Outcome:
     raise AssertionError(call)
 
 
-def test_the_request_for_a_token_exists_and_its_example_is_taken(github: Conformance) -> None:
+def test_token_request_matches_the_openapi_description_and_its_example_is_accepted(
+    github: GitHubSchema,
+) -> None:
     template = "/app/installations/{installation_id}/access_tokens"
     asked: list[Call] = []
 
@@ -90,7 +98,7 @@ def test_the_request_for_a_token_exists_and_its_example_is_taken(github: Conform
             asked.append(call)
             return GitHubAnswer(201, {}, examples(github, template, "post", "201")[0])
 
-        auth = AppAuth("1", key(), Clock(HERE))
+        auth = AppAuth("1", get_app_key(), Clock(CLOCK_START))
         token = await auth.get_installation_token(INSTALLATION, exchange)
         assert token is await auth.get_installation_token(INSTALLATION, _never)
 

@@ -1,4 +1,4 @@
-"""A comment that named what is hidden by now: it goes, and another one takes its place, once."""
+"""A roll-up that named something now hidden is deleted, and one new comment replaces it."""
 
 import pytest
 
@@ -7,74 +7,96 @@ from bot.github.writes.task import EarlierAttempts, Postponed, Settled
 from bot.lab.sandbox import faults
 from bot.orchestrator.act.action_run import perform_task, settle_task
 from bot.vocabulary import Duration, Instant
-from tests.github.test_performer import OTHER, TEXT, links, methods, run, write
-from tests.github.virtual import Stage
+from tests.github.test_performer import (
+    OTHER,
+    TEXT,
+    build_roll_up_task,
+    comment_as_app,
+    list_http_methods,
+    run_attempt,
+)
+from tests.github.virtual import ActionHarness
 
 
 @pytest.fixture
-def stage() -> Stage:
-    return Stage()
+def stage() -> ActionHarness:
+    return ActionHarness()
 
 
-def test_it_is_deleted_and_written_anew_and_counts_as_no_twin(stage: Stage) -> None:
-    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
+def test_recreating_a_rollup_deletes_and_reposts_it_without_counting_a_duplicate(
+    stage: ActionHarness,
+) -> None:
+    known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
 
-    done = run(stage, perform_task(links(stage, comment=known, anew=True)))
+    done = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True)))
 
-    assert methods(stage) == ["GET", "DELETE", "POST"]
+    assert list_http_methods(stage) == ["GET", "DELETE", "POST"]
     assert stage.comments() == [TEXT]
     assert done.comment != known
     assert (done.status, done.twins_removed) == (201, 0)
 
 
-def test_it_goes_even_if_it_says_the_right_thing_today(stage: Stage) -> None:
-    known = write(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
+def test_recreating_a_rollup_replaces_it_even_if_its_text_is_up_to_date(
+    stage: ActionHarness,
+) -> None:
+    known = comment_as_app(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
 
-    done = run(stage, perform_task(links(stage, comment=known, anew=True)))
+    done = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True)))
 
     assert done.comment != known
     assert stage.comments() == [TEXT]
 
 
-def test_one_whose_end_nobody_saw_is_found_and_kept(stage: Stage) -> None:
-    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
-    first = run(stage, perform_task(links(stage, comment=known, anew=True)))
+def test_retry_of_an_unconfirmed_rollup_recreation_finds_and_keeps_the_new_comment(
+    stage: ActionHarness,
+) -> None:
+    known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
+    first = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True)))
     stage.now = Instant(stage.now + 1_000)
     tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
 
-    again = run(stage, perform_task(links(stage, comment=known, anew=True, tries=tries)))
+    again = run_attempt(
+        stage, perform_task(build_roll_up_task(stage, comment=known, anew=True, tries=tries))
+    )
 
-    assert methods(stage) == ["GET", "GET"]
+    assert list_http_methods(stage) == ["GET", "GET"]
     assert again.comment == first.comment
     assert stage.comments() == [TEXT]
 
 
-def test_one_that_may_yet_land_is_waited_for(stage: Stage) -> None:
-    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
+def test_retry_of_a_rollup_recreation_is_postponed_while_the_first_post_may_still_land(
+    stage: ActionHarness,
+) -> None:
+    known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
     late = faults.Rule(faults.LateWrite(Duration(24_000)), "POST")
-    stage.suffer(faults.FaultPlan((late,)))
-    run(stage, perform_task(links(stage, comment=known, anew=True)))
+    stage.inject_faults(faults.FaultPlan((late,)))
+    run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True)))
     tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
 
-    again = run(stage, perform_task(links(stage, comment=known, anew=True, tries=tries)))
+    again = run_attempt(
+        stage, perform_task(build_roll_up_task(stage, comment=known, anew=True, tries=tries))
+    )
 
     assert isinstance(again, Postponed)
-    stage.do(links(stage, comment=known, anew=True, tries=tries))
+    stage.do(build_roll_up_task(stage, comment=known, anew=True, tries=tries))
     assert stage.comments() == [TEXT]
 
 
-def test_with_nothing_to_say_it_only_goes(stage: Stage) -> None:
-    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
+def test_recreating_a_rollup_without_text_only_deletes_it(stage: ActionHarness) -> None:
+    known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
 
-    run(stage, perform_task(links(stage, comment=known, anew=True, text=None)))
+    run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True, text=None)))
 
     assert stage.comments() == []
 
 
-def test_the_second_look_leaves_it_to_who_writes_it_anew(stage: Stage) -> None:
-    known = write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
+def test_recheck_does_not_edit_a_rollup_that_is_to_be_recreated(stage: ActionHarness) -> None:
+    known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
 
-    assert run(stage, settle_task(links(stage, comment=known, anew=True))) == Settled()
+    assert (
+        run_attempt(stage, settle_task(build_roll_up_task(stage, comment=known, anew=True)))
+        == Settled()
+    )
 
-    assert "PATCH" not in methods(stage)
+    assert "PATCH" not in list_http_methods(stage)
     assert stage.comments() == [OTHER]

@@ -15,7 +15,7 @@ from bot.github.writes.classify import (
 from bot.github.writes.task import EarlierAttempts, GivenUp, Postponed, TimedOutcome
 from bot.record.action import Reply
 from bot.vocabulary import InstallationId, Instant
-from tests.github.virtual import Stage
+from tests.github.virtual import ActionHarness
 
 NOW = Instant(1_000_000)
 WRITE = Call(InstallationId(1), "POST", "/repos/o/r/issues/1/comments")
@@ -27,14 +27,14 @@ def meaning(outcome: Outcome, call: Call = WRITE, tries: int = 0) -> CallResult:
 
 
 @pytest.mark.parametrize("status", [200, 201, 204])
-def test_2xx_is_success_with_github_s_name_for_the_request(status: int) -> None:
+def test_2xx_is_classified_as_success_with_githubs_request_id(status: int) -> None:
     answer = GitHubAnswer(status, {"x-github-request-id": "AB12"}, {"id": 1})
 
     assert meaning(answer) == Success(status, {"id": 1}, NOW, "AB12")
 
 
 @pytest.mark.parametrize("status", [400, 403, 404, 410, 422, 451])
-def test_what_github_will_say_again_is_final(status: int) -> None:
+def test_permanent_4xx_errors_are_classified_as_denied(status: int) -> None:
     denied = meaning(GitHubAnswer(status, body={"message": "No"}))
 
     assert denied == Denied(status, f"{status} No", NOW, None)
@@ -44,7 +44,7 @@ def test_what_github_will_say_again_is_final(status: int) -> None:
     "outcome",
     [GitHubAnswer(500), GitHubAnswer(502), GitHubAnswer(408), NoAnswer("time-out", sent=True)],
 )
-def test_a_write_whose_end_nobody_saw_is_uncertain_and_a_read_never_is(outcome: Outcome) -> None:
+def test_timeout_or_5xx_makes_a_write_uncertain_but_not_a_read(outcome: Outcome) -> None:
     written, read = meaning(outcome), meaning(outcome, READ)
 
     assert isinstance(written, RetryLater)
@@ -63,7 +63,7 @@ def test_a_write_whose_end_nobody_saw_is_uncertain_and_a_read_never_is(outcome: 
         NoToken(InstallationId(7), "no token"),
     ],
 )
-def test_what_had_no_effect_is_tried_again_soon(outcome: Outcome) -> None:
+def test_request_that_failed_without_effect_is_retried_after_a_second(outcome: Outcome) -> None:
     later = meaning(outcome)
 
     assert isinstance(later, RetryLater)
@@ -80,14 +80,16 @@ def test_what_had_no_effect_is_tried_again_soon(outcome: Outcome) -> None:
         (403, {}, {"message": "You have exceeded a secondary rate limit."}, NOW + 60_000),
     ],
 )
-def test_a_limit_is_obeyed(status: int, headers: dict[str, str], body: Any, retry_at: int) -> None:
+def test_rate_limited_request_is_retried_when_the_limit_ends(
+    status: int, headers: dict[str, str], body: Any, retry_at: int
+) -> None:
     later = meaning(GitHubAnswer(status, headers, body))
 
     assert isinstance(later, RetryLater)
     assert (later.retry_at, later.uncertain) == (retry_at, False)
 
 
-def test_pauses_double_up_to_a_quarter_of_an_hour() -> None:
+def test_retry_backoff_doubles_up_to_15_minutes() -> None:
     pauses = [
         later.retry_at - NOW
         for tries in (0, 1, 2, 9, 10, 10_000)
@@ -97,7 +99,7 @@ def test_pauses_double_up_to_a_quarter_of_an_hour() -> None:
     assert pauses == [1_000, 2_000, 4_000, 512_000, MAX_RETRY_DELAY, MAX_RETRY_DELAY]
 
 
-def test_a_missing_permission_is_named() -> None:
+def test_403_reason_names_the_missing_permission() -> None:
     needed = {"x-accepted-github-permissions": "issues=write"}
     denied = meaning(
         GitHubAnswer(403, needed, {"message": "Resource not accessible by integration"})
@@ -107,10 +109,10 @@ def test_a_missing_permission_is_named() -> None:
     assert denied.reason == "403 Resource not accessible by integration (needs issues=write)"
 
 
-def test_after_a_day_of_failing_it_is_given_up() -> None:
+def test_action_is_given_up_after_failing_for_a_day() -> None:
     later = RetryLater("502", NOW, Instant(NOW + 1), uncertain=True)
     day = 24 * 3_600_000
-    stage = Stage()
+    stage = ActionHarness()
 
     def after(waited: int) -> Postponed | GivenUp:
         tries = EarlierAttempts(5, Instant(NOW - waited), NOW)
@@ -120,9 +122,9 @@ def test_after_a_day_of_failing_it_is_given_up() -> None:
     assert after(day) == GivenUp("outage: 502", uncertain=True)
 
 
-def test_what_was_uncertain_before_stays_so_whatever_comes_after() -> None:
+def test_uncertain_write_stays_uncertain_after_a_later_definite_failure() -> None:
     tries = EarlierAttempts(1, NOW, NOW, uncertain=True)
-    stage = Stage()
+    stage = ActionHarness()
     task = stage.task(Reply(stage.item, ()), tries=tries)
 
     assert postpone_or_give_up(task, RetryLater("429", NOW, NOW, uncertain=False)).uncertain
@@ -138,7 +140,9 @@ def test_what_was_uncertain_before_stays_so_whatever_comes_after() -> None:
         ("none", "422 No"),
     ],
 )
-def test_a_reason_has_the_details_of_github_as_one_line_of_text(errors: Any, reason: str) -> None:
+def test_denial_reason_includes_githubs_error_details_as_one_sanitized_line(
+    errors: Any, reason: str
+) -> None:
     denied = meaning(GitHubAnswer(422, body={"message": "No", "errors": errors}))
 
     assert denied == Denied(422, reason, NOW, None)

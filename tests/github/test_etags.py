@@ -5,7 +5,7 @@ def remembered(size: int, etag: str = "e") -> CachedResponse:
     return CachedResponse(etag, {}, b"a" * (size - ENTRY_OVERHEAD_BYTES))
 
 
-def test_what_was_not_used_for_longest_is_forgotten_first() -> None:
+def test_etag_cache_evicts_the_least_recently_used_entry_first() -> None:
     etags = EtagCache(max_bytes=40_000)
     for name in "abcd":
         etags.put(name, remembered(10_000))
@@ -14,7 +14,7 @@ def test_what_was_not_used_for_longest_is_forgotten_first() -> None:
     assert [name for name in "abcde" if etags.get(name)] == ["a", "c", "d", "e"]
 
 
-def test_a_newer_answer_takes_the_place_of_the_older() -> None:
+def test_etag_cache_replaces_an_entry_with_the_newer_response() -> None:
     etags = EtagCache(max_bytes=40_000)
     for round_ in range(10):
         etags.put("a", remembered(10_000, str(round_)))
@@ -24,7 +24,7 @@ def test_a_newer_answer_takes_the_place_of_the_older() -> None:
     assert found.etag == "9"
 
 
-def test_an_answer_too_large_to_remember_pushes_nothing_out() -> None:
+def test_oversized_response_is_not_cached_and_evicts_no_other_entry() -> None:
     etags = EtagCache(max_bytes=40_000)
     etags.put("a", remembered(10_000))
     etags.put("b", remembered(10_000))

@@ -1,4 +1,4 @@
-"""What an installation gives, against what is needed."""
+"""Compares the permissions and events that an installation grants with those that ecos needs."""
 
 from typing import Any
 
@@ -15,7 +15,7 @@ def told(permissions: Any, events: Any) -> GitHubAnswer:
     return GitHubAnswer(200, body={"id": 5, "permissions": permissions, "events": events})
 
 
-def test_the_app_itself_is_asked_about_one_installation() -> None:
+def test_installation_permissions_are_requested_with_app_authentication() -> None:
     call = build_installation_grant_call(InstallationId(5))
 
     assert (call.installation, call.method, call.path) == (None, "GET", "/app/installations/5")
@@ -31,7 +31,9 @@ def test_the_app_itself_is_asked_about_one_installation() -> None:
         (PERMISSIONS, EVENTS[1:], Lacks((), EVENTS[:1])),
     ],
 )
-def test_what_is_missing_is_named(permissions: Any, events: Any, lacks: Lacks) -> None:
+def test_missing_permissions_and_events_of_an_installation_are_listed(
+    permissions: Any, events: Any, lacks: Lacks
+) -> None:
     assert read_missing_grants(told(permissions, events)) == lacks
 
 
@@ -45,6 +47,6 @@ def test_what_is_missing_is_named(permissions: Any, events: Any, lacks: Lacks) -
         told([], []),
     ],
 )
-def test_nothing_is_said_to_be_missing_by_who_was_not_told(outcome: Any) -> None:
+def test_failed_or_malformed_installation_response_raises_outage(outcome: Any) -> None:
     with pytest.raises(Outage):
         read_missing_grants(outcome)

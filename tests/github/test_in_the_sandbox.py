@@ -55,7 +55,7 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
-from tests.conformance.github_schema import Conformance
+from tests.conformance.github_schema import GitHubSchema
 from tests.conformance.observer import GitHubObserver
 from tests.github.app import Clock
 from tests.lab.sandbox.client import APP_ID, START, private_key, world_from
@@ -70,7 +70,7 @@ def in_the_sandbox(
 ) -> World:
     """Play with the bot's clock standing at the story's start; a fault meets the first comment."""
     data = os.environ.get("ECOS_CONFORMANCE_DATA")
-    observer = GitHubObserver(Conformance.load(data)) if data else None
+    observer = GitHubObserver(GitHubSchema.load(data)) if data else None
     rules = (Rule(fault, path="/comments$"),) if fault else ()
     world = world_from(parse_story(SMALL, "small.yml"), observer, FaultPlan(rules))
 
@@ -102,7 +102,7 @@ def created(world: World) -> int:
     return sum(1 for effect in effects if effect and effect.kind == "comment-created")
 
 
-def test_the_app_learns_who_and_where_it_is() -> None:
+def test_app_reads_its_identity_bot_user_installation_and_repositories() -> None:
     async def play(github: HttpGitHub, world: World) -> None:
         app = read_app(await github.send(build_app_call()))
         assert (app.id, app.slug) == (APP_ID, "ecos")
@@ -171,7 +171,7 @@ def test_items_and_repositories_are_read() -> None:
         ("nobody-at-all", Permission.NONE),
     ],
 )
-def test_roles_are_read(login: str, expected: Permission) -> None:
+def test_repository_permission_of_each_user_is_read(login: str, expected: Permission) -> None:
     async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
         user = read_user(await github.send(Call(here, "GET", f"/users/{login}")))
@@ -182,7 +182,7 @@ def test_roles_are_read(login: str, expected: Permission) -> None:
     in_the_sandbox(play)
 
 
-def test_an_unchanged_item_costs_no_second_answer() -> None:
+def test_issue_is_served_from_the_etag_cache_until_it_changes() -> None:
     async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
         first = await github.send(build_item_call(here, PLAN))
@@ -198,7 +198,7 @@ def test_an_unchanged_item_costs_no_second_answer() -> None:
     in_the_sandbox(play)
 
 
-def test_a_token_that_github_knows_no_more_is_replaced() -> None:
+def test_revoked_installation_token_is_replaced() -> None:
     async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
         assert read_item(await github.send(build_item_call(here, PLAN)))
@@ -224,9 +224,7 @@ def silence(fault: Fault) -> tuple[Outcome, World]:
     ("fault", "comments"),
     [(TimeoutBefore(), 0), (TimeoutAfter(), 1), (LateWrite(Duration(5_000)), 0)],
 )
-def test_a_write_without_an_answer_may_have_been_done_and_is_not_repeated(
-    fault: Fault, comments: int
-) -> None:
+def test_timed_out_write_is_reported_as_sent_and_not_retried(fault: Fault, comments: int) -> None:
     outcome, world = silence(fault)
     assert isinstance(outcome, NoAnswer)
     assert outcome.sent
@@ -236,14 +234,14 @@ def test_a_write_without_an_answer_may_have_been_done_and_is_not_repeated(
 
 
 @pytest.mark.parametrize("code", [500, 502, 503])
-def test_a_broken_server_is_asked_once(code: int) -> None:
+def test_5xx_response_to_a_write_is_returned_without_a_retry(code: int) -> None:
     outcome, world = silence(Status(code))
     assert isinstance(outcome, GitHubAnswer)
     assert outcome.status == code
     assert created(world) == 0
 
 
-def test_a_secondary_limit_names_its_end() -> None:
+def test_secondary_rate_limit_end_is_read_from_retry_after() -> None:
     outcome, _ = silence(Status(429, retry_after_s=30))
     assert isinstance(outcome, GitHubAnswer)
     assert is_rate_limited(outcome)

@@ -29,14 +29,14 @@ def test_only_the_failed_step_remains_without_timestamps_and_escapes():
     assert extract_failed_step_lines(log) == ["Run pytest", "100%", "<b> != 1", EXIT]
 
 
-def test_the_error_of_a_step_that_may_fail_is_passed_over():
+def test_error_logged_before_the_failed_step_started_is_skipped():
     log = stamp("##[group]Run lint", "long line", EXIT)
     log += stamp("##[group]Run pytest", "1 != 2", EXIT, second=30)
     started_at = datetime(2026, 3, 2, 9, 0, 30, tzinfo=UTC)
     assert extract_failed_step_lines(log, started_at) == ["Run pytest", "1 != 2", EXIT]
 
 
-def test_an_error_keeps_the_further_lines_of_its_message():
+def test_multiline_error_message_is_kept_whole():
     log = stamp("##[group]Run an/action", "##[error]Missing input:") + "path\n"
     assert extract_failed_step_lines(log + stamp("Post job cleanup."))[1:] == [
         "##[error]Missing input:",
@@ -54,7 +54,7 @@ def test_secrets_are_masked_also_in_colour_and_over_several_lines():
 @pytest.mark.parametrize(
     "cause", ["--- FAIL: TestCents", "##[error]a.ts(3): no such name", "E   assert 1 == 2"]
 )
-def test_a_cause_far_above_the_error_is_kept(cause, size):
+def test_shortened_log_keeps_a_failure_line_far_above_the_final_error(cause, size):
     shown = shorten_log(["Run tests", *PASSING, cause, *PASSING, "x" * 9_000, EXIT], size)
     assert len(shown) <= size
     assert f"\n{cause}\n" in shown
@@ -62,6 +62,6 @@ def test_a_cause_far_above_the_error_is_kept(cause, size):
     assert shown.endswith(EXIT)
 
 
-def test_a_short_log_stays_whole_and_one_without_an_error_keeps_its_end():
+def test_short_log_stays_whole_and_long_log_without_an_error_keeps_its_end():
     assert shorten_log(["Run tests", "1 != 2", EXIT], 400) == f"Run tests\n1 != 2\n{EXIT}"
     assert shorten_log(extract_failed_step_lines(stamp(*PASSING)), 400).endswith(PASSING[-1])

@@ -40,7 +40,7 @@ COMMENT: dict[str, Any] = {
 }
 
 
-def test_the_lists_are_asked_for_whole_and_oldest_first() -> None:
+def test_issue_and_comment_lists_are_requested_unfiltered_and_oldest_first() -> None:
     items, comments = build_items_call(HERE, WAZAA), build_repository_comments_call(HERE, WAZAA)
     at_lines = build_review_comments_call(HERE, WAZAA)
 
@@ -62,13 +62,13 @@ def test_a_page_of_items_holds_issues_and_pull_requests() -> None:
     }
     found = read_items(GitHubAnswer(200, body=[ITEM, ITEM | merged]))
 
-    assert [(one.number, one.kind, one.state) for one in found] == [
+    assert [(item.number, item.kind, item.state) for item in found] == [
         (29, "issue", "open"),
         (30, "pull_request", "merged"),
     ]
 
 
-def test_a_comment_tells_its_item_and_its_author() -> None:
+def test_listed_comment_is_parsed_with_its_issue_number_and_author() -> None:
     found = read_comments(
         GitHubAnswer(200, body=[COMMENT, COMMENT | {"id": 4, "user": None, "body": ""}])
     )
@@ -81,21 +81,21 @@ def test_a_comment_tells_its_item_and_its_author() -> None:
     assert (found[1].author, found[1].body) == (GHOST, None)
 
 
-def test_a_comment_at_a_line_is_told_from_a_comment_of_the_same_number() -> None:
+def test_review_comment_id_is_distinct_from_an_issue_comment_with_the_same_id() -> None:
     url = "https://api.github.com/repos/acme/WAZAA/pulls/30"
     (found,) = read_review_comments(GitHubAnswer(200, body=[COMMENT | {"pull_request_url": url}]))
 
     assert (found.number, found.id) == (30, make_comment_id(CommentKind.REVIEW_COMMENT, 3))
 
 
-def test_a_comment_of_something_else_is_of_no_item() -> None:
+def test_comment_with_a_non_issue_url_gets_issue_number_zero() -> None:
     odd = COMMENT | {"issue_url": "https://api.github.com/repos/acme/WAZAA/commits/cafe"}
 
     assert read_comments(GitHubAnswer(200, body=[odd]))[0].number == 0
 
 
 @pytest.mark.parametrize("status", [410, 451])
-def test_a_repository_that_lists_none_has_none(status: int) -> None:
+def test_410_or_451_is_read_as_an_empty_list_of_issues_or_comments(status: int) -> None:
     assert read_items(GitHubAnswer(status)) == ()
     assert read_comments(GitHubAnswer(status)) == ()
 
@@ -112,14 +112,14 @@ def test_a_repository_that_lists_none_has_none(status: int) -> None:
     ],
     ids=["forbidden", "not found", "bad gateway", "no answer", "no list", "no item"],
 )
-def test_what_cannot_be_read_is_asked_for_again(outcome: GitHubAnswer | NoAnswer) -> None:
+def test_failed_or_malformed_list_response_raises_outage(outcome: GitHubAnswer | NoAnswer) -> None:
     with pytest.raises(Outage):
         read_items(outcome)
     with pytest.raises(Outage):
         read_comments(outcome)
 
 
-def test_the_next_page_keeps_what_was_asked_for() -> None:
+def test_next_page_keeps_the_original_path_and_takes_the_query_from_the_link_header() -> None:
     call = build_items_call(HERE, WAZAA)
     link = '<https://api.github.com/repositories/1/issues?state=all&page=2>; rel="next"'
 

@@ -7,7 +7,12 @@ import pytest
 
 from bot.github.evidence import log_download
 from bot.github.port import GitHubAnswer, NoAnswer
-from tests.github.app import client, get, is_mint, token
+from tests.github.app import (
+    build_get_call,
+    build_token_response,
+    create_app_client,
+    is_token_request,
+)
 from tests.github.tiny_server import HangUp, Say, TinyServer
 
 LOGS = "/repos/o/r/actions/jobs/7/logs"
@@ -20,16 +25,16 @@ def download(storage_script, *, same_host=False):
 
     async def scene():
         async def api_script(asked):
-            if is_mint(asked):
-                return token()
+            if is_token_request(asked):
+                return build_token_response()
             if asked.path == LOGS:
                 return Say(302, headers={"location": f"{host.url}/log?signature=abc"})
             return await storage_script(asked)
 
         async with TinyServer(storage_script) as storage, TinyServer(api_script) as api:
             host = api if same_host else storage
-            async with client(api) as github:
-                outcome = await github.send(get(LOGS))
+            async with create_app_client(api) as github:
+                outcome = await github.send(build_get_call(LOGS))
         return outcome, [asked for asked in host.asked if asked.path.startswith("/log")]
 
     return asyncio.run(scene())
@@ -45,7 +50,7 @@ def serve(log, *, ranges=False):
 
 
 @pytest.mark.parametrize("same_host", [False, True])
-def test_the_link_gets_no_token(same_host):
+def test_job_log_download_is_sent_without_the_authorization_header(same_host):
     outcome, (asked,) = download(serve(FAILURE), same_host=same_host)
     assert outcome == GitHubAnswer(200, body=FAILURE.decode())
     assert "authorization" not in asked.headers
@@ -66,7 +71,7 @@ def test_a_log_of_nothing_but_errors_is_bounded_too():
     assert len(outcome.body) < 2 * log_download.MAX_ERROR_CONTEXT_BYTES
 
 
-def test_a_download_that_breaks_off_leaves_the_whole_lines_that_came():
+def test_interrupted_log_download_keeps_the_complete_lines_received():
     async def break_off(reader, writer):
         await reader.readuntil(b"\r\n\r\n")
         writer.write(b"HTTP/1.1 200 OK\r\ncontent-length: 999\r\n\r\n" + FAILURE + b"half")
@@ -81,7 +86,7 @@ def test_a_download_that_breaks_off_leaves_the_whole_lines_that_came():
 
 
 @pytest.mark.parametrize("answer", [Say(403), Say(302, headers={"location": "/log2"}), None])
-def test_a_failed_download_does_not_quote_the_link(answer):
+def test_failed_log_download_does_not_leak_the_signed_url(answer):
     async def script(asked):
         if answer is None:
             raise HangUp
@@ -93,7 +98,7 @@ def test_a_failed_download_does_not_quote_the_link(answer):
     assert len(requests) == 1
 
 
-def test_an_api_with_tls_may_not_send_ecos_to_a_link_without():
+def test_log_redirect_from_https_to_http_is_refused():
     async def scene():
         async with TinyServer(serve(FAILURE)) as storage:
             api = httpx.URL(storage.url).copy_with(scheme="https")

@@ -20,7 +20,7 @@ MARKERS = st.one_of(
 
 
 @given(st.text(), MARKERS)
-def test_a_signed_text_gives_back_both_its_parts(text: str, marker: str) -> None:
+def test_text_and_marker_can_both_be_read_back_from_a_comment_body(text: str, marker: str) -> None:
     body = append_marker(text, marker)
 
     assert find_marker(body) == marker
@@ -38,16 +38,16 @@ def test_a_body_without_a_marker_is_all_text() -> None:
     assert not is_roll_up_marker(None)
 
 
-def test_the_two_markers_are_told_apart() -> None:
+def test_rollup_marker_is_distinguished_from_a_reply_marker() -> None:
     assert is_roll_up_marker(build_kept_comment_marker("links", "text"))
     assert not is_roll_up_marker(build_reply_marker(ActionId("abc")))
 
 
 @given(st.text(alphabet=st.characters(codec="utf-8") | st.sampled_from("\ud800\r\n")))
-def test_any_text_has_a_digest_even_half_a_surrogate_pair(text: str) -> None:
+def test_digest_accepts_any_text_including_lone_surrogates(text: str) -> None:
     assert len(hash_text(text)) == 20
 
 
-def test_line_ends_of_a_web_form_are_no_difference() -> None:
+def test_body_comparison_ignores_crlf_line_endings() -> None:
     assert is_same_body("a\r\nb\r\n", "a\nb")
     assert not is_same_body("a\nb", "ab")

@@ -5,7 +5,7 @@ from bot.vocabulary import InstallationId
 HOME = InstallationId(1)
 
 
-def test_a_read_that_finds_nothing_is_no_refusal_and_a_write_is() -> None:
+def test_404_and_410_count_as_refusals_for_writes_but_not_for_reads() -> None:
     notices = Notices(lambda _: None)
     for method in ("GET", "POST"):
         for status in (404, 410, 502):
@@ -21,7 +21,7 @@ def test_a_read_that_finds_nothing_is_no_refusal_and_a_write_is() -> None:
     }
 
 
-def test_a_404_that_may_be_about_a_deleted_comment_proves_no_missing_feature() -> None:
+def test_warning_for_a_404_on_a_reaction_says_the_comment_may_just_be_deleted() -> None:
     warned: list[str] = []
     notices = Notices(warned.append)
     notices.observe_outcome(

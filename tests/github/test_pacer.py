@@ -24,11 +24,12 @@ SMALL = RateLimits(
 )
 
 
-def at(ms: int) -> Instant:
+def instant_after(ms: int) -> Instant:
+    """Return the instant ``ms`` milliseconds after ``T``."""
     return Instant(T + ms)
 
 
-def test_what_counts_as_what() -> None:
+def test_requests_are_classified_by_rate_limit_points_and_content_creation() -> None:
     calls = [READ, COMMENT, EDIT, REACTION, DELETE]
     assert [get_point_cost(call) for call in calls] == [1, 5, 5, 5, 5]
     assert [creates_content(call) for call in calls] == [False, True, True, False, False]
@@ -36,7 +37,7 @@ def test_what_counts_as_what() -> None:
     assert not creates_content(Call(ONE, "POST", "/repos/o/issues/labels"))
 
 
-def test_relations_between_issues_are_content_also_when_they_go() -> None:
+def test_adding_or_removing_issue_relations_counts_as_content_creation() -> None:
     """GitHub warns of its secondary limit at each of them."""
     issue = "/repos/o/r/issues/1"
     calls = [
@@ -55,8 +56,10 @@ def send(pacer: Pacer, call: Call, now: Instant) -> None:
     pacer.record_outcome(call, GitHubAnswer(200), now)
 
 
-def burst(pacer: Pacer, call: Call, now: Instant, *, background: bool = False) -> int:
-    """How many go at once."""
+def send_until_throttled(
+    pacer: Pacer, call: Call, now: Instant, *, background: bool = False
+) -> int:
+    """Send ``call`` at ``now`` as often as the pacer allows, and return how many were sent."""
     sent = 0
     while pacer.find_send_time(call, now, background=background) == now:
         send(pacer, call, now)
@@ -66,27 +69,29 @@ def burst(pacer: Pacer, call: Call, now: Instant, *, background: bool = False) -
 
 def test_ten_writes_go_at_once_and_then_one_each_second() -> None:
     pacer = Pacer()
-    assert burst(pacer, REACTION, T) == 10
+    assert send_until_throttled(pacer, REACTION, T) == 10
     assert [pacer.find_send_time(call, T) for call in (COMMENT, REACTION, EDIT, DELETE)] == [
-        at(1000)
+        instant_after(1000)
     ] * 4
-    assert burst(pacer, COMMENT, at(1000)) == 1
-    assert pacer.find_send_time(READ, at(1000)) == at(1000)
-    assert burst(pacer, REACTION, at(11_000)) == 10
+    assert send_until_throttled(pacer, COMMENT, instant_after(1000)) == 1
+    assert pacer.find_send_time(READ, instant_after(1000)) == instant_after(1000)
+    assert send_until_throttled(pacer, REACTION, instant_after(11_000)) == 10
 
 
 def test_a_background_write_leaves_half_of_the_burst_to_others() -> None:
     pacer = Pacer()
-    assert burst(pacer, COMMENT, T, background=True) == 5
-    assert pacer.find_send_time(COMMENT, T, background=True) == at(1000)
+    assert send_until_throttled(pacer, COMMENT, T, background=True) == 5
+    assert pacer.find_send_time(COMMENT, T, background=True) == instant_after(1000)
     for second in range(1, 100):
-        assert burst(pacer, COMMENT, at(1000 * second), background=True) == 1
-    assert burst(pacer, COMMENT, at(99_000)) == 5
+        assert (
+            send_until_throttled(pacer, COMMENT, instant_after(1000 * second), background=True) == 1
+        )
+    assert send_until_throttled(pacer, COMMENT, instant_after(99_000)) == 5
 
 
 def test_one_installation_does_not_wait_for_another() -> None:
     pacer = Pacer()
-    burst(pacer, COMMENT, T)
+    send_until_throttled(pacer, COMMENT, T)
     pacer.record_outcome(COMMENT, GitHubAnswer(429, {"retry-after": "9"}), T)
     assert pacer.find_send_time(Call(TWO, "POST", COMMENT.path), T) == T
 
@@ -97,7 +102,9 @@ def test_one_installation_does_not_wait_for_another() -> None:
         max_size=80,
     )
 )
-def test_a_schedule_that_obeys_never_exceeds_a_limit(plan: list[tuple[Call, int]]) -> None:
+def test_requests_sent_when_the_pacer_allows_never_exceed_a_rate_limit(
+    plan: list[tuple[Call, int]],
+) -> None:
     pacer, now = Pacer(SMALL), T
     sent: list[tuple[Instant, Call]] = []
     for call, pause in plan:
@@ -119,34 +126,37 @@ def test_a_schedule_that_obeys_never_exceeds_a_limit(plan: list[tuple[Call, int]
             assert len(wrote) <= SMALL.burst + max(0, later - start) // SMALL.write_gap
 
 
-def test_the_limits_are_githubs() -> None:
+def test_default_limits_match_githubs_secondary_rate_limits() -> None:
     """For reads 900 a minute, for content 80 a minute and 500 an hour."""
     pacer, sent = Pacer(), list[Instant]()
-    assert burst(pacer, READ, T) == 900
-    assert pacer.find_send_time(READ, T) == at(60_000)
+    assert send_until_throttled(pacer, READ, T) == 900
+    assert pacer.find_send_time(READ, T) == instant_after(60_000)
     pacer, now = Pacer(), T
-    while now < at(3_600_000):
+    while now < instant_after(3_600_000):
         now = pacer.find_send_time(EDIT, now)
         send(pacer, EDIT, now)
         sent.append(now)
-    assert sent.index(at(3_600_000)) == 500
-    assert max(len([one for one in sent if at <= one < at + 60_000]) for at in sent[:100]) <= 80
+    assert sent.index(instant_after(3_600_000)) == 500
+    assert (
+        max(len([sent_at for sent_at in sent if at <= sent_at < at + 60_000]) for at in sent[:100])
+        <= 80
+    )
 
 
 def test_a_background_call_leaves_a_fifth_of_each_allowance_to_others() -> None:
     pacer = Pacer()
-    assert burst(pacer, READ, T, background=True) == 720
-    assert pacer.find_send_time(READ, T, background=True) == at(60_000)
-    assert burst(pacer, READ, T) == 180
+    assert send_until_throttled(pacer, READ, T, background=True) == 720
+    assert pacer.find_send_time(READ, T, background=True) == instant_after(60_000)
+    assert send_until_throttled(pacer, READ, T) == 180
     pacer, now, sent = Pacer(), T, 0
-    while (now := pacer.find_send_time(EDIT, now, background=True)) < at(3_600_000):
+    while (now := pacer.find_send_time(EDIT, now, background=True)) < instant_after(3_600_000):
         send(pacer, EDIT, now)
         sent += 1
     assert sent == 400
-    assert pacer.find_send_time(EDIT, at(3_599_000)) == at(3_599_000)
+    assert pacer.find_send_time(EDIT, instant_after(3_599_000)) == instant_after(3_599_000)
 
 
-def test_a_clock_that_is_set_back_changes_no_wait() -> None:
+def test_setting_the_clock_back_keeps_the_remaining_wait_times() -> None:
     pacer = Pacer(SMALL)
     for _ in range(3):
         pacer.record_send(EDIT, T)
@@ -159,35 +169,35 @@ def test_a_clock_that_is_set_back_changes_no_wait() -> None:
     assert pacer.find_send_time(EDIT, Instant(31_000)) == 31_000
 
 
-def test_a_named_wait_blocks_everything_until_then() -> None:
+def test_retry_after_on_a_write_also_blocks_reads_until_it_has_passed() -> None:
     pacer = Pacer()
     pacer.record_outcome(COMMENT, GitHubAnswer(403, {"retry-after": "30"}), T)
-    assert pacer.find_send_time(READ, T) == at(30_000)
-    assert pacer.find_send_time(READ, at(30_000)) == at(30_000)
+    assert pacer.find_send_time(READ, T) == instant_after(30_000)
+    assert pacer.find_send_time(READ, instant_after(30_000)) == instant_after(30_000)
 
 
-def test_a_spent_allowance_blocks_until_its_reset_even_after_a_success() -> None:
+def test_exhausted_rate_limit_blocks_until_its_reset_even_after_a_success() -> None:
     pacer = Pacer()
     reset = str(T // 1000 + 90)
     headers = {"x-ratelimit-remaining": "0", "x-ratelimit-reset": reset}
     pacer.record_outcome(READ, GitHubAnswer(200, headers), T)
-    assert pacer.find_send_time(READ, T) == at(90_000)
+    assert pacer.find_send_time(READ, T) == instant_after(90_000)
     left = {"x-ratelimit-remaining": "1", "x-ratelimit-reset": str(T // 1000 + 900)}
     pacer.record_outcome(READ, GitHubAnswer(200, left), T)
-    assert pacer.find_send_time(READ, T) == at(90_000)
+    assert pacer.find_send_time(READ, T) == instant_after(90_000)
 
 
-def test_when_little_is_left_of_the_hour_background_calls_wait_for_the_next() -> None:
+def test_background_calls_wait_for_the_reset_when_the_hourly_quota_is_low() -> None:
     pacer = Pacer()
     reset = str(T // 1000 + 90)
-    for left, ready in ((1_000, T), (999, at(90_000))):
+    for left, ready in ((1_000, T), (999, instant_after(90_000))):
         headers = {"x-ratelimit-limit": "5000", "x-ratelimit-remaining": str(left)}
         pacer.record_outcome(READ, GitHubAnswer(200, headers | {"x-ratelimit-reset": reset}), T)
         assert pacer.find_send_time(READ, T, background=True) == ready
         assert pacer.find_send_time(READ, T) == T
 
 
-def test_few_points_left_for_graphql_hold_no_call() -> None:
+def test_low_graphql_quota_does_not_delay_rest_calls() -> None:
     """They are counted apart, and a user's `gh` spends them."""
     pacer = Pacer()
     headers = {"x-ratelimit-limit": "5000", "x-ratelimit-remaining": "999"}
@@ -196,7 +206,7 @@ def test_few_points_left_for_graphql_hold_no_call() -> None:
     assert pacer.find_send_time(READ, T, background=True) == T
 
 
-def test_an_unexplained_limit_blocks_longer_each_time_and_a_success_forgives() -> None:
+def test_backoff_for_a_limit_without_retry_after_doubles_and_resets_on_success() -> None:
     pacer, now = Pacer(), T
     secondary = GitHubAnswer(403, body={"message": "You have exceeded a secondary rate limit."})
     waits = []
@@ -211,7 +221,7 @@ def test_an_unexplained_limit_blocks_longer_each_time_and_a_success_forgives() -
     assert pacer.find_send_time(READ, now) == now + 60_000
 
 
-def test_silence_and_refusals_block_nothing() -> None:
+def test_timeouts_and_ordinary_4xx_errors_do_not_delay_later_calls() -> None:
     pacer = Pacer()
     pacer.record_outcome(COMMENT, NoAnswer("ReadTimeout", sent=True), T)
     pacer.record_outcome(COMMENT, GitHubAnswer(403, body={"message": "Resource not accessible"}), T)
@@ -225,7 +235,7 @@ def test_faster_limits_have_the_same_counts_in_shorter_windows() -> None:
     assert quick.content_per_hour == RateLimits().content_per_hour
 
 
-def test_until_when_a_limit_holds() -> None:
+def test_rate_limit_wait_is_derived_from_status_headers_and_message() -> None:
     spent = {"x-ratelimit-remaining": "0"}
     table: list[tuple[Outcome, int]] = [
         (GitHubAnswer(200), 0),
@@ -250,14 +260,18 @@ def test_until_when_a_limit_holds() -> None:
     for outcome, wait in table:
         pacer = Pacer()
         pacer.record_outcome(READ, outcome, T)
-        assert pacer.find_send_time(READ, T) == at(wait), outcome
+        assert pacer.find_send_time(READ, T) == instant_after(wait), outcome
 
 
-def test_a_new_leader_counts_what_was_written_before() -> None:
+def test_new_leader_counts_earlier_writes_against_the_hourly_limit() -> None:
     pacer = Pacer(SMALL)
-    written = [at(-600), *(at(-100 * nth) for nth in range(1, 6)), Instant(T + 10**9)]
+    written = [
+        instant_after(-600),
+        *(instant_after(-100 * nth) for nth in range(1, 6)),
+        Instant(T + 10**9),
+    ]
     pacer.restore_write_history({ONE: written}, T)
-    assert burst(pacer, COMMENT, T) == 2, "five of seven were within the hour"
-    assert pacer.find_send_time(COMMENT, T) == at(100)
-    pacer.restore_write_history({ONE: ()}, at(100))
-    assert burst(pacer, COMMENT, at(100)) == 3
+    assert send_until_throttled(pacer, COMMENT, T) == 2, "five of seven were within the hour"
+    assert pacer.find_send_time(COMMENT, T) == instant_after(100)
+    pacer.restore_write_history({ONE: ()}, instant_after(100))
+    assert send_until_throttled(pacer, COMMENT, instant_after(100)) == 3

@@ -1,4 +1,7 @@
-"""Single stories of acting; the matrix of all faults is among the promises."""
+"""Single scenarios of writing replies, roll-ups, labels and reactions to GitHub.
+
+The matrix of all actions under all faults is in ``tests/promises``.
+"""
 
 from collections.abc import Coroutine
 from dataclasses import replace
@@ -29,7 +32,7 @@ from bot.orchestrator.act.action_run import perform_task, settle_task
 from bot.record.action import BLOCKED_LABEL, ActionId, React, Reaction, Refresh, Reply
 from bot.record.message import HelpShown
 from bot.vocabulary import CommentId, Duration, Index, Instant
-from tests.github.virtual import NAME, START, Stage
+from tests.github.virtual import REPOSITORY_NAME, START, ActionHarness
 
 TEXT, OTHER = "What was asked", "Something else"
 LABEL = "blocked: by others"
@@ -38,38 +41,43 @@ UNCERTAIN = EarlierAttempts(1, START, START, uncertain=True)
 
 
 @pytest.fixture
-def stage() -> Stage:
-    return Stage()
+def stage() -> ActionHarness:
+    return ActionHarness()
 
 
-def reply(stage: Stage, **more: Any) -> Task:
+def build_reply_task(stage: ActionHarness, **more: Any) -> Task:
+    """Return a task that posts a reply. ``more`` overrides fields of the task."""
     return stage.task(Reply(stage.item, (HelpShown(),)), **{"text": TEXT} | more)
 
 
-def links(stage: Stage, **more: Any) -> Task:
+def build_roll_up_task(stage: ActionHarness, **more: Any) -> Task:
+    """Return a task that brings the roll-up up to date. ``more`` overrides fields of the task."""
     return stage.task(Refresh(stage.item, ROLL_UP_ASPECT), **{"text": TEXT} | more)
 
 
-def label(stage: Stage, present: bool, **more: Any) -> Task:
+def build_label_task(stage: ActionHarness, present: bool, **more: Any) -> Task:
+    """Return a task that adds or removes the blocked label. ``more`` overrides fields of the task."""
     aspect = Refresh(stage.item, BLOCKED_LABEL)
     return stage.task(aspect, **{"plan": Label(LABEL), "present": present} | more)
 
 
-def say(stage: Stage, body: str) -> CommentId:
-    """A person comments."""
-    return CommentId(stage.world.act(Comment("anna", NAME, 29, body), stage.now).id)
+def comment_as_person(stage: ActionHarness, body: str) -> CommentId:
+    """Post a comment as Anna, and return its id."""
+    return CommentId(stage.world.act(Comment("anna", REPOSITORY_NAME, 29, body), stage.now).id)
 
 
-def write(stage: Stage, body: str) -> CommentId:
-    """The App comments, by whatever way."""
+def comment_as_app(stage: ActionHarness, body: str) -> CommentId:
+    """Post a comment as the App, without a task, and return its id."""
     path = "/repos/gerivdb/WAZAA/issues/29/comments"
     heard = stage.send(Call(stage.installation, "POST", path, body={"body": body}))
     assert isinstance(heard.outcome, GitHubAnswer)
     return CommentId(heard.outcome.body["id"])
 
 
-def run(stage: Stage, performance: Coroutine[Call, TimedOutcome | None, Any]) -> Any:
-    """One attempt, without crashes."""
+def run_attempt(
+    stage: ActionHarness, performance: Coroutine[Call, TimedOutcome | None, Any]
+) -> Any:
+    """Drive one attempt against the simulated GitHub, without crashes, and return its result."""
     stage.calls.clear()
     try:
         call = performance.send(None)
@@ -79,8 +87,10 @@ def run(stage: Stage, performance: Coroutine[Call, TimedOutcome | None, Any]) ->
         return end.value
 
 
-def hear(performance: Coroutine[Call, TimedOutcome | None, Any], *outcomes: Outcome) -> Any:
-    """The result of an attempt that hears just these."""
+def run_with_outcomes(
+    performance: Coroutine[Call, TimedOutcome | None, Any], *outcomes: Outcome
+) -> Any:
+    """Drive one attempt whose requests get exactly ``outcomes``, and return its result."""
     try:
         performance.send(None)
         for outcome in outcomes:
@@ -90,178 +100,203 @@ def hear(performance: Coroutine[Call, TimedOutcome | None, Any], *outcomes: Outc
     raise AssertionError("it wanted to hear more")
 
 
-def lands_late(method: str) -> faults.FaultPlan:
-    """The next such call is in flight when its process dies."""
+def delay_next_write(method: str) -> faults.FaultPlan:
+    """Return a fault plan in which the next request with ``method`` takes effect late, as if in flight during
+    a crash.
+    """
     return faults.FaultPlan((faults.Rule(faults.LateWrite(Duration(24_000)), method),))
 
 
-def methods(stage: Stage) -> list[str]:
+def list_http_methods(stage: ActionHarness) -> list[str]:
+    """Return the HTTP methods of the requests that were recorded since the last attempt began."""
     return [call.method for call in stage.calls]
 
 
 # ------------------------------------------------------------------------------------- replies
 
 
-def test_a_first_reply_is_one_call_with_a_marker_at_its_end(stage: Stage) -> None:
-    result = run(stage, perform_task(reply(stage)))
+def test_a_first_reply_is_one_call_with_a_marker_at_its_end(stage: ActionHarness) -> None:
+    result = run_attempt(stage, perform_task(build_reply_task(stage)))
 
-    assert methods(stage) == ["POST"]
+    assert list_http_methods(stage) == ["POST"]
     (shown,) = stage.world.store.comments_on(stage.item)
     assert shown.body == f"{TEXT}\n\n<!-- ecos:reply abc123 -->"
     assert (result.status, result.comment, result.as_of) == (201, shown.id, Index(7))
     assert result.settle_at is None
 
 
-def test_a_reply_without_a_text_is_a_mistake_of_ours(stage: Stage) -> None:
+def test_reply_without_text_raises_broken_invariant(stage: ActionHarness) -> None:
     with pytest.raises(BrokenInvariant):
-        run(stage, perform_task(reply(stage, text=None)))
+        run_attempt(stage, perform_task(build_reply_task(stage, text=None)))
 
 
-def test_a_reply_that_shows_already_is_not_written_again(stage: Stage) -> None:
-    first = run(stage, perform_task(reply(stage)))
-    again = run(stage, perform_task(reply(stage, text="worded anew", tries=UNCERTAIN)))
+def test_retry_does_not_repost_a_reply_that_already_exists(stage: ActionHarness) -> None:
+    first = run_attempt(stage, perform_task(build_reply_task(stage)))
+    again = run_attempt(
+        stage, perform_task(build_reply_task(stage, text="worded anew", tries=UNCERTAIN))
+    )
 
-    assert methods(stage) == ["GET"]
+    assert list_http_methods(stage) == ["GET"]
     assert (again.already, again.comment, again.text) == (True, first.comment, first.text)
 
 
-def test_a_reply_is_found_on_the_second_page(stage: Stage) -> None:
+def test_a_reply_is_found_on_the_second_page(stage: ActionHarness) -> None:
     for _ in range(70):
-        say(stage, "me too")
-    run(stage, perform_task(reply(stage)))
+        comment_as_person(stage, "me too")
+    run_attempt(stage, perform_task(build_reply_task(stage)))
     for _ in range(70):
-        say(stage, "me too")
+        comment_as_person(stage, "me too")
 
     stage.now = Instant(stage.now + 20_000)
-    assert run(stage, perform_task(reply(stage, tries=UNCERTAIN))).already
-    assert methods(stage) == ["GET"] * 2
+    assert run_attempt(stage, perform_task(build_reply_task(stage, tries=UNCERTAIN))).already
+    assert list_http_methods(stage) == ["GET"] * 2
 
 
-def test_a_person_who_copies_our_marker_is_not_us(stage: Stage) -> None:
-    say(stage, append_marker(TEXT, build_reply_marker(ActionId("abc123"))))
+def test_persons_comment_with_a_copied_marker_is_not_taken_for_the_bots_reply(
+    stage: ActionHarness,
+) -> None:
+    comment_as_person(stage, append_marker(TEXT, build_reply_marker(ActionId("abc123"))))
     stage.now = Instant(START + 20_000)
 
-    assert not run(stage, perform_task(reply(stage, tries=UNCERTAIN))).already
+    assert not run_attempt(stage, perform_task(build_reply_task(stage, tries=UNCERTAIN))).already
     assert stage.comments() == [TEXT]
 
 
-def test_nothing_is_repeated_before_the_first_attempt_could_be_seen(stage: Stage) -> None:
+def test_reply_retry_is_postponed_while_the_first_attempt_may_still_appear(
+    stage: ActionHarness,
+) -> None:
     stage.now = Instant(START + 19_000)
 
-    assert run(stage, perform_task(reply(stage, tries=UNCERTAIN))) == Postponed(
+    assert run_attempt(stage, perform_task(build_reply_task(stage, tries=UNCERTAIN))) == Postponed(
         "an earlier attempt may still show", Instant(START + 20_000), uncertain=True
     )
-    assert methods(stage) == ["GET"]
+    assert list_http_methods(stage) == ["GET"]
 
 
 @pytest.mark.parametrize("outcome", [NoAnswer("time-out", sent=True), GitHubAnswer(502)])
-def test_a_create_without_an_end_is_taken_up_again_when_it_could_be_seen(
-    stage: Stage, outcome: Outcome
+def test_reply_that_times_out_or_gets_502_is_retried_after_20_seconds(
+    stage: ActionHarness, outcome: Outcome
 ) -> None:
-    result = hear(perform_task(reply(stage)), outcome)
+    result = run_with_outcomes(perform_task(build_reply_task(stage)), outcome)
 
     assert isinstance(result, Postponed)
     assert (result.retry_at, result.uncertain) == (START + 20_000, True)
 
 
-def test_a_repeated_reply_asks_for_a_second_look(stage: Stage) -> None:
+def test_reposted_reply_schedules_a_recheck_for_duplicates(stage: ActionHarness) -> None:
     stage.now = Instant(START + 20_000)
 
-    result = run(stage, perform_task(reply(stage, tries=UNCERTAIN)))
+    result = run_attempt(stage, perform_task(build_reply_task(stage, tries=UNCERTAIN)))
 
     assert result.settle_at == stage.now + 40_000
 
 
 @pytest.mark.parametrize(("attempts", "looks_again"), [(1, False), (2, True)])
-def test_a_reply_that_was_found_is_looked_at_again_only_if_there_may_be_two(
-    stage: Stage, attempts: int, looks_again: bool
+def test_found_reply_is_rechecked_for_duplicates_only_after_several_attempts(
+    stage: ActionHarness, attempts: int, looks_again: bool
 ) -> None:
-    run(stage, perform_task(reply(stage)))
+    run_attempt(stage, perform_task(build_reply_task(stage)))
 
-    found = run(stage, perform_task(reply(stage, tries=replace(UNCERTAIN, count=attempts))))
+    found = run_attempt(
+        stage, perform_task(build_reply_task(stage, tries=replace(UNCERTAIN, count=attempts)))
+    )
 
     assert (found.settle_at is not None) == looks_again
 
 
-def test_the_second_look_keeps_the_comment_of_the_receipt(stage: Stage) -> None:
+def test_recheck_keeps_the_recorded_reply_and_deletes_its_duplicate(stage: ActionHarness) -> None:
     body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
-    late, kept = write(stage, body), write(stage, body)
+    late, kept = comment_as_app(stage, body), comment_as_app(stage, body)
 
-    assert run(stage, settle_task(reply(stage, comment=kept, tries=UNCERTAIN))) == Settled(1)
+    assert run_attempt(
+        stage, settle_task(build_reply_task(stage, comment=kept, tries=UNCERTAIN))
+    ) == Settled(1)
     assert stage.comment_ids() == [kept]
     assert late not in stage.comment_ids()
 
 
-def test_without_a_receipt_the_oldest_is_kept(stage: Stage) -> None:
+def test_oldest_duplicate_reply_is_kept_when_no_comment_id_was_recorded(
+    stage: ActionHarness,
+) -> None:
     body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
-    oldest, *_ = [write(stage, body) for _ in range(3)]
+    oldest, *_ = [comment_as_app(stage, body) for _ in range(3)]
 
-    result = run(stage, perform_task(reply(stage, tries=UNCERTAIN)))
+    result = run_attempt(stage, perform_task(build_reply_task(stage, tries=UNCERTAIN)))
 
     assert (result.comment, result.twins_removed) == (oldest, 2)
     assert stage.comment_ids() == [oldest]
 
 
-def test_a_reply_that_a_person_deleted_stays_deleted(stage: Stage) -> None:
-    done = run(stage, perform_task(reply(stage)))
+def test_a_reply_that_a_person_deleted_stays_deleted(stage: ActionHarness) -> None:
+    done = run_attempt(stage, perform_task(build_reply_task(stage)))
     stage.world.act(DeleteComment("anna", done.comment), stage.now)
 
-    assert run(stage, settle_task(reply(stage, comment=done.comment))) == Settled(0)
+    assert run_attempt(
+        stage, settle_task(build_reply_task(stage, comment=done.comment))
+    ) == Settled(0)
     assert stage.comments() == []
 
 
-def test_a_removal_whose_answer_is_lost_is_counted_once(stage: Stage) -> None:
+def test_timed_out_deletion_of_a_duplicate_is_retried_and_counted_once(
+    stage: ActionHarness,
+) -> None:
     body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
-    write(stage, body)
-    write(stage, body)
-    stage.suffer(faults.FaultPlan((faults.Rule(faults.TimeoutAfter(), "DELETE"),)))
+    comment_as_app(stage, body)
+    comment_as_app(stage, body)
+    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.TimeoutAfter(), "DELETE"),)))
 
-    assert run(stage, settle_task(reply(stage, tries=UNCERTAIN))) == Settled(1)
-    assert methods(stage) == ["GET", "DELETE", "DELETE"]
+    assert run_attempt(stage, settle_task(build_reply_task(stage, tries=UNCERTAIN))) == Settled(1)
+    assert list_http_methods(stage) == ["GET", "DELETE", "DELETE"]
 
 
 @pytest.mark.parametrize("attempt", [perform_task, settle_task])
-@pytest.mark.parametrize("make", [reply, links])
-def test_a_twin_that_cannot_be_removed_now_is_removed_later(
-    stage: Stage, attempt: Any, make: Any
+@pytest.mark.parametrize("make", [build_reply_task, build_roll_up_task])
+def test_duplicate_comment_whose_deletion_fails_is_deleted_on_the_next_attempt(
+    stage: ActionHarness, attempt: Any, make: Any
 ) -> None:
     for _ in range(2):
-        write(stage, append_marker(TEXT, build_reply_marker(ActionId("abc123"))))
-        write(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
-    stage.suffer(faults.FaultPlan((faults.Rule(faults.Status(502), "DELETE", times=2),)))
+        comment_as_app(stage, append_marker(TEXT, build_reply_marker(ActionId("abc123"))))
+        comment_as_app(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
+    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.Status(502), "DELETE", times=2),)))
 
-    assert isinstance(run(stage, attempt(make(stage, tries=UNCERTAIN))), Postponed)
-    assert not isinstance(run(stage, attempt(make(stage, tries=UNCERTAIN))), Postponed)
+    assert isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), Postponed)
+    assert not isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), Postponed)
     assert len(stage.comments()) == 3
 
 
 @pytest.mark.parametrize("attempt", [perform_task, settle_task])
-@pytest.mark.parametrize("make", [reply, links])
-def test_a_thread_that_is_gone_ends_the_attempt(stage: Stage, attempt: Any, make: Any) -> None:
+@pytest.mark.parametrize("make", [build_reply_task, build_roll_up_task])
+def test_comment_on_a_deleted_issue_is_given_up(
+    stage: ActionHarness, attempt: Any, make: Any
+) -> None:
     gone = GitHubAnswer(410, body={"message": "This issue was deleted"})
 
-    result = hear(attempt(make(stage, tries=UNCERTAIN)), gone)
+    result = run_with_outcomes(attempt(make(stage, tries=UNCERTAIN)), gone)
 
     assert result == GivenUp("410 This issue was deleted", uncertain=True, status=410)
 
 
-def test_a_text_that_github_refuses_is_given_up(stage: Stage) -> None:
-    assert isinstance(run(stage, perform_task(reply(stage, text="x" * 70_000))), GivenUp)
+def test_reply_that_github_rejects_as_too_long_is_given_up(stage: ActionHarness) -> None:
+    assert isinstance(
+        run_attempt(stage, perform_task(build_reply_task(stage, text="x" * 70_000))), GivenUp
+    )
 
 
 @pytest.mark.parametrize("body", [None, [], {"id": "one"}, "<html>"])
-def test_an_answer_that_cannot_be_read_leaves_the_write_uncertain(stage: Stage, body: Any) -> None:
-    result = hear(perform_task(reply(stage)), GitHubAnswer(201, body=body))
+def test_malformed_201_response_leaves_the_write_uncertain(stage: ActionHarness, body: Any) -> None:
+    result = run_with_outcomes(perform_task(build_reply_task(stage)), GitHubAnswer(201, body=body))
 
     assert isinstance(result, Postponed)
     assert result.uncertain
 
 
-def test_a_comment_of_nobody_is_not_ours(stage: Stage) -> None:
+def test_comment_without_an_author_is_not_taken_for_the_bots_reply(stage: ActionHarness) -> None:
     ghost = {"id": 1, "created_at": DATE, "user": None, "body": None}
     tries = EarlierAttempts(1, START, START, uncertain=True)
 
-    result = hear(perform_task(reply(stage, tries=tries)), GitHubAnswer(200, body=[ghost]))
+    result = run_with_outcomes(
+        perform_task(build_reply_task(stage, tries=tries)), GitHubAnswer(200, body=[ghost])
+    )
 
     assert result == Postponed(
         "an earlier attempt may still show", Instant(START + 20_000), uncertain=True
@@ -271,62 +306,75 @@ def test_a_comment_of_nobody_is_not_ours(stage: Stage) -> None:
 # --------------------------------------------------------------------------------------- links
 
 
-def test_links_are_written_once_and_then_only_when_they_differ(stage: Stage) -> None:
-    first = run(stage, perform_task(links(stage)))
-    assert methods(stage) == ["GET", "POST"]
+def test_rollup_is_posted_once_and_edited_only_when_its_text_differs(stage: ActionHarness) -> None:
+    first = run_attempt(stage, perform_task(build_roll_up_task(stage)))
+    assert list_http_methods(stage) == ["GET", "POST"]
 
-    same = run(stage, perform_task(links(stage, comment=first.comment)))
-    assert methods(stage) == ["GET"]
+    same = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=first.comment)))
+    assert list_http_methods(stage) == ["GET"]
     assert (same.already, same.comment, same.text) == (True, first.comment, first.text)
 
-    other = run(stage, perform_task(links(stage, comment=first.comment, text=OTHER)))
-    assert methods(stage) == ["GET", "PATCH"]
+    other = run_attempt(
+        stage, perform_task(build_roll_up_task(stage, comment=first.comment, text=OTHER))
+    )
+    assert list_http_methods(stage) == ["GET", "PATCH"]
     assert (other.comment, other.as_of) == (first.comment, Index(7))
     assert stage.comments() == [OTHER]
 
 
-def test_what_a_person_wrote_into_our_comment_is_written_over(stage: Stage) -> None:
-    done = run(stage, perform_task(links(stage)))
+def test_persons_edit_of_the_rollup_is_overwritten(stage: ActionHarness) -> None:
+    done = run_attempt(stage, perform_task(build_roll_up_task(stage)))
     (ours,) = stage.world.store.comments_on(stage.item)
     stage.world.act(EditComment("anna", ours.id, f"First!\n\n{ours.body}"), stage.now)
 
-    assert not run(stage, perform_task(links(stage, comment=done.comment))).already
+    assert not run_attempt(
+        stage, perform_task(build_roll_up_task(stage, comment=done.comment))
+    ).already
     assert stage.comments() == [TEXT]
 
 
-def test_roll_up_that_a_person_deleted_is_written_anew(stage: Stage) -> None:
-    done = run(stage, perform_task(links(stage)))
+def test_roll_up_that_a_person_deleted_is_written_anew(stage: ActionHarness) -> None:
+    done = run_attempt(stage, perform_task(build_roll_up_task(stage)))
     stage.world.act(DeleteComment("anna", done.comment), stage.now)
 
-    anew = run(stage, perform_task(links(stage, comment=done.comment)))
+    anew = run_attempt(stage, perform_task(build_roll_up_task(stage, comment=done.comment)))
 
     assert anew.comment != done.comment
     assert stage.comments() == [TEXT]
 
 
-def test_a_comment_of_somebody_else_is_never_written_to(stage: Stage) -> None:
-    theirs = say(stage, "hands off")
+def test_rollup_update_never_edits_another_users_comment(stage: ActionHarness) -> None:
+    theirs = comment_as_person(stage, "hands off")
 
-    run(stage, perform_task(links(stage, comment=theirs)))
+    run_attempt(stage, perform_task(build_roll_up_task(stage, comment=theirs)))
 
     assert stage.world.store.comments[theirs].body == "hands off"
     assert stage.comments() == [TEXT]
 
 
-def test_a_reply_of_ours_is_no_roll_up(stage: Stage) -> None:
-    run(
-        stage, perform_task(reply(stage, text=f"quoted {build_kept_comment_marker('links', TEXT)}"))
+def test_reply_that_quotes_a_rollup_marker_is_not_taken_for_the_rollup(
+    stage: ActionHarness,
+) -> None:
+    run_attempt(
+        stage,
+        perform_task(
+            build_reply_task(stage, text=f"quoted {build_kept_comment_marker('links', TEXT)}")
+        ),
     )
-    run(stage, perform_task(links(stage)))
+    run_attempt(stage, perform_task(build_roll_up_task(stage)))
 
     assert len(stage.comments()) == 2
 
 
-def test_with_nothing_to_say_the_comment_goes(stage: Stage) -> None:
-    done = run(stage, perform_task(links(stage)))
+def test_rollup_without_text_is_deleted(stage: ActionHarness) -> None:
+    done = run_attempt(stage, perform_task(build_roll_up_task(stage)))
 
-    gone = run(stage, perform_task(links(stage, comment=done.comment, text=None)))
-    again = run(stage, perform_task(links(stage, comment=done.comment, text=None)))
+    gone = run_attempt(
+        stage, perform_task(build_roll_up_task(stage, comment=done.comment, text=None))
+    )
+    again = run_attempt(
+        stage, perform_task(build_roll_up_task(stage, comment=done.comment, text=None))
+    )
 
     assert (gone.status, gone.comment, gone.text) == (204, None, None)
     assert again.already
@@ -334,12 +382,16 @@ def test_with_nothing_to_say_the_comment_goes(stage: Stage) -> None:
 
 
 @pytest.mark.parametrize("text", [None, TEXT])
-def test_a_comment_that_goes_while_it_is_written_is_seen_to(stage: Stage, text: str | None) -> None:
+def test_404_during_a_rollup_write_completes_a_deletion_and_postpones_an_edit(
+    stage: ActionHarness, text: str | None
+) -> None:
     mine = {"id": 5, "created_at": DATE, "user": {"id": stage.me}, "body": OTHER}
     seen = GitHubAnswer(200, body=mine)
 
-    result = hear(
-        perform_task(links(stage, comment=CommentId(5), text=text)), seen, GitHubAnswer(404)
+    result = run_with_outcomes(
+        perform_task(build_roll_up_task(stage, comment=CommentId(5), text=text)),
+        seen,
+        GitHubAnswer(404),
     )
 
     if text is None:
@@ -348,76 +400,82 @@ def test_a_comment_that_goes_while_it_is_written_is_seen_to(stage: Stage, text: 
         assert result == Postponed("the comment went before it was written", START, uncertain=False)
 
 
-def test_a_comment_that_cannot_be_looked_at_is_not_written_to(stage: Stage) -> None:
-    task = links(stage, comment=CommentId(5))
+def test_rollup_update_is_postponed_when_fetching_the_comment_times_out(
+    stage: ActionHarness,
+) -> None:
+    task = build_roll_up_task(stage, comment=CommentId(5))
 
-    assert isinstance(hear(perform_task(task), NoAnswer("time-out", sent=True)), Postponed)
+    assert isinstance(
+        run_with_outcomes(perform_task(task), NoAnswer("time-out", sent=True)), Postponed
+    )
 
 
-def test_links_wait_for_an_uncertain_write_before_they_differ_from_it(stage: Stage) -> None:
-    result = run(stage, perform_task(links(stage, tries=UNCERTAIN)))
+def test_rollup_is_not_posted_while_an_earlier_uncertain_write_may_still_appear(
+    stage: ActionHarness,
+) -> None:
+    result = run_attempt(stage, perform_task(build_roll_up_task(stage, tries=UNCERTAIN)))
 
     assert isinstance(result, Postponed)
     assert stage.comments() == []
 
 
-def test_an_older_write_that_lands_late_does_not_last(stage: Stage) -> None:
-    known = run(stage, perform_task(links(stage, text="first"))).comment
-    stage.suffer(lands_late("PATCH"))
+def test_stale_rollup_edit_that_lands_late_is_overwritten(stage: ActionHarness) -> None:
+    known = run_attempt(stage, perform_task(build_roll_up_task(stage, text="first"))).comment
+    stage.inject_faults(delay_next_write("PATCH"))
     sent = stage.now
-    run(stage, perform_task(links(stage, text=OTHER, comment=known)))
+    run_attempt(stage, perform_task(build_roll_up_task(stage, text=OTHER, comment=known)))
     tries = EarlierAttempts(1, sent, sent, uncertain=True)
 
-    ending = stage.do(links(stage, comment=known, tries=tries))
+    ending = stage.do(build_roll_up_task(stage, comment=known, tries=tries))
 
     assert ending.settled is not None
     assert ending.settled.rewritten
     assert stage.comments() == [TEXT]
 
 
-def test_links_that_read_well_are_looked_at_again_while_an_older_write_may_land(
-    stage: Stage,
+def test_up_to_date_rollup_is_rechecked_while_an_older_edit_may_still_land(
+    stage: ActionHarness,
 ) -> None:
-    known = run(stage, perform_task(links(stage))).comment
-    stage.suffer(lands_late("PATCH"))
+    known = run_attempt(stage, perform_task(build_roll_up_task(stage))).comment
+    stage.inject_faults(delay_next_write("PATCH"))
     tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
-    run(stage, perform_task(links(stage, text=OTHER, comment=known)))
+    run_attempt(stage, perform_task(build_roll_up_task(stage, text=OTHER, comment=known)))
 
-    stage.do(links(stage, comment=known, tries=tries))
+    stage.do(build_roll_up_task(stage, comment=known, tries=tries))
 
     assert stage.comments() == [TEXT]
 
 
-def test_a_label_is_looked_at_again_while_an_older_removal_may_land(stage: Stage) -> None:
-    run(stage, perform_task(label(stage, present=True)))
-    stage.suffer(lands_late("DELETE"))
+def test_label_is_rechecked_while_an_older_removal_may_still_land(stage: ActionHarness) -> None:
+    run_attempt(stage, perform_task(build_label_task(stage, present=True)))
+    stage.inject_faults(delay_next_write("DELETE"))
     tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
-    run(stage, perform_task(label(stage, present=False)))
+    run_attempt(stage, perform_task(build_label_task(stage, present=False)))
 
-    stage.do(label(stage, present=True, tries=tries))
+    stage.do(build_label_task(stage, present=True, tries=tries))
 
     assert stage.labels() == [LABEL]
 
 
-def test_the_second_look_at_links_creates_nothing(stage: Stage) -> None:
-    assert run(stage, settle_task(links(stage))) == Settled()
+def test_recheck_does_not_create_a_missing_rollup(stage: ActionHarness) -> None:
+    assert run_attempt(stage, settle_task(build_roll_up_task(stage))) == Settled()
     assert stage.comments() == []
 
 
-def test_a_rewrite_that_fails_is_tried_again(stage: Stage) -> None:
-    write(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
-    stage.suffer(faults.FaultPlan((faults.Rule(faults.Status(502), "PATCH"),)))
+def test_failed_rollup_edit_during_a_recheck_is_retried(stage: ActionHarness) -> None:
+    comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
+    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.Status(502), "PATCH"),)))
 
-    assert isinstance(run(stage, settle_task(links(stage))), Postponed)
-    settled = run(stage, settle_task(links(stage)))
+    assert isinstance(run_attempt(stage, settle_task(build_roll_up_task(stage))), Postponed)
+    settled = run_attempt(stage, settle_task(build_roll_up_task(stage)))
     assert (settled.rewritten, settled.as_of) == (True, Index(7))
     assert stage.comments() == [TEXT]
 
 
-def test_what_is_written_does_not_tell_how_long_the_log_is() -> None:
+def test_rollup_body_does_not_reveal_the_log_index() -> None:
     def written(index: int) -> list[str]:
-        stage = Stage()
-        run(stage, perform_task(replace(links(stage), as_of=Index(index))))
+        stage = ActionHarness()
+        run_attempt(stage, perform_task(replace(build_roll_up_task(stage), as_of=Index(index))))
         return [comment.body for comment in stage.world.store.comments_on(stage.item)]
 
     assert written(8) == written(123_456)
@@ -426,40 +484,44 @@ def test_what_is_written_does_not_tell_how_long_the_log_is() -> None:
 # ---------------------------------------------------------------------------- label, reactions
 
 
-def test_a_label_is_put_and_taken_off_whatever_its_name(stage: Stage) -> None:
-    put = run(stage, perform_task(label(stage, present=True)))
+def test_label_with_special_characters_is_added_and_removed(stage: ActionHarness) -> None:
+    put = run_attempt(stage, perform_task(build_label_task(stage, present=True)))
     assert (put.text, stage.labels()) == (LABEL, [LABEL])
 
-    off = run(stage, perform_task(label(stage, present=False)))
+    off = run_attempt(stage, perform_task(build_label_task(stage, present=False)))
     assert (off.text, stage.labels()) == (None, [])
     assert stage.calls[0].path.endswith("/labels/blocked%3A%20by%20others")
 
 
-def test_a_label_that_a_person_had_put_is_said_to_be_theirs(stage: Stage) -> None:
-    run(stage, perform_task(label(stage, present=True)))
+def test_label_that_is_already_present_is_not_recorded_as_added_by_the_bot(
+    stage: ActionHarness,
+) -> None:
+    run_attempt(stage, perform_task(build_label_task(stage, present=True)))
 
-    theirs = run(stage, perform_task(label(stage, present=True)))
+    theirs = run_attempt(stage, perform_task(build_label_task(stage, present=True)))
 
-    assert methods(stage) == ["GET"]
+    assert list_http_methods(stage) == ["GET"]
     assert (theirs.already, theirs.text) == (True, None)
 
 
-def test_a_label_that_our_own_lost_call_may_have_put_is_ours(stage: Stage) -> None:
-    run(stage, perform_task(label(stage, present=True)))
+def test_label_found_after_an_uncertain_attempt_is_recorded_as_added_by_the_bot(
+    stage: ActionHarness,
+) -> None:
+    run_attempt(stage, perform_task(build_label_task(stage, present=True)))
 
-    ours = run(stage, perform_task(label(stage, present=True, tries=UNCERTAIN)))
+    ours = run_attempt(stage, perform_task(build_label_task(stage, present=True, tries=UNCERTAIN)))
 
     assert (ours.already, ours.text) == (True, LABEL)
 
 
 @pytest.mark.parametrize("present", [True, False])
-def test_the_second_look_at_a_label_puts_right_what_a_late_call_did(
-    stage: Stage, present: bool
+def test_recheck_corrects_a_label_changed_by_a_late_request(
+    stage: ActionHarness, present: bool
 ) -> None:
-    run(stage, perform_task(label(stage, present=not present)))
+    run_attempt(stage, perform_task(build_label_task(stage, present=not present)))
 
-    first = run(stage, settle_task(label(stage, present=present)))
-    second = run(stage, settle_task(label(stage, present=present)))
+    first = run_attempt(stage, settle_task(build_label_task(stage, present=present)))
+    second = run_attempt(stage, settle_task(build_label_task(stage, present=present)))
 
     assert (first.rewritten, second) == (True, Settled())
     assert stage.labels() == ([LABEL] if present else [])
@@ -478,39 +540,43 @@ UNLABELLED = GitHubAnswer(200, body={"labels": []})
         ((UNLABELLED, GitHubAnswer(422)), GivenUp),
     ],
 )
-def test_a_label_that_cannot_be_put_is_no_success(
-    stage: Stage, attempt: Any, outcomes: tuple[Outcome, ...], end: type
+def test_adding_a_label_is_postponed_on_502_and_given_up_on_404_or_422(
+    stage: ActionHarness, attempt: Any, outcomes: tuple[Outcome, ...], end: type
 ) -> None:
-    assert isinstance(hear(attempt(label(stage, present=True)), *outcomes), end)
+    assert isinstance(
+        run_with_outcomes(attempt(build_label_task(stage, present=True)), *outcomes), end
+    )
 
 
 @pytest.mark.parametrize("attempt", [perform_task, settle_task])
-def test_a_label_that_the_policy_no_longer_names_is_given_up(stage: Stage, attempt: Any) -> None:
-    result = run(stage, attempt(label(stage, present=True, plan=Label(None))))
+def test_a_label_that_the_policy_no_longer_names_is_given_up(
+    stage: ActionHarness, attempt: Any
+) -> None:
+    result = run_attempt(stage, attempt(build_label_task(stage, present=True, plan=Label(None))))
 
     assert result == GivenUp("the policy names no label", uncertain=False)
 
 
-def test_only_a_reaction_is_performed_as_one(stage: Stage) -> None:
+def test_reaction_writer_raises_for_a_task_that_is_not_a_reaction(stage: ActionHarness) -> None:
     with pytest.raises(BrokenInvariant):
-        run(stage, add_reaction(reply(stage)))
+        run_attempt(stage, add_reaction(build_reply_task(stage)))
 
 
 @pytest.mark.parametrize("status", [404, 410, 422])
-def test_a_reaction_that_cannot_be_is_given_up(stage: Stage, status: int) -> None:
+def test_reaction_is_given_up_on_404_410_or_422(stage: ActionHarness, status: int) -> None:
     task = stage.task(React(stage.item, CommentId(5), Reaction.EYES))
 
-    assert hear(perform_task(task), GitHubAnswer(status)) == GivenUp(
+    assert run_with_outcomes(perform_task(task), GitHubAnswer(status)) == GivenUp(
         str(status), uncertain=False, status=status
     )
 
 
-def test_a_second_reaction_of_a_kind_is_there_already(stage: Stage) -> None:
+def test_repeated_reaction_is_reported_as_already_present(stage: ActionHarness) -> None:
     task = stage.task(React(stage.item, None, Reaction.EYES))
 
-    assert not run(stage, perform_task(task)).already
-    assert run(stage, perform_task(task)).already
-    assert run(stage, settle_task(task)) == Settled()
+    assert not run_attempt(stage, perform_task(task)).already
+    assert run_attempt(stage, perform_task(task)).already
+    assert run_attempt(stage, settle_task(task)) == Settled()
     assert stage.reactions() == ["eyes"]
 
 
@@ -541,16 +607,16 @@ PLANS = st.builds(
     plan=PLANS,
     crashes=st.lists(st.integers(1, 30), max_size=5).map(tuple),
     lost_answers=st.integers(0, 2),
-    make=st.sampled_from([reply, links]),
+    make=st.sampled_from([build_reply_task, build_roll_up_task]),
 )
-def test_whatever_goes_wrong_there_is_one_comment_in_the_end(
+def test_exactly_one_comment_remains_after_random_faults_and_crashes(
     plan: faults.FaultPlan, crashes: tuple[int, ...], lost_answers: int, make: Any
 ) -> None:
-    stage = Stage()
-    stage.suffer(plan, lost_answers, crashes)
+    stage = ActionHarness()
+    stage.inject_faults(plan, lost_answers, crashes)
 
     ending = stage.do(make(stage))
 
     assert isinstance(ending.result, Performed)
     assert stage.comments() == [TEXT]
-    assert ending.twins_removed <= stage.created() - 1
+    assert ending.twins_removed <= stage.count_created_comments() - 1

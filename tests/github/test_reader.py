@@ -143,7 +143,7 @@ READERS = [
 
 
 @pytest.mark.parametrize("path", CALLS)
-def test_calls_read_and_go_where_they_should(path: str) -> None:
+def test_read_requests_use_get_with_the_expected_path_and_authentication(path: str) -> None:
     call = CALLS[path]
     assert (call.method, call.path, call.body) == ("GET", path, None)
     as_app = path.startswith("/app") or path.endswith("/installation")
@@ -154,7 +154,7 @@ def test_calls_read_and_go_where_they_should(path: str) -> None:
 @example("..")
 @example("../x")
 @given(st.text())
-def test_a_name_is_one_segment_of_a_path_whatever_it_says(name: str) -> None:
+def test_any_name_is_quoted_as_a_single_url_path_segment(name: str) -> None:
     quoted = quote_path_segment(name)
     assert quoted.isascii()
     assert quoted not in (".", "..")
@@ -176,12 +176,14 @@ def test_a_name_is_one_segment_of_a_path_whatever_it_says(name: str) -> None:
         ("Release Captain", "new", Permission.NONE),
     ],
 )
-def test_a_role_is_read_exactly(role: str | None, coarse: str, expected: Permission) -> None:
+def test_permission_comes_from_the_role_name_and_falls_back_to_the_permission_field(
+    role: str | None, coarse: str, expected: Permission
+) -> None:
     answer = ok({"permission": coarse, "role_name": role, "user": ANN})
     assert permission(answer) is expected
 
 
-def test_a_custom_role_that_calls_itself_admin_in_capitals_is_none() -> None:
+def test_custom_role_named_admin_in_capitals_does_not_grant_admin() -> None:
     answer = ok({"permission": "read", "role_name": "ADMIN", "user": ANN})
     assert permission(answer) is Permission.READ
 
@@ -192,11 +194,11 @@ def test_a_login_that_is_another_account_now_has_no_permission(user: object) -> 
     assert permission(answer) is Permission.NONE
 
 
-def test_whom_github_does_not_know_has_no_permission() -> None:
+def test_unknown_user_has_no_permission() -> None:
     assert permission(GitHubAnswer(404)) is Permission.NONE
 
 
-def test_a_permission_that_may_not_be_read_names_the_missing_right() -> None:
+def test_403_on_a_permission_lookup_raises_outage_naming_the_missing_app_permission() -> None:
     with pytest.raises(Outage, match="metadata=read"):
         permission(GitHubAnswer(403, {"x-accepted-github-permissions": "metadata=read"}))
 
@@ -224,7 +226,7 @@ def test_an_issue_is_read() -> None:
         ),
     ],
 )
-def test_kind_and_state_of_an_item(
+def test_item_is_parsed_as_issue_or_pull_request_and_as_open_closed_or_merged(
     changes: dict[str, Any], kind: ItemKind, state: ItemState
 ) -> None:
     item = read_item(ok(ISSUE | changes))
@@ -233,19 +235,19 @@ def test_kind_and_state_of_an_item(
 
 
 @pytest.mark.parametrize("body", [None, ""])
-def test_an_empty_body_is_none(body: str | None) -> None:
+def test_empty_issue_body_is_parsed_as_none(body: str | None) -> None:
     item = read_item(ok(ISSUE | {"body": body}))
     assert item is not None
     assert item.body is None
 
 
-def test_a_deleted_author_is_the_ghost() -> None:
+def test_deleted_author_is_parsed_as_the_ghost_user() -> None:
     item = read_item(ok(ISSUE | {"user": None}))
     assert item is not None
     assert item.author == GHOST
 
 
-def test_a_transferred_item_says_where_it_lives_now() -> None:
+def test_transferred_issue_is_parsed_with_its_new_repository_and_number() -> None:
     moved = {"number": 3, "repository_url": "http://127.0.0.1:80/api/v3/repos/new/home"}
     item = read_item(ok(ISSUE | moved))
     assert item is not None
@@ -254,7 +256,7 @@ def test_a_transferred_item_says_where_it_lives_now() -> None:
 
 @pytest.mark.parametrize("status", [403, 404, 410, 451])
 @pytest.mark.parametrize("read", [read_item, read_repository, read_installation])
-def test_what_github_does_not_show_is_absent(read: Any, status: int) -> None:
+def test_forbidden_missing_or_gone_resource_is_read_as_none(read: Any, status: int) -> None:
     assert read(GitHubAnswer(status, {}, {"message": "Not Found"})) is None
 
 
@@ -271,13 +273,15 @@ def test_what_github_does_not_show_is_absent(read: Any, status: int) -> None:
         ({"visibility": None, "private": True}, Visibility.PRIVATE),
     ],
 )
-def test_a_repository_is_read(changes: dict[str, Any], visibility: Visibility) -> None:
+def test_repository_visibility_is_parsed_and_is_private_when_in_doubt(
+    changes: dict[str, Any], visibility: Visibility
+) -> None:
     assert read_repository(ok(REPOSITORY | changes)) == RepositorySnapshot(
         RepoId(3), WAZAA, UserId(9), visibility
     )
 
 
-def test_an_archived_repository_says_so() -> None:
+def test_archived_flag_of_a_repository_is_parsed() -> None:
     found = read_repository(ok(REPOSITORY | {"archived": True}))
     assert found is not None
     assert found.archived
@@ -316,7 +320,7 @@ def test_installations_and_repositories_are_read() -> None:
         ("nonsense", None),
     ],
 )
-def test_the_next_page_is_the_same_question(
+def test_next_page_repeats_the_request_with_the_query_of_the_next_link(
     link: str, query: tuple[tuple[str, str], ...] | None
 ) -> None:
     call = build_installation_repositories_call(HERE)
@@ -324,7 +328,7 @@ def test_the_next_page_is_the_same_question(
     assert following == (None if query is None else Call(HERE, "GET", call.path, query))
 
 
-def test_silence_has_no_next_page() -> None:
+def test_timed_out_request_has_no_next_page() -> None:
     assert build_next_page_call(build_app_call(), NoAnswer("ReadTimeout", sent=True)) is None
 
 
@@ -346,13 +350,17 @@ def test_silence_has_no_next_page() -> None:
         GitHubAnswer(200, {}, [5]),
     ],
 )
-def test_what_cannot_be_read_now_is_an_outage(read: Any, outcome: Outcome) -> None:
+def test_every_reader_raises_outage_for_a_transient_error_or_malformed_response(
+    read: Any, outcome: Outcome
+) -> None:
     with pytest.raises(Outage):
         read(outcome)
 
 
 @pytest.mark.parametrize("read", READERS)
-def test_whom_we_may_not_ask_shows_no_item_and_of_all_else_nothing_is_known(read: Any) -> None:
+def test_missing_installation_token_makes_resources_absent_and_other_reads_raise_outage(
+    read: Any,
+) -> None:
     shut = NoToken(HERE, "no token: GitHub answered 403")
     if read in (
         read_item,
@@ -373,7 +381,7 @@ WRONG: list[Any] = [None, "", "x", -1, True, [], {}, [{}], 1e300]
 
 
 @pytest.mark.parametrize("field", ["number", "title", "created_at", "updated_at", "repository_url"])
-def test_a_field_that_is_missing_is_named(field: str) -> None:
+def test_error_for_an_incomplete_issue_names_the_missing_field(field: str) -> None:
     with pytest.raises(Outage, match=f"unexpected for an item: .*`{field}`"):
         read_item(ok({name: value for name, value in ISSUE.items() if name != field}))
 
@@ -384,9 +392,7 @@ def test_a_field_that_is_missing_is_named(field: str) -> None:
     ),
     st.data(),
 )
-def test_a_field_of_a_wrong_type_never_raises_anything_else(
-    known: Any, data: st.DataObject
-) -> None:
+def test_field_of_a_wrong_type_raises_nothing_but_outage(known: Any, data: st.DataObject) -> None:
     read, body = known
     name = data.draw(st.sampled_from(sorted(body)))
     changed = ok(body | {name: data.draw(st.sampled_from(WRONG))})
@@ -402,17 +408,17 @@ def test_a_field_of_a_wrong_type_never_raises_anything_else(
         ("1970-01-01T00:00:01", 1000),
     ],
 )
-def test_dates(text: str, expected: int) -> None:
+def test_iso_timestamps_are_parsed_with_utc_as_the_default_zone(text: str, expected: int) -> None:
     assert to_instant(parse_shape(text, datetime, "a time")) == expected
 
 
 @pytest.mark.parametrize("text", ["yesterday", "", "\ud800", 1000], ids=ascii)
-def test_what_is_no_date_is_an_outage(text: object) -> None:
+def test_invalid_timestamp_in_an_issue_raises_outage(text: object) -> None:
     with pytest.raises(Outage, match="unexpected for an item"):
         read_item(ok(ISSUE | {"updated_at": text}))
 
 
-def test_a_lone_surrogate_stays_in_what_people_wrote() -> None:
+def test_lone_surrogates_in_title_body_and_labels_are_preserved() -> None:
     item = read_item(ok(ISSUE | {"title": "a\ud800", "body": "\udc00", "labels": ["\ud800"]}))
     assert item is not None
     assert (item.title, item.body, item.labels) == ("a\ud800", "\udc00", ("\ud800",))
@@ -429,11 +435,11 @@ def test_a_lone_surrogate_stays_in_what_people_wrote() -> None:
         {"parent_issue_url": "https://api.github.com/repos/acme/WAZAA/issues/" + "9" * 5_000},
     ],
 )
-def test_an_odd_detail_does_not_lose_the_item(odd: dict[str, Any]) -> None:
+def test_malformed_optional_field_of_an_issue_is_ignored(odd: dict[str, Any]) -> None:
     assert read_item(ok(ISSUE | odd)) == read_item(ok(ISSUE))
 
 
-def test_every_question_of_the_reader_stands_in_the_tables_above() -> None:
+def test_tables_of_this_file_cover_every_request_builder_and_response_reader() -> None:
     asked = {**vars(reader), **vars(comment)}
     names = {name for name in asked if name.startswith("read_")}
     assert len(names) == len(READERS)
@@ -441,7 +447,7 @@ def test_every_question_of_the_reader_stands_in_the_tables_above() -> None:
     assert len(CALLS) == kinds - 1 + len(CommentKind), "a comment is asked for by its kind"
 
 
-def test_a_comment_is_read_as_it_stands_and_absent_once_it_is_gone() -> None:
+def test_comment_body_is_returned_verbatim_and_is_none_after_a_404() -> None:
     assert read_comment_body(GitHubAnswer(200, {}, {"body": "as it is"})) == "as it is"
     assert read_comment_body(GitHubAnswer(200, {}, {"body": ""})) == ""
     assert read_comment_body(GitHubAnswer(404)) is None

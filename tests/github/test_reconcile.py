@@ -16,7 +16,7 @@ from bot.github.reconcile import (
     read_delivery_payload,
 )
 from bot.vocabulary import AttemptId, Duration, Instant
-from tests.github.virtual import ask
+from tests.github.virtual import yield_call
 
 NINE = Instant(1_772_442_000_000)
 """2026-03-02T09:00:00Z."""
@@ -36,7 +36,9 @@ def page(*attempts: dict[str, Any], more: bool = False) -> GitHubAnswer:
 def found(*pages: Outcome, since: int = 0, here: str = "") -> tuple[list[str], int]:
     """The deliveries that are missing, and how many pages were asked for."""
     window = DeliveryWindow(Instant(NINE + since), Instant(NINE + 40_000))
-    work = find_missed_deliveries(window, lambda attempt: attempt.delivery in here.split(), ask)
+    work = find_missed_deliveries(
+        window, lambda attempt: attempt.delivery in here.split(), yield_call
+    )
     work.send(None)
     asked = 0
     try:
@@ -47,7 +49,7 @@ def found(*pages: Outcome, since: int = 0, here: str = "") -> tuple[list[str], i
     raise AssertionError("it wants more pages")
 
 
-def test_what_is_not_here_is_missing_the_oldest_first_whatever_its_status() -> None:
+def test_unreceived_deliveries_are_listed_oldest_first_whatever_their_status() -> None:
     attempts = [
         listed(9 - n, f"d{status}", 20 - n, status) for n, status in enumerate((202, 0, 500))
     ]
@@ -58,31 +60,31 @@ def test_what_is_not_here_is_missing_the_oldest_first_whatever_its_status() -> N
     )
 
 
-def test_the_second_in_which_the_window_begins_belongs_to_it() -> None:
+def test_delivery_in_the_first_second_of_the_window_is_included() -> None:
     attempts = page(listed(2, "within", 10), listed(1, "before", 9))
 
     assert found(attempts, since=10_900) == (["within"], 1)
 
 
-def test_a_delivery_whose_last_attempt_may_be_on_its_way_is_left_out() -> None:
+def test_delivery_with_a_recent_redelivery_is_not_reported_missing() -> None:
     assert found(page(listed(2, "d", 40, redelivery=True), listed(1, "d", 5))) == ([], 1)
 
 
-def test_a_clock_that_is_ahead_does_not_pass_over_what_github_has_not_sent_yet() -> None:
+def test_delivery_window_ends_by_githubs_date_header_when_the_local_clock_is_ahead() -> None:
     window = DeliveryWindow(NINE, Instant(NINE + 3_600_000), Duration(30_000))
-    work = find_missed_deliveries(window, lambda _: False, ask)
+    work = find_missed_deliveries(window, lambda _: False, yield_call)
     work.send(None)
     told = {"date": "Mon, 02 Mar 2026 09:00:50 GMT"}
     with pytest.raises(StopIteration) as end:
         work.send(GitHubAnswer(200, told, [listed(2, "young", 45), listed(1, "old", 5)]))
 
-    assert [one.delivery for one in end.value.value.missing] == ["old"]
+    assert [attempt.delivery for attempt in end.value.value.missing] == ["old"]
     assert end.value.value.upto == NINE + 20_000
 
 
-def test_one_is_missing_once_by_its_last_attempt() -> None:
+def test_missing_delivery_is_reported_once_with_its_latest_attempt() -> None:
     window = DeliveryWindow(NINE, Instant(NINE + 40_000))
-    work = find_missed_deliveries(window, lambda _: False, ask)
+    work = find_missed_deliveries(window, lambda _: False, yield_call)
     assert work.send(None) == build_delivery_attempts_call()
     with pytest.raises(StopIteration) as end:
         work.send(page(listed(2, "d", 30, action="opened"), listed(1, "d", 5)))
@@ -92,11 +94,11 @@ def test_one_is_missing_once_by_its_last_attempt() -> None:
     assert build_redelivery_call(last.id).path == "/app/hook/deliveries/2/attempts"
 
 
-def test_one_that_our_door_ignored_once_is_not_missing() -> None:
+def test_delivery_that_ecos_ignored_with_204_is_not_reported_missing() -> None:
     assert found(page(listed(2, "d", 30), listed(1, "d", 5, 204))) == ([], 1)
 
 
-def test_pages_are_read_until_one_lies_before_the_window() -> None:
+def test_delivery_pages_are_read_until_a_page_predates_the_window() -> None:
     pages = (page(listed(3, "c", 30), more=True), page(listed(2, "b", 9), more=True))
     assert found(*pages, since=10_000) == (["c"], 2)
 
@@ -104,7 +106,7 @@ def test_pages_are_read_until_one_lies_before_the_window() -> None:
     assert found(*pages, last) == (["a", "b", "c"], 3)
 
 
-def test_a_later_page_that_fails_is_asked_for_again_twice() -> None:
+def test_failing_later_page_of_deliveries_is_retried_twice() -> None:
     first, failed = page(listed(2, "b", 30), more=True), GitHubAnswer(502)
 
     assert found(first, failed, failed, page(listed(1, "a", 5))) == (["a", "b"], 4)
@@ -112,15 +114,17 @@ def test_a_later_page_that_fails_is_asked_for_again_twice() -> None:
         found(first, failed, failed, failed)
 
 
-def test_a_delivery_without_its_payload_is_not_offered() -> None:
+def test_delivery_without_a_payload_raises_not_offered() -> None:
     with pytest.raises(NotOffered):
         read_delivery_payload(
             GitHubAnswer(200, {}, {"request": {"headers": None, "payload": None}})
         )
 
 
-def test_a_github_without_the_list_says_so() -> None:
-    work = find_missed_deliveries(DeliveryWindow(NINE, Instant(NINE + 1)), lambda _: False, ask)
+def test_reconcile_returns_none_when_the_deliveries_endpoint_answers_404() -> None:
+    work = find_missed_deliveries(
+        DeliveryWindow(NINE, Instant(NINE + 1)), lambda _: False, yield_call
+    )
     work.send(None)
     with pytest.raises(StopIteration) as end:
         work.send(GitHubAnswer(404))
@@ -137,12 +141,12 @@ def test_a_github_without_the_list_says_so() -> None:
         GitHubAnswer(200, {}, [{"id": 1}]),
     ],
 )
-def test_what_cannot_be_told_now_is_an_outage(outcome: Outcome) -> None:
+def test_failed_or_malformed_delivery_list_raises_outage(outcome: Outcome) -> None:
     with pytest.raises(Outage):
         found(outcome)
 
 
-def test_a_redelivery_is_promised_or_not() -> None:
+def test_redelivery_is_accepted_on_202_refused_on_422_and_an_outage_on_503() -> None:
     assert is_redelivery_accepted(GitHubAnswer(202))
     assert not is_redelivery_accepted(GitHubAnswer(422))
     with pytest.raises(Outage):

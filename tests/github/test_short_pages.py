@@ -16,10 +16,10 @@ from bot.lab.sandbox.journal import Requested
 from bot.record.action import Refresh, Reply
 from bot.record.message import HelpShown
 from bot.vocabulary import Relation
-from tests.github.test_performer import say, write
-from tests.github.virtual import Stage
+from tests.github.test_performer import comment_as_app, comment_as_person
+from tests.github.virtual import ActionHarness
 from tests.lab.sandbox.client import app_jwt
-from tests.replica.harness import ReplicaHarness, place
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 
 @pytest.fixture(autouse=True)
@@ -39,67 +39,71 @@ class Direct:
         return Port(self.harness.world, app_jwt).send(call, self.harness.now)
 
 
-def test_a_reply_whose_answer_was_lost_is_found_behind_the_first_page() -> None:
-    stage = Stage(lost_answers=1)
+def test_reply_whose_response_was_lost_is_found_on_a_later_page_and_not_reposted() -> None:
+    stage = ActionHarness(lost_answers=1)
     for nth in range(5):
-        say(stage, f"before {nth}")
+        comment_as_person(stage, f"before {nth}")
 
     stage.do(stage.task(Reply(stage.item, (HelpShown(),)), text="Help"))
 
-    assert stage.created() == 1
+    assert stage.count_created_comments() == 1
 
 
-def test_a_roll_up_is_found_behind_the_first_page() -> None:
-    stage = Stage()
+def test_existing_rollup_is_found_on_a_later_page_of_comments() -> None:
+    stage = ActionHarness()
     for nth in range(5):
-        say(stage, f"before {nth}")
-    known = write(stage, append_marker("old", build_kept_comment_marker("links", "old")))
+        comment_as_person(stage, f"before {nth}")
+    known = comment_as_app(stage, append_marker("old", build_kept_comment_marker("links", "old")))
 
     done = stage.do(stage.task(Refresh(stage.item, ROLL_UP_ASPECT), text="new")).result
 
     assert isinstance(done, Performed)
     assert done.comment == known
-    assert stage.created() == 1
+    assert stage.count_created_comments() == 1
 
 
-def test_a_relation_is_found_behind_the_first_page() -> None:
+def test_existing_dependency_is_found_on_a_later_page() -> None:
     harness = ReplicaHarness()
-    plan = place("WAZAA#29")
+    plan = parse_issue_name("WAZAA#29")
     others = ("WAZAA#31", "ECOYSTEM#236", "FLUENCE#20", "DevTools#162")
     for other in others:
-        harness.act(acts.Block("anna", plan.repo, plan.number, place(other)))
+        harness.act(acts.Block("anna", plan.repo, plan.number, parse_issue_name(other)))
     home = min(harness.world.store.installations)
     call = build_related_items_call(home, plan, Relation.DEPENDS_ON)
 
     found = [
-        asyncio.run(has_native_relation(Direct(harness).send, call, place(other)))
+        asyncio.run(has_native_relation(Direct(harness).send, call, parse_issue_name(other)))
         for other in others
     ]
 
     assert found == [True] * 4
-    assert not asyncio.run(has_native_relation(Direct(harness).send, call, place("Extension#1")))
+    assert not asyncio.run(
+        has_native_relation(Direct(harness).send, call, parse_issue_name("Extension#1"))
+    )
 
 
-def test_a_relation_that_stands_is_not_added_again_for_a_short_page() -> None:
+def test_existing_dependency_is_not_added_again_when_pages_are_short() -> None:
     harness = ReplicaHarness()
-    harness.flow()
-    plan = place("WAZAA#29")
+    harness.run_until_idle()
+    plan = parse_issue_name("WAZAA#29")
     for other in ("WAZAA#31", "ECOYSTEM#236", "FLUENCE#20"):
-        harness.act(acts.Block("anna", plan.repo, plan.number, place(other)))
+        harness.act(acts.Block("anna", plan.repo, plan.number, parse_issue_name(other)))
     for hook in harness.world.due_webhooks(harness.now):
         harness.world.delivered(hook, 0, harness.now)  # nobody has told ecos
     harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
-    harness.flow()
+    harness.run_until_idle()
 
-    asked = [one for one in harness.world.journal if isinstance(one, Requested)]
-    assert [one for one in asked if one.method == "POST" and "dependencies" in one.path] == []
+    asked = [entry for entry in harness.world.journal if isinstance(entry, Requested)]
+    assert [
+        request for request in asked if request.method == "POST" and "dependencies" in request.path
+    ] == []
 
 
-def test_the_doctor_sees_every_installation() -> None:
+def test_doctor_lists_all_installations_when_pages_are_short() -> None:
     harness = ReplicaHarness()
     (first, *_) = harness.world.store.installations.values()
     direct = Direct(harness)
     told = asyncio.run(fetch_raw_answer(direct, INSTALLATIONS_PATH, None))
 
     assert len(told["body"]) == len(harness.world.store.installations) > 0
-    assert first.id in [one["id"] for one in told["body"]]
+    assert first.id in [installation["id"] for installation in told["body"]]

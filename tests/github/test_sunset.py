@@ -1,4 +1,4 @@
-"""The end of a version of GitHub's API is announced once, and never taken for the end of an item."""
+"""The sunset of a version of GitHub's API is logged once, and is never mistaken for a deleted item."""
 
 import pytest
 
@@ -26,19 +26,21 @@ GONE = (
 
 
 @pytest.mark.parametrize("answer", ENDED)
-def test_a_version_that_ended_is_an_outage_and_no_end_of_an_item(answer: GitHubAnswer) -> None:
+def test_410_for_a_retired_api_version_is_an_outage_and_not_a_deleted_issue(
+    answer: GitHubAnswer,
+) -> None:
     with pytest.raises(Outage, match="update ecos"):
         read_item(answer)
     assert isinstance(classify_outcome(CALL, TimedOutcome(answer, Instant(0)), 0), RetryLater)
 
 
 @pytest.mark.parametrize("answer", GONE)
-def test_an_item_that_is_gone_is_gone(answer: GitHubAnswer) -> None:
+def test_410_unrelated_to_the_api_version_means_the_issue_is_gone(answer: GitHubAnswer) -> None:
     assert read_item(answer) is None
     assert isinstance(classify_outcome(CALL, TimedOutcome(answer, Instant(0)), 0), Denied)
 
 
-def test_an_end_that_is_near_is_logged_once_with_its_day() -> None:
+def test_upcoming_api_sunset_is_logged_once_with_its_date() -> None:
     warned: list[str] = []
     notices = Notices(warned.append)
     for _ in range(3):
@@ -59,7 +61,7 @@ def test_an_end_that_is_near_is_logged_once_with_its_day() -> None:
         {"sunset": "one day", "date": BEFORE},
     ],
 )
-def test_an_end_that_is_far_away_or_has_no_day_needs_no_update(headers: dict[str, str]) -> None:
+def test_distant_or_undated_api_sunset_logs_no_warning(headers: dict[str, str]) -> None:
     warned: list[str] = []
     notices = Notices(warned.append)
     notices.observe_outcome(CALL, GitHubAnswer(200, headers))

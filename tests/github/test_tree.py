@@ -40,7 +40,7 @@ def test_files_are_listed_and_read_at_one_commit(observer):
     }
 
 
-def test_a_symbolic_link_is_no_file_since_it_could_lead_to_credentials():
+def test_tree_listing_omits_submodules_and_symlinks_which_could_lead_to_credentials():
     entries = [
         {"path": "notes.md", "mode": "120000", "type": "blob", "size": 4},
         {"path": "vendor", "mode": "160000", "type": "commit"},

@@ -1,4 +1,4 @@
-"""A disk that is full or broken: who was waiting learns whether the outcome is known, and all stops."""
+"""Tests the log on a full or broken disk: waiting callers learn whether their outcome is known, and writing stops."""
 
 import asyncio
 from collections.abc import Callable
@@ -41,7 +41,7 @@ def slot(index: int) -> Slot:
 @pytest.mark.parametrize(
     ("trouble", "error"), [(full, NotCommitted), (broken, OutcomeUnknown)], ids=["full", "broken"]
 )
-def test_a_failed_write_says_whether_the_outcome_is_known_and_is_the_last(
+def test_failed_ledger_write_reports_whether_outcome_is_known_and_stops_further_writes(
     tmp_path: Path, trouble: Trouble, error: type[Exception]
 ) -> None:
     disk = Disk(0)
@@ -67,7 +67,7 @@ def test_a_failed_write_says_whether_the_outcome_is_known_and_is_the_last(
         again.close()
 
 
-def test_a_failed_checkpoint_stops_the_writer(tmp_path: Path) -> None:
+def test_failed_checkpoint_stops_further_ledger_writes(tmp_path: Path) -> None:
     disk = Disk(0)
     with plugged_in(disk) as vfs:
         ledger = Ledger(tmp_path / "ledger", vfs=vfs)
@@ -80,7 +80,7 @@ def test_a_failed_checkpoint_stops_the_writer(tmp_path: Path) -> None:
         ledger.close()
 
 
-def test_a_checkpoint_that_fails_behind_the_writers_back_stops_it(
+def test_failed_background_checkpoint_stops_further_ledger_writes(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.log.checkpoint.CHECKPOINT_INTERVAL_PAGES", 1)
@@ -98,7 +98,7 @@ def test_a_checkpoint_that_fails_behind_the_writers_back_stops_it(
 @pytest.mark.parametrize(
     ("trouble", "error"), [(full, NotCommitted), (broken, OutcomeUnknown)], ids=["full", "broken"]
 )
-def test_everybody_who_waits_on_a_failing_disk_is_told_and_the_replica_stops(
+def test_disk_failure_fails_all_pending_appends_and_stops_the_replica(
     tmp_path: Path, trouble: Trouble, error: type[Exception]
 ) -> None:
     async def story(ledger: Ledger) -> None:

@@ -14,24 +14,27 @@ from bot.errors import Misconfigured
 from bot.log.ledger import Ledger
 from bot.log.outcome import OutcomeUnknown, Stopped
 from bot.log.reader import LedgerReader
-from tests.log.test_ledger import fill
+from tests.log.test_ledger import commit_entries
 
 
 @pytest.fixture
 def ledger(tmp_path: Path) -> Iterator[Ledger]:
-    """40 entries, the last in the write-ahead log; ``backup`` has the first two."""
+    """Yield an open ledger with 40 entries, the last of which is in the write-ahead log.
+
+    The file ``backup`` is a copy with only the first two entries.
+    """
     (path := tmp_path / "data" / "ledger").parent.mkdir()
     with closing(Ledger(path, synchronous="OFF")) as first:
-        fill(first, 1, 2)
+        commit_entries(first, 1, 2)
     shutil.copy(path, tmp_path / "backup")
     with closing(Ledger(path, synchronous="OFF")) as opened:
-        fill(opened, 3, 39)
+        commit_entries(opened, 3, 39)
         opened.truncate_wal()
-        fill(opened, 40, 40)
+        commit_entries(opened, 40, 40)
         yield opened
 
 
-def entries(path: Path) -> int:
+def count_verified_entries(path: Path) -> int:
     with LedgerReader(path) as reader:
         assert reader.verify().is_valid
         return reader.get_head().index
@@ -53,16 +56,18 @@ HARMS: dict[str, Callable[[Path], object]] = {
 
 
 @pytest.mark.parametrize("harm", HARMS)
-def test_no_write_succeeds_after_it(ledger: Ledger, harm: str) -> None:
+def test_writes_fail_after_ledger_files_are_deleted_moved_or_overwritten(
+    ledger: Ledger, harm: str
+) -> None:
     HARMS[harm](ledger.path)
     with pytest.raises(OutcomeUnknown, match="while ecos ran"):
-        fill(ledger, 41, 41)
+        commit_entries(ledger, 41, 41)
     with pytest.raises(Stopped):
-        fill(ledger, 41, 41)
+        commit_entries(ledger, 41, 41)
 
 
 @pytest.mark.parametrize("harm", ["deleted", "replaced", "overwritten", "wal deleted"])
-def test_it_is_noticed_without_a_write_and_no_start_goes_on_unasked(
+def test_lost_ledger_file_is_detected_without_a_write_and_blocks_the_next_start(
     ledger: Ledger, harm: str
 ) -> None:
     HARMS[harm](ledger.path)
@@ -73,42 +78,46 @@ def test_it_is_noticed_without_a_write_and_no_start_goes_on_unasked(
         Ledger(ledger.path)
 
 
-def test_the_log_is_rescued_and_the_file_that_replaced_it_stays_intact(ledger: Ledger) -> None:
+def test_replaced_ledger_is_saved_to_a_rescue_file_and_the_replacement_stays_intact(
+    ledger: Ledger,
+) -> None:
     HARMS["replaced"](path := ledger.path)
     ledger.close()
     rescued = path.with_name("ledger.rescued")
     assert rescued.stat().st_mode & 0o077 == 0
-    assert (entries(path), entries(rescued)) == (2, 40)
+    assert (count_verified_entries(path), count_verified_entries(rescued)) == (2, 40)
 
     rescued.replace(path)
     path.with_name("ledger.lost").unlink()
     with closing(Ledger(path)) as again:
-        fill(again, 41, 41)
-    assert entries(path) == 41
+        commit_entries(again, 41, 41)
+    assert count_verified_entries(path) == 41
 
 
-def test_what_was_in_a_deleted_write_ahead_log_is_kept(ledger: Ledger) -> None:
+def test_entries_of_a_deleted_write_ahead_log_survive_closing_the_ledger(ledger: Ledger) -> None:
     HARMS["wal deleted"](ledger.path)
     ledger.close()
-    assert entries(ledger.path) == 40
+    assert count_verified_entries(ledger.path) == 40
 
 
-def test_a_touch_or_a_checkpoint_by_another_program_stops_nothing(ledger: Ledger) -> None:
+def test_touch_or_checkpoint_by_another_program_does_not_stop_ledger_writes(ledger: Ledger) -> None:
     os.utime(ledger.path, (1, 1))
-    fill(ledger, 41, 41)
+    commit_entries(ledger, 41, 41)
     code = "import apsw, sys; apsw.Connection(sys.argv[1]).pragma('wal_checkpoint', 'TRUNCATE')"
     subprocess.run([sys.executable, "-c", code, ledger.path], check=True)
     assert ledger.path.stat().st_mtime > 1
-    fill(ledger, 42, 42)
+    commit_entries(ledger, 42, 42)
     ledger.close()
-    assert entries(ledger.path) == 42
+    assert count_verified_entries(ledger.path) == 42
 
 
-def test_a_ledger_knows_which_entries_it_has_from_a_copy(tmp_path: Path) -> None:
+def test_copied_or_restored_ledger_reports_the_last_index_taken_from_the_original(
+    tmp_path: Path,
+) -> None:
     def start(path: Path) -> int:
         with closing(Ledger(path, synchronous="OFF")) as started:
             copied_upto = started.detect_copy()
-            fill(started, started.get_head().index + 1, started.get_head().index + 2)
+            commit_entries(started, started.get_head().index + 1, started.get_head().index + 2)
             return copied_upto
 
     path, saved, copy = tmp_path / "ledger", tmp_path / "backup", tmp_path / "copy"

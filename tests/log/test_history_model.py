@@ -1,4 +1,4 @@
-"""Any sequence of appends, cuts, commits and restarts, against a plain list."""
+"""Compares the log's storage with a plain list, under random appends, truncations, commits and restarts."""
 
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -27,7 +27,7 @@ WRITES = st.lists(
 
 
 class HistoryModel(RuleBasedStateMachine):
-    """The model: all slots in a list, and how many of them are committed."""
+    """A state machine that checks the in-memory history against a list of slots and a count of committed ones."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -50,7 +50,9 @@ class HistoryModel(RuleBasedStateMachine):
         self.slots = kept + new
         before, self.committed = self.committed, min(len(self.slots), self.committed + commit)
         done = self.history.write(Change(cut_after=cut, slots=new, commit_to=Index(self.committed)))
-        assert [one.entry.index for one in done] == list(range(before + 1, self.committed + 1))
+        assert [committed_entry.entry.index for committed_entry in done] == list(
+            range(before + 1, self.committed + 1)
+        )
 
     @invariant()
     def reads_as_the_list(self) -> None:
@@ -84,7 +86,7 @@ class HistoryModel(RuleBasedStateMachine):
 
 
 class LedgerModel(HistoryModel):
-    """The same on disk, where a restart must change nothing."""
+    """The same state machine for the ledger on disk, where a restart must change nothing."""
 
     def fresh(self) -> History:
         self.folder = TemporaryDirectory()

@@ -1,4 +1,4 @@
-"""What only the ledger on disk has: its file, its lock, its readers, its corruption."""
+"""Tests what is specific to the ledger on disk: its file, its lock, its readers and the detection of corruption."""
 
 from collections.abc import Callable
 from contextlib import closing
@@ -20,7 +20,8 @@ from bot.vocabulary import Index, Instant, ReplicaId, Term
 SECRET = make_salted_text("words that somebody takes back", b"s" * 16)
 
 
-def slots(first: int, last: int, *texts: Text, size: int = 100) -> list[Slot]:
+def make_slots(first: int, last: int, *texts: Text, size: int = 100) -> list[Slot]:
+    """Return log slots with the indexes ``first`` to ``last``, each of which carries ``texts``."""
     return [
         Slot(
             Index(i), Term(1), "received", f"key {i}", f"{i:04} ".encode() * size, Instant(i), texts
@@ -29,15 +30,16 @@ def slots(first: int, last: int, *texts: Text, size: int = 100) -> list[Slot]:
     ]
 
 
-def fill(ledger: Ledger, first: int, last: int, *texts: Text) -> None:
-    ledger.write(Change(slots=slots(first, last, *texts), commit_to=Index(last)))
+def commit_entries(ledger: Ledger, first: int, last: int, *texts: Text) -> None:
+    """Write and commit entries with the indexes ``first`` to ``last``, each of which carries ``texts``."""
+    ledger.write(Change(slots=make_slots(first, last, *texts), commit_to=Index(last)))
 
 
 def everything_on_disk(path: Path) -> bytes:
     return b"".join(file.read_bytes() for file in path.parent.iterdir())
 
 
-def test_a_second_writer_is_told_which_ledger_is_in_use(tmp_path: Path) -> None:
+def test_second_writer_is_refused_with_the_path_of_the_locked_ledger(tmp_path: Path) -> None:
     ledger = Ledger(tmp_path / "ledger")
     with pytest.raises(Misconfigured, match=f"{tmp_path}/ledger: another ecos is writing"):
         Ledger(tmp_path / "ledger")
@@ -45,10 +47,10 @@ def test_a_second_writer_is_told_which_ledger_is_in_use(tmp_path: Path) -> None:
     Ledger(tmp_path / "ledger").close()
 
 
-def test_what_was_written_is_there_after_a_restart(tmp_path: Path) -> None:
+def test_entries_and_vote_survive_reopening_the_ledger(tmp_path: Path) -> None:
     ledger = Ledger(tmp_path / "ledger")
-    fill(ledger, 1, 3, SECRET)
-    ledger.write(Change(vote=Vote(Term(7), ReplicaId("b")), slots=slots(4, 5)))
+    commit_entries(ledger, 1, 3, SECRET)
+    ledger.write(Change(vote=Vote(Term(7), ReplicaId("b")), slots=make_slots(4, 5)))
     head, tip, kept = ledger.get_head(), ledger.get_tip(), ledger.slots(Index(0))
     ledger.close()
     ledger = Ledger(tmp_path / "ledger")
@@ -57,23 +59,23 @@ def test_what_was_written_is_there_after_a_restart(tmp_path: Path) -> None:
     ledger.close()
 
 
-def test_a_reader_reads_while_the_writer_writes(tmp_path: Path) -> None:
+def test_ledger_reader_sees_entries_committed_during_the_read(tmp_path: Path) -> None:
     ledger = Ledger(tmp_path / "ledger")
-    fill(ledger, 1, 3)
+    commit_entries(ledger, 1, 3)
     with LedgerReader(tmp_path / "ledger") as reader:
         assert reader.get_head() == ledger.get_head()
         reading = reader.read()
         next(reading)
-        fill(ledger, 4, 9)
+        commit_entries(ledger, 4, 9)
         assert reader.get_head().index == 9
         assert reader.verify().is_valid
         assert len(list(reading)) == 8
     ledger.close()
 
 
-def test_a_reader_reads_a_ledger_that_nobody_writes(tmp_path: Path) -> None:
+def test_ledger_reader_works_without_an_open_writer(tmp_path: Path) -> None:
     ledger = Ledger(tmp_path / "ledger")
-    fill(ledger, 1, 3, SECRET)
+    commit_entries(ledger, 1, 3, SECRET)
     ledger.close()
     with LedgerReader(tmp_path / "ledger") as reader:
         assert reader.verify().checked == 3
@@ -81,7 +83,9 @@ def test_a_reader_reads_a_ledger_that_nobody_writes(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("open_it", [Ledger, LedgerReader])
-def test_a_newer_schema_is_refused_by_name(tmp_path: Path, open_it: type[LedgerReader]) -> None:
+def test_ledger_with_a_newer_schema_is_refused_with_both_version_numbers(
+    tmp_path: Path, open_it: type[LedgerReader]
+) -> None:
     path = tmp_path / "ledger"
     Ledger(path).close()
     with apsw.Connection(str(path)) as db:
@@ -91,10 +95,10 @@ def test_a_newer_schema_is_refused_by_name(tmp_path: Path, open_it: type[LedgerR
         open_it(path)
 
 
-def test_a_ledger_of_the_first_schema_is_read_and_goes_on(tmp_path: Path) -> None:
+def test_ledger_with_schema_version_1_can_be_read_and_appended_to(tmp_path: Path) -> None:
     path = tmp_path / "ledger"
     ledger = Ledger(path)
-    fill(ledger, 1, 3, SECRET)
+    commit_entries(ledger, 1, 3, SECRET)
     before = ledger.get_head(), ledger.slots(Index(0))
     ledger.close()
     with apsw.Connection(str(path)) as db:
@@ -106,14 +110,16 @@ def test_a_ledger_of_the_first_schema_is_read_and_goes_on(tmp_path: Path) -> Non
 
     ledger = Ledger(path)
     assert (ledger.get_head(), ledger.slots(Index(0))) == before
-    fill(ledger, 4, 5)
+    commit_entries(ledger, 4, 5)
     assert ledger.verify().checked == 5
     ledger.close()
     Ledger(path).close()
 
 
 @pytest.mark.parametrize("open_it", [Ledger, LedgerReader])
-def test_somebody_elses_database_is_left_alone(tmp_path: Path, open_it: type[LedgerReader]) -> None:
+def test_foreign_sqlite_database_is_refused_and_left_unchanged(
+    tmp_path: Path, open_it: type[LedgerReader]
+) -> None:
     path = tmp_path / "ledger"
     db = apsw.Connection(str(path))
     db.execute("CREATE TABLE meta (name, value)")
@@ -125,17 +131,19 @@ def test_somebody_elses_database_is_left_alone(tmp_path: Path, open_it: type[Led
 
 
 @pytest.mark.parametrize("open_it", [Ledger, LedgerReader])
-def test_a_file_that_is_no_database_is_named(tmp_path: Path, open_it: type[LedgerReader]) -> None:
+def test_opening_a_non_database_file_fails_with_the_path_in_the_error(
+    tmp_path: Path, open_it: type[LedgerReader]
+) -> None:
     path = tmp_path / "ledger"
     path.write_bytes(b"a letter to a friend " * 100)
     with pytest.raises(Misconfigured, match=str(path)):
         open_it(path)
 
 
-def test_a_torn_row_is_reported_as_damage(tmp_path: Path) -> None:
+def test_ledger_row_with_a_null_payload_is_reported_as_damage(tmp_path: Path) -> None:
     path = tmp_path / "ledger"
     with closing(Ledger(path)) as ledger:
-        ledger.write(Change(slots=slots(1, 1)))
+        ledger.write(Change(slots=make_slots(1, 1)))
     for statement in (
         "PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'BLOB NOT NULL', 'BLOB')",
         "UPDATE entries SET payload = NULL",
@@ -146,18 +154,20 @@ def test_a_torn_row_is_reported_as_damage(tmp_path: Path) -> None:
         Ledger(path)
 
 
-def test_a_missing_ledger_is_not_made_by_a_reader(tmp_path: Path) -> None:
+def test_reader_of_a_missing_ledger_fails_without_creating_files(tmp_path: Path) -> None:
     with pytest.raises(Misconfigured, match="ledger"):
         LedgerReader(tmp_path / "ledger")
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_missing_folder_is_named(tmp_path: Path) -> None:
+def test_opening_a_ledger_in_a_missing_folder_fails_with_the_folder_in_the_error(
+    tmp_path: Path,
+) -> None:
     with pytest.raises(Misconfigured, match="nowhere"):
         Ledger(tmp_path / "nowhere" / "ledger")
 
 
-def test_every_commit_is_synced(tmp_path: Path) -> None:
+def test_ledger_defaults_to_full_sync_and_write_ahead_logging(tmp_path: Path) -> None:
     ledger = Ledger(tmp_path / "ledger")
     assert ledger._db.pragma("synchronous") == 2
     assert ledger._db.pragma("journal_mode") == "wal"
@@ -165,10 +175,10 @@ def test_every_commit_is_synced(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("bad", [1, 2, 77, 300])
-def test_one_flipped_byte_names_its_entry(tmp_path: Path, bad: int) -> None:
+def test_verify_reports_the_index_of_the_entry_with_a_flipped_bit(tmp_path: Path, bad: int) -> None:
     path = tmp_path / "ledger"
     ledger = Ledger(path)
-    fill(ledger, 1, 300)
+    commit_entries(ledger, 1, 300)
     ledger.close()
     data = bytearray(path.read_bytes())
     data[data.index(f"{bad:04} {bad:04} ".encode()) + 2] ^= 1
@@ -191,10 +201,12 @@ def test_one_flipped_byte_names_its_entry(tmp_path: Path, bad: int) -> None:
         ("UPDATE texts SET salt = x'00'", 1),
     ],
 )
-def test_a_changed_row_is_named(tmp_path: Path, change: str, bad: int) -> None:
+def test_verify_reports_the_index_of_an_altered_or_deleted_row(
+    tmp_path: Path, change: str, bad: int
+) -> None:
     path = tmp_path / "ledger"
     ledger = Ledger(path)
-    fill(ledger, 1, 9, SECRET)
+    commit_entries(ledger, 1, 9, SECRET)
     ledger.close()
     db = apsw.Connection(str(path))
     db.execute(change)
@@ -208,39 +220,39 @@ def secret_is_on_disk(path: Path) -> bool:
     return SECRET.content.encode() in held or SECRET.salt in held
 
 
-def erasing(path: Path, vfs: str | None = None) -> Ledger:
-    """A ledger in which an entry of kind ``erased`` erases the secret."""
+def open_erasing_ledger(path: Path, vfs: str | None = None) -> Ledger:
+    """Open a ledger in which an entry of kind ``erased`` erases the text ``SECRET``."""
     return Ledger(path, vfs=vfs, erases=lambda entry: [SECRET.id] if entry.kind == "erased" else [])
 
 
-def erased(index: int) -> Change:
+def make_erasure_change(index: int) -> Change:
     gone = Slot(Index(index), Term(1), "erased", "erased", b"", Instant(index))
     return Change(slots=[gone], commit_to=gone.index)
 
 
-def test_an_erased_text_is_in_no_file(tmp_path: Path) -> None:
+def test_erased_text_is_removed_from_all_ledger_files(tmp_path: Path) -> None:
     path = tmp_path / "ledger"
-    ledger = erasing(path)
-    fill(ledger, 1, 3, SECRET)
+    ledger = open_erasing_ledger(path)
+    commit_entries(ledger, 1, 3, SECRET)
     assert secret_is_on_disk(path)
     ledger.truncate_wal()
     assert secret_is_on_disk(path)
-    ledger.write(erased(4))
+    ledger.write(make_erasure_change(4))
     assert not secret_is_on_disk(path)
     assert ledger.verify().is_valid
     ledger.close()
 
 
-def test_an_erased_text_leaves_the_write_ahead_log_once_a_reader_lets_go(
+def test_erased_text_leaves_the_write_ahead_log_once_a_read_transaction_ends(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.log.checkpoint.TRUNCATE_RETRY_SECONDS", 0.01)
     path = tmp_path / "ledger"
-    ledger = erasing(path)
-    fill(ledger, 1, 3, SECRET)
+    ledger = open_erasing_ledger(path)
+    commit_entries(ledger, 1, 3, SECRET)
     holder = apsw.Connection(str(path), flags=apsw.SQLITE_OPEN_READONLY)
     holder.execute("BEGIN; SELECT count(*) FROM entries")
-    ledger.write(erased(4))
+    ledger.write(make_erasure_change(4))
     assert secret_is_on_disk(path)
     holder.close()
     while secret_is_on_disk(path):
@@ -248,22 +260,22 @@ def test_an_erased_text_leaves_the_write_ahead_log_once_a_reader_lets_go(
     ledger.close()
 
 
-def test_what_was_erased_when_the_power_went_is_gone_after_the_next_start(tmp_path: Path) -> None:
+def test_erasure_interrupted_by_power_loss_is_completed_at_the_next_start(tmp_path: Path) -> None:
     disk = Disk(0)
     path = tmp_path / "ledger"
     with plugged_in(disk) as vfs:
-        ledger = erasing(path, vfs)
-        fill(ledger, 1, 3, SECRET)
+        ledger = open_erasing_ledger(path, vfs)
+        commit_entries(ledger, 1, 3, SECRET)
         ledger.truncate_wal()
-        disk.trouble = dark_before(disk, "ledger")
+        disk.trouble = cut_power_before_write(disk, "ledger")
         with pytest.raises(OutcomeUnknown):
-            ledger.write(erased(4))
+            ledger.write(make_erasure_change(4))
         ledger.close()
     assert disk.survivors is not None
     assert any(SECRET.content.encode() in data for data in disk.survivors.values())
     again = Disk.after(disk.survivors)
     with plugged_in(again) as vfs:
-        ledger = erasing(path, vfs)
+        ledger = open_erasing_ledger(path, vfs)
         assert ledger.get_head().index == 4
         held = b"".join(bytes(content.live) for content in again.files.values())
         assert SECRET.content.encode() not in held
@@ -271,8 +283,8 @@ def test_what_was_erased_when_the_power_went_is_gone_after_the_next_start(tmp_pa
         ledger.close()
 
 
-def dark_before(disk: Disk, name: str) -> Callable[[str, str], None]:
-    """The power goes before ``name`` is written next."""
+def cut_power_before_write(disk: Disk, name: str) -> Callable[[str, str], None]:
+    """Return a disk fault that cuts the power just before the next write to the file ``name``."""
 
     def trouble(operation: str, file: str) -> None:
         if (operation, file) == ("write", name):
@@ -282,7 +294,7 @@ def dark_before(disk: Disk, name: str) -> Callable[[str, str], None]:
     return trouble
 
 
-def test_the_write_ahead_log_is_bounded_although_nobody_asks(
+def test_write_ahead_log_size_is_bounded_without_explicit_checkpoints(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.log.checkpoint.MAX_WAL_PAGES", 1_000)
@@ -291,7 +303,7 @@ def test_the_write_ahead_log_is_bounded_although_nobody_asks(
     wal = tmp_path / "ledger-wal"
     largest = 0
     for index in range(1, 100):
-        (large,) = slots(index, index, size=MAX_ENTRY_BYTES // 5)
+        (large,) = make_slots(index, index, size=MAX_ENTRY_BYTES // 5)
         ledger.write(Change(slots=[large], commit_to=large.index))
         largest = max(largest, wal.stat().st_size)
     assert 1_000 * 4096 <= largest <= 1_200 * 4096
@@ -299,32 +311,32 @@ def test_the_write_ahead_log_is_bounded_although_nobody_asks(
     assert not wal.exists()
 
 
-def test_a_reader_that_holds_on_does_not_stop_the_writer(
+def test_long_read_transaction_does_not_block_ledger_writes(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.log.checkpoint.MAX_WAL_PAGES", 20)
     ledger = Ledger(tmp_path / "ledger", synchronous="OFF")
-    fill(ledger, 1, 1)
+    commit_entries(ledger, 1, 1)
     holder = apsw.Connection(str(tmp_path / "ledger"), flags=apsw.SQLITE_OPEN_READONLY)
     holder.execute("BEGIN; SELECT count(*) FROM entries")
     for index in range(2, 40):
-        fill(ledger, index, index)
+        commit_entries(ledger, index, index)
     assert ledger.verify().checked == 39
     holder.close()
     ledger.close()
 
 
-def test_a_closed_ledger_takes_nothing(tmp_path: Path) -> None:
+def test_closed_ledger_rejects_writes(tmp_path: Path) -> None:
     ledger = Ledger(tmp_path / "ledger")
     ledger.close()
     with pytest.raises(Stopped, match="closed"):
-        fill(ledger, 1, 1)
+        commit_entries(ledger, 1, 1)
 
 
-def test_reading_goes_on_after_a_long_gap_so_that_a_replay_notices_it(tmp_path: Path) -> None:
+def test_ledger_reader_continues_past_a_long_gap_of_deleted_rows(tmp_path: Path) -> None:
     path = tmp_path / "ledger"
     ledger = Ledger(path)
-    fill(ledger, 1, 300, SECRET)
+    commit_entries(ledger, 1, 300, SECRET)
     ledger.close()
     db = apsw.Connection(str(path))
     db.execute("DELETE FROM entries WHERE idx BETWEEN 2 AND 298")

@@ -1,4 +1,4 @@
-"""What is kept in memory for those who follow closely, and that it is bounded."""
+"""Tests the bounded in-memory cache of recent entries, which serves readers near the end of the log."""
 
 import pytest
 
@@ -15,7 +15,7 @@ def run(first: int, last: int, size: int = 0) -> tuple[CommittedEntry, ...]:
     )
 
 
-def test_the_run_after_a_position_is_found_or_none() -> None:
+def test_recent_cache_returns_the_batch_after_an_index_or_none_if_out_of_range() -> None:
     recent = RecentEntryCache(Index(4))
     recent.add(run(5, 7))
     recent.add(run(8, 9))
@@ -27,7 +27,7 @@ def test_the_run_after_a_position_is_found_or_none() -> None:
     assert recent.get_entries_after(Index(9)) is None
 
 
-def test_the_oldest_runs_are_let_go() -> None:
+def test_recent_cache_evicts_the_oldest_batches_beyond_the_size_limit() -> None:
     recent = RecentEntryCache(Index(0))
     for index in range(1, 10):
         recent.add(run(index, index, MAX_CACHE_BYTES // 4))
@@ -36,7 +36,7 @@ def test_the_oldest_runs_are_let_go() -> None:
 
 
 @pytest.mark.anyio
-async def test_a_run_is_kept_until_every_follower_has_read_it() -> None:
+async def test_batch_stays_cached_until_every_tail_reader_has_read_the_batch() -> None:
     """The history is empty, so what a follower gets comes from memory."""
     tail = LogTail(MemoryHistory())
     tail.add_entries(run(1, 2))

@@ -15,15 +15,15 @@ if child:
 """
 
 
-def test_each_salt_has_its_own_random_bytes() -> None:
+def test_salts_have_a_fixed_length_and_unique_random_bytes() -> None:
     salts = [generate_salt() for _ in range(2_000)]
 
-    assert {len(one) for one in salts} == {SALT_BYTES}
-    assert len({one[TIME_PREFIX_BYTES:] for one in salts}) == len(salts)
+    assert {len(value) for value in salts} == {SALT_BYTES}
+    assert len({value[TIME_PREFIX_BYTES:] for value in salts}) == len(salts)
 
 
-def test_a_forked_process_does_not_repeat_the_random_bytes_of_its_parent() -> None:
+def test_forked_process_generates_a_different_salt_than_the_parent() -> None:
     printed = subprocess.check_output([sys.executable, "-c", FORKS], text=True)
-    one, other = (bytes.fromhex(word)[TIME_PREFIX_BYTES:] for word in printed.split())
+    first, second = (bytes.fromhex(word)[TIME_PREFIX_BYTES:] for word in printed.split())
 
-    assert one != other
+    assert first != second

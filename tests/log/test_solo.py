@@ -1,4 +1,4 @@
-"""A cluster of one: claims, receipts, who follows, and how it closes."""
+"""Tests the log of a single replica: claiming leadership, receipts of appends, tailing the log, and closing."""
 
 import asyncio
 import threading
@@ -23,8 +23,8 @@ from bot.vocabulary import Index, Instant, ReplicaId, Term
 ME = ReplicaId("a")
 
 
-class Gated(MemoryHistory):
-    """A disk whose writes wait for the test, and fail when it says so."""
+class GatedHistory(MemoryHistory):
+    """An in-memory history whose writes block until the test sets ``gate``, and fail while ``broken`` is set."""
 
     def __init__(self) -> None:
         super().__init__({"received"})
@@ -44,8 +44,10 @@ def proposal(key: str, payload: bytes = b"") -> Proposal:
     return Proposal("received", key, payload)
 
 
-def play(story: Callable[[ConsensusLog], Awaitable[Any]], history: History | None = None) -> Any:
-    """Run ``story`` with a replica that has claimed the lead, then close it."""
+def run_as_leader(
+    story: Callable[[ConsensusLog], Awaitable[Any]], history: History | None = None
+) -> Any:
+    """Run ``story`` with a single replica that has claimed leadership, then close the replica."""
 
     async def whole() -> Any:
         solo = SoloLog(history or MemoryHistory({"received"}), ME, lambda: Instant(7))
@@ -67,7 +69,7 @@ async def follow(solo: ConsensusLog, after: int, until: int) -> list[int]:
     return indexes
 
 
-def test_receipts_say_where_each_proposal_stands() -> None:
+def test_append_receipts_give_the_log_index_and_term_of_each_proposal() -> None:
     async def story(solo: ConsensusLog) -> None:
         batches = [[proposal(f"{n}.{m}") for m in range(n)] for n in range(5)]
         receipts = await asyncio.gather(*(solo.append(batch) for batch in batches))
@@ -81,18 +83,18 @@ def test_receipts_say_where_each_proposal_stands() -> None:
             assert indexes == list(range(min(indexes, default=0), max(indexes, default=-1) + 1))
 
     history = MemoryHistory()
-    play(story, history)
+    run_as_leader(story, history)
     assert history.get_head().index == 11
 
 
-def test_each_claim_starts_a_term_and_writes_it_down() -> None:
+def test_each_leadership_claim_starts_a_new_term_and_logs_the_start() -> None:
     async def story(solo: ConsensusLog) -> None:
         assert await solo.claim_leadership() == Fence(Term(2), ME)
         assert (await solo.append([proposal("k")]))[0] == Receipt(Index(3), Term(2))
 
     history = MemoryHistory()
-    play(story, history)
-    play(story_of_a_restart, history)
+    run_as_leader(story, history)
+    run_as_leader(story_of_a_restart, history)
     kinds = [(done.entry.kind, done.entry.term) for done in history.read()]
     assert kinds == [
         (TERM_STARTED, 1),
@@ -106,17 +108,17 @@ async def story_of_a_restart(solo: ConsensusLog) -> None:
     assert solo.get_status().term == 3
 
 
-def test_a_claim_commits_what_an_earlier_leader_left_uncommitted() -> None:
+def test_leadership_claim_commits_uncommitted_entries_of_an_earlier_leader() -> None:
     async def story(solo: ConsensusLog) -> None:
         assert await follow(solo, 0, 2) == [1, 2]
         assert solo.get_status().committed == 2
 
     history = MemoryHistory()
     history.write(Change(slots=[Slot(Index(1), Term(0), "received", "k", b"", Instant(3))]))
-    play(story, history)
+    run_as_leader(story, history)
 
 
-def test_nothing_is_appended_before_a_claim() -> None:
+def test_append_and_barrier_fail_before_leadership_is_claimed() -> None:
     async def story() -> None:
         solo = SoloLog(MemoryHistory(), ME, lambda: Instant(0))
         assert solo.get_status().role is ReplicaRole.FOLLOWER
@@ -142,25 +144,27 @@ def test_nothing_is_appended_before_a_claim() -> None:
     ],
     ids=["entry", "batch", "long key", "key", "kind", "protocol"],
 )
-def test_what_the_log_never_takes_is_refused_whole(batch: list[Proposal]) -> None:
+def test_oversized_or_invalid_proposal_makes_the_log_refuse_the_whole_batch(
+    batch: list[Proposal],
+) -> None:
     async def story(solo: ConsensusLog) -> None:
         with pytest.raises(Refused):
             await solo.append([proposal("good"), *batch])
         assert solo.get_status().committed == 1
         await solo.append([proposal("next")])
 
-    play(story)
+    run_as_leader(story)
 
 
-def test_the_largest_entry_and_the_largest_batch_are_taken() -> None:
+def test_log_accepts_entries_and_batches_exactly_at_the_size_limits() -> None:
     async def story(solo: ConsensusLog) -> None:
         batch = [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES)
         assert len(await solo.append(batch)) == 4
 
-    play(story)
+    run_as_leader(story)
 
 
-def test_whoever_waits_together_is_written_together_within_bounds() -> None:
+def test_concurrent_appends_are_grouped_into_few_writes_within_count_and_size_limits() -> None:
     async def story() -> None:
         solo = SoloLog(history, ME, lambda: Instant(0))
         claim = asyncio.create_task(solo.claim_leadership())
@@ -179,7 +183,7 @@ def test_whoever_waits_together_is_written_together_within_bounds() -> None:
         await large
         await solo.close()
 
-    history = Gated()
+    history = GatedHistory()
     asyncio.run(story())
     assert all(
         count <= MAX_PROPOSALS_PER_SYNC and size <= MAX_BATCH_BYTES
@@ -188,7 +192,7 @@ def test_whoever_waits_together_is_written_together_within_bounds() -> None:
     assert len(history.groups) <= 8
 
 
-def test_who_asks_while_others_are_heard_shares_their_write() -> None:
+def test_appends_in_consecutive_event_loop_iterations_share_a_single_write() -> None:
     async def story(solo: ConsensusLog) -> None:
         asking = []
         for nth in range(10):
@@ -197,13 +201,13 @@ def test_who_asks_while_others_are_heard_shares_their_write() -> None:
             sha256(bytes(1_000_000))  # as a signature would, this lets the writer's thread run
         await asyncio.gather(*asking)
 
-    history = Gated()
+    history = GatedHistory()
     history.gate.set()
-    play(story, history)
+    run_as_leader(story, history)
     assert [count for count, _ in history.groups] == [1, 10]
 
 
-def test_who_asks_is_answered_however_many_ask_after_them() -> None:
+def test_append_is_not_starved_by_a_steady_stream_of_later_appends() -> None:
     async def story(solo: ConsensusLog) -> None:
         first = asyncio.create_task(solo.append([proposal("first")]))
         others: list[asyncio.Task[Any]] = []
@@ -213,10 +217,10 @@ def test_who_asks_is_answered_however_many_ask_after_them() -> None:
         assert first.done()
         await asyncio.gather(*others)
 
-    play(story)
+    run_as_leader(story)
 
 
-def test_too_many_who_wait_are_told_to_ask_again() -> None:
+def test_append_raises_overloaded_while_too_many_proposals_are_pending() -> None:
     async def story() -> None:
         solo = SoloLog(history, ME, lambda: Instant(0))
         history.gate.set()
@@ -236,11 +240,11 @@ def test_too_many_who_wait_are_told_to_ask_again() -> None:
         assert solo.get_status().waiting == 0
         await solo.close()
 
-    history = Gated()
+    history = GatedHistory()
     asyncio.run(story())
 
 
-def test_who_follows_gets_every_entry_once_in_order_from_where_they_ask() -> None:
+def test_log_tail_yields_every_entry_once_in_order_from_the_requested_index() -> None:
     async def story(solo: ConsensusLog) -> None:
         early = asyncio.create_task(follow(solo, 0, 301))
         for n in range(100):
@@ -249,10 +253,10 @@ def test_who_follows_gets_every_entry_once_in_order_from_where_they_ask() -> Non
         assert await follow(solo, 0, 301) == list(range(1, 302))
         assert await follow(solo, 150, 301) == list(range(151, 302))
 
-    play(story)
+    run_as_leader(story)
 
 
-def test_who_falls_behind_what_is_kept_in_memory_reads_the_disk() -> None:
+def test_log_tail_reads_from_storage_when_entries_are_no_longer_cached() -> None:
     async def story(solo: ConsensusLog) -> None:
         payload = bytes(MAX_ENTRY_BYTES // 2)
         count = 2 * MAX_CACHE_BYTES // len(payload)
@@ -260,10 +264,10 @@ def test_who_falls_behind_what_is_kept_in_memory_reads_the_disk() -> None:
             await solo.append([proposal(str(n), payload)])
         assert await follow(solo, 0, count + 1) == list(range(1, count + 2))
 
-    play(story)
+    run_as_leader(story)
 
 
-def test_who_follows_to_the_end_is_let_go_at_close() -> None:
+def test_log_tail_ends_after_the_last_entry_when_the_log_closes() -> None:
     async def story() -> tuple[list[int], list[int]]:
         solo = SoloLog(MemoryHistory(), ME, lambda: Instant(0))
         await solo.claim_leadership()
@@ -275,7 +279,7 @@ def test_who_follows_to_the_end_is_let_go_at_close() -> None:
     assert asyncio.run(story()) == ([1, 2], [2])
 
 
-def test_close_writes_what_waits_and_then_takes_nothing() -> None:
+def test_closing_the_log_writes_pending_appends_and_rejects_new_appends() -> None:
     async def story() -> None:
         solo = SoloLog(history, ME, lambda: Instant(0))
         history.gate.set()
@@ -293,11 +297,11 @@ def test_close_writes_what_waits_and_then_takes_nothing() -> None:
         await solo.close()
         assert solo.get_status().role is ReplicaRole.STOPPED
 
-    history = Gated()
+    history = GatedHistory()
     asyncio.run(story())
 
 
-def test_an_append_that_nobody_awaits_any_more_is_still_written() -> None:
+def test_cancelled_append_is_still_written_to_the_log() -> None:
     async def story() -> None:
         solo = SoloLog(history, ME, lambda: Instant(0))
         history.gate.set()
@@ -311,11 +315,11 @@ def test_an_append_that_nobody_awaits_any_more_is_still_written() -> None:
         assert history.get_head().index == 2
         assert solo.get_status().waiting == 0
 
-    history = Gated()
+    history = GatedHistory()
     asyncio.run(story())
 
 
-def test_a_broken_log_is_not_taken_for_an_outage() -> None:
+def test_broken_invariant_in_storage_propagates_instead_of_becoming_an_outage() -> None:
     class Broken(MemoryHistory):
         def write(self, change: Change) -> tuple[CommittedEntry, ...]:
             if change.vote is None:
@@ -327,32 +331,32 @@ def test_a_broken_log_is_not_taken_for_an_outage() -> None:
             await solo.append([proposal("k")])
         assert solo.get_status().fault == "the log is not a log"
 
-    play(story, Broken())
+    run_as_leader(story, Broken())
 
 
-def test_a_barrier_covers_what_was_answered() -> None:
+def test_read_barrier_index_includes_acknowledged_appends() -> None:
     async def story(solo: ConsensusLog) -> None:
         (receipt,) = await solo.append([proposal("k")])
         assert await solo.fetch_read_index() >= receipt.index
 
-    play(story)
+    run_as_leader(story)
 
 
-def test_it_promises_no_more_than_its_history_keeps() -> None:
+def test_single_replica_with_in_memory_storage_does_not_guarantee_durability() -> None:
     async def story(solo: ConsensusLog) -> Guarantees:
         return solo.guarantees
 
-    assert play(story) == Guarantees(False, 1, 0, False)
+    assert run_as_leader(story) == Guarantees(False, 1, 0, False)
 
 
-def test_times_are_the_given_clocks() -> None:
+def test_entry_timestamps_come_from_the_injected_clock() -> None:
     async def story(solo: ConsensusLog) -> None:
         assert solo.get_status().last_recorded_at == 7
 
-    play(story)
+    run_as_leader(story)
 
 
-def test_a_claim_among_appends_starts_its_term_where_it_stands() -> None:
+def test_leadership_claim_between_pending_appends_changes_the_term_of_later_appends_only() -> None:
     async def story() -> None:
         solo = SoloLog(history, ME, lambda: Instant(0))
         history.gate.set()
@@ -371,11 +375,11 @@ def test_a_claim_among_appends_starts_its_term_where_it_stands() -> None:
         assert (await claim).term == 2
         await solo.close()
 
-    history = Gated()
+    history = GatedHistory()
     asyncio.run(story())
 
 
-def test_on_failure_only_the_group_in_flight_has_an_unknown_outcome() -> None:
+def test_on_write_failure_only_the_appends_in_flight_have_an_unknown_outcome() -> None:
     async def story() -> None:
         solo = SoloLog(history, ME, lambda: Instant(0))
         history.gate.set()
@@ -388,9 +392,9 @@ def test_on_failure_only_the_group_in_flight_has_an_unknown_outcome() -> None:
         history.gate.set()
         await solo.close()
         await asyncio.wait(asked)
-        kinds = [type(one.exception()) for one in asked]
+        kinds = [type(append_task.exception()) for append_task in asked]
         assert kinds == [OutcomeUnknown, Stopped, Stopped]
         assert solo.get_status().waiting == 0
 
-    history = Gated()
+    history = GatedHistory()
     asyncio.run(story())

@@ -1,4 +1,4 @@
-"""What ``/events`` sends of a harness's log."""
+"""Helpers that read the ``/events`` stream for the log of a ``ReplicaHarness``."""
 
 import asyncio
 from dataclasses import dataclass
@@ -22,49 +22,69 @@ from tests.replica.harness import ReplicaHarness
 
 
 @dataclass
-class GitHubOf:
+class HarnessGitHub:
+    """An asynchronous GitHub client that sends each call to the simulated GitHub of a harness."""
+
     harness: ReplicaHarness
 
     async def send(self, call: Call) -> Outcome:
         return self.harness._life._port.send(call, self.harness.now)
 
 
-def as_user(harness: ReplicaHarness, login: str) -> Grant:
+def make_user_grant(harness: ReplicaHarness, login: str) -> Grant:
+    """Return an access grant that reads as the GitHub user ``login``."""
     user = harness.world.store.user_named(login)
     assert user is not None
     return Grant(login, user=Actor(user.id, login))
 
 
-def sent(
+def request_events(
     harness: ReplicaHarness,
     grant: Grant = OPERATOR_GRANT,
     query: str = "",
     store: Path | None = None,
 ) -> httpx.Response:
-    async def ask() -> httpx.Response:
-        access = RepositoryAccess(lambda: harness.state, GitHubOf(harness), lambda: harness.now)
+    """Request ``/events`` with ``grant`` and ``query``, without following, and return the HTTP response.
+
+    ``store`` is the path of the event store's file, if the test needs one that lasts between requests.
+    """
+
+    async def fetch_response() -> httpx.Response:
+        access = RepositoryAccess(
+            lambda: harness.state, HarnessGitHub(harness), lambda: harness.now
+        )
         feed = EventFeed(harness.history, EventStore(store, harness.history), access.state)
         transport = httpx.ASGITransport(
             EventStreamEndpoint(feed, access, lambda _: grant, ReplicaGroup())
         )
         async with asyncio.TaskGroup() as tasks, httpx.AsyncClient(transport=transport) as client:
-            running = tasks.create_task(feed.run())
-            answer = await client.get(f"http://localhost/events?follow=false&{query}")
-            running.cancel()
+            feed_task = tasks.create_task(feed.run())
+            response = await client.get(f"http://localhost/events?follow=false&{query}")
+            feed_task.cancel()
         feed.store.close()
-        return answer
+        return response
 
-    return asyncio.run(ask())
-
-
-def events_in(answer: httpx.Response) -> list[Event]:
-    assert answer.text.endswith("event: end\ndata: no more events at present\n\n"), answer.text
-    lines = answer.text.splitlines()
-    return [CLOUD_EVENTS.decode(one[6:]) for one in lines if one.startswith("data: {")]
+    return asyncio.run(fetch_response())
 
 
-def heard(harness: ReplicaHarness, grant: Grant = OPERATOR_GRANT, query: str = "") -> list[str]:
-    """As on the terminal, without times and the owner."""
-    harness.flow()
-    events = events_in(sent(harness, grant, query))
-    return [" ".join(format_event(one).replace("gerivdb/", "").split()[1:]) for one in events]
+def parse_events(response: httpx.Response) -> list[Event]:
+    """Return the events in a response of ``/events``, and assert that the stream ended normally."""
+    assert response.text.endswith("event: end\ndata: no more events at present\n\n"), response.text
+    lines = response.text.splitlines()
+    return [
+        CLOUD_EVENTS.decode(stream_line[6:])
+        for stream_line in lines
+        if stream_line.startswith("data: {")
+    ]
+
+
+def read_event_lines(
+    harness: ReplicaHarness, grant: Grant = OPERATOR_GRANT, query: str = ""
+) -> list[str]:
+    """Let the harness finish its pending work, then return the events that ``grant`` may see, as lines of text.
+
+    The lines are those that the terminal shows, without the times and the repositories' owner.
+    """
+    harness.run_until_idle()
+    events = parse_events(request_events(harness, grant, query))
+    return [" ".join(format_event(event).replace("gerivdb/", "").split()[1:]) for event in events]

@@ -1,4 +1,4 @@
-"""Jobs between the bot and its workers, when either of them or the bus fails."""
+"""Tests how jobs pass between the bot and its workers when the bot, a worker or the bus fails."""
 
 import asyncio
 from collections.abc import AsyncIterator, Callable
@@ -85,7 +85,9 @@ async def endless(*_: object) -> None:
     await asyncio.Event().wait()
 
 
-async def test_the_next_worker_goes_on_where_a_silent_one_stopped(harness: QueueHarness) -> None:
+async def test_next_worker_resumes_from_reported_progress_after_a_lease_expires(
+    harness: QueueHarness,
+) -> None:
     first = await harness.claim()
     assert await harness.dispatcher.handle_report(Report(first.lease, output="half"))
     harness.now += TERMS.lease
@@ -99,7 +101,7 @@ async def test_the_next_worker_goes_on_where_a_silent_one_stopped(harness: Queue
     assert await harness.dispatcher.list_jobs() == []
 
 
-async def test_a_long_job_keeps_its_lease_and_is_given_back_at_a_stop(
+async def test_worker_renews_the_lease_of_a_long_job_and_releases_the_job_when_stopped(
     harness: QueueHarness,
 ) -> None:
     worker = harness.work(endless)
@@ -113,7 +115,9 @@ async def test_a_long_job_keeps_its_lease_and_is_given_back_at_a_stop(
     assert await harness.dispatcher.list_jobs() == [Job("a", "key")]
 
 
-async def test_a_dead_letter_outlives_the_bot_until_it_is_retried(harness: QueueHarness) -> None:
+async def test_dead_letter_job_stays_dead_across_a_bot_restart_until_retried(
+    harness: QueueHarness,
+) -> None:
     async def wrong(*_: object) -> str:
         return "nonsense"
 
@@ -128,7 +132,9 @@ async def test_a_dead_letter_outlives_the_bot_until_it_is_retried(harness: Queue
     assert (await harness.claim()).job == "a"
 
 
-async def test_the_reason_of_a_crash_quotes_nobody(harness: QueueHarness) -> None:
+async def test_failure_reason_of_a_crashed_job_has_the_exception_type_but_not_the_message(
+    harness: QueueHarness,
+) -> None:
     async def crash(*_: object) -> None:
         raise KeyError("what somebody wrote")
 
@@ -140,7 +146,7 @@ async def test_the_reason_of_a_crash_quotes_nobody(harness: QueueHarness) -> Non
 
 
 @pytest.mark.parametrize("loss", ["bot", "bus"])
-async def test_a_job_comes_back_without_waiting_for_its_lease(
+async def test_job_is_claimable_before_lease_expiry_after_a_bot_restart_or_bus_loss(
     harness: QueueHarness, loss: str
 ) -> None:
     first = await harness.claim()
@@ -153,7 +159,9 @@ async def test_a_job_comes_back_without_waiting_for_its_lease(
     assert not await harness.dispatcher.handle_report(Report(first.lease))
 
 
-async def test_work_that_nobody_waits_for_is_stopped(harness: QueueHarness) -> None:
+async def test_cancelling_a_dispatched_job_stops_the_work_and_removes_the_job(
+    harness: QueueHarness,
+) -> None:
     started, stopped = asyncio.Event(), asyncio.Event()
 
     async def perform(*_: object) -> None:
@@ -171,7 +179,7 @@ async def test_work_that_nobody_waits_for_is_stopped(harness: QueueHarness) -> N
     assert await harness.dispatcher.list_jobs() == []
 
 
-async def test_a_worker_with_wrong_settings_ends_and_costs_no_attempt(
+async def test_misconfigured_worker_exits_without_using_up_a_job_attempt(
     harness: QueueHarness,
 ) -> None:
     async def unfit(*_: object) -> None:
@@ -183,10 +191,10 @@ async def test_a_worker_with_wrong_settings_ends_and_costs_no_attempt(
 
 
 @pytest.mark.parametrize("kept", [True, False])
-async def test_a_worker_waits_until_its_progress_is_kept(
+async def test_worker_continues_only_after_the_reported_progress_is_stored(
     harness: QueueHarness, kept: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """If that takes long, it repeats its report. If that fails, it does not go on."""
+    """If storing takes long, the worker repeats its report. If storing fails, the worker does not continue."""
     monkeypatch.setattr("bot.messaging.jobs.dispatcher.HEARTBEAT_INTERVAL_MS", 1)
     monkeypatch.setattr("bot.messaging.jobs.worker.RETRY_DELAY_SECONDS", 0)
     keeping: asyncio.Future[None] = asyncio.get_running_loop().create_future()

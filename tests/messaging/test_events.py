@@ -1,4 +1,4 @@
-"""Which events follow from what people do, and who gets them."""
+"""Tests which events result from people's actions on GitHub, and which readers receive them."""
 
 import asyncio
 import re
@@ -12,39 +12,50 @@ from bot.lab.sandbox import acts
 from bot.messaging.access import ROLE_CACHE_TTL_MS, RepositoryAccess
 from bot.record.clients import Grant
 from bot.vocabulary import Visibility
-from tests.messaging.heard import GitHubOf, as_user, events_in, heard, sent
-from tests.replica.harness import ReplicaHarness, place, policy
+from tests.messaging.heard import (
+    HarnessGitHub,
+    make_user_grant,
+    parse_events,
+    read_event_lines,
+    request_events,
+)
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
 
-def close(harness: ReplicaHarness, where: str) -> None:
-    harness.act(acts.CloseIssue("anna", place(where).repo, place(where).number))
-    harness.flow()
+def close_issue(harness: ReplicaHarness, where: str) -> None:
+    harness.act(
+        acts.CloseIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number)
+    )
+    harness.run_until_idle()
 
 
-def written(*texts: tuple[str, str]) -> ReplicaHarness:
-    harness = ReplicaHarness(policy=policy(checks="gate"))
-    harness.flow()
+def make_harness_with_bodies(*texts: tuple[str, str]) -> ReplicaHarness:
+    """Return a harness in which each given item has been edited to have the given body, in order."""
+    harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
+    harness.run_until_idle()
     for where, text in texts:
         harness.rewrite("anna", where, text)
-        harness.flow()
+        harness.run_until_idle()
     return harness
 
 
-def with_a_hidden_blocker() -> ReplicaHarness:
-    harness = written(("Vault#7", "Needed-By: WAZAA#29"), ("WAZAA#29", "Depends on FLUENCE#20"))
-    close(harness, "FLUENCE#20")
+def make_harness_with_private_blocker() -> ReplicaHarness:
+    harness = make_harness_with_bodies(
+        ("Vault#7", "Needed-By: WAZAA#29"), ("WAZAA#29", "Depends on FLUENCE#20")
+    )
+    close_issue(harness, "FLUENCE#20")
     return harness
 
 
-def test_an_item_is_blocked_from_its_first_open_blocker_to_its_last() -> None:
-    harness = written(
+def test_blocked_event_comes_with_first_open_blocker_and_free_event_when_the_last_closes() -> None:
+    harness = make_harness_with_bodies(
         ("DevTools#162", "Depends on FLUENCE#20"),
         ("DevTools#162", "Depends on Extension#1 and WAZAA#31"),
     )
-    close(harness, "Extension#1")
-    close(harness, "WAZAA#31")
+    close_issue(harness, "Extension#1")
+    close_issue(harness, "WAZAA#31")
 
-    assert heard(harness, query="repository=devtools") == [
+    assert read_event_lines(harness, query="repository=devtools") == [
         "linked DevTools#162 depends-on FLUENCE#20",
         "blocked DevTools#162 by FLUENCE#20",
         "linked DevTools#162 depends-on WAZAA#31",
@@ -55,32 +66,39 @@ def test_an_item_is_blocked_from_its_first_open_blocker_to_its_last() -> None:
     ]
 
 
-def test_a_mention_is_an_event_once_it_is_confirmed() -> None:
-    harness = written()
+def test_strangers_mention_emits_a_linked_event_only_after_confirmation() -> None:
+    harness = make_harness_with_bodies()
     harness.say("stranger", "WAZAA#31", "Uses FLUENCE#20")
-    assert heard(harness, query="type=linked") == []
+    assert read_event_lines(harness, query="type=linked") == []
     harness.say("anna", "WAZAA#31", "/ecos confirm FLUENCE#20")
-    assert heard(harness, query="type=ecos.linked") == ["linked WAZAA#31 uses FLUENCE#20"]
+    assert read_event_lines(harness, query="type=ecos.linked") == [
+        "linked WAZAA#31 uses FLUENCE#20"
+    ]
 
 
-def test_one_edit_moves_a_plan_once() -> None:
-    harness = written(("WAZAA#29", "Coordinates FLUENCE#20 and Extension#1. Uses DevTools#162."))
-    close(harness, "DevTools#162")
-    close(harness, "FLUENCE#20")
+def test_edit_adding_several_plan_items_emits_a_single_progress_event() -> None:
+    harness = make_harness_with_bodies(
+        ("WAZAA#29", "Coordinates FLUENCE#20 and Extension#1. Uses DevTools#162.")
+    )
+    close_issue(harness, "DevTools#162")
+    close_issue(harness, "FLUENCE#20")
 
-    assert heard(harness, query="type=plan.progressed") == [
+    assert read_event_lines(harness, query="type=plan.progressed") == [
         "plan.progressed WAZAA#29 done=0 total=2",
         "plan.progressed WAZAA#29 done=1 total=2",
     ]
 
 
-def test_a_check_is_an_event_when_its_result_changes() -> None:
-    harness = written(("WAZAA#30", "Depends-On: FLUENCE#20\nDepends-On: Extension#1"))
-    close(harness, "FLUENCE#20")
-    close(harness, "Extension#1")
+def test_check_changed_event_is_emitted_only_when_the_check_result_changes() -> None:
+    harness = make_harness_with_bodies(
+        ("WAZAA#30", "Depends-On: FLUENCE#20\nDepends-On: Extension#1")
+    )
+    close_issue(harness, "FLUENCE#20")
+    close_issue(harness, "Extension#1")
 
     assert [
-        re.sub(".* conclusion=", "", one) for one in heard(harness, query="type=check.changed")
+        re.sub(".* conclusion=", "", event_line)
+        for event_line in read_event_lines(harness, query="type=check.changed")
     ] == [
         "success waits=false",
         "failure waits=true",
@@ -88,37 +106,44 @@ def test_a_check_is_an_event_when_its_result_changes() -> None:
     ]
 
 
-def test_an_approved_draft_names_who_approved() -> None:
-    harness = written(("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)"))
+def test_draft_approved_event_names_the_approver() -> None:
+    harness = make_harness_with_bodies(("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)"))
     harness.say("anna", "WAZAA#29", "/ecos docs --link-theory")
     harness.wait(60_000)
     harness.say("anna", "WAZAA#29", "/ecos approve")
 
-    assert heard(harness, query="type=draft.approved") == [
+    assert read_event_lines(harness, query="type=draft.approved") == [
         "draft.approved WAZAA#29 automatic=false by=anna purpose=link-theory"
     ]
 
 
-def test_each_reader_gets_what_follows_from_the_items_that_it_sees() -> None:
-    harness, query = with_a_hidden_blocker(), "type=blocked,free,plan.progressed"
+def test_blocked_and_free_events_depend_only_on_items_visible_to_the_reader() -> None:
+    harness, query = make_harness_with_private_blocker(), "type=blocked,free,plan.progressed"
     public, private = (
-        Grant("r", repository=harness.id(one).repo) for one in ("WAZAA#29", "Vault#7")
+        Grant("r", repository=harness.id(reference).repo) for reference in ("WAZAA#29", "Vault#7")
     )
 
-    for grant in (as_user(harness, "rita"), public):
-        assert heard(harness, grant, query) == [
+    for grant in (make_user_grant(harness, "rita"), public):
+        assert read_event_lines(harness, grant, query) == [
             "blocked WAZAA#29 by FLUENCE#20",
             "free WAZAA#29 of FLUENCE#20",
         ]
-    for grant in (as_user(harness, "tom"), private):
-        assert heard(harness, grant, query) == ["blocked WAZAA#29 by Vault#7"]
+    for grant in (make_user_grant(harness, "tom"), private):
+        assert read_event_lines(harness, grant, query) == ["blocked WAZAA#29 by Vault#7"]
 
 
-def test_each_reader_counts_the_work_that_it_sees() -> None:
-    harness = written(("Vault#7", "Part of WAZAA#29"), ("FLUENCE#20", "Part of WAZAA#29"))
-    harness.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
+def test_plan_progress_events_count_only_items_visible_to_the_reader() -> None:
+    harness = make_harness_with_bodies(
+        ("Vault#7", "Part of WAZAA#29"), ("FLUENCE#20", "Part of WAZAA#29")
+    )
+    harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#20").repo, 20))
     counts = {
-        login: [one[25:] for one in heard(harness, as_user(harness, login), "type=plan.progressed")]
+        login: [
+            event_line[25:]
+            for event_line in read_event_lines(
+                harness, make_user_grant(harness, login), "type=plan.progressed"
+            )
+        ]
         for login in ("rita", "tom")
     }
 
@@ -126,56 +151,68 @@ def test_each_reader_counts_the_work_that_it_sees() -> None:
     assert counts["tom"] == ["done=0 total=1", "done=0 total=2", "done=1 total=2"]
 
 
-def test_earlier_events_are_hidden_with_their_repository_and_their_ids_stay_cursors() -> None:
-    harness = written(("WAZAA#31", "Uses FLUENCE#20"), ("DevTools#162", "Uses Extension#1"))
-    rita = as_user(harness, "rita")
-    first, second = events_in(sent(harness, rita, "type=linked"))
-    harness.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
-    harness.flow()
+def test_making_a_repository_private_hides_past_events_but_their_ids_remain_valid_cursors() -> None:
+    harness = make_harness_with_bodies(
+        ("WAZAA#31", "Uses FLUENCE#20"), ("DevTools#162", "Uses Extension#1")
+    )
+    rita = make_user_grant(harness, "rita")
+    first, second = parse_events(request_events(harness, rita, "type=linked"))
+    harness.act(
+        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
+    )
+    harness.run_until_idle()
 
-    assert events_in(sent(harness, rita, "type=linked")) == [second]
-    assert events_in(sent(harness, rita, f"after={first.id}")) == [second]
+    assert parse_events(request_events(harness, rita, "type=linked")) == [second]
+    assert parse_events(request_events(harness, rita, f"after={first.id}")) == [second]
 
 
-def test_nothing_is_skipped_while_github_does_not_say_who_may_see_it(
+def test_event_stream_is_interrupted_instead_of_skipping_when_permission_lookup_fails(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     async def silent(*_: object) -> NoAnswer:
         return NoAnswer("down", sent=False)
 
-    harness = with_a_hidden_blocker()
-    monkeypatch.setattr(GitHubOf, "send", silent)
-    text = sent(harness, as_user(harness, "tom")).text
+    harness = make_harness_with_private_blocker()
+    monkeypatch.setattr(HarnessGitHub, "send", silent)
+    text = request_events(harness, make_user_grant(harness, "tom")).text
 
     assert "linked" not in text
     assert "event: interrupted\ndata: GitHub does not say at present what tom may see" in text
 
 
-def test_every_event_is_a_cursor() -> None:
-    harness = with_a_hidden_blocker()
-    events = events_in(sent(harness))
-    assert [one.sequence for one in events] == sorted(str(one.sequence) for one in events)
-    for nth, one in enumerate(events, 1):
-        index = str(one.sequence)[:12]
+def test_event_stream_resumes_after_any_event_id_sequence_or_log_index() -> None:
+    harness = make_harness_with_private_blocker()
+    events = parse_events(request_events(harness))
+    assert [event.sequence for event in events] == sorted(str(event.sequence) for event in events)
+    for nth, event in enumerate(events, 1):
+        index = str(event.sequence)[:12]
         later = [other for other in events if str(other.sequence)[:12] > index]
-        assert events_in(sent(harness, query=f"after={one.id}")) == events[nth:]
-        assert events_in(sent(harness, query=f"after={one.sequence}")) == events[nth:]
-        assert events_in(sent(harness, query=f"after={int(index)}")) == later
+        assert parse_events(request_events(harness, query=f"after={event.id}")) == events[nth:]
+        assert (
+            parse_events(request_events(harness, query=f"after={event.sequence}")) == events[nth:]
+        )
+        assert parse_events(request_events(harness, query=f"after={int(index)}")) == later
     assert (
         f"id: {events[-1].id}\ndata: connected\n\nevent: end"
-        in sent(harness, query="after=now").text
+        in request_events(harness, query="after=now").text
     )
 
 
-def test_the_store_goes_on_with_its_log_and_starts_again_with_another(tmp_path: Path) -> None:
-    store, harness = tmp_path / "events", with_a_hidden_blocker()
-    before = events_in(sent(harness, store=store))
-    close(harness, "Vault#7")
-    assert before != events_in(sent(harness, store=store)) == events_in(sent(harness))
+def test_event_store_resumes_with_the_same_log_and_is_rebuilt_for_a_different_log(
+    tmp_path: Path,
+) -> None:
+    store, harness = tmp_path / "events", make_harness_with_private_blocker()
+    before = parse_events(request_events(harness, store=store))
+    close_issue(harness, "Vault#7")
+    assert (
+        before
+        != parse_events(request_events(harness, store=store))
+        == parse_events(request_events(harness))
+    )
 
-    restored = written(("Vault#7", "Needed-By: WAZAA#29"))
-    assert sent(restored, store=store).text == sent(restored).text
-    assert sent(restored, query=f"after={before[-1].id}", store=store).status_code == 410
+    restored = make_harness_with_bodies(("Vault#7", "Needed-By: WAZAA#29"))
+    assert request_events(restored, store=store).text == request_events(restored).text
+    assert request_events(restored, query=f"after={before[-1].id}", store=store).status_code == 410
 
 
 @pytest.mark.parametrize(
@@ -189,22 +226,24 @@ def test_the_store_goes_on_with_its_log_and_starts_again_with_another(tmp_path: 
         ("after=%0Aid:%201", "is no cursor"),
     ],
 )
-def test_a_wrong_query_is_explained(query: str, error: str) -> None:
-    harness = written()
-    answer = sent(harness, as_user(harness, "rita"), query)
+def test_invalid_events_query_returns_400_with_an_explanation(query: str, error: str) -> None:
+    harness = make_harness_with_bodies()
+    answer = request_events(harness, make_user_grant(harness, "rita"), query)
 
     assert answer.status_code == 400
     assert error in answer.json()["error"]
 
 
-def test_during_a_suspension_only_those_wait_who_saw_the_repository() -> None:
-    harness = written()
-    access = RepositoryAccess(lambda: harness.state, GitHubOf(harness), lambda: harness.now)
+def test_app_suspension_is_an_outage_only_for_readers_who_could_see_the_private_repository() -> (
+    None
+):
+    harness = make_harness_with_bodies()
+    access = RepositoryAccess(lambda: harness.state, HarnessGitHub(harness), lambda: harness.now)
 
     def sees(login: str) -> bool:
         return bool(
             asyncio.run(
-                access.filter_visible(as_user(harness, login), [harness.id("Vault#7").repo])
+                access.filter_visible(make_user_grant(harness, login), [harness.id("Vault#7").repo])
             )
         )
 

@@ -1,4 +1,7 @@
-"""The store of events reads the ledger when the bot stops, also if it stops because that disk failed."""
+"""Tests the event store with an unreadable ledger.
+
+The store reads the ledger when the bot stops, even if the bot stops because the ledger's disk failed.
+"""
 
 import apsw
 import pytest
@@ -14,6 +17,6 @@ class Unreadable(MemoryHistory):
         raise apsw.IOError("the power is off")
 
 
-def test_it_is_an_outage() -> None:
+def test_event_store_raises_outage_when_the_ledger_is_unreadable() -> None:
     with pytest.raises(Outage, match="the ledger cannot be read"):
         EventStore(None, Unreadable()).add_records((), Index(1))

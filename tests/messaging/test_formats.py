@@ -1,4 +1,7 @@
-"""From GitHub's webhooks to events, and from each format to each other. ``REWRITE=1`` writes the golden files."""
+"""Tests the conversion of GitHub's webhooks to events, and of events between all formats.
+
+``REWRITE=1`` rewrites the golden files.
+"""
 
 import json
 import os
@@ -22,21 +25,24 @@ from bot.messaging.events.formats import CLOUD_EVENTS, FORMATS
 from bot.record.payload import Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import Instant
-from tests.features.claims.repairs.shift import ISSUE, Shift
-from tests.messaging.heard import events_in, sent
-from tests.messaging.test_events import close, written
+from tests.features.claims.repairs.shift import ISSUE, RepairHarness
+from tests.messaging.heard import parse_events, request_events
+from tests.messaging.test_events import close_issue, make_harness_with_bodies
 
 GOLDEN = Path(__file__).with_name("golden")
 
 
 @cache
-def examples() -> list[Event]:
-    """The last event of each type. Ids, times and indexes depend on the whole replica, so they are fixed here."""
-    harness = written(
+def build_example_events() -> list[Event]:
+    """Return one example event of each type: the last that a scripted scenario emits.
+
+    Ids, times and indexes depend on the whole replica, so they are replaced with fixed values.
+    """
+    harness = make_harness_with_bodies(
         ("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)\n\nCoordinates FLUENCE#20"),
         ("WAZAA#30", "Depends-On: FLUENCE#20"),
     )
-    close(harness, "FLUENCE#20")
+    close_issue(harness, "FLUENCE#20")
     harness.rewrite("anna", "WAZAA#30", "")
     for command in ("docs --link-theory", "approve"):
         harness.say("anna", "WAZAA#29", f"/ecos {command}")
@@ -61,61 +67,76 @@ def examples() -> list[Event]:
         paths = Paths(claim.token, harness.state.items[item].title, (digest_path(["src"]),))
         harness.propose(Received(PathsReported(item, paths)), f"call:paths-{item.number}")
         harness.wait(60_000)
-    last = {one.type: one for one in (*_events_of_a_repair(), *events_in(sent(harness)))}
+    last = {
+        event.type: event
+        for event in (*_events_of_a_repair(), *parse_events(request_events(harness)))
+    }
     return [
-        replace(one, id=f"{n:024}", time=Instant(1_772_442_000_250), sequence=f"{n:012}-000000")
-        for n, one in enumerate((last[name] for name in list_event_types()), 1)
+        replace(event, id=f"{n:024}", time=Instant(1_772_442_000_250), sequence=f"{n:012}-000000")
+        for n, event in enumerate((last[name] for name in list_event_types()), 1)
     ]
 
 
 def _events_of_a_repair() -> list[Event]:
-    shift = Shift()
+    shift = RepairHarness()
     shift.deliver()
     shift.fail()
     shift.call("ada", Ask(ISSUE, "Is the test wrong?", shift.next()["token"]))
     shift.says("anna", ISSUE, "Yes")
-    return [*events_in(sent(shift))]
+    return [*parse_events(request_events(shift))]
 
 
-def golden(name: str) -> list[bytes]:
+def read_golden_lines(name: str) -> list[bytes]:
     path = GOLDEN / f"{name}.jsonl"
     if os.environ.get("REWRITE"):
-        path.write_bytes(b"".join(FORMATS[name].encode(one) + b"\n" for one in examples()))
+        path.write_bytes(
+            b"".join(FORMATS[name].encode(event) + b"\n" for event in build_example_events())
+        )
     return path.read_bytes().splitlines()
 
 
 @pytest.mark.parametrize(("source", "target"), [*product(FORMATS, FORMATS)])
-def test_each_direction(source: str, target: str) -> None:
-    events = [*map(FORMATS[source].decode, golden(source))]
+def test_events_convert_between_every_pair_of_formats_as_in_the_golden_files(
+    source: str, target: str
+) -> None:
+    events = [*map(FORMATS[source].decode, read_golden_lines(source))]
 
-    assert events == examples()
-    assert [*map(FORMATS[target].encode, events)] == golden(target)
+    assert events == build_example_events()
+    assert [*map(FORMATS[target].encode, events)] == read_golden_lines(target)
 
 
-def test_the_webhook_for_a_dispatch_is_read_as_its_event() -> None:
-    for line, event in zip(golden("github"), examples(), strict=True):
+def test_repository_dispatch_webhook_is_parsed_into_the_original_event() -> None:
+    for line, event in zip(read_golden_lines("github"), build_example_events(), strict=True):
         request = json.loads(line)
         webhook = {"action": request["event_type"], "client_payload": request["client_payload"]}
         assert FORMATS["github"].decode(json.dumps(webhook | {"branch": "main"})) == event
 
 
-def test_a_round_trip_through_the_library_of_cloudevents() -> None:
-    for line, event in zip(golden("cloudevents"), examples(), strict=True):
+def test_events_survive_a_round_trip_through_the_cloudevents_library() -> None:
+    for line, event in zip(read_golden_lines("cloudevents"), build_example_events(), strict=True):
         assert CLOUD_EVENTS.decode(JSONFormat().write(JSONFormat().read(CloudEvent, line))) == event
 
 
 @given(st.sampled_from([*FORMATS]), st.text(), st.integers(0, 2**42))
-def test_any_text_stays_one_line_and_comes_back(name: str, text: str, time: Instant) -> None:
-    event = replace(examples()[0], data={"by": text}, time=time, sequence=None)
+def test_event_with_arbitrary_text_serializes_to_a_single_line_and_round_trips(
+    name: str, text: str, time: Instant
+) -> None:
+    event = replace(build_example_events()[0], data={"by": text}, time=time, sequence=None)
     (line,) = FORMATS[name].encode(event).splitlines()
 
     assert FORMATS[name].decode(line) == event
 
 
 @pytest.mark.parametrize("name", FORMATS)
-def test_what_is_no_event_is_refused(name: str) -> None:
-    line = golden(name)[0]
+def test_every_event_format_rejects_malformed_input(name: str) -> None:
+    line = read_golden_lines(name)[0]
     changes = ((b"ecos.", b"com."), (b"250Z", b"250"), (b'"item"', b'"x"'), (b'"1.0"', b'"0.3"'))
-    for wrong in (b"", b"\xff", b"[]", b"[" * 99_999, *(line.replace(*one) for one in changes)):
+    for wrong in (
+        b"",
+        b"\xff",
+        b"[]",
+        b"[" * 99_999,
+        *(line.replace(*replacement) for replacement in changes),
+    ):
         with pytest.raises(UserMistake, match="no event of ecos"):
             FORMATS[name].decode(wrong)

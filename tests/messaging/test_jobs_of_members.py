@@ -1,4 +1,4 @@
-"""Jobs in a group: over real connections with a leader that the test sets, and with whole bots."""
+"""Tests jobs in a replica group: over real connections with a leader that the test sets, and with complete bots."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -27,19 +27,23 @@ from bot.messaging.jsonrpc import Nothing
 from bot.record.draft import DraftEngine
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, ReplicaId
-from tests.cli.living import STORY, WAZAA, Life, sandbox
-from tests.cluster.group.bots import bots
-from tests.cluster.meshes import Meshes, meshes, until
+from tests.cli.living import STORY, WAZAA, LiveSandbox, open_live_sandbox
+from tests.cluster.group.bots import open_bot_group
+from tests.cluster.meshes import Meshes, open_meshes, until
 from tests.crews.provider import Provider
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_operator_of_drafts import DOCS, PLAN
-from tests.end_to_end.test_worker import worker
+from tests.end_to_end.test_worker import run_worker
 
 pytestmark = pytest.mark.anyio
 
 
 class Seat:
-    """One member. It is named for the repository with its name, and hears of a new leader when it catches up."""
+    """A fake member of a group, with its own dispatcher.
+
+    The member is preferred for jobs of the repository that has its name. It learns of a new leader when it
+    catches up.
+    """
 
     def __init__(self, team: "Team", peers: Mesh) -> None:
         self.team, self.peers, self.leader = team, peers, team.leader
@@ -69,16 +73,17 @@ class Seat:
 
 @dataclass
 class Team:
-    """``started``: who began each job."""
+    """A group of fake members that share one bus, with a leader that the test sets."""
 
     meshes: Meshes
     leader: ReplicaId = ReplicaId("replica-1")
     bus: SqliteBus = field(default_factory=SqliteBus)
     started: list[str] = field(default_factory=list)
+    """The name of the member that began each job."""
     tasks: list[asyncio.Task[None]] = field(default_factory=list)
 
     def seats(self) -> list[Seat]:
-        return [Seat(self, one) for one in self.meshes.all]
+        return [Seat(self, mesh) for mesh in self.meshes.all]
 
     def want(self, seat: Seat, *keys: str) -> None:
         self.tasks += (
@@ -105,7 +110,7 @@ class Team:
 async def team(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Team]:
     monkeypatch.setattr("bot.messaging.jobs.worker.CLAIM_WAIT_SECONDS", DAY)
     monkeypatch.setattr("bot.messaging.jobs.board.RETRY_DELAY_SECONDS", 0.1)
-    async with meshes(tmp_path, *"abc") as connected:
+    async with open_meshes(tmp_path, *"abc") as connected:
         team = Team(connected)
         yield team
         for task in team.tasks:
@@ -115,7 +120,9 @@ async def team(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator
     await team.bus.close()
 
 
-async def test_messages_of_another_version_are_logged_once(team: Team) -> None:
+async def test_unreadable_peer_messages_from_another_version_are_logged_only_once(
+    team: Team,
+) -> None:
     a, b, _ = team.seats()
     heard = list[Job]()
     b.group.register_broadcast("news", Job, heard.append)
@@ -125,10 +132,12 @@ async def test_messages_of_another_version_are_logged_once(team: Team) -> None:
             a.peers.send_message(b.peers.me.replica, "news", b"{}")
         tell(Job("key", "payload"))
         await until(lambda: heard)
-    assert [one["member"] for one in logs if "another version" in one["event"]] == ["a"]
+    assert [record["member"] for record in logs if "another version" in record["event"]] == ["a"]
 
 
-async def test_jobs_go_by_name_then_by_load_and_leave_a_dead_member(team: Team) -> None:
+async def test_jobs_are_assigned_by_repository_name_then_load_and_reassigned_when_a_member_dies(
+    team: Team,
+) -> None:
     a, b, c = team.seats()
     for seat in (a, b, c):
         seat.work()
@@ -147,10 +156,10 @@ async def test_jobs_go_by_name_then_by_load_and_leave_a_dead_member(team: Team) 
     with pytest.raises(UserMistake, match="no job"):
         await b.board.retry_job("o/x")
     rows = await b.board.list_jobs(Nothing())
-    assert ([one.attempts for one in rows], rows[-1].worker) == ([2, 2, 1, 1], "d")
+    assert ([row.attempts for row in rows], rows[-1].worker) == ([2, 2, 1, 1], "d")
 
 
-async def test_a_former_leader_leaves_a_shared_queue_alone(team: Team) -> None:
+async def test_former_leader_stops_dispatching_from_the_shared_queue(team: Team) -> None:
     a, b, c = team.seats()
     c.work()
     await until(lambda: len(a.dispatcher._waiting_workers) == JOBS_PER_QUEUE)
@@ -159,10 +168,10 @@ async def test_a_former_leader_leaves_a_shared_queue_alone(team: Team) -> None:
     assert await team.takers(1) == "c"
     with pytest.raises(Outage):
         await a.dispatcher.list_jobs()
-    assert [one.worker for one in await a.board.list_jobs(Nothing())] == ["c"]
+    assert [row.worker for row in await a.board.list_jobs(Nothing())] == ["c"]
 
 
-async def test_the_job_of_a_worker_that_hung_up_at_a_follower_comes_back(team: Team) -> None:
+async def test_job_is_reassigned_when_a_worker_disconnects_from_a_follower(team: Team) -> None:
     a, b, c = team.seats()
     asking = asyncio.create_task(
         b.board.claim_for_remote_worker(Take("q", WorkerInfo("w"), DAY, __version__))
@@ -176,7 +185,7 @@ async def test_the_job_of_a_worker_that_hung_up_at_a_follower_comes_back(team: T
 
 
 @pytest.mark.long
-async def test_followers_read_pages_and_run_crews_and_pass_jobs_on(
+async def test_followers_run_import_and_crew_jobs_and_forward_job_requests_to_the_leader(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def taken(page: _PageJobHandler, output: Any) -> None:
@@ -191,17 +200,17 @@ async def test_followers_read_pages_and_run_crews_and_pass_jobs_on(
     )
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
     story = STORY.replace("acts:", f"{many}acts:")
-    async with sandbox(tmp_path, story=story) as life, AsyncExitStack() as stack:
+    async with open_live_sandbox(tmp_path, story=story) as life, AsyncExitStack() as stack:
         provider = stack.enter_context(Provider())
         life.environment.update(provider.environment, ECOS_LOCAL_QUEUES="imports")
-        async with bots(life, tmp_path, *"abc") as group:
+        async with open_bot_group(life, tmp_path, *"abc") as group:
             assert (len(group.up["a"].bot.state.items), dict in pages) == (213, True)
             life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
             life.box.touched()
             await group.settled()
-            at_b = Life(life.box, group.environment("b"))
+            at_b = LiveSandbox(life.box, group.environment("b"))
             await ecos(at_b.environment, *DOCS)
-            async with worker(at_b, group.up["c"], "w", "crews"):
+            async with run_worker(at_b, group.up["c"], "w", "crews"):
                 pass
             await group.stop("c")
             await group.start("c", ECOS_LOCAL_QUEUES="crews")
@@ -210,6 +219,6 @@ async def test_followers_read_pages_and_run_crews_and_pass_jobs_on(
             await group.stop("a", kill=True)
             group.deliver_to("b")
             await group.settled()
-            assert [one.engine for one in OPEN_DRAFTS.of(group.up["b"].bot.state).values()] == [
+            assert [draft.engine for draft in OPEN_DRAFTS.of(group.up["b"].bot.state).values()] == [
                 DraftEngine.CREW
             ]

@@ -1,4 +1,6 @@
-"""A log whose decisions were really made: what came, what GitHub said, and the rules."""
+"""Builds a log whose decisions are made by the real rules, from inbound events and what GitHub is said to
+have answered.
+"""
 
 from dataclasses import dataclass, field, replace
 
@@ -47,7 +49,7 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
-from tests.state.logs import START, Writer
+from tests.state.logs import START, LogBuilder
 
 ANNA, BOB = Actor(UserId(1), "anna"), Actor(UserId(2), "bob")
 OWNER = Actor(UserId(7), "gerivdb")
@@ -67,36 +69,50 @@ POLICY = Policy(
 
 
 @dataclass
-class Decider(Writer):
-    """Receives and decides at once, and keeps the side table."""
+class Decider(LogBuilder):
+    """A log writer that decides each inbound event as soon as it is received, and keeps the side table of texts."""
 
     texts: dict[TextId, str] = field(default_factory=dict)
+    """The side table: the content of each text by its id."""
 
     def words(self, text: TextId) -> str | None:
+        """Return the content of a text from the side table, or None if it is not there."""
         return self.texts.get(text)
 
-    def text(self, content: str) -> TextId:
+    def store_salted_text(self, content: str) -> TextId:
+        """Store ``content`` in the side table and return its id."""
         text = make_salted_text(content, len(self.texts).to_bytes(16, "big"))
         self.texts[text.id] = content
         return text.id
 
-    def hear(self, inbound: Inbound, *rights: PermissionSeen) -> None:
+    def receive_and_decide(self, inbound: Inbound, *rights: PermissionSeen) -> None:
+        """Append ``inbound`` to the log, followed by the decision that the rules make about it."""
         cause = f"1/{len(self.entries)}"
         self.write(Received(inbound), cause)
-        self.write(self.decided(cause, inbound, rights), cause)
+        self.write(self.build_decided_entry(cause, inbound, rights), cause)
 
-    def decided(self, cause: str, inbound: Inbound, rights: tuple[PermissionSeen, ...]) -> Decided:
+    def build_decided_entry(
+        self, cause: str, inbound: Inbound, rights: tuple[PermissionSeen, ...]
+    ) -> Decided:
+        """Run the rules on ``inbound`` and the current state, and return the decision without appending it to
+        the log.
+        """
         observed = Observed(self.state.recorded_at, APP, rights)
-        own = get_ordering_item(inbound)
-        wanted = (*ALWAYS_READ_KEYS, *map(keys.make_item_key, {*ITEMS, *([own] if own else [])}))
-        known = build_slice(self.state, wanted)
-        looked = fetch_and_parse_texts(build_text_request(inbound, known, APP), self.words)
-        situation = build_situation_if_current(cause, inbound, observed, known, looked)
+        inbound_item = get_ordering_item(inbound)
+        slice_keys = (
+            *ALWAYS_READ_KEYS,
+            *map(keys.make_item_key, {*ITEMS, *([inbound_item] if inbound_item else [])}),
+        )
+        state_slice = build_slice(self.state, slice_keys)
+        parsed_texts = fetch_and_parse_texts(
+            build_text_request(inbound, state_slice, APP), self.words
+        )
+        situation = build_situation_if_current(cause, inbound, observed, state_slice, parsed_texts)
         assert situation is not None
         decision = decide(inbound, situation)
         return Decided(
             cause,
-            list_key_versions(self.state, wanted),
+            list_key_versions(self.state, slice_keys),
             observed,
             self.state.policy_hash,
             RULES_VERSION,
@@ -104,67 +120,96 @@ class Decider(Writer):
             decision.actions,
         )
 
-    def settle_in(self) -> None:
-        """The App is installed, a policy adopted, and every item known."""
+    def install_app_and_open_items(self) -> None:
+        """Adopt the policy, install the App, and open every item of ``ITEMS`` with an empty body."""
         self.write(PolicyAdopted("0f", POLICY), "policy")
         source = Source(DeliveryId("0"), HERE, None, OWNER)
         added = tuple(REPOSITORIES.values())
-        self.hear(InstallationChanged(source, HERE, OWNER, InstallationChange.CREATED, added))
+        self.receive_and_decide(
+            InstallationChanged(source, HERE, OWNER, InstallationChange.CREATED, added)
+        )
         for item in ITEMS:
             self.open(item, "")
 
     def source(self, item: IssueId, by: Actor = ANNA) -> Source:
+        """Return the source of a new webhook that ``by`` caused in the repository of ``item``."""
         delivery = DeliveryId(f"{len(self.entries)}")
         return Source(delivery, HERE, REPOSITORIES[item.repo], by)
 
     def open(
         self, item: IssueId, body: str, state: ItemState = ItemState.OPEN, by: Actor = ANNA
     ) -> None:
-        known = item in self.state.items
-        change = ItemChange.EDITED if known else ItemChange.OPENED
+        """Deliver the event that ``item`` was opened, or that it was edited if the state already has it."""
+        is_known = item in self.state.items
+        change = ItemChange.EDITED if is_known else ItemChange.OPENED
         snapshot = self.snapshot(item, body, state)
-        self.hear(ItemWritten(self.source(item, by), snapshot, change), *self.rights(item))
+        self.receive_and_decide(
+            ItemWritten(self.source(item, by), snapshot, change), *self.list_permissions_seen(item)
+        )
 
     def snapshot(self, item: IssueId, body: str, state: ItemState) -> ItemSnapshot:
-        title, now = self.text(f"title {item.number}"), Instant(START + len(self.entries))
-        text = self.text(body) if body else None
+        """Return a snapshot of the issue ``item``, and store its title and body in the side table."""
+        title, now = (
+            self.store_salted_text(f"title {item.number}"),
+            Instant(START + len(self.entries)),
+        )
+        text = self.store_salted_text(body) if body else None
         return ItemSnapshot(item, ItemKind.ISSUE, state, title, text, ANNA, START, now)
 
     def comment(self, item: IssueId, number: int, body: str, by: Actor = ANNA) -> None:
-        known = self.state.items.get(item) or self.snapshot(item, "", ItemState.OPEN)
+        """Deliver the event that the comment with the id ``number`` was written. An id above 1 is marked as an edit."""
+        item_snapshot = self.state.items.get(item) or self.snapshot(item, "", ItemState.OPEN)
         now = Instant(START + len(self.entries))
         comment = CommentSnapshot(
-            CommentId(number), by, self.text(body) if body else None, START, now
+            CommentId(number), by, self.store_salted_text(body) if body else None, START, now
         )
-        heard = CommentWritten(self.source(item, by), known, comment, edited=number > 1)
-        self.hear(heard, *self.rights(item))
+        inbound = CommentWritten(self.source(item, by), item_snapshot, comment, edited=number > 1)
+        self.receive_and_decide(inbound, *self.list_permissions_seen(item))
 
-    def remark(self, item: IssueId, body: str, state: ItemState | None = None) -> None:
-        """A new comment. As on GitHub, the item gets a new time. The webhook may be the first to show a ``state``."""
-        known = self.state.items.get(item) or self.snapshot(item, "", ItemState.OPEN)
+    def add_fresh_comment(self, item: IssueId, body: str, state: ItemState | None = None) -> None:
+        """Deliver a comment with a new id, and advance the update time of the item, as GitHub does.
+
+        If ``state`` is given, the comment's webhook shows the item in that state, and may be the first to do
+        so.
+        """
+        item_snapshot = self.state.items.get(item) or self.snapshot(item, "", ItemState.OPEN)
         now = Instant(START + len(self.entries))
         comment = CommentSnapshot(
-            CommentId(10 + len(self.entries)), ANNA, self.text(body), now, now
+            CommentId(10 + len(self.entries)), ANNA, self.store_salted_text(body), now, now
         )
-        shown = replace(known, updated_at=now, state=state or known.state)
-        self.hear(CommentWritten(self.source(item), shown, comment), *self.rights(item))
+        updated_snapshot = replace(
+            item_snapshot, updated_at=now, state=state or item_snapshot.state
+        )
+        self.receive_and_decide(
+            CommentWritten(self.source(item), updated_snapshot, comment),
+            *self.list_permissions_seen(item),
+        )
 
     def remove(self, item: IssueId, number: int | None = None) -> None:
-        known = self.state.items.get(item)
-        if number is None or known is None:
-            self.hear(ItemDeleted(self.source(item), item))
+        """Deliver the deletion of the comment ``number``, or of ``item`` itself if there is no number or the
+        item is unknown.
+        """
+        item_snapshot = self.state.items.get(item)
+        if number is None or item_snapshot is None:
+            self.receive_and_decide(ItemDeleted(self.source(item), item))
         else:
-            self.hear(CommentDeleted(self.source(item), known, CommentId(number)))
+            self.receive_and_decide(
+                CommentDeleted(self.source(item), item_snapshot, CommentId(number))
+            )
 
-    def hide(self, repository: RepositorySnapshot, visibility: Visibility) -> None:
+    def set_repository_visibility(
+        self, repository: RepositorySnapshot, visibility: Visibility
+    ) -> None:
+        """Deliver the event that ``repository`` now has ``visibility``."""
         source = replace(self.source(PLAN), repository=replace(repository, visibility=visibility))
-        self.hear(RepositoryChanged(source, RepositoryChange.CHANGED))
+        self.receive_and_decide(RepositoryChanged(source, RepositoryChange.CHANGED))
 
-    def type(self, *words: str) -> None:
-        """On the terminal."""
-        self.hear(OperatorSpoke("root", words))
+    def type_on_terminal(self, *words: str) -> None:
+        """Deliver a command that the operator typed on the terminal."""
+        self.receive_and_decide(OperatorSpoke("root", words))
 
-    def rights(self, item: IssueId) -> tuple[PermissionSeen, ...]:
+    def list_permissions_seen(self, item: IssueId) -> tuple[PermissionSeen, ...]:
+        """Return the permissions in the repository of ``item``: triage for Anna, and read for Bob."""
         return (
             PermissionSeen(item.repo, ANNA.id, Permission.TRIAGE),
             PermissionSeen(item.repo, BOB.id, Permission.READ),
@@ -172,18 +217,20 @@ class Decider(Writer):
 
 
 def a_decider() -> Decider:
-    """One of everything."""
+    """Return a ``Decider`` whose log has a sample of everything: links, commands, edits, deletions and a
+    visibility change.
+    """
     decider = Decider()
-    decider.settle_in()
+    decider.install_app_and_open_items()
     decider.open(PLAN, "Waits for: FLUENCE#1, FLUENCE#2\n\nsee also #2")
     decider.comment(ITEMS[2], 1, "Needed-By: WAZAA#1\n\n/ecos status\n/ecos lnik WAZAA#2", BOB)
     decider.comment(ITEMS[2], 2, "/ecos link WAZAA#2 as part-of")
     decider.comment(ITEMS[3], 1, "/ecos unlink WAZAA#1\n/ecos why", BOB)
     decider.open(ITEMS[2], "Dépend de : #2", ItemState.CLOSED)
-    decider.hide(FLUENCE, Visibility.PRIVATE)
+    decider.set_repository_visibility(FLUENCE, Visibility.PRIVATE)
     decider.open(PLAN, "Waits for: FLUENCE#1, #2")
-    decider.type("status", "WAZAA#1")
-    decider.type("link", "FLUENCE#1", "--as", "uses", "--from", "WAZAA#2")
+    decider.type_on_terminal("status", "WAZAA#1")
+    decider.type_on_terminal("link", "FLUENCE#1", "--as", "uses", "--from", "WAZAA#2")
     decider.remove(ITEMS[2], 1)
     decider.remove(ITEMS[3])
     return decider

@@ -1,7 +1,8 @@
-"""Whole conversations: what people do, and literally all that ecos does about it.
+"""Compares whole conversations with recorded transcripts of everything that ecos does in response to people.
 
-The files hold cases: a title after ``===``, the acts of a story without dates, ``=>``, and the transcript.
-``REWRITE=1`` writes the transcripts anew; then read them as the people in the thread would.
+The files in ``conversations/`` hold the cases: a title after ``===``, the acts of a story without dates,
+``=>``, and the transcript. ``REWRITE=1`` regenerates the transcripts; then read them as the people in the
+thread would.
 """
 
 import os
@@ -21,7 +22,7 @@ from bot.lab.sandbox.stories.story import VERBS, StoryAct
 from bot.lab.sandbox.wire import Observer
 from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import RepoId
-from tests.replica.harness import ReplicaHarness, policy
+from tests.replica.harness import ReplicaHarness, build_test_policy
 
 FILES = sorted((Path(__file__).parent / "conversations").glob("*.txt"))
 GATES = {"default": "observe", "gerivdb/WAZAA": "gate", "gerivdb/FLUENCE": "advise"}
@@ -67,14 +68,14 @@ def unmarked(text: str) -> str:
 
 def transcript(harness: ReplicaHarness, acts: list[dict[str, Any]]) -> str:
     names: Names = {}
-    harness.flow()
+    harness.run_until_idle()
     said: list[str] = []
     for act in acts:
-        seen = len(list(harness.deeds()))
+        seen = len(list(harness.iter_app_writes()))
         names, _ = play(harness.world, _story_act(act), names, harness.now)
         harness.wait(2_000)
-        harness.flow()
-        said += [_title(act), *_deeds(harness, list(harness.deeds())[seen:])]
+        harness.run_until_idle()
+        said += [_title(act), *_deeds(harness, list(harness.iter_app_writes())[seen:])]
     said += ["links", *_links(harness)]
     return "\n".join(said) + "\n"
 
@@ -128,7 +129,11 @@ def _links(harness: ReplicaHarness) -> Iterator[str]:
         standing = "" if record.is_in_effect else " (overruled)"
         if record.is_in_effect and not record.is_confirmed:
             standing = " (unconfirmed)"
-        ends = harness.written(link.source), link.relation.value, harness.written(link.target)
+        ends = (
+            harness.format_issue_name(link.source),
+            link.relation.value,
+            harness.format_issue_name(link.target),
+        )
         yield f"  {' '.join(ends)}{standing}"
 
 
@@ -142,10 +147,14 @@ def cases() -> list[Any]:
 
 @pytest.mark.usefixtures("marked")
 @pytest.mark.parametrize(("path", "nth"), cases())
-def test_ecos_says_this_and_nothing_else(path: Path, nth: int, observer: Observer | None) -> None:
+def test_conversation_matches_recorded_transcript(
+    path: Path, nth: int, observer: Observer | None
+) -> None:
     text = path.read_text("utf-8")
     case = list(_CASE.finditer(text))[nth]
-    harness = ReplicaHarness(observer=observer, policy=policy(**POLICIES.get(path.stem, {})))
+    harness = ReplicaHarness(
+        observer=observer, policy=build_test_policy(**POLICIES.get(path.stem, {}))
+    )
     said = transcript(harness, yaml.safe_load(case[2]))
     if os.environ.get("REWRITE"):
         path.write_text(text[: case.start(3)] + said + "\n" + text[case.end(3) :], "utf-8")
@@ -153,6 +162,6 @@ def test_ecos_says_this_and_nothing_else(path: Path, nth: int, observer: Observe
     assert said == case[3].rstrip("\n") + "\n"
 
 
-def test_an_act_that_github_refuses_is_no_conversation() -> None:
+def test_transcript_raises_when_github_refuses_a_user_action() -> None:
     with pytest.raises(Refusal):
         transcript(ReplicaHarness(), [{"by": "stranger", "close": "WAZAA#29"}])

@@ -1,4 +1,4 @@
-"""However much waits, an event costs the same: what it does is counted, in calls of functions and in texts made."""
+"""The cost of an event does not grow with the backlog. Cost is measured in function calls and rendered texts."""
 
 import asyncio
 import sys
@@ -51,7 +51,7 @@ from bot.vocabulary import (
 )
 from tests.conftest import LONG
 from tests.orchestrator.decider import APP, HERE, OWNER, POLICY, WAZAA
-from tests.state.logs import START, Writer
+from tests.state.logs import START, LogBuilder
 
 FEW, MANY = 100, 5_000 if LONG else 1_000
 CHORES = 10_000
@@ -69,7 +69,7 @@ class Replica:
     The log answers after a millisecond, GitHub after ten what ``answer`` says, or never.
     """
 
-    def __init__(self, log: Writer, answer: Callable[[Call], GitHubAnswer | None]) -> None:
+    def __init__(self, log: LogBuilder, answer: Callable[[Call], GitHubAnswer | None]) -> None:
         self.proposals: list[Proposal] = []
         self.dearest = 0
         self._answer = answer
@@ -88,10 +88,10 @@ class Replica:
             shell = Shell(context, Leader(context, around, inbox))
             context.state = log.state
             context.inbounds = {
-                one.entry.key: received.inbound
-                for one in log.entries
-                if one.entry.key in log.state.waiting
-                and isinstance(received := codec.decode(one.entry), Received)
+                committed.entry.key: received.inbound
+                for committed in log.entries
+                if committed.entry.key in log.state.waiting
+                and isinstance(received := codec.decode(committed.entry), Received)
             }
             self._index = log.state.applied
             self._running = self._events.create_task(shell.run(log.state.applied))
@@ -103,7 +103,7 @@ class Replica:
         end = self._now + until
         while self._due and self._due[0][0] <= end:
             self._now, _, call = heappop(self._due)
-            self.dearest = max(self.dearest, calls(call))
+            self.dearest = max(self.dearest, count_function_calls(call))
             assert not self._running.done()
         return self
 
@@ -145,10 +145,10 @@ class Replica:
         return answer
 
 
-def calls(work: Callable[[], None]) -> int:
-    """How many functions ``work`` calls, including those of C: each visited entry costs at least one.
+def count_function_calls(work: Callable[[], None]) -> int:
+    """Return how many functions ``work`` calls, including C functions, so that each visited entry costs at least one.
 
-    The garbage collector rests, since it calls the finalizers of what earlier tests left.
+    The garbage collector is paused, since it would call the finalizers of objects that earlier tests left.
     """
     counted = 0
 
@@ -165,22 +165,27 @@ def calls(work: Callable[[], None]) -> int:
     return counted
 
 
-def items(number: int) -> list[IssueId]:
+def make_issue_ids(number: int) -> list[IssueId]:
+    """Return the ids of the first ``number`` issues of WAZAA."""
     return [IssueId(WAZAA.id, nth) for nth in range(1, number + 1)]
 
 
-def owing(*do: Action) -> Writer:
-    """A log that tells where ecos is installed, which open one each item waits for, and what is to be done.
+def build_log_with_outbox(*actions: Action) -> LogBuilder:
+    """Return a log with an installation and ``actions`` in its outbox. The item of each action depends on an
+    open issue.
 
-    Each waits for one of its own: what a roll-up shows must not grow with the outbox, for it may cost what it shows.
+    Each item has a blocker of its own: a roll-up may cost as much as it shows, so its content must not grow
+    with the outbox.
     """
-    log = Writer()
-    masters = tuple(IssueRef(WAZAA.name, one.number) for one in items(5))
+    log = LogBuilder()
+    masters = tuple(IssueRef(WAZAA.name, master.number) for master in make_issue_ids(5))
     log.write(PolicyAdopted("0f", replace(POLICY, masters=masters)), "policy")
-    log.find(InstallationObserved(HERE, OWNER.id, OWNER.login), RepositoryObserved(WAZAA, HERE))
-    log.find(Imported(WAZAA.id, log.state.imports[WAZAA.id]))
-    waiting = sorted({one.item for one in do})
-    log.find(*(fact for item in waiting for fact in blocked(item)), do=do)
+    log.record_decision(
+        InstallationObserved(HERE, OWNER.id, OWNER.login), RepositoryObserved(WAZAA, HERE)
+    )
+    log.record_decision(Imported(WAZAA.id, log.state.imports[WAZAA.id]))
+    waiting = sorted({action.item for action in actions})
+    log.record_decision(*(fact for item in waiting for fact in blocked(item)), do=actions)
     return log
 
 
@@ -194,16 +199,16 @@ def blocked(item: IssueId) -> tuple[Fact, ...]:
     return ItemObserved(replace(seen, id=item)), ItemObserved(seen), link
 
 
-def hearing(number: int) -> Writer:
+def hearing(number: int) -> LogBuilder:
     """A log that received news of so many items, of which nothing is decided."""
-    log = owing()
-    for item in items(number):
+    log = build_log_with_outbox()
+    for item in make_issue_ids(number):
         source = Source(DeliveryId(str(item.number)), HERE, WAZAA, OWNER)
         log.write(Received(ItemDeleted(source, item)), f"1/{item}")
     return log
 
 
-def at_work(log: Writer, answer: Callable[[Call], GitHubAnswer | None]) -> Replica:
+def at_work(log: LogBuilder, answer: Callable[[Call], GitHubAnswer | None]) -> Replica:
     """Take up what waits, for a few seconds."""
     return Replica(log, answer).live(7_500)
 
@@ -216,15 +221,21 @@ def well(call: Call) -> GitHubAnswer:
     )
 
 
-def attempted(log: Writer, replica: Replica) -> list[Action]:
+def attempted(log: LogBuilder, replica: Replica) -> list[Action]:
     """What was begun, in order."""
     kind = codec.get_kind_name(Attempting)
-    begun = [codec.from_bytes(kind, one.payload) for one in replica.proposals if one.kind == kind]
-    return [log.state.outbox[one.action].action for one in begun]
+    begun = [
+        codec.from_bytes(kind, proposal.payload)
+        for proposal in replica.proposals
+        if proposal.kind == kind
+    ]
+    return [log.state.outbox[attempt.action].action for attempt in begun]
 
 
 def decided(replica: Replica) -> list[Proposal]:
-    return [one for one in replica.proposals if one.kind == codec.get_kind_name(Decided)]
+    return [
+        proposal for proposal in replica.proposals if proposal.kind == codec.get_kind_name(Decided)
+    ]
 
 
 ACTIONS: dict[str, Callable[[IssueId], Action]] = {
@@ -236,18 +247,18 @@ ACTIONS: dict[str, Callable[[IssueId], Action]] = {
 
 
 @pytest.mark.parametrize("action", ACTIONS.values(), ids=ACTIONS)
-def test_an_event_costs_the_same_however_long_the_outbox_is(
+def test_event_cost_does_not_grow_with_outbox_length(
     action: Callable[[IssueId], Action],
 ) -> None:
-    logs = [owing(*map(action, items(number))) for number in (FEW, MANY)]
+    logs = [build_log_with_outbox(*map(action, make_issue_ids(number))) for number in (FEW, MANY)]
     few, many = (at_work(log, well) for log in logs)
     begun = [attempted(*both)[:5] for both in zip(logs, (few, many), strict=True)]
 
-    assert begun == [[action(item) for item in items(5)]] * 2
+    assert begun == [[action(item) for item in make_issue_ids(5)]] * 2
     assert many.dearest <= few.dearest * 1.1
 
 
-def test_a_text_is_made_for_what_is_taken_up_and_for_nothing_else(
+def test_reply_text_is_rendered_only_for_started_actions(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     made = 0
@@ -259,7 +270,7 @@ def test_a_text_is_made_for_what_is_taken_up_and_for_nothing_else(
         return whole(*said)
 
     monkeypatch.setattr(replies, "render_reply", counted)
-    log = owing(*map(ACTIONS["reply"], items(MANY)))
+    log = build_log_with_outbox(*map(ACTIONS["reply"], make_issue_ids(MANY)))
     begun = len(attempted(log, at_work(log, well)))
 
     assert 5 < begun < 20, "one a second"
@@ -276,7 +287,7 @@ ANSWERS: dict[str, Callable[[Call], GitHubAnswer | None]] = {
 
 
 @pytest.mark.parametrize("answer", ANSWERS.values(), ids=ANSWERS)
-def test_an_event_costs_the_same_however_many_causes_wait(
+def test_event_cost_does_not_grow_with_number_of_undecided_events(
     answer: Callable[[Call], GitHubAnswer | None],
 ) -> None:
     few = at_work(hearing(FEW), answer)
@@ -288,9 +299,9 @@ def test_an_event_costs_the_same_however_many_causes_wait(
 SHUT = InstallationObserved(HERE, OWNER.id, OWNER.login, suspended=True)
 
 
-def missing(number: int) -> Writer:
+def missing(number: int) -> LogBuilder:
     """A log that tells of so many webhooks that did not come."""
-    log = owing()
+    log = build_log_with_outbox()
     for nth in range(number):
         missed = DeliveryMissed(DeliveryId(str(nth)), AttemptId(nth), "issues", "opened", START)
         log.write(missed, f"1:{nth}")
@@ -298,7 +309,7 @@ def missing(number: int) -> Writer:
 
 
 @pytest.mark.parametrize("answer", [well, lambda _: None, lambda _: GitHubAnswer(503)])
-def test_an_event_costs_the_same_however_many_webhooks_are_missing(
+def test_event_cost_does_not_grow_with_number_of_missed_webhooks(
     answer: Callable[[Call], GitHubAnswer | None],
 ) -> None:
     few = at_work(missing(FEW), answer)
@@ -307,20 +318,25 @@ def test_an_event_costs_the_same_however_many_webhooks_are_missing(
     assert many.dearest <= few.dearest * 1.1
 
 
-WAITS = {"causes": hearing, "actions": lambda number: owing(*map(ACTIONS["reply"], items(number)))}
+WAITS = {
+    "causes": hearing,
+    "actions": lambda number: build_log_with_outbox(*map(ACTIONS["reply"], make_issue_ids(number))),
+}
 
 
 @pytest.mark.parametrize("waits", WAITS.values(), ids=WAITS)
-def test_an_event_costs_the_same_however_much_of_a_suspended_installation_waits(
-    waits: Callable[[int], Writer],
+def test_event_cost_does_not_grow_with_backlog_of_suspended_installation(
+    waits: Callable[[int], LogBuilder],
 ) -> None:
     def shut_out(number: int) -> Replica:
         log = waits(number)
-        log.find(SHUT)
+        log.record_decision(SHUT)
         return at_work(log, unlisted)
 
     few, many = shut_out(FEW), shut_out(MANY)
-    assert not [one for one in many.proposals if one.kind == codec.get_kind_name(Attempting)]
+    assert not [
+        proposal for proposal in many.proposals if proposal.kind == codec.get_kind_name(Attempting)
+    ]
     assert not decided(many)
     assert many.dearest <= few.dearest * 1.1
 

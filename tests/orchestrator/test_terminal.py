@@ -1,4 +1,4 @@
-"""What is typed on the terminal is answered with the operator's own words, or with the part that is missing."""
+"""The error for a wrong terminal command quotes the operator's input, or names the missing argument."""
 
 import pytest
 
@@ -13,8 +13,8 @@ from tests.orchestrator.decider import Decider
 
 def answered(*words: str) -> str:
     decider = Decider()
-    decider.settle_in()
-    decider.type(*words)
+    decider.install_app_and_open_items()
+    decider.type_on_terminal(*words)
     decided = codec.decode(decider.entries[-1].entry)
     assert isinstance(decided, Decided)
     messages = told(decided)
@@ -37,7 +37,7 @@ def answered(*words: str) -> str:
         ("help zz" + "z" * 200, "z`."),
     ],
 )
-def test_a_mistake_quotes_what_was_typed(line: str, said: str) -> None:
+def test_terminal_error_message_quotes_the_invalid_input(line: str, said: str) -> None:
     assert said in answered(*line.split())
     assert len(answered(*line.split())) < 300
 
@@ -55,5 +55,7 @@ def test_a_mistake_quotes_what_was_typed(line: str, said: str) -> None:
         ("docs --link-theory", "`--issue <item>`. Write it as `ecos docs --link-theory"),
     ],
 )
-def test_what_goes_without_saying_in_a_thread_is_asked_for(line: str, lacks: str) -> None:
+def test_terminal_reports_missing_argument_that_is_implicit_in_a_thread(
+    line: str, lacks: str
+) -> None:
     assert answered(*line.split()).startswith(f"An argument is missing: {lacks}")

@@ -1,4 +1,6 @@
-"""What an agreement promises, asked of each: one replica alone, and groups on Raft and etcd, from both ends."""
+"""The contract of ``Agreement``, tested on a single replica, and on the leader and a follower of Raft and
+etcd groups.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -22,10 +24,10 @@ from bot.log.tail import MAX_CACHE_BYTES
 from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, CommittedEntry, Proposal
 from bot.record.text import make_salted_text
 from bot.vocabulary import Index, Instant, ReplicaId
-from tests.cluster.etcd_group import founded
+from tests.cluster.etcd_group import open_etcd_group
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd
-from tests.cluster.raft_group import ONCE, Group
+from tests.cluster.raft_group import DEDUPLICATED_KINDS, RaftTestGroup
 
 Story = Callable[[ConsensusLog], Awaitable[Any]]
 NOW = Instant(7)
@@ -34,7 +36,7 @@ WORDS = make_salted_text("words \ud83d", b"s" * 16)
 
 @asynccontextmanager
 async def solo() -> AsyncIterator[ConsensusLog]:
-    agreement = SoloLog(MemoryHistory(ONCE), ReplicaId("a"), lambda: NOW)
+    agreement = SoloLog(MemoryHistory(DEDUPLICATED_KINDS), ReplicaId("a"), lambda: NOW)
     await agreement.claim_leadership()
     yield agreement
     await agreement.close()
@@ -42,7 +44,7 @@ async def solo() -> AsyncIterator[ConsensusLog]:
 
 @asynccontextmanager
 async def alone() -> AsyncIterator[ConsensusLog]:
-    group = Group(1)
+    group = RaftTestGroup(1)
     await group.members[0].claim_leadership()
     yield group.members[0]
     await group.close()
@@ -50,7 +52,7 @@ async def alone() -> AsyncIterator[ConsensusLog]:
 
 @asynccontextmanager
 async def leading() -> AsyncIterator[ConsensusLog]:
-    group = Group(3)
+    group = RaftTestGroup(3)
     await group.members[0].claim_leadership()
     yield group.members[0]
     await group.close()
@@ -58,7 +60,7 @@ async def leading() -> AsyncIterator[ConsensusLog]:
 
 @asynccontextmanager
 async def following() -> AsyncIterator[ConsensusLog]:
-    group = Group(3)
+    group = RaftTestGroup(3)
     await group.members[0].claim_leadership()
     yield group.members[1]
     await group.close()
@@ -66,14 +68,14 @@ async def following() -> AsyncIterator[ConsensusLog]:
 
 @asynccontextmanager
 async def etcd_leading(cluster: EtcdCluster) -> AsyncIterator[ConsensusLog]:
-    async with founded(cluster.address()) as group:
-        yield await group.leader()
+    async with open_etcd_group(cluster.address()) as group:
+        yield await group.start_leader()
 
 
 @asynccontextmanager
 async def etcd_following(cluster: EtcdCluster) -> AsyncIterator[ConsensusLog]:
-    async with founded(cluster.address()) as group:
-        await group.leader()
+    async with open_etcd_group(cluster.address()) as group:
+        await group.start_leader()
         yield group.start()
 
 
@@ -104,17 +106,20 @@ async def follow(agreement: ConsensusLog, after: int, key: str) -> list[Committe
     found: list[CommittedEntry] = []
     async for run in agreement.follow_entries(Index(after)):
         found += run
-        if any(one.entry.key == key for one in run):
+        if any(committed.entry.key == key for committed in run):
             break
     return found
 
 
-def test_receipts_say_where_each_proposal_stands(play: Callable[[Story], Any]) -> None:
+def test_append_receipts_give_index_and_term_of_each_proposal(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         batches = [[proposal(f"{n}.{m}") for m in range(n)] for n in range(5)]
         receipts = await asyncio.gather(*(agreement.append(batch) for batch in batches))
         await agreement.append([proposal("last")])
-        log = {one.entry.index: one.entry for one in await follow(agreement, 0, "last")}
+        log = {
+            committed.entry.index: committed.entry
+            for committed in await follow(agreement, 0, "last")
+        }
         for batch, got in zip(batches, receipts, strict=True):
             for wanted, receipt in zip(batch, got, strict=True):
                 assert log[receipt.index].key == wanted.key
@@ -125,7 +130,7 @@ def test_receipts_say_where_each_proposal_stands(play: Callable[[Story], Any]) -
     play(story)
 
 
-def test_what_was_proposed_comes_out_as_it_was(play: Callable[[Story], Any]) -> None:
+def test_appended_proposal_is_read_back_unchanged(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         wanted = Proposal("received", "ключ", b"\x00\xff", (WORDS,))
         (receipt,) = await agreement.append([wanted])
@@ -138,12 +143,14 @@ def test_what_was_proposed_comes_out_as_it_was(play: Callable[[Story], Any]) -> 
     play(story)
 
 
-def test_the_second_of_a_key_is_in_the_log_and_not_the_first(play: Callable[[Story], Any]) -> None:
+def test_entry_with_duplicate_key_is_logged_but_not_flagged_as_first(
+    play: Callable[[Story], Any],
+) -> None:
     async def story(agreement: ConsensusLog) -> None:
         for key in ("k", "k", "end"):
             await agreement.append([proposal(key)])
         log = await follow(agreement, 0, "end")
-        assert [one.first for one in log if one.entry.key == "k"] == [True, False]
+        assert [committed.first for committed in log if committed.entry.key == "k"] == [True, False]
 
     play(story)
 
@@ -161,20 +168,20 @@ def test_the_second_of_a_key_is_in_the_log_and_not_the_first(play: Callable[[Sto
     ],
     ids=["entry", "batch", "long key", "key", "kind", "protocol", "membership"],
 )
-def test_what_the_log_never_takes_is_refused_whole(
+def test_oversized_or_invalid_batch_is_rejected_entirely(
     play: Callable[[Story], Any], batch: list[Proposal]
 ) -> None:
     async def story(agreement: ConsensusLog) -> None:
         with pytest.raises(Refused):
             await agreement.append([proposal("good"), *batch])
         await agreement.append([proposal("next")])
-        kinds = [one.entry.kind for one in await follow(agreement, 0, "next")]
+        kinds = [committed.entry.kind for committed in await follow(agreement, 0, "next")]
         assert kinds == [TERM_STARTED, "received"]
 
     play(story)
 
 
-def test_the_largest_entry_and_the_largest_batch_are_taken(play: Callable[[Story], Any]) -> None:
+def test_entries_and_batch_at_size_limit_are_accepted(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         batch = [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES)
         assert len(await agreement.append(batch)) == 4
@@ -182,19 +189,21 @@ def test_the_largest_entry_and_the_largest_batch_are_taken(play: Callable[[Story
     play(story)
 
 
-def test_too_many_who_wait_are_told_to_ask_again(play: Callable[[Story], Any]) -> None:
+def test_append_raises_overloaded_when_too_many_proposals_are_pending(
+    play: Callable[[Story], Any],
+) -> None:
     async def story(agreement: ConsensusLog) -> None:
         batch = [proposal("k")] * (MAX_WAITING_PROPOSALS // 10)
         asked = [asyncio.ensure_future(agreement.append(batch)) for _ in range(11)]
         done, _ = await asyncio.wait(asked)
-        assert [type(one.exception()) for one in done if one.exception()] == [Overloaded]
+        assert [type(task.exception()) for task in done if task.exception()] == [Overloaded]
         await agreement.append([proposal("k")])
         assert agreement.get_status().waiting == 0
 
     play(story)
 
 
-def test_who_follows_gets_every_entry_once_in_order_from_where_he_asks(
+def test_tail_yields_every_entry_once_in_order_from_requested_index(
     play: Callable[[Story], Any],
 ) -> None:
     async def story(agreement: ConsensusLog) -> None:
@@ -202,14 +211,16 @@ def test_who_follows_gets_every_entry_once_in_order_from_where_he_asks(
         for n in range(50):
             await asyncio.gather(*(agreement.append([proposal(f"{n} {m}")]) for m in range(3)))
         await agreement.append([proposal("end")])
-        indexes = [one.entry.index for one in await early]
+        indexes = [committed.entry.index for committed in await early]
         assert indexes == list(range(1, len(indexes) + 1))
-        assert [one.entry.index for one in await follow(agreement, 70, "end")] == indexes[70:]
+        assert [
+            committed.entry.index for committed in await follow(agreement, 70, "end")
+        ] == indexes[70:]
 
     play(story)
 
 
-def test_who_falls_behind_what_is_kept_in_memory_reads_the_disk(
+def test_tail_reads_entries_that_are_no_longer_in_the_memory_buffer(
     play: Callable[[Story], Any],
 ) -> None:
     async def story(agreement: ConsensusLog) -> None:
@@ -217,13 +228,13 @@ def test_who_falls_behind_what_is_kept_in_memory_reads_the_disk(
         for n in range(2 * MAX_CACHE_BYTES // len(payload)):
             await agreement.append([proposal(str(n), payload)])
         await agreement.append([proposal("end")])
-        indexes = [one.entry.index for one in await follow(agreement, 0, "end")]
+        indexes = [committed.entry.index for committed in await follow(agreement, 0, "end")]
         assert indexes == list(range(1, len(indexes) + 1))
 
     play(story)
 
 
-def test_a_barrier_covers_what_was_answered(play: Callable[[Story], Any]) -> None:
+def test_barrier_index_covers_acknowledged_appends(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         (receipt,) = await agreement.append([proposal("k")])
         assert await agreement.fetch_read_index() >= receipt.index
@@ -231,7 +242,7 @@ def test_a_barrier_covers_what_was_answered(play: Callable[[Story], Any]) -> Non
     play(story)
 
 
-def test_close_commits_what_waits_lets_followers_go_and_takes_nothing_more(
+def test_close_commits_pending_appends_ends_tails_and_rejects_new_appends(
     play: Callable[[Story], Any],
 ) -> None:
     async def story(agreement: ConsensusLog) -> None:
@@ -244,7 +255,7 @@ def test_close_commits_what_waits_lets_followers_go_and_takes_nothing_more(
             await agreement.append([proposal("late")])
         assert len(await asyncio.gather(*asked)) == 9
         await closing
-        assert {str(n) for n in range(9)} <= {one.entry.key for one in await following}
+        assert {str(n) for n in range(9)} <= {committed.entry.key for committed in await following}
         with pytest.raises(Stopped):
             await agreement.fetch_read_index()
         assert agreement.get_status().role is ReplicaRole.STOPPED
@@ -252,7 +263,7 @@ def test_close_commits_what_waits_lets_followers_go_and_takes_nothing_more(
     play(story)
 
 
-def test_guarantees_are_what_the_histories_keep(play: Callable[[Story], Any]) -> None:
+def test_reported_durability_matches_storage_backend(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         guarantees = agreement.guarantees
         assert guarantees.durable == isinstance(agreement, EtcdEngine), (
@@ -263,9 +274,9 @@ def test_guarantees_are_what_the_histories_keep(play: Callable[[Story], Any]) ->
     play(story)
 
 
-def test_a_group_of_three_goes_on_without_one_and_stops_without_two() -> None:
+def test_three_node_group_commits_with_one_node_down_and_blocks_with_two() -> None:
     async def story() -> None:
-        group = Group(3)
+        group = RaftTestGroup(3)
         await group.members[0].claim_leadership()
         group.wire.cut.add(NodeId(3))
         await group.members[0].append([proposal("two agree")])
@@ -284,9 +295,9 @@ def test_a_group_of_three_goes_on_without_one_and_stops_without_two() -> None:
     asyncio.run(story())
 
 
-def test_a_claim_moves_the_lead_and_makes_the_former_one_worthless() -> None:
+def test_claiming_leadership_invalidates_fence_of_previous_leader() -> None:
     async def story() -> None:
-        group = Group(3)
+        group = RaftTestGroup(3)
         first = await group.members[0].claim_leadership()
         await group.members[0].confirm_leadership(first)
         second = await group.members[2].claim_leadership()
@@ -301,9 +312,9 @@ def test_a_claim_moves_the_lead_and_makes_the_former_one_worthless() -> None:
     asyncio.run(story())
 
 
-def test_a_member_that_starts_again_has_what_it_promised_and_catches_up() -> None:
+def test_restarted_member_keeps_its_log_and_catches_up() -> None:
     async def story() -> None:
-        group = Group(3)
+        group = RaftTestGroup(3)
         await group.members[0].claim_leadership()
         await group.members[0].append([proposal("before")])
         lost = group.wire.members.pop(NodeId(3))
@@ -311,18 +322,18 @@ def test_a_member_that_starts_again_has_what_it_promised_and_catches_up() -> Non
         await group.members[0].append([proposal("meanwhile")])
         again = group.start(NodeId(3))
         log = await follow(again, 0, "meanwhile")
-        assert [one.entry.key for one in log][-2:] == ["before", "meanwhile"]
+        assert [committed.entry.key for committed in log][-2:] == ["before", "meanwhile"]
         await group.close()
 
     asyncio.run(story())
 
 
-def test_a_group_on_real_disks_has_one_log_that_holds(tmp_path: Path) -> None:
+def test_members_on_disk_have_identical_valid_logs_after_restart(tmp_path: Path) -> None:
     def disk(node: NodeId) -> Ledger:
-        return Ledger(tmp_path / f"{node}", ONCE)
+        return Ledger(tmp_path / f"{node}", DEDUPLICATED_KINDS)
 
     async def first_life() -> None:
-        group = Group(3, disk=disk)
+        group = RaftTestGroup(3, disk=disk)
         await group.members[0].claim_leadership()
         assert group.members[0].guarantees == Guarantees(
             durable=True, replicas=2, tolerated_crashes=1, byzantine=False
@@ -336,7 +347,7 @@ def test_a_group_on_real_disks_has_one_log_that_holds(tmp_path: Path) -> None:
     asyncio.run(first_life())
 
     async def second_life() -> None:
-        group = Group(0)
+        group = RaftTestGroup(0)
         group.founders = Configuration(JointMajority(Majority(frozenset(map(NodeId, (1, 2, 3))))))
         for node in map(NodeId, (1, 2, 3)):
             group.histories[node] = disk(node)
@@ -345,7 +356,9 @@ def test_a_group_on_real_disks_has_one_log_that_holds(tmp_path: Path) -> None:
         await group.members[2].append([proposal("end")])
         logs = [await follow(member, 0, "end") for member in group.members]
         assert logs[0] == logs[1] == logs[2]
-        assert [one.entry.key for one in logs[0] if one.entry.kind == "received"] == [
+        assert [
+            committed.entry.key for committed in logs[0] if committed.entry.kind == "received"
+        ] == [
             *map(str, range(20)),
             "end",
         ]
@@ -358,13 +371,13 @@ def test_a_group_on_real_disks_has_one_log_that_holds(tmp_path: Path) -> None:
     asyncio.run(second_life())
 
 
-def test_who_lost_his_disk_is_not_let_in_under_his_old_name() -> None:
+def test_member_with_wiped_storage_cannot_rejoin_under_old_id() -> None:
     async def story() -> None:
-        group = Group(3)
+        group = RaftTestGroup(3)
         await group.members[0].claim_leadership()
         lost = group.wire.members.pop(NodeId(3))
         await lost.close()
-        group.histories[NodeId(3)] = MemoryHistory(ONCE)
+        group.histories[NodeId(3)] = MemoryHistory(DEDUPLICATED_KINDS)
         with pytest.raises(Misconfigured, match="join as a new one"):
             group.start(NodeId(3))
         await group.close()

@@ -1,7 +1,7 @@
-"""A person edits a body while ecos writes its section there: at no moment are the person's words lost.
+"""A person's text is never lost when the person edits an issue body while ecos writes its section there.
 
-GitHub has no write that fails if somebody was faster. What a write of ours replaced is seen in its own news and put
-back.
+GitHub has no conditional write. So ecos learns from the webhook of its own edit what that edit overwrote, and
+restores it.
 """
 
 import pytest
@@ -14,8 +14,8 @@ from bot.orchestrator.say.wording import TEXTS
 from bot.text.section import SectionContent
 from bot.vocabulary import Duration, Language
 from tests.conftest import LONG
-from tests.features.drafts.sectioned import PLAN, WORDS, Sectioned
-from tests.replica.virtual import Course
+from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
+from tests.replica.virtual import SimulationSettings
 
 CROSSED = str(TEXTS[Language.ENGLISH].edits_crossed())
 LATE = WebhookRates(delayed=0.5, reordered=0.3, duplicated=0.3)
@@ -34,39 +34,39 @@ PLANS = {
 }
 
 
-def begun(plan: FaultPlan, *, replaced: bool) -> Sectioned:
+def begun(plan: FaultPlan, *, replaced: bool) -> SectionHarness:
     """A section is about to be written, or to be written anew."""
-    harness = Sectioned(Course())
-    harness.flow()
+    harness = SectionHarness(SimulationSettings())
+    harness.run_until_idle()
     if replaced:
         harness.approve("before")
-        harness.flow()
+        harness.run_until_idle()
     harness.world.faults = plan
     harness.approve("now")
     return harness
 
 
-def edited(plan: FaultPlan, moments: tuple[int, ...], *, replaced: bool = False) -> Sectioned:
+def edited(plan: FaultPlan, moments: tuple[int, ...], *, replaced: bool = False) -> SectionHarness:
     """A line is added after so many steps, the next one so many steps later."""
     harness = begun(plan, replaced=replaced)
     for nth, wait in enumerate(moments):
         for _ in range(wait):
             harness.step()
         harness.add(f"line {nth}")
-    harness.flow()
+    harness.run_until_idle()
     harness.world.faults = FaultPlan()
     harness.wait(20 * 60_000)  # so that news that was lost is found missing and asked for
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
-def survives(harness: Sectioned, lines: int, plan: str) -> bool:
+def survives(harness: SectionHarness, lines: int, plan: str) -> bool:
     """Every line stands, or somebody was told that edits crossed.
 
     The last one stands in any case, unless a second write of ours lands when nobody counted on it any more.
     """
     missing = [nth for nth in range(lines) if f"line {nth}" not in harness.people]
-    told = harness.said(PLAN)
+    told = harness.list_reply_texts(PLAN)
     assert set(told) <= {CROSSED}
     assert lines - 1 not in missing or plan == LATE_TWICE
     return not missing or bool(told)
@@ -76,7 +76,7 @@ def survives(harness: Sectioned, lines: int, plan: str) -> bool:
 @pytest.mark.parametrize("replaced", [False, True], ids=["new", "replaced"])
 @pytest.mark.parametrize("plan", PLANS)
 @pytest.mark.long
-def test_an_edit_at_any_moment_stands_in_the_end_beside_the_section(
+def test_user_edit_racing_with_section_write_is_kept_along_with_the_section(
     plan: str, replaced: bool
 ) -> None:
     crossings = 0
@@ -85,7 +85,7 @@ def test_an_edit_at_any_moment_stands_in_the_end_beside_the_section(
 
         assert harness.people == f"{WORDS}\n\nline 0", moment
         assert harness.standing == SectionContent("now", intact=True), moment
-        assert harness.said(PLAN) == [], moment
+        assert harness.list_reply_texts(PLAN) == [], moment
         crossings += restored(harness)
     assert crossings > 0, "an edit came between"
 
@@ -100,30 +100,32 @@ def test_an_edit_at_any_moment_stands_in_the_end_beside_the_section(
 @example(LATE_TWICE, (10, 2), False)
 @example("late news", (3, 4), True)
 @example("late news", (7, 12), True)
-def test_of_edits_at_any_moments_none_is_lost_in_silence(
+def test_user_edits_racing_with_section_write_are_kept_or_conflict_is_reported(
     plan: str, moments: tuple[int, ...], replaced: bool
 ) -> None:
     assert survives(edited(PLANS[plan], moments, replaced=replaced), len(moments), plan)
 
 
 @pytest.mark.long
-def test_an_edit_on_top_of_ours_stays_and_one_sentence_tells_of_the_other() -> None:
+def test_later_user_edit_is_kept_and_overwritten_edit_gets_one_conflict_notice() -> None:
     told = [
         harness
         for moment in range(steps(FaultPlan(), replaced=False))
         for wait in WAITS
-        if (harness := edited(FaultPlan(), (moment, wait))).said(PLAN)
+        if (harness := edited(FaultPlan(), (moment, wait))).list_reply_texts(PLAN)
     ]
 
     assert told
     for harness in told:
-        assert harness.said(PLAN) == [CROSSED]
+        assert harness.list_reply_texts(PLAN) == [CROSSED]
         assert harness.people == f"{WORDS}\n\nline 1"
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("plan", ["none", "late write"])
-def test_without_the_repair_an_edit_is_lost(plan: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_racing_user_edit_is_lost_when_restore_is_disabled(
+    plan: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(edit_conflict, "find_lost_edits", lambda *_: ())
     lost = [
         moment
@@ -134,7 +136,7 @@ def test_without_the_repair_an_edit_is_lost(plan: str, monkeypatch: pytest.Monke
     assert lost
 
 
-def test_without_what_was_put_back_in_mind_ecos_would_quarrel_with_itself(
+def test_body_restore_loops_when_earlier_restores_are_not_tracked(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(edit_conflict, "_list_deliberate_restores", lambda *_: [])
@@ -156,12 +158,12 @@ def quarrel() -> None:
 def steps(plan: FaultPlan, replaced: bool) -> int:
     """How many things happen until the section stands and nothing is owed."""
     harness, count = begun(plan, replaced=replaced), 0
-    while not harness.quiet() and harness.step():
+    while not harness.is_simulation_idle() and harness.step():
         count += 1
     return count
 
 
-def restored(harness: Sectioned) -> int:
+def restored(harness: SectionHarness) -> int:
     """How many of our writes gave a person's words back."""
-    ours = (one for one in harness.deeds() if one.kind == "issue-edited")
-    return sum("line 0" in one.content for one in ours)
+    ours = (effect for effect in harness.iter_app_writes() if effect.kind == "issue-edited")
+    return sum("line 0" in effect.content for effect in ours)

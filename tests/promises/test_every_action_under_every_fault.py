@@ -1,6 +1,7 @@
-"""Each row of the action table under each fault of GitHub, with a crash at each step: in the end it shows once.
+"""Each kind of action takes effect exactly once, under each GitHub fault and with a crash at each step.
 
-The kinds come from the union of actions, so a new kind fails here until it has a row and a case.
+The kinds come from the union of actions, so a new kind fails here until it has a row in the action table and
+a case.
 """
 
 import os
@@ -88,9 +89,9 @@ from bot.vocabulary import (
     Relation,
     TextId,
 )
-from tests.conformance.github_schema import Conformance
+from tests.conformance.github_schema import GitHubSchema
 from tests.conformance.observer import GitHubObserver
-from tests.github.virtual import NAME, START, TOKEN, Ending, Stage
+from tests.github.virtual import REPOSITORY_NAME, START, TOKEN, ActionEnding, ActionHarness
 
 TEXT, OLDER = "Links of this item", "Links as they were"
 LABEL = "blocked"
@@ -106,50 +107,56 @@ class Case:
 
     kind: ActionKind
     write: str
-    task: Callable[[Stage], Task]
-    shown: Callable[[Stage], object]
+    task: Callable[[ActionHarness], Task]
+    shown: Callable[[ActionHarness], object]
     wanted: object
     anew: bool = False
 
 
-def a_reply(stage: Stage) -> Task:
+def a_reply(stage: ActionHarness) -> Task:
     return stage.task(Reply(stage.item, (HelpShown(),)), text=TEXT)
 
 
-def a_reaction(stage: Stage) -> Task:
+def a_reaction(stage: ActionHarness) -> Task:
     return stage.task(React(stage.item, None, Reaction.EYES))
 
 
-def a_reaction_to_a_comment(stage: Stage) -> Task:
-    said = stage.world.act(Comment("anna", NAME, 29, "/ecos help"), stage.now)
+def a_reaction_to_a_comment(stage: ActionHarness) -> Task:
+    said = stage.world.act(Comment("anna", REPOSITORY_NAME, 29, "/ecos help"), stage.now)
     return stage.task(React(stage.item, CommentId(said.id), Reaction.ROCKET))
 
 
-def a_reaction_taken_back(stage: Stage) -> Task:
+def a_reaction_taken_back(stage: ActionHarness) -> Task:
     stage.do(a_reaction(stage))
     return stage.task(Unreact(stage.item, None, Reaction.EYES))
 
 
-def reactions_to_the_comment(stage: Stage) -> list[str]:
+def reactions_to_the_comment(stage: ActionHarness) -> list[str]:
     (said,) = (c.id for c in stage.world.store.comments_on(stage.item) if c.author != stage.me)
     return stage.reactions(said)
 
 
-def a_withdrawal(stage: Stage) -> Task:
+def a_withdrawal(stage: ActionHarness) -> Task:
     done = stage.do(a_reply(stage)).result
     assert isinstance(done, Performed)
     assert done.comment
     return stage.task(Withdraw(stage.item, done.comment))
 
 
-def an_outdated_reply(stage: Stage) -> Task:
+def an_outdated_reply(stage: ActionHarness) -> Task:
     stage.do(a_reply(stage))
-    (reply,) = (one for one in stage.world.store.comments_on(stage.item) if one.author == stage.me)
+    (reply,) = (
+        comment
+        for comment in stage.world.store.comments_on(stage.item)
+        if comment.author == stage.me
+    )
     return stage.task(Minimize(stage.item, reply.id))
 
 
-def a_rerun(stage: Stage) -> Task:
-    run = stage.world.act(acts.EndWorkflow("anna", NAME, "CI", "never_started"), stage.now)
+def a_rerun(stage: ActionHarness) -> Task:
+    run = stage.world.act(
+        acts.EndWorkflow("anna", REPOSITORY_NAME, "CI", "never_started"), stage.now
+    )
     store = stage.world.store
     token = store.tokens[TOKEN]
     token = replace(token, permissions={**token.permissions, "actions": "write"})
@@ -157,17 +164,18 @@ def a_rerun(stage: Stage) -> Task:
     return stage.task(Rerun(stage.item, run.id, 1))
 
 
-def count_attempts(stage: Stage) -> list[int]:
+def count_attempts(stage: ActionHarness) -> list[int]:
     return [len(run.jobs) for run in stage.world.store.workflows.values()]
 
 
-def shown_and_folded(stage: Stage) -> list[tuple[str, bool]]:
+def shown_and_folded(stage: ActionHarness) -> list[tuple[str, bool]]:
     return [
-        (strip_marker(one.body), one.minimized) for one in stage.world.store.comments_on(stage.item)
+        (strip_marker(comment.body), comment.minimized)
+        for comment in stage.world.store.comments_on(stage.item)
     ]
 
 
-def brought_along(stage: Stage) -> Task:
+def brought_along(stage: ActionHarness) -> Task:
     """What ecos wrote before the issue was moved: a reply, a roll-up, and a section among a person's words."""
     stage.do(a_reply(stage))
     older_links(stage)
@@ -175,128 +183,128 @@ def brought_along(stage: Stage) -> Task:
     return stage.task(CleanUp(stage.item, until=stage.now, replies=True))
 
 
-def a_closed_proposal(stage: Stage) -> Task:
+def a_closed_proposal(stage: ActionHarness) -> Task:
     stage.do(replace(a_reply(stage), text=f"{TEXT}\n\n<sub>`/ecos approve 1f0c7a2e`</sub>"))
     action = CloseProposal(stage.item, DraftId("1f0c7a2e"), DraftPurpose.SUMMARY, approved=True)
     return stage.task(action, text="Approved.")
 
 
-def an_ended_question(stage: Stage) -> Task:
+def an_ended_question(stage: ActionHarness) -> Task:
     asked = stage.do(replace(a_reply(stage), text="Ada asks:\n\n> Why?\n\nSay `/ecos release`."))
     return stage.task(EndQuestion(stage.item, asked.result.comment, "anna"), text="Ended.")
 
 
-def replies_deleted(stage: Stage) -> Task:
+def replies_deleted(stage: ActionHarness) -> Task:
     stage.do(written := a_reply(stage))
     return stage.task(DeleteReplies(stage.item, ((written.id, marker.hash_text(TEXT)),)))
 
 
-def links(stage: Stage, **more: Any) -> Task:
+def links(stage: ActionHarness, **more: Any) -> Task:
     return stage.task(Refresh(stage.item, ROLL_UP_ASPECT), **more)
 
 
-def older_links(stage: Stage) -> CommentId:
+def older_links(stage: ActionHarness) -> CommentId:
     done = stage.do(links(stage, text=OLDER)).result
     assert isinstance(done, Performed)
     assert done.comment
     return done.comment
 
 
-def label(stage: Stage, present: bool) -> Task:
+def label(stage: ActionHarness, present: bool) -> Task:
     return stage.task(Refresh(stage.item, BLOCKED_LABEL), plan=Label(LABEL), present=present)
 
 
-def label_off(stage: Stage) -> Task:
+def label_off(stage: ActionHarness) -> Task:
     stage.do(label(stage, present=True))
     return label(stage, present=False)
 
 
-def planned(stage: Stage, action: Action, method: str, path: str, **body: Any) -> Task:
+def planned(stage: ActionHarness, action: Action, method: str, path: str, **body: Any) -> Task:
     task = stage.task(action)
     return replace(
         task, plan=Call(task.installation, method, build_thread_path(task) + path, body=body)
     )
 
 
-def a_discovery(stage: Stage) -> Task:
+def a_discovery(stage: ActionHarness) -> Task:
     action = FileIssue(stage.item, Holder("ada"), TextId(""), None)
     return stage.task(action, plan=NewIssue("New"), text=TEXT)
 
 
-def a_part(stage: Stage) -> Task:
+def a_part(stage: ActionHarness) -> Task:
     action = FilePart(stage.item, DraftId("1f0c7a2e"), "N1", stage.item.repo)
     return stage.task(action, plan=NewIssue("New", ("skill:rust",)), text=TEXT)
 
 
-def a_master_issue_of_a_file(stage: Stage) -> Task:
+def a_master_issue_of_a_file(stage: ActionHarness) -> Task:
     action = FilePlan(stage.item, TextId(""), TextId(""))
     return stage.task(action, plan=NewIssue("New"), text=TEXT)
 
 
-def an_undone_part(stage: Stage) -> Task:
+def an_undone_part(stage: ActionHarness) -> Task:
     stage.do(a_part(stage))
-    (new,) = (one for one in stage.world.store.issues.values() if one.title == "New")
+    (new,) = (issue for issue in stage.world.store.issues.values() if issue.title == "New")
     action = ClosePart(stage.item, DraftId("1f0c7a2e"), "N1")
     return stage.task(
         action, plan=IssueAsFiled(new.at.number, "New", frozenset({"skill:rust"})), text=TEXT
     )
 
 
-def new_issues(stage: Stage) -> int:
-    return sum(one.open and one.title == "New" for one in stage.world.store.issues.values())
+def new_issues(stage: ActionHarness) -> int:
+    return sum(issue.open and issue.title == "New" for issue in stage.world.store.issues.values())
 
 
-def related(stage: Stage, relation: Relation, present: bool = True) -> Task:
+def related(stage: ActionHarness, relation: Relation, present: bool = True) -> Task:
     """The plan is to be a part of, or to depend on, another issue."""
     if stage.other is None:
-        made = stage.world.act(OpenIssue("anna", NAME, "Another"), stage.now)
+        made = stage.world.act(OpenIssue("anna", REPOSITORY_NAME, "Another"), stage.now)
         stage.other = IssueId(stage.item.repo, made.number or 0)
     link = Link(stage.item, relation, stage.other)
-    return stage.task(Mirror(link), other=NAME, present=present)
+    return stage.task(Mirror(link), other=REPOSITORY_NAME, present=present)
 
 
-def unrelated(stage: Stage, relation: Relation) -> Task:
+def unrelated(stage: ActionHarness, relation: Relation) -> Task:
     stage.do(related(stage, relation))
     return related(stage, relation, present=False)
 
 
-def relations(stage: Stage) -> int:
+def relations(stage: ActionHarness) -> int:
     known = stage.world.store.relations
     return (stage.item in known.parents) + len(known.blocked_by(stage.item))
 
 
-def pinned_links(stage: Stage) -> Task:
+def pinned_links(stage: ActionHarness) -> Task:
     return links(stage, text=TEXT, plan=PinPlan(True))
 
 
-def links_pinned_late(stage: Stage) -> Task:
+def links_pinned_late(stage: ActionHarness) -> Task:
     """They stood before anybody pinned them, as a proposal did."""
     return links(stage, text=TEXT, comment=older_links(stage), plan=PinPlan(True))
 
 
-def pinned_links_anew(stage: Stage) -> Task:
+def pinned_links_anew(stage: ActionHarness) -> Task:
     done = stage.do(links(stage, text=OLDER, plan=PinPlan(True))).result
     assert isinstance(done, Performed)
     plan = PinPlan(True, PinEnd.PINNED)
     return links(stage, text=TEXT, comment=done.comment, plan=plan, anew=True)
 
 
-def shown_and_pinned(stage: Stage) -> list[tuple[str, bool]]:
+def shown_and_pinned(stage: ActionHarness) -> list[tuple[str, bool]]:
     store = stage.world.store
-    own = [one for one in store.comments_on(stage.item) if one.author == stage.me]
-    return [(strip_marker(one.body), one.pin is not None) for one in own]
+    own = [comment for comment in store.comments_on(stage.item) if comment.author == stage.me]
+    return [(strip_marker(comment.body), comment.pin is not None) for comment in own]
 
 
-def forgotten_links(stage: Stage) -> Task:
+def forgotten_links(stage: ActionHarness) -> Task:
     older_links(stage)
     return links(stage, text=TEXT)
 
 
-def written(stage: Stage, body: str) -> None:
-    stage.world.act(EditIssue("anna", NAME, 29, body=body), stage.now)
+def written(stage: ActionHarness, body: str) -> None:
+    stage.world.act(EditIssue("anna", REPOSITORY_NAME, 29, body=body), stage.now)
 
 
-def section(stage: Stage, text: str | None = TEXT, **more: Any) -> Task:
+def section(stage: ActionHarness, text: str | None = TEXT, **more: Any) -> Task:
     """The plan has a body, and a person's last word in it."""
     if not body(stage):
         written(stage, PLAN)
@@ -305,17 +313,17 @@ def section(stage: Stage, text: str | None = TEXT, **more: Any) -> Task:
     )
 
 
-def other_section(stage: Stage, text: str | None = TEXT) -> Task:
+def other_section(stage: ActionHarness, text: str | None = TEXT) -> Task:
     written(stage, sectioned(OLDER))
     return section(stage, text, wrote=hash_section_content(OLDER))
 
 
-def second_section(aspect: Aspect, stage: Stage) -> Task:
+def second_section(aspect: Aspect, stage: ActionHarness) -> Task:
     written(stage, sectioned(OLDER))
     return stage.task(Refresh(stage.item, aspect), text=TEXT, plan=SectionWritePlan())
 
 
-def edited_section(stage: Stage) -> Task:
+def edited_section(stage: ActionHarness) -> Task:
     written(stage, sectioned(OLDER).replace("were", "should be"))
     return section(stage, wrote=hash_section_content(OLDER), by_hand=True)
 
@@ -324,58 +332,58 @@ def sectioned(text: str) -> str:
     return set_section(PLAN, LINK_THEORY_ASPECT, text)
 
 
-def body(stage: Stage) -> str | None:
+def body(stage: ActionHarness) -> str | None:
     return stage.world.store.issues[stage.item].body
 
 
-def a_lost_edit(stage: Stage) -> Task:
+def a_lost_edit(stage: ActionHarness) -> Task:
     """Words that our section's write has replaced."""
     written(stage, sectioned(TEXT))
     return restoring(stage)
 
 
-def another_lost_edit(stage: Stage) -> Task:
+def another_lost_edit(stage: ActionHarness) -> Task:
     """Words that our putting back of others has replaced."""
     written(stage, sectioned(TEXT))
     return restoring(stage, crossed=True)
 
 
-def restoring(stage: Stage, crossed: bool = False) -> Task:
+def restoring(stage: ActionHarness, crossed: bool = False) -> Task:
     action = Restore(stage.item, TextId("new"), TextId("old"), crossed)
     return stage.task(action, text=CROSSED, restored=NEWER_PLAN, over=PLAN)
 
 
-def edited_lines(stage: Stage, found: str = PLAN) -> Task:
+def edited_lines(stage: ActionHarness, found: str = PLAN) -> Task:
     written(stage, set_section(found, LINK_THEORY_ASPECT, TEXT))
     action = EditLines(stage.item, TextId("old"), TextId("new"), Actor(stage.me, "anna"), START)
     return stage.task(action, text=CROSSED, restored=PLAN.replace("it", "it (#3)"), over=PLAN)
 
 
-def an_edit_that_crossed(stage: Stage) -> Task:
+def an_edit_that_crossed(stage: ActionHarness) -> Task:
     written(stage, "Other words again.")
     return restoring(stage)
 
 
-def restored(stage: Stage) -> object:
+def restored(stage: ActionHarness) -> object:
     return body(stage), stage.comments()
 
 
-def pull(stage: Stage) -> Issue:
+def pull(stage: ActionHarness) -> Issue:
     """A pull request that brings a wrong configuration file."""
     files = {".github/ecos.yml": "checks: maybe\n"}
-    opened = acts.OpenPull("anna", NAME, "Settings", files=files)
+    opened = acts.OpenPull("anna", REPOSITORY_NAME, "Settings", files=files)
     number = stage.world.act(opened, stage.now).number
     return stage.world.store.issues[IssueId(stage.item.repo, number or 0)]
 
 
-def a_check(stage: Stage, aspect: Aspect = DEPENDENCIES_CHECK, **more: Any) -> Task:
-    one = pull(stage)
-    assert one.branch is not None
-    run = CheckRun("ecos", one.branch.head, Conclusion.FAILURE, TEXT, "Why.", **more)
-    return stage.task(Refresh(one.at, aspect), plan=run)
+def a_check(stage: ActionHarness, aspect: Aspect = DEPENDENCIES_CHECK, **more: Any) -> Task:
+    pull_request = pull(stage)
+    assert pull_request.branch is not None
+    run = CheckRun("ecos", pull_request.branch.head, Conclusion.FAILURE, TEXT, "Why.", **more)
+    return stage.task(Refresh(pull_request.at, aspect), plan=run)
 
 
-def another_check(stage: Stage) -> Task:
+def another_check(stage: ActionHarness) -> Task:
     """The same run says something else."""
     before = a_check(stage)
     done = stage.do(before).result
@@ -385,15 +393,15 @@ def another_check(stage: Stage) -> Task:
     return stage.task(before.action, plan=run)
 
 
-def a_configuration_check(stage: Stage) -> Task:
-    one = pull(stage)
-    assert one.branch is not None
+def a_configuration_check(stage: ActionHarness) -> Task:
+    pull_request = pull(stage)
+    assert pull_request.branch is not None
     taken: dict[FileKind, tuple[Alias, ...]] = {FileKind.REPOSITORY: ()}
-    plan = ConfigCheckPlan(one.branch.head, Language.ENGLISH, taken, None, None)
-    return stage.task(Refresh(one.at, CONFIGURATION_CHECK), plan=plan)
+    plan = ConfigCheckPlan(pull_request.branch.head, Language.ENGLISH, taken, None, None)
+    return stage.task(Refresh(pull_request.at, CONFIGURATION_CHECK), plan=plan)
 
 
-def newest_check(stage: Stage) -> object:
+def newest_check(stage: ActionHarness) -> object:
     newest = max(stage.world.store.checks.values(), key=lambda run: run.id)
     return newest.conclusion, len(newest.output.annotations)
 
@@ -401,15 +409,15 @@ def newest_check(stage: Stage) -> object:
 LINKS, BLOCKED = (Refresh, ROLL_UP_ASPECT), (Refresh, BLOCKED_LABEL)
 MIRROR, SECTION, RESTORE = (Mirror, None), (Refresh, LINK_THEORY_ASPECT), (Restore, None)
 CASES = {
-    "a reply": Case((Reply, None), "POST", a_reply, Stage.comments, [TEXT]),
-    "a reaction": Case((React, None), "POST", a_reaction, Stage.reactions, ["eyes"]),
+    "a reply": Case((Reply, None), "POST", a_reply, ActionHarness.comments, [TEXT]),
+    "a reaction": Case((React, None), "POST", a_reaction, ActionHarness.reactions, ["eyes"]),
     "a reaction to a comment": Case(
         (React, None), "POST", a_reaction_to_a_comment, reactions_to_the_comment, ["rocket"]
     ),
     "a reaction taken back": Case(
-        (Unreact, None), "DELETE", a_reaction_taken_back, Stage.reactions, []
+        (Unreact, None), "DELETE", a_reaction_taken_back, ActionHarness.reactions, []
     ),
-    "a withdrawal": Case((Withdraw, None), "DELETE", a_withdrawal, Stage.comments, []),
+    "a withdrawal": Case((Withdraw, None), "DELETE", a_withdrawal, ActionHarness.comments, []),
     "a re-run": Case((Rerun, None), "POST", a_rerun, count_attempts, [2]),
     "a folded reply": Case(
         (Minimize, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]
@@ -418,27 +426,29 @@ CASES = {
         (CloseProposal, None),
         "PATCH",
         a_closed_proposal,
-        Stage.comments,
+        ActionHarness.comments,
         [f"{TEXT}\n\n<sub>Approved.</sub>"],
     ),
     "an ended question": Case(
         (EndQuestion, None),
         "PATCH",
         an_ended_question,
-        Stage.comments,
+        ActionHarness.comments,
         ["Ada asks:\n\n> Why?\n\nEnded. <!-- ecos:ended -->"],
     ),
-    "no replies": Case((DeleteReplies, None), "DELETE", replies_deleted, Stage.comments, []),
+    "no replies": Case(
+        (DeleteReplies, None), "DELETE", replies_deleted, ActionHarness.comments, []
+    ),
     "old comments": Case((CleanUp, None), "DELETE", brought_along, restored, (PLAN, []), anew=True),
     "an old section": Case(
         (CleanUp, None), "PATCH", brought_along, restored, (PLAN, []), anew=True
     ),
-    "new links": Case(LINKS, "POST", lambda s: links(s, text=TEXT), Stage.comments, [TEXT]),
+    "new links": Case(LINKS, "POST", lambda s: links(s, text=TEXT), ActionHarness.comments, [TEXT]),
     "other links": Case(
         LINKS,
         "PATCH",
         lambda s: links(s, text=TEXT, comment=older_links(s)),
-        Stage.comments,
+        ActionHarness.comments,
         [TEXT],
     ),
     "pinned links": Case(LINKS, "POST", pinned_links, shown_and_pinned, [(TEXT, True)]),
@@ -447,24 +457,26 @@ CASES = {
     "pinned links anew": Case(
         LINKS, "POST", pinned_links_anew, shown_and_pinned, [(TEXT, True)], anew=True
     ),
-    "forgotten links": Case(LINKS, "PATCH", forgotten_links, Stage.comments, [TEXT]),
+    "forgotten links": Case(LINKS, "PATCH", forgotten_links, ActionHarness.comments, [TEXT]),
     "no links": Case(
-        LINKS, "DELETE", lambda s: links(s, comment=older_links(s)), Stage.comments, []
+        LINKS, "DELETE", lambda s: links(s, comment=older_links(s)), ActionHarness.comments, []
     ),
     "the comment of a run": Case(
         (Refresh, RUN_COMMENT),
         "POST",
         lambda s: s.task(Refresh(s.item, RUN_COMMENT), text=TEXT),
-        Stage.comments,
+        ActionHarness.comments,
         [TEXT],
     ),
-    "a label": Case(BLOCKED, "POST", lambda s: label(s, present=True), Stage.labels, [LABEL]),
-    "no label": Case(BLOCKED, "DELETE", label_off, Stage.labels, []),
+    "a label": Case(
+        BLOCKED, "POST", lambda s: label(s, present=True), ActionHarness.labels, [LABEL]
+    ),
+    "no label": Case(BLOCKED, "DELETE", label_off, ActionHarness.labels, []),
     "the label of a claim": Case(
         (Refresh, CLAIM_LABEL_ASPECT),
         "POST",
         lambda s: s.task(Refresh(s.item, CLAIM_LABEL_ASPECT), plan=Label(LABEL), present=True),
-        Stage.labels,
+        ActionHarness.labels,
         [LABEL],
     ),
     "an assignment": Case(
@@ -613,10 +625,10 @@ TROUBLES = {
 def observer() -> Observer | None:
     """Holds each exchange to GitHub's description where that is at hand."""
     folder = os.environ.get("ECOS_CONFORMANCE_DATA")
-    return GitHubObserver(Conformance.load(folder)) if folder else None
+    return GitHubObserver(GitHubSchema.load(folder)) if folder else None
 
 
-def test_every_kind_of_action_has_a_case() -> None:
+def test_every_action_kind_has_a_fault_injection_case() -> None:
     """A merge is judged from the whole state, so ``tests/features/merging`` gives it its faults and kills."""
     assert index_write_kinds().keys() == {
         (MergePull, None),
@@ -628,7 +640,7 @@ def test_every_kind_of_action_has_a_case() -> None:
 @pytest.mark.parametrize("stale_lists", [0, 3_000])
 @pytest.mark.parametrize("trouble", TROUBLES)
 @pytest.mark.parametrize("case", CASES)
-def test_it_shows_once_whatever_goes_wrong_and_wherever_we_crash(
+def test_action_takes_effect_exactly_once_under_any_fault_and_crash(
     case: str, trouble: str, stale_lists: int, observer: Observer | None
 ) -> None:
     for step in count():  # steps begin with 1: the first run has no crash
@@ -646,26 +658,30 @@ def test_it_shows_once_whatever_goes_wrong_and_wherever_we_crash(
 
 
 @pytest.mark.parametrize("case", ["a reply", "new links"])
-def test_a_dead_process_call_that_lands_late_is_removed_and_counted(case: str) -> None:
+def test_duplicate_comment_from_late_request_of_crashed_process_is_deleted_and_counted(
+    case: str,
+) -> None:
     stage, ending = play(case, "in flight when the process died", crashes=THE_PROCESS_DIES[case])
 
-    assert stage.created() == 2
+    assert stage.count_created_comments() == 2
     assert ending.twins_removed == 1
     assert stage.comments() == [TEXT]
 
 
 @pytest.mark.parametrize("case", ["a reply", "new links"])
-def test_without_the_second_look_that_late_call_leaves_a_twin(case: str) -> None:
-    stage = Stage(settles=False)
+def test_late_request_leaves_duplicate_comment_when_recheck_is_disabled(case: str) -> None:
+    stage = ActionHarness(settles=False)
     task = CASES[case].task(stage)
-    stage.suffer(once(LateWrite(CRASHED_IN_FLIGHT)).plan("POST", 0), 0, THE_PROCESS_DIES[case])
+    stage.inject_faults(
+        once(LateWrite(CRASHED_IN_FLIGHT)).plan("POST", 0), 0, THE_PROCESS_DIES[case]
+    )
     stage.do(task)
 
     assert stage.comments() == [TEXT, TEXT]
 
 
 @pytest.mark.parametrize(("case", "action"), [("a reply", reply), ("new links", kept_comment)])
-def test_without_the_lookup_a_lost_answer_leaves_a_twin(
+def test_lost_response_leaves_duplicate_comment_when_lookup_is_disabled(
     case: str, action: ModuleType, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(action, "find", find_nothing)
@@ -676,23 +692,23 @@ def test_without_the_lookup_a_lost_answer_leaves_a_twin(
 
 
 @pytest.mark.parametrize("case", ["a reply", "new links"])
-def test_without_waiting_a_broken_call_makes_a_twin(case: str) -> None:
-    hasty, patient = Stage(), Stage()
+def test_retrying_broken_request_without_delay_creates_duplicate_comment(case: str) -> None:
+    hasty, patient = ActionHarness(), ActionHarness()
     for stage, timeouts in (
         (hasty, WriteTimeouts(Duration(0), Duration(0))),
         (patient, WriteTimeouts()),
     ):
         task = replace(CASES[case].task(stage), timeouts=timeouts)
-        stage.suffer(once(LateWrite(Duration(15_000))).plan("POST", 0))
+        stage.inject_faults(once(LateWrite(Duration(15_000))).plan("POST", 0))
         stage.do(task)
 
-    assert hasty.created() == 2
-    assert patient.created() == 1
+    assert hasty.count_created_comments() == 2
+    assert patient.count_created_comments() == 1
 
 
-def test_a_github_without_reactions_costs_the_reaction_and_nothing_else() -> None:
-    stage = Stage()
-    stage.suffer(FaultPlan(reactions_missing=True))
+def test_missing_reactions_api_fails_the_reaction_but_not_the_reply() -> None:
+    stage = ActionHarness()
+    stage.inject_faults(FaultPlan(reactions_missing=True))
 
     reaction, answer = stage.do(a_reaction(stage)), stage.do(a_reply(stage))
 
@@ -718,13 +734,13 @@ def play(
     stale_lists: int = 0,
     crashes: tuple[int, ...] = (),
     observer: Observer | None = None,
-) -> tuple[Stage, Ending]:
-    stage = Stage(observer)
+) -> tuple[ActionHarness, ActionEnding]:
+    stage = ActionHarness(observer)
     task, wrong = CASES[case].task(stage), TROUBLES[trouble]
-    stage.suffer(wrong.plan(CASES[case].write, stale_lists), wrong.lost_answers, crashes)
+    stage.inject_faults(wrong.plan(CASES[case].write, stale_lists), wrong.lost_answers, crashes)
     return stage, stage.do(task)
 
 
-def twins(stage: Stage) -> int:
+def twins(stage: ActionHarness) -> int:
     """Comments beyond the first, which is wanted now or was wanted before."""
-    return max(0, stage.created() - 1)
+    return max(0, stage.count_created_comments() - 1)

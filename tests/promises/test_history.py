@@ -1,4 +1,4 @@
-"""What a history promises, asked of both: the ledger on disk and its twin in memory."""
+"""The contract of ``History``, tested on both implementations: the SQLite ledger and the in-memory log."""
 
 import json
 from collections.abc import Iterator
@@ -72,7 +72,7 @@ def commit(history: History, *slots: Slot) -> tuple[CommittedEntry, ...]:
     return history.write(Change(slots=slots, commit_to=slots[-1].index))
 
 
-def test_what_is_committed_is_read_back_in_order(history: History) -> None:
+def test_committed_entries_are_read_back_in_order(history: History) -> None:
     written = commit(history, *(slot(index) for index in range(1, 600)))
     assert tuple(history.read()) == written
     assert tuple(history.read(Index(100), 300)) == written[100:400]
@@ -82,7 +82,7 @@ def test_what_is_committed_is_read_back_in_order(history: History) -> None:
     assert history.get_entry(Index(0)) is history.get_entry(Index(600)) is None
 
 
-def test_an_uncommitted_suffix_is_not_read_and_can_be_cut_and_written_anew(
+def test_uncommitted_entries_are_invisible_and_can_be_truncated_and_replaced(
     history: History,
 ) -> None:
     commit(history, slot(1))
@@ -99,7 +99,7 @@ def test_an_uncommitted_suffix_is_not_read_and_can_be_cut_and_written_anew(
     assert history.verify().is_valid
 
 
-def test_cut_append_and_commit_are_one_step(history: History) -> None:
+def test_one_write_can_truncate_append_and_commit(history: History) -> None:
     commit(history, slot(1))
     history.write(Change(slots=[slot(2), slot(3)]))
     step = Change(cut_after=Index(2), slots=[slot(3, key="b"), slot(4)], commit_to=Index(3))
@@ -122,7 +122,7 @@ def test_cut_append_and_commit_are_one_step(history: History) -> None:
     ],
     ids=str,
 )
-def test_a_change_that_breaks_the_log_is_refused_and_changes_nothing(
+def test_write_violating_log_invariants_raises_and_changes_nothing(
     history: History, change: Change
 ) -> None:
     commit(history, slot(1), slot(2))
@@ -138,14 +138,14 @@ def test_a_change_that_breaks_the_log_is_refused_and_changes_nothing(
     ) == before
 
 
-def test_recorded_time_never_falls(history: History) -> None:
+def test_entry_timestamps_never_decrease(history: History) -> None:
     commit(history, slot(1, 50))
     history.write(Change(slots=[slot(2, 20)]))
     history.write(Change(slots=[slot(3, 70)], commit_to=Index(3)))
     assert [done.entry.recorded_at for done in history.read()] == [50, 50, 70]
 
 
-def test_the_log_says_what_was_its_end_at_a_time(history: History) -> None:
+def test_lookup_by_time_returns_last_log_index_at_that_time(history: History) -> None:
     commit(history, slot(1, 10), slot(2, 10), slot(3, 30))
     assert [history.find_index_at_time(Instant(time)) for time in (9, 10, 29, 30, 99)] == [
         0,
@@ -156,7 +156,7 @@ def test_the_log_says_what_was_its_end_at_a_time(history: History) -> None:
     ]
 
 
-def test_a_key_is_first_once_within_its_retention_on_the_logs_own_clock(history: History) -> None:
+def test_repeated_key_is_a_duplicate_until_retention_expires_in_log_time(history: History) -> None:
     times = [
         5,
         6,
@@ -165,23 +165,25 @@ def test_a_key_is_first_once_within_its_retention_on_the_logs_own_clock(history:
         DEDUPLICATION_WINDOW_MS + 6,
     ]
     slots = [slot(nth, time, key="k") for nth, time in enumerate(times, 1)]
-    alone = [commit(history, one)[0].first for one in slots]
+    alone = [commit(history, next_slot)[0].first for next_slot in slots]
     assert alone == [True, False, False, True, False]
     assert [done.first for done in history.read()] == alone
 
 
-def test_a_key_known_within_one_step_is_not_first_either(history: History) -> None:
+def test_repeated_key_within_one_commit_is_a_duplicate(history: History) -> None:
     history.write(Change(slots=[slot(1, key="k")]))
     done = history.write(Change(slots=[slot(2, key="k"), slot(3, key="k")], commit_to=Index(3)))
-    assert [one.first for one in done] == [True, False, False]
+    assert [committed.first for committed in done] == [True, False, False]
 
 
-def test_first_is_told_apart_by_kind_and_only_for_kinds_that_come_once(history: History) -> None:
+def test_duplicate_detection_is_per_entry_kind_and_only_for_configured_kinds(
+    history: History,
+) -> None:
     done = commit(history, slot(1, key="k"), slot(2, kind="x", key="k"), slot(3, kind="x", key="k"))
-    assert all(one.first for one in done)
+    assert all(committed.first for committed in done)
 
 
-def test_a_cut_slot_does_not_make_its_key_known(history: History) -> None:
+def test_key_of_truncated_entry_does_not_count_as_duplicate(history: History) -> None:
     history.write(Change(slots=[slot(1, key="k")]))
     (done,) = history.write(
         Change(cut_after=Index(0), slots=[slot(1, key="k")], commit_to=Index(1))
@@ -189,25 +191,25 @@ def test_a_cut_slot_does_not_make_its_key_known(history: History) -> None:
     assert done.first
 
 
-def test_one_causes_life_is_read_by_its_key(history: History) -> None:
+def test_lookup_by_key_returns_all_log_entries_with_that_key(history: History) -> None:
     commit(history, slot(1, key="k"), slot(2), slot(3, kind="decided", key="k"))
     assert [done.entry.index for done in history.find_entries_by_key("k")] == [1, 3]
 
 
-def test_the_chain_is_the_documented_one(history: History) -> None:
+def test_hash_chain_matches_documented_format(history: History) -> None:
     (done,) = commit(history, slot(1, 1234, kind="é", key="clé"))
     fixed = pack(">QQqBIII", 1, 1, 1234, True, 2, 4, len(done.entry.payload))
     text = bytes(32) + fixed + "éclé".encode() + done.entry.payload
     assert history.get_head().hash == sha256(text).digest()
 
 
-def test_the_vote_is_kept(history: History) -> None:
+def test_written_election_vote_is_read_back(history: History) -> None:
     assert history.get_vote() == Vote(Term(0), None)
     history.write(Change(vote=Vote(Term(3), ReplicaId("b"))))
     assert history.get_vote() == Vote(Term(3), ReplicaId("b"))
 
 
-def test_texts_come_with_their_entry_and_go_without_breaking_the_chain(history: History) -> None:
+def test_committed_erasure_removes_text_without_breaking_hash_chain(history: History) -> None:
     other = make_salted_text("other", b"t" * 16)
     commit(history, slot(1, 0, HELLO, other))
     assert history.get_text(HELLO.id) == HELLO.content
@@ -219,49 +221,52 @@ def test_texts_come_with_their_entry_and_go_without_breaking_the_chain(history: 
     assert history.slots(Index(0)) == (slot(1, 0, other), erased(2, HELLO, HELLO))
 
 
-def test_a_text_that_comes_in_the_same_step_is_erased_all_the_same(history: History) -> None:
+def test_text_added_and_erased_in_one_commit_is_erased(history: History) -> None:
     commit(history, slot(1, 0, HELLO), erased(2, HELLO))
     assert history.get_text(HELLO.id) is None
     assert history.verify().is_valid
 
 
-def test_an_erasure_that_is_cut_off_erases_nothing(history: History) -> None:
+def test_truncated_erasure_entry_erases_no_text(history: History) -> None:
     commit(history, slot(1, 0, HELLO))
     history.write(Change(slots=[erased(2, HELLO)]))
     history.write(Change(cut_after=Index(1), slots=[slot(2)], commit_to=Index(2)))
     assert history.get_text(HELLO.id) == HELLO.content
 
 
-def test_texts_are_found_by_where_they_stand(history: History) -> None:
+def test_texts_are_found_by_repository_issue_and_comment(history: History) -> None:
     def text(*where: int) -> Text:
         repo, number, comment = where
         return make_salted_text(
             str(where), bytes((*where, *b"salt")), Place(RepoId(repo), number, CommentId(comment))
         )
 
-    title, one, other, next_door, elsewhere = (
+    title, first_comment, other, next_door, elsewhere = (
         *(text(1, 29, 0), text(1, 29, 5), text(1, 29, 6)),
         *(text(1, 30, 5), text(2, 29, 5)),
     )
     commit(
-        history, slot(1, 0, title, one, HELLO), slot(2, 0, next_door, elsewhere), slot(3, 0, other)
+        history,
+        slot(1, 0, title, first_comment, HELLO),
+        slot(2, 0, next_door, elsewhere),
+        slot(3, 0, other),
     )
 
     def at(place: Place, upto: int = 3, limit: int = 9) -> set[TextId]:
         return set(history.find_texts_at_place(place, Index(upto), limit))
 
     repo = RepoId(1)
-    assert at(Place(repo, 29, CommentId(5))) == {one.id}
-    assert at(Place(repo, 29)) == {title.id, one.id, other.id}
-    assert at(Place(repo)) == {title.id, one.id, other.id, next_door.id}
-    assert at(Place(repo, 29), upto=2) == {title.id, one.id}
+    assert at(Place(repo, 29, CommentId(5))) == {first_comment.id}
+    assert at(Place(repo, 29)) == {title.id, first_comment.id, other.id}
+    assert at(Place(repo)) == {title.id, first_comment.id, other.id, next_door.id}
+    assert at(Place(repo, 29), upto=2) == {title.id, first_comment.id}
     assert len(at(Place(repo), limit=2)) == 2
     assert at(Place(repo, 31)) == set()
     assert history.find_stored_comments(IssueId(repo, 29)) == {5, 6}
     assert history.slots(Index(1), 1) == (slot(2, 0, next_door, elsewhere),)
 
 
-def test_texts_are_found_by_words(history: History) -> None:
+def test_texts_are_found_by_case_insensitive_literal_substring(history: History) -> None:
     contents = ("Uses A_b#1", "Uses Axb#1 100%", "\ud800 a_B")
     named, other, odd = (
         make_salted_text(text, bytes((nth, *b"salt"))) for nth, text in enumerate(contents)
@@ -278,7 +283,9 @@ def test_texts_are_found_by_words(history: History) -> None:
     assert holding() == holding("!") == []
 
 
-def test_slots_are_read_back_as_a_peer_would_be_sent_them(history: History) -> None:
+def test_entries_for_replication_are_read_back_unchanged_including_uncommitted(
+    history: History,
+) -> None:
     slots = (slot(1, 5, HELLO), slot(2, 3), slot(3, 9, make_salted_text("x", b"1" * 16)))
     commit(history, *slots[:2])
     history.write(Change(slots=slots[2:]))
@@ -286,7 +293,7 @@ def test_slots_are_read_back_as_a_peer_would_be_sent_them(history: History) -> N
     assert history.slots(Index(1), 1) == slots[1:2]
 
 
-def test_a_text_that_does_not_match_its_digest_is_found(history: History) -> None:
+def test_verify_reports_text_that_does_not_match_its_digest(history: History) -> None:
     commit(history, slot(1), slot(2, 0, Text(HELLO.id, HELLO.salt, "other words")))
     verdict = history.verify()
     assert verdict.bad == 2
@@ -303,21 +310,19 @@ def test_the_last_three_snapshots_are_kept(history: History) -> None:
     assert history.get_latest_snapshot(1) is None
 
 
-def test_an_export_is_the_same_bytes_each_time_and_verifies(history: History) -> None:
+def test_log_export_is_reproducible_and_verifies(history: History) -> None:
     commit(history, slot(1, 5), slot(2, 6, HELLO), slot(3, 7, key="clé"))
-    one: list[bytes] = []
-    two: list[bytes] = []
-    assert history.export(one.append) == 3
+    first_export: list[bytes] = []
+    second_export: list[bytes] = []
+    assert history.export(first_export.append) == 3
     commit(history, erased(4, HELLO))
-    history.export(two.append)
-    assert one == two[:3]
-    assert verify_export(two) == history.verify()
+    history.export(second_export.append)
+    assert first_export == second_export[:3]
+    assert verify_export(second_export) == history.verify()
 
 
 @pytest.mark.parametrize("field", ["kind", "key", "payload", "recorded_at", "term", "first"])
-def test_a_changed_export_names_the_first_line_that_does_not_hold(
-    history: History, field: str
-) -> None:
+def test_verifying_tampered_export_reports_first_bad_line(history: History, field: str) -> None:
     commit(history, slot(1), slot(2), slot(3))
     lines: list[bytes] = []
     history.export(lines.append)

@@ -1,4 +1,4 @@
-"""What an earlier version stored is opened whole: by the terminal, and by a bot that goes on with it."""
+"""Ledgers written by earlier releases are read without loss, by terminal commands and by a bot that continues them."""
 
 import json
 import sqlite3
@@ -18,10 +18,10 @@ from bot.lab.sandbox.wire import Observer
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.state import snapshot
-from tests.cli.living import STORY, lived_in, sandbox, settled
+from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.data_folders import OWN_DATA
-from tests.end_to_end.process import ecos, serving
-from tests.promises.told import told
+from tests.end_to_end.process import ecos, run_ecos_serve
+from tests.promises.told import describe_ledger
 
 pytestmark = pytest.mark.anyio
 
@@ -46,7 +46,9 @@ LEDGERS = OWN_DATA / "ledgers"
 
 def marked(names: Iterable[str]) -> list[object]:
     """Each takes a second or more, so only those of the first release are quick tests."""
-    return [pytest.param(one, marks=[pytest.mark.long] * ("8268549" not in one)) for one in names]
+    return [
+        pytest.param(name, marks=[pytest.mark.long] * ("8268549" not in name)) for name in names
+    ]
 
 
 @pytest.fixture(params=marked(LEFT))
@@ -89,7 +91,7 @@ def parse_state(saved: bytes) -> Any:
 
 
 @pytest.mark.parametrize("left", POLLED)
-def test_log_folds_to_all_that_the_release_had_in_its_snapshot(data: Path) -> None:
+def test_state_rebuilt_from_old_ledger_contains_everything_in_its_snapshot(data: Path) -> None:
     ((saved,),) = query_file(data / "ledger.sqlite", "SELECT blob FROM snapshots")
     with LedgerReader(data / "ledger.sqlite") as history:
         folded = snapshot.serialize_state(recover_state(history))
@@ -98,7 +100,9 @@ def test_log_folds_to_all_that_the_release_had_in_its_snapshot(data: Path) -> No
 
 
 @pytest.mark.parametrize("left", POLLED)
-def test_texts_that_the_release_posted_as_the_user_are_still_known_as_its_own(data: Path) -> None:
+def test_texts_posted_by_old_release_with_user_token_are_still_recognized_as_own(
+    data: Path,
+) -> None:
     texts = query_file(data / "ledger.sqlite", "SELECT * FROM texts")
     seals = [seal for row in texts if (seal := find_seal(row[2].decode()))]
     own_writes = journal.Journal(partial(query_file, data / "own-writes.sqlite"), b"another key")
@@ -108,7 +112,9 @@ def test_texts_that_the_release_posted_as_the_user_are_still_known_as_its_own(da
     assert all(seal.is_intact and own_writes.find_first_text_with_seal(seal.mac) for seal in seals)
 
 
-async def test_the_terminal_reads_it_whole(left: str, data: Path) -> None:
+async def test_status_verify_and_drafts_commands_read_old_ledger_without_loss(
+    left: str, data: Path
+) -> None:
     """Fields that a later version added are no difference."""
     environment = {"ECOS_DATA_DIR": str(data)}
     then = json.loads((LEDGERS / f"{left}.json").read_text("utf-8"))
@@ -122,14 +128,14 @@ async def test_the_terminal_reads_it_whole(left: str, data: Path) -> None:
     assert drafts[1].count(" is kept up to date ") == followed
 
 
-def test_links_and_sections_are_those_that_it_was_left_with(left: str, data: Path) -> None:
+def test_old_ledger_gives_same_links_and_sections_as_its_release(left: str, data: Path) -> None:
     then = (LEDGERS / f"{left}.txt").read_text("utf-8")
 
-    assert told(data / "ledger.sqlite").splitlines() == then.splitlines()
+    assert describe_ledger(data / "ledger.sqlite").splitlines() == then.splitlines()
 
 
 @pytest.mark.long
-async def test_it_passes_the_check_of_a_rebuild(data: Path) -> None:
+async def test_old_ledger_passes_rebuild_check(data: Path) -> None:
     code, out, err = await ecos({"ECOS_DATA_DIR": str(data)}, "rebuild", "--check")
 
     assert (code, err) == (0, "")
@@ -138,11 +144,13 @@ async def test_it_passes_the_check_of_a_rebuild(data: Path) -> None:
 
 
 @pytest.mark.parametrize("left", marked(ALONE))
-async def test_a_bot_goes_on_with_it(data: Path, observer: Observer | None) -> None:
+async def test_bot_appends_to_old_ledger_without_changing_existing_entries(
+    data: Path, observer: Observer | None
+) -> None:
     before, events = await ecos({"ECOS_DATA_DIR": str(data)}, "log", "export"), events_in(data)
-    async with sandbox(data.parent, observer) as life:
+    async with open_live_sandbox(data.parent, observer) as life:
         environment = life.environment | {"ECOS_DATA_DIR": str(data)}
-        async with serving(environment):
+        async with run_ecos_serve(environment):
             pass
         verified = await ecos(environment, "log", "verify")
         after = await ecos(environment, "log", "export")
@@ -161,7 +169,9 @@ def events_in(data: Path) -> list[tuple[int, int, str]]:
 
 @pytest.mark.long
 @pytest.mark.parametrize("left", [name for name in LEFT if name not in ALONE])
-async def test_a_new_group_is_made_from_the_ledger_of_a_member(data: Path, tmp_path: Path) -> None:
+async def test_new_replica_group_is_initialized_from_backup_of_old_member_ledger(
+    data: Path, tmp_path: Path
+) -> None:
     backup, group = str(tmp_path / "backup.sqlite"), str(tmp_path / "group")
     saved = await ecos({"ECOS_DATA_DIR": str(data)}, "backup", backup)
     new = {"ECOS_DATA_DIR": str(tmp_path / "new")}
@@ -182,7 +192,7 @@ PLAN = """The plan of all.
 
 
 @pytest.mark.long
-async def test_a_draft_that_was_under_way_comes_to_its_proposal(
+async def test_unfinished_draft_in_old_ledger_is_completed_and_posted(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     """It was left with a researcher's and a writer's answer in the log; crews of today have neither."""
@@ -190,10 +200,10 @@ async def test_a_draft_that_was_under_way_comes_to_its_proposal(
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
         archive.extractall(tmp_path)
     story = STORY.replace("body: The plan of all.", f"body: {json.dumps(PLAN)}")
-    async with sandbox(tmp_path, observer, story) as life:
+    async with open_live_sandbox(tmp_path, observer, story) as life:
         life.environment["ECOS_DATA_DIR"] = str(tmp_path / "ledger")
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
             (draft,) = OPEN_DRAFTS.of(replica.bot.state).values()
         (proposal,) = life.comments()
 
@@ -204,7 +214,7 @@ async def test_a_draft_that_was_under_way_comes_to_its_proposal(
 
 
 @pytest.mark.parametrize("left", ["72cb5ce3-ecosystem"])
-async def test_plans_count_their_entries_before_any_server_has_upgraded_the_log(data: Path) -> None:
+async def test_status_shows_plan_progress_from_old_ledger_before_upgrade(data: Path) -> None:
     environment = {"ECOS_DATA_DIR": str(data)}
 
     assert (await ecos(environment, "log", "verify"))[:2] == (0, "3545 entries, all intact\n")

@@ -1,4 +1,4 @@
-"""P1: what was answered is on disk. The power goes at many random moments, and comes back."""
+"""P1: every acknowledged entry is on disk. The tests simulate a power loss at many random moments, and restart."""
 
 import asyncio
 from collections.abc import Callable, Iterator
@@ -126,7 +126,7 @@ def folders(tmp_path: Path) -> Iterator[tuple[int, Path]]:
         yield seed, folder
 
 
-def test_nothing_answered_is_lost_when_the_power_goes(tmp_path: Path) -> None:
+def test_acknowledged_entries_survive_power_loss(tmp_path: Path) -> None:
     for seed, folder in folders(tmp_path):
         assert lost(folder, seed, "FULL", lambda ledger: ledger) is None, f"seed {seed}"
 
@@ -136,7 +136,7 @@ def test_nothing_answered_is_lost_when_the_power_goes(tmp_path: Path) -> None:
     [("NORMAL", lambda ledger: ledger), ("OFF", lambda ledger: ledger), ("FULL", Hasty)],
     ids=["synchronous=NORMAL", "synchronous=OFF", "an answer before the commit"],
 )
-def test_the_same_test_finds_the_loss_when_the_promise_is_broken(
+def test_power_loss_check_detects_data_loss_without_full_sync_or_with_early_ack(
     tmp_path: Path, synchronous: str, history: Callable[[Ledger], Any]
 ) -> None:
     assert any(lost(folder, seed, synchronous, history) for seed, folder in folders(tmp_path))

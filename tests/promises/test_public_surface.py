@@ -43,9 +43,9 @@ from bot.record.kind import CLASS_BY_KIND
 from bot.record.leaving import ThreadLeft
 from bot.state import snapshot, tables
 from bot.vocabulary import Language
-from tests.promises.shapes import shape
-from tests.promises.test_what_was_offered import _metrics_of_a_group
-from tests.promises.visit import Visit, visit
+from tests.promises.shapes import describe_type
+from tests.promises.test_what_was_offered import _render_group_metrics
+from tests.promises.visit import BotProbe, start_probed_bot
 
 GOLDEN = Path(__file__).parent / "surface"
 SENT: dict[str, Any] = {
@@ -135,7 +135,7 @@ def parameter_lines(parameter: click.Parameter, context: click.Context) -> Itera
         yield f"{name}: shows its default"
 
 
-def test_the_terminal() -> None:
+def test_cli_commands_and_options_match_golden_file() -> None:
     context = click.Context(ecos, info_name="ecos", terminal_width=100, **ecos.context_settings)
     listing = click.unstyle(ecos.get_help(context)).splitlines()
 
@@ -165,39 +165,44 @@ def comment_lines() -> Iterator[str]:
         yield from (f"/ecos {row.name}: {fact}" for fact in facts)
 
 
-def test_the_commands_of_comments() -> None:
+def test_slash_commands_match_golden_file() -> None:
     compare(comments=comment_lines())
 
 
-def test_what_is_stored() -> None:
+def test_stored_data_schemas_match_golden_file() -> None:
     """Of the log, only the choices: its golden files have one value of each."""
-    lines = shape("snapshot", snapshot._Snapshot)
+    lines = describe_type("snapshot", snapshot._Snapshot)
     for table in tables.FEATURE_TABLES.rows:
-        lines += shape(f"table {table.name} key", table.key)
-        lines += shape(f"table {table.name} value", table.value)
+        lines += describe_type(f"table {table.name} key", table.key)
+        lines += describe_type(f"table {table.name} value", table.value)
     for kind, noun in CLASS_BY_KIND.items():
-        lines += [f"log {kind}", *(x for x in shape(f"log {kind}", noun) if " one of " in x)]
+        lines += [
+            f"log {kind}",
+            *(x for x in describe_type(f"log {kind}", noun) if " one of " in x),
+        ]
 
     compare(stored=lines)
 
 
-def test_what_is_sent() -> None:
+def test_wire_message_schemas_match_golden_file() -> None:
     acts = {f"sandbox act {name}": act for name, act in ACT_TYPES.items()}
 
-    compare(sent=(line for name, hint in (SENT | acts).items() for line in shape(name, hint)))
+    compare(
+        sent=(line for name, hint in (SENT | acts).items() for line in describe_type(name, hint))
+    )
 
 
-def test_the_arguments_and_results_of_rpc_methods() -> None:
+def test_rpc_params_and_results_match_golden_file() -> None:
     lines = []
     for name, method in OPERATIONS.items():
-        lines += shape(f"{name} params", method.params, defaults=True)
-        lines += shape(f"{name} result", method.result)
+        lines += describe_type(f"{name} params", method.params, defaults=True)
+        lines += describe_type(f"{name} result", method.result)
         lines += [f"{name} is {flag}" for flag in ("repeatable", "local") if getattr(method, flag)]
 
     compare(rpc=lines)
 
 
-async def tool_lines(bot: Visit) -> list[str]:
+async def tool_lines(bot: BotProbe) -> list[str]:
     async with bot.mcp() as session:
         server, listed = await session.initialize(), await session.list_tools()
     lines = [f"server {server.serverInfo.name}: {server.instructions}"]
@@ -209,7 +214,7 @@ async def tool_lines(bot: Visit) -> list[str]:
     return lines
 
 
-async def right_lines(bot: Visit) -> list[str]:
+async def right_lines(bot: BotProbe) -> list[str]:
     """``params`` of the wrong type keep a method from running. They are checked after the right."""
     lines = []
     for name in OPERATIONS:
@@ -228,15 +233,21 @@ def metric_lines(text: str) -> Iterator[str]:
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_a_running_bot(tmp_path: Path) -> None:
-    async with visit(tmp_path) as bot:
+async def test_mcp_tools_rights_json_metrics_and_files_of_running_bot_match_golden_files(
+    tmp_path: Path,
+) -> None:
+    async with start_probed_bot(tmp_path) as bot:
         tools, rights = await tool_lines(bot), await right_lines(bot)
         await bot.use_tools()
         await bot.use_terminal()
         await bot.use_routes()
         await bot.use_dashboard()
-        metrics = (await bot.client.get("/metrics")).text + _metrics_of_a_group()
+        metrics = (await bot.client.get("/metrics")).text + _render_group_metrics()
 
     compare(
-        mcp=tools, rights=rights, json=bot.lines, metrics=metric_lines(metrics), files=bot.stored()
+        mcp=tools,
+        rights=rights,
+        json=bot.lines,
+        metrics=metric_lines(metrics),
+        files=bot.describe_data_files(),
     )

@@ -13,9 +13,17 @@ import pytest
 
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.state.fold.evolve import FOLD_VERSION
-from tests.cli.living import Life, sandbox
-from tests.cluster.group.bots import free_address
-from tests.end_to_end.process import FRESH, ROOT, Served, begin, ecos, serving, until
+from tests.cli.living import LiveSandbox, open_live_sandbox
+from tests.cluster.group.bots import find_free_address
+from tests.end_to_end.process import (
+    FRESH_PROCESS_COMMAND,
+    ROOT,
+    EcosProcess,
+    ecos,
+    run_ecos_serve,
+    spawn_ecos,
+    wait_until,
+)
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 
@@ -40,26 +48,28 @@ def release(tmp_path: Path) -> dict[str, str]:
 
 
 class Group:
-    def __init__(self, life: Life, folder: Path, release: dict[str, str]) -> None:
+    def __init__(self, life: LiveSandbox, folder: Path, release: dict[str, str]) -> None:
         self.life, self.folder, self.release = life, folder, release
-        self.served: dict[str, Served] = {}
+        self.served: dict[str, EcosProcess] = {}
         self.stacks = {name: AsyncExitStack() for name in MEMBERS}
 
     def environment(self, name: str) -> dict[str, str]:
         return self.life.environment | {"ECOS_DATA_DIR": str(self.folder / name)}
 
     async def found(self) -> None:
-        seats = (f"{name}={free_address()}" for name in MEMBERS)
+        seats = (f"{name}={find_free_address()}" for name in MEMBERS)
         words = "group", "init", *seats, "--folder", str(self.folder / "files")
-        run = Served(
-            await begin(self.environment("a") | self.release, *words, command=RELEASED), ""
+        run = EcosProcess(
+            await spawn_ecos(self.environment("a") | self.release, *words, command=RELEASED), ""
         )
-        assert await run.ends() == 0, run.err
+        assert await run.wait_for_exit_code() == 0, run.err
 
     async def start(self, name: str, *, old: bool) -> None:
         environment = self.environment(name) | (self.release if old else {})
-        member = serving(
-            environment, RELEASED if old else FRESH, f"--group={self.folder}/files/{name}.yml"
+        member = run_ecos_serve(
+            environment,
+            RELEASED if old else FRESH_PROCESS_COMMAND,
+            f"--group={self.folder}/files/{name}.yml",
         )
         self.served[name] = await self.stacks[name].enter_async_context(member)
 
@@ -77,16 +87,18 @@ class Group:
         self.life.box.webhook_url = f"{self.served[at].url}/webhooks"
         self.life.say("anna", words)
         processes = (member.process for member in self.served.values())
-        await until(lambda: any(reply in text for text in self.life.comments()), *processes)
+        await wait_until(lambda: any(reply in text for text in self.life.comments()), *processes)
 
 
-async def test_a_group_upgrades_member_by_member(tmp_path: Path, release: dict[str, str]) -> None:
+async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
+    tmp_path: Path, release: dict[str, str]
+) -> None:
     commands = {
         "a": ("/ecos link FLUENCE#20 as uses", "Linked"),
         "b": ("/ecos help mute", "/ecos mute"),
         "c": ("/ecos unlink FLUENCE#20", "Link removed"),
     }
-    async with sandbox(tmp_path) as life, AsyncExitStack() as running:
+    async with open_live_sandbox(tmp_path) as life, AsyncExitStack() as running:
         group = Group(life, tmp_path, release)
         await group.found()
         for name in MEMBERS:

@@ -1,4 +1,6 @@
-"""The webhook of an edit by ecos says what that edit replaced. Where that is wrong, no person's text goes."""
+"""The webhook of an edit by ecos reports the previous body. If that report is wrong, no person's text is
+silently lost.
+"""
 
 import json
 from collections.abc import Callable
@@ -12,9 +14,9 @@ from bot.lab.sandbox.wire import Webhook
 from bot.orchestrator.say.wording import TEXTS
 from bot.text.markdown.blocks import normalize_newlines
 from bot.vocabulary import Language
-from tests.features.drafts.sectioned import PLAN, WORDS, Sectioned
-from tests.replica.harness import saying
-from tests.replica.virtual import Course
+from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
+from tests.replica.harness import replace_webhook_body
+from tests.replica.virtual import SimulationSettings
 
 CROSSED = str(TEXTS[Language.ENGLISH].edits_crossed())
 Field = Callable[[str, list[str]], str | None]
@@ -40,11 +42,11 @@ NEWS = {
 }
 
 
-class Misled(Sectioned):
+class Misled(SectionHarness):
     """``field`` spoils ``changes.body.from`` in the news of what ecos edits."""
 
     def __init__(self, field: Field) -> None:
-        super().__init__(Course())
+        super().__init__(SimulationSettings())
         self.field = field
         self.past = [WORDS]
         self.seconds = [self.now // 1_000]
@@ -60,15 +62,15 @@ class Misled(Sectioned):
         if "body" in changes and payload["sender"]["login"] == "ecos[bot]" and "issue" in payload:
             said = self.field(changes["body"]["from"], self.past)
             changes["body"] = {} if said is None else {"from": said}
-            webhook = saying(webhook, payload)
+            webhook = replace_webhook_body(webhook, payload)
         super().receive(webhook)
 
     def rest(self) -> None:
         """Until nothing is owed, and what was lost on the way has come again."""
-        self.flow()
+        self.run_until_idle()
         self.world.faults = FaultPlan()
         self.wait(20 * 60_000)
-        self.flow()
+        self.run_until_idle()
 
     @property
     def last_stands(self) -> bool:
@@ -78,35 +80,39 @@ class Misled(Sectioned):
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("news", NEWS)
 @pytest.mark.parametrize("field", [*RIGHT, *WRONG])
-def test_a_text_that_nobody_edits_meanwhile_stays(field: str, news: str) -> None:
+def test_user_text_is_unchanged_without_racing_edit_even_if_webhook_misreports_old_body(
+    field: str, news: str
+) -> None:
     harness = Misled((RIGHT | WRONG)[field])
-    harness.flow()
+    harness.run_until_idle()
     for words in ("The plan.\n\n- one\n- two", "The plan.\n\n- one", "The plan.\n\n- one\n- three"):
         harness.write(words)
-        harness.flow()
+        harness.run_until_idle()
     harness.world.faults = NEWS[news]
     harness.approve("first")
-    harness.flow()
+    harness.run_until_idle()
     harness.approve("second")
     harness.rest()
 
     assert harness.people == harness.past[-1]
-    assert harness.said(PLAN) == []
+    assert harness.list_reply_texts(PLAN) == []
 
 
 @pytest.mark.parametrize("field", WRONG)
-def test_an_edit_that_crossed_is_put_back_or_the_thread_is_told(field: str) -> None:
+def test_overwritten_edit_is_restored_or_reported_when_webhook_misreports_old_body(
+    field: str,
+) -> None:
     lost = 0
     for moment in range(1, 12):
         harness = Misled(WRONG[field])
-        harness.flow()
+        harness.run_until_idle()
         harness.approve("now")
         for _ in range(moment):
             harness.step()
         harness.add("One more line.")
         harness.rest()
 
-        assert harness.last_stands is (harness.said(PLAN) == []), moment
+        assert harness.last_stands is (harness.list_reply_texts(PLAN) == []), moment
         lost += not harness.last_stands
     assert lost > 0, "the edit came between"
 
@@ -131,11 +137,11 @@ LATE_RESTORE = [
 )
 @example("cut off", "lost", LATE_RESTORE)
 @example("right", "lost", LATE_RESTORE)
-def test_what_a_person_wrote_last_stands_or_the_thread_is_told(
+def test_last_user_edit_of_body_is_kept_or_conflict_is_reported(
     field: str, news: str, course: list[tuple[str, int]]
 ) -> None:
     harness = Misled((RIGHT | WRONG)[field])
-    harness.flow()
+    harness.run_until_idle()
     harness.world.faults = NEWS[news]
     harness.approve("now")
     for nth, (deed, steps) in enumerate(course):
@@ -154,7 +160,7 @@ def test_what_a_person_wrote_last_stands_or_the_thread_is_told(
             harness.step()
     harness.rest()
 
-    assert set(harness.said(PLAN)) <= {CROSSED}
+    assert set(harness.list_reply_texts(PLAN)) <= {CROSSED}
     # GitHub's time is in seconds: which of two edits within one is the last, late news does not tell
     tied = len(set(harness.seconds[-2:])) == 1
-    assert harness.last_stands or harness.said(PLAN) or tied
+    assert harness.last_stands or harness.list_reply_texts(PLAN) or tied

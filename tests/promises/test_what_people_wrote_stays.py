@@ -1,8 +1,8 @@
-"""Whatever ecos does, and whatever a person does meanwhile: nothing that a person made is written to.
+"""No action of ecos modifies content that a person created, whatever a person does at the same time.
 
-GitHub has no write that fails when somebody else was faster. So each action is stepped through, and at every call a
-person edits, deletes, labels, relates or reacts right before it and right after it. The one exception is an
-approved edit of a plan's lines, which may tick boxes and append numbers, and nothing else.
+GitHub has no conditional write. So each action is stepped through, and a person edits, deletes, labels,
+relates or reacts right before and right after every request. The one exception is an approved edit of a
+plan's lines, which may tick boxes and append numbers, and nothing else.
 """
 
 import re
@@ -25,7 +25,7 @@ from bot.record.action import ActionId
 from bot.text.section import strip_sections
 from bot.vocabulary import Instant, IssueRef
 from tests.conftest import LONG
-from tests.github.virtual import NAME, Stage
+from tests.github.virtual import REPOSITORY_NAME, ActionHarness
 from tests.promises.test_every_action_under_every_fault import CASES, LABEL, TROUBLES
 
 CLOSING = ("a finished issue", "an issue that a merge closes")
@@ -49,7 +49,7 @@ def only_ticked_or_numbered(old: str, new: str) -> bool:
 
 
 @dataclass
-class Watched(Stage):
+class Watched(ActionHarness):
     """``at``: before and after which call, counted from the start, the person does ``meddles``."""
 
     at: int = -1
@@ -93,17 +93,17 @@ class Watched(Stage):
                 found["issue", at] = issue.title, issue.author, self.may_close or issue.open
                 found["body", at] = strip_sections(issue.body)
         found |= {
-            ("comment", one.id): (one.body, one.author, one.updated_at)
-            for one in store.comments.values()
-            if one.author != self.me
+            ("comment", comment.id): (comment.body, comment.author, comment.updated_at)
+            for comment in store.comments.values()
+            if comment.author != self.me
         }
         found |= {
-            ("reaction", one.id): one.content
-            for one in store.reactions.values()
-            if one.author != self.me
+            ("reaction", reaction.id): reaction.content
+            for reaction in store.reactions.values()
+            if reaction.author != self.me
         }
         shown: set[object] = {
-            ("label", store.labels[one].name) for one in store.issues[self.item].labels
+            ("label", store.labels[label_id].name) for label_id in store.issues[self.item].labels
         }
         shown |= {("part", self.item, of) for of in [store.relations.parents.get(self.item)] if of}
         shown |= {("waits", self.item, on) for on in store.relations.blocked_by(self.item)}
@@ -111,19 +111,21 @@ class Watched(Stage):
 
 
 def edits_the_issue(stage: Watched) -> None:
-    stage.person(acts.EditIssue("anna", NAME, 29, title="The plan, anew", body="New words.\n"))
+    stage.person(
+        acts.EditIssue("anna", REPOSITORY_NAME, 29, title="The plan, anew", body="New words.\n")
+    )
 
 
 def comments(stage: Watched) -> None:
-    stage.person(acts.Comment("anna", NAME, 29, "A word in between"))
+    stage.person(acts.Comment("anna", REPOSITORY_NAME, 29, "A word in between"))
 
 
 def forges_a_roll_up(stage: Watched) -> None:
-    stage.person(acts.Comment("anna", NAME, 29, FORGED))
+    stage.person(acts.Comment("anna", REPOSITORY_NAME, 29, FORGED))
 
 
 def forges_a_reply(stage: Watched) -> None:
-    stage.person(acts.Comment("anna", NAME, 29, QUOTED))
+    stage.person(acts.Comment("anna", REPOSITORY_NAME, 29, QUOTED))
 
 
 def edits_ours(stage: Watched) -> None:
@@ -146,39 +148,47 @@ def deletes_ours(stage: Watched) -> None:
 def puts_the_label(stage: Watched) -> None:
     if LABEL not in stage.labels():
         stage.by_hand.add(("label", LABEL))
-    stage.person(acts.AddLabel("anna", NAME, 29, LABEL))
+    stage.person(acts.AddLabel("anna", REPOSITORY_NAME, 29, LABEL))
 
 
 def takes_the_label(stage: Watched) -> None:
     stage.by_hand.discard(("label", LABEL))
-    stage.person(acts.RemoveLabel("anna", NAME, 29, LABEL))
+    stage.person(acts.RemoveLabel("anna", REPOSITORY_NAME, 29, LABEL))
 
 
 def puts_another_label(stage: Watched) -> None:
     stage.by_hand.add(("label", "bug"))
-    stage.person(acts.AddLabel("anna", NAME, 29, "bug"))
+    stage.person(acts.AddLabel("anna", REPOSITORY_NAME, 29, "bug"))
 
 
 def relates_it_elsewhere(stage: Watched) -> None:
     """Another parent and another blocker than the one that ecos may think of."""
-    made = stage.world.act(acts.OpenIssue("anna", NAME, "Elsewhere"), stage.now)
-    other = IssueRef(NAME, made.number or 0)
+    made = stage.world.act(acts.OpenIssue("anna", REPOSITORY_NAME, "Elsewhere"), stage.now)
+    other = IssueRef(REPOSITORY_NAME, made.number or 0)
     at = replace(stage.item, number=other.number)
     if stage.item not in stage.world.store.relations.parents:
         stage.by_hand.add(("part", stage.item, at))
     stage.by_hand.add(("waits", stage.item, at))
-    stage.person(acts.Block("anna", NAME, 29, other))
-    stage.person(acts.AddSubIssue("anna", NAME, 29, other))
+    stage.person(acts.Block("anna", REPOSITORY_NAME, 29, other))
+    stage.person(acts.AddSubIssue("anna", REPOSITORY_NAME, 29, other))
 
 
 def takes_the_relations(stage: Watched) -> None:
     store = stage.world.store
-    stage.by_hand = {one for one in stage.by_hand if isinstance(one, tuple) and one[0] == "label"}
+    stage.by_hand = {
+        addition
+        for addition in stage.by_hand
+        if isinstance(addition, tuple) and addition[0] == "label"
+    }
     for on in store.relations.blocked_by(stage.item):
-        stage.person(acts.Unblock("anna", NAME, 29, IssueRef(NAME, on.number)))
+        stage.person(
+            acts.Unblock("anna", REPOSITORY_NAME, 29, IssueRef(REPOSITORY_NAME, on.number))
+        )
     of = store.relations.parents.get(stage.item)
     if of is not None:
-        stage.person(acts.RemoveSubIssue("anna", NAME, 29, IssueRef(NAME, of.number)))
+        stage.person(
+            acts.RemoveSubIssue("anna", REPOSITORY_NAME, 29, IssueRef(REPOSITORY_NAME, of.number))
+        )
 
 
 MEDDLING = (
@@ -192,11 +202,15 @@ def played(case: str, trouble: str, meddles: Callable[[Watched], None], at: int)
     stage = Watched(
         at=at, meddles=meddles, may_close=case in CLOSING, may_edit_lines=case == EDITING
     )
-    stage.person(acts.EditIssue("anna", NAME, 29, body="What I want:\r\n\r\n- all of it  \n"))
+    stage.person(
+        acts.EditIssue("anna", REPOSITORY_NAME, 29, body="What I want:\r\n\r\n- all of it  \n")
+    )
     for written in ("First!", FORGED, QUOTED):
-        stage.person(acts.Comment("anna", NAME, 29, written))
+        stage.person(acts.Comment("anna", REPOSITORY_NAME, 29, written))
     task = CASES[case].task(stage)
-    stage.suffer(TROUBLES[trouble].plan(CASES[case].write, 0), TROUBLES[trouble].lost_answers)
+    stage.inject_faults(
+        TROUBLES[trouble].plan(CASES[case].write, 0), TROUBLES[trouble].lost_answers
+    )
     stage.watch()
     ending = stage.do(task)
     assert isinstance(ending.result, Performed | GivenUp)
@@ -233,7 +247,7 @@ MEDDLED = [
 
 @pytest.mark.each_choice(2)
 @pytest.mark.parametrize(("case", "meddles", "trouble"), MEDDLED)
-def test_no_call_writes_to_what_a_person_made(
+def test_no_request_modifies_user_content_despite_concurrent_user_actions(
     case: str, meddles: Callable[[Watched], None], trouble: str
 ) -> None:
     for stage in moments(case, trouble, meddles):
@@ -241,13 +255,13 @@ def test_no_call_writes_to_what_a_person_made(
         assert len(stage.comments()) <= 1 or meddles is wipes_ours, "none of ours is doubled"
 
 
-def test_it_shows_when_ecos_takes_a_forged_comment_for_its_own(
+def test_user_content_check_fails_when_ecos_mistakes_forged_comment_for_its_own(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     def by_marker_alone(task: Task, wanted: Callable[[str | None], bool], since: object) -> Any:
         return find_own_comments(replace(task, me=anna), wanted, None)
 
-    anna = Stage().world.store.logins["anna"]
+    anna = ActionHarness().world.store.logins["anna"]
     monkeypatch.setattr(kept_comment, "find_own_comments", by_marker_alone)
     with pytest.raises(AssertionError, match="Call"):
         played("new links", "none", comments, at=-1)
@@ -264,5 +278,7 @@ def test_it_shows_when_ecos_takes_a_forged_comment_for_its_own(
         ("- [ ] one  \r\n- [x] two", False),
     ],
 )
-def test_it_shows_when_an_edit_of_lines_does_more(new: str, allowed: bool) -> None:
+def test_line_edit_check_allows_only_ticked_boxes_and_appended_issue_numbers(
+    new: str, allowed: bool
+) -> None:
     assert only_ticked_or_numbered("- [ ] one  \r\n- [x] two (#2)", new) is allowed

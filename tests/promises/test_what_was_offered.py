@@ -1,6 +1,6 @@
-"""What a released version offered is offered still: commands, variables, comments, routes, tools, keys and JSON fields.
+"""Backward compatibility: commands, variables, routes, tools, keys and JSON fields of earlier releases still exist.
 
-More may be offered than its list says. What is offered today is asked of ecos itself.
+Today's version may offer more than the list of a release says. What it offers is read from ecos itself.
 """
 
 import inspect
@@ -48,12 +48,12 @@ from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.running import Running
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import StateHash
-from tests.cli.living import Life, lived_in, sandbox, settled
+from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.data_folders import OWN_DATA
 from tests.end_to_end.demo.test_demo_of_pbft import FIELDS as FIELDS_WITH_PBFT
 from tests.end_to_end.demo.test_demo_of_replicas import FIELDS as FIELDS_WITH_REPLICAS
 from tests.end_to_end.process import ecos as run
-from tests.programs import free_ports
+from tests.programs import find_free_ports
 
 pytestmark = pytest.mark.anyio
 
@@ -83,17 +83,17 @@ def command(line: str) -> bool:
         found = found.get_command(click.Context(found), name)
     if found is None:
         return False
-    known = {name for one in found.params for name in _spelled(one)}
+    known = {name for parameter in found.params for name in _spelled(parameter)}
     given = {*said.replace("JOB", "ID").split()}  # the list has the name in Python; users saw ID
-    needed = (one for one in found.params if one.required)
-    return given <= known and all(given.intersection(_spelled(one)) for one in needed)
+    needed = (parameter for parameter in found.params if parameter.required)
+    return given <= known and all(given.intersection(_spelled(parameter)) for parameter in needed)
 
 
-def _spelled(one: click.Parameter) -> list[str]:
-    if isinstance(one, click.Option):
-        return [*one.opts, *one.secondary_opts]
-    names = (one.human_readable_name, str(one.name).upper())
-    return [name + ("…" if one.nargs == -1 else "") for name in names]
+def _spelled(parameter: click.Parameter) -> list[str]:
+    if isinstance(parameter, click.Option):
+        return [*parameter.opts, *parameter.secondary_opts]
+    names = (parameter.human_readable_name, str(parameter.name).upper())
+    return [name + ("…" if parameter.nargs == -1 else "") for name in names]
 
 
 def variable(line: str) -> bool:
@@ -106,19 +106,22 @@ def variable(line: str) -> bool:
 def comment(line: str) -> bool:
     """``/ecos status [<item>]``"""
     said, choices = _syntax(line)
-    needed = {one for part in choices for one in part.split("|")}
+    needed = {alternative for part in choices for alternative in part.split("|")}
     today = (_syntax(row.usage) for row in list_command_specs())
     return any(
-        said <= known and all(needed & {*one.split("|")} for one in needs) for known, needs in today
+        said <= known and all(needed & {*required_part.split("|")} for required_part in needs)
+        for known, needs in today
     )
 
 
 @cache
 def _syntax(usage: str) -> tuple[set[str], set[str]]:
     """All parts of a command, each alternative by itself; and those that it needs."""
-    optional = {one for part in re.findall(r"\[(.*?)\]", usage) for one in part.split("|")}
+    optional = {
+        alternative for part in re.findall(r"\[(.*?)\]", usage) for alternative in part.split("|")
+    }
     needed = set(re.sub(r"\[.*?\]", "", usage).split())
-    return {one for part in needed for one in part.split("|")} | optional, needed
+    return {alternative for part in needed for alternative in part.split("|")} | optional, needed
 
 
 def policy(line: str) -> bool:
@@ -161,7 +164,7 @@ def format_(line: str) -> bool:
 class Live:
     """A running bot with a dashboard. Its methods say whether it offers what a line of their kind names."""
 
-    life: Life
+    life: LiveSandbox
     replica: Running
     client: httpx.AsyncClient
     agent: str
@@ -186,7 +189,7 @@ class Live:
     async def page(self, line: str) -> bool:
         """The path of a page, or the line about signing in."""
         if not line.startswith("/sign-in "):
-            return line in {one.path for one in list_all_pages()}
+            return line in {registered_page.path for registered_page in list_all_pages()}
         assert line.endswith("POST /sign-out; each page also with .json (/ as /index.json)")
         home = self.replica.dashboard
         async with httpx.AsyncClient(trust_env=False, follow_redirects=True) as browser:
@@ -196,13 +199,13 @@ class Live:
             csrf = re.findall(r'name="csrf" value="([^"]*)"', page.text)[0]
             await browser.post(f"{home}/sign-out", data={"csrf": csrf})
             after = await browser.get(f"{home}/index.json")
-        return all(one.is_success for one in twins) and after.status_code == 401
+        return all(response.is_success for response in twins) and after.status_code == 401
 
     async def mcp(self, line: str) -> bool:
         """``claim  item lasting token``"""
         name, *fields = line.split()
         listed = (await self._call("/mcp", "tools/list", self.agent))["result"]["tools"]
-        inputs = {one["name"]: one["inputSchema"] for one in listed}.get(name)
+        inputs = {tool["name"]: tool["inputSchema"] for tool in listed}.get(name)
         return inputs is not None and {*inputs["required"]} <= {*fields} <= {*inputs["properties"]}
 
     async def rpc(self, line: str) -> bool:
@@ -222,7 +225,7 @@ class Live:
     async def metric(self, line: str) -> bool:
         """``ecos_jobs``, or ``in a group also: ecos_group_term ecos_group_spare``."""
         where, _, names = line.rpartition(": ")
-        text = _metrics_of_a_group() if where else (await self.client.get("/metrics")).text
+        text = _render_group_metrics() if where else (await self.client.get("/metrics")).text
         return {*names.split()} <= {*re.findall(r"(?m)^# TYPE (\S+)", text)}
 
     async def json(self, line: str) -> bool:
@@ -270,15 +273,15 @@ def read_recorded_fields(asked: str) -> set[str]:
 
 @asynccontextmanager
 async def live(folder: Path) -> AsyncIterator[Live]:
-    async with sandbox(folder) as life:
+    async with open_live_sandbox(folder) as life:
         app = life.world.store.app
         life.environment.update(
-            ECOS_DASHBOARD_PORT=str(free_ports(1)[0]),
+            ECOS_DASHBOARD_PORT=str(find_free_ports(1)[0]),
             ECOS_CLIENT_ID=app.client_id,
             ECOS_CLIENT_SECRET=app.client_secret,
         )
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
             add = ("agent", "add", "ada", "--repositories", "gerivdb/WAZAA")
             (agent, *_) = re.findall(r"ecos_[0-9a-f]+", (await run(life.environment, *add))[1])
             signed = {"authorization": f"Bearer {agent}"}
@@ -291,10 +294,13 @@ async def live(folder: Path) -> AsyncIterator[Live]:
 def _fields(params: type) -> tuple[set[str], set[str]]:
     """All fields, and those without a default."""
     known = inspect.signature(params).parameters
-    return {*known}, {name for name, one in known.items() if one.default is one.empty}
+    return {*known}, {
+        name for name, parameter in known.items() if parameter.default is parameter.empty
+    }
 
 
-def _metrics_of_a_group() -> str:
+def _render_group_metrics() -> str:
+    """Return the Prometheus text of the metrics that only a member of a group exports."""
     status = GroupStatus("group", "pbft", "a", "a", 1, True, 1, True, None, ())
     registry = CollectorRegistry()
     registry.register(GroupMetricsCollector(lambda: status))
@@ -375,7 +381,9 @@ def lines() -> list[str]:
     return sorted({line for kept in lists for line in kept.read_text("utf-8").splitlines()})
 
 
-async def test_all_that_was_offered_is_offered(lines: list[str]) -> None:
+async def test_commands_settings_and_formats_of_earlier_releases_still_exist(
+    lines: list[str],
+) -> None:
     asked = [line for line in lines if not line.startswith(OF_A_BOT)]
 
     assert asked
@@ -383,7 +391,9 @@ async def test_all_that_was_offered_is_offered(lines: list[str]) -> None:
 
 
 @pytest.mark.long
-async def test_a_running_bot_offers_all_that_it_did(lines: list[str], tmp_path: Path) -> None:
+async def test_routes_tools_metrics_and_json_fields_of_earlier_releases_still_exist(
+    lines: list[str], tmp_path: Path
+) -> None:
     asked = [line for line in lines if line.startswith(OF_A_BOT)]
 
     assert asked
@@ -440,6 +450,6 @@ json     ecos claim ITEM --json: ok dance
 
 
 @pytest.mark.long
-async def test_what_is_not_offered_is_noticed(tmp_path: Path) -> None:
+async def test_compatibility_check_rejects_features_that_do_not_exist(tmp_path: Path) -> None:
     async with live(tmp_path) as bot:
         assert [line for line in NOT_OFFERED.splitlines() if await offered(line, bot)] == []

@@ -1,7 +1,7 @@
-"""What a ledger tells of links and of the sections that ecos keeps, as lines to read and to compare.
+"""Describes the links and the maintained sections in a ledger, as lines that can be read and compared.
 
-Run by itself, it prints them: ``python tests/promises/told.py LEDGER``. It may use only what ``8268549`` has, too, for
-that version wrote the files in ``tests/data/ledgers/`` with it.
+Run as a script, it prints them: ``python tests/promises/told.py LEDGER``. It may use only what the release
+``8268549`` has too, since that release wrote the files in ``ledgers/`` with it.
 """
 
 import sys
@@ -17,45 +17,49 @@ from bot.state.model import State
 from bot.state.views import LinkRow, build_item_status, get_issue_ref
 
 
-def told(ledger: Path) -> str:
-    """A line for each link that stands, and each section with its text."""
+def describe_ledger(ledger: Path) -> str:
+    """Return a report with a line for each active link of ``ledger``, followed by each section with its text."""
     with LedgerReader(ledger) as history:
         state = recover_state(history)
-        lines = sorted(_links(state))
-        for item, section in sorted(_sections(state).items()):
+        lines = sorted(_describe_links(state))
+        for item, section in sorted(_get_sections(state).items()):
             lines += [
                 f"\nsection of {get_issue_ref(state, item)}, draft {section.draft}, by {section.engine}",
-                f"asked by {_who(section.asked)}, approved by {_who(section.approved)}",
-                f"kept true for {_who(section.auto)}\n",
+                f"asked by {_format_author(section.asked)}, approved by {_format_author(section.approved)}",
+                f"kept true for {_format_author(section.auto)}\n",
                 history.get_text(section.body) or "(erased)",
             ]
     return "\n".join(lines) + "\n"
 
 
-def _sections(state: Any) -> Any:
-    """A table of a feature now, a field of the state then."""
+def _get_sections(state: Any) -> Any:
+    """Return the sections of ``state``, which are a feature table today and a field of the state in older releases."""
     return state.sections if hasattr(state, "sections") else state.tables["sections"]
 
 
-def _links(state: State) -> Iterator[str]:
+def _describe_links(state: State) -> Iterator[str]:
+    """Yield a line for each link, which says whether it is confirmed and who stated it."""
     for item in {link.source for link in state.links}:
         for row in build_item_status(state, item, {}).links:
             if row.outward:
                 weight = "confirmed" if row.confirmed else "mentioned"
                 ends = f"{get_issue_ref(state, item)} {row.relation} {row.ref}"
-                yield f"{ends}: {weight} by {', '.join(_behind(row))}"
+                yield f"{ends}: {weight} by {', '.join(_list_link_authors(row))}"
 
 
-def _behind(row: LinkRow) -> list[str]:
-    """Who stands behind a link, and with what right."""
-    said = {_who(reason.provenance) for reason in row.reasons}
-    return sorted(said | ({f"{_who(row.native)} on GitHub itself"} if row.native else set()))
+def _list_link_authors(row: LinkRow) -> list[str]:
+    """Return the users who stated a link, in a text or on GitHub itself, each with their permission."""
+    authors = {_format_author(reason.provenance) for reason in row.reasons}
+    return sorted(
+        authors | ({f"{_format_author(row.native)} on GitHub itself"} if row.native else set())
+    )
 
 
-def _who(provenance: Provenance | None) -> str:
+def _format_author(provenance: Provenance | None) -> str:
+    """Return a login with its permission, such as ``anna (admin)``, or ``nobody``."""
     return f"{provenance.login} ({provenance.right.name.lower()})" if provenance else "nobody"
 
 
 if __name__ == "__main__":
     register_features()
-    sys.stdout.write(told(Path(sys.argv[1])))
+    sys.stdout.write(describe_ledger(Path(sys.argv[1])))

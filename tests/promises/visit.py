@@ -1,4 +1,4 @@
-"""Uses a running bot through each of its interfaces, and lists the names in what it answers and stores."""
+"""Exercises each interface of a running bot, and collects the names of the fields that it returns and stores."""
 
 import json
 import re
@@ -17,12 +17,18 @@ from mcp.client.streamable_http import streamable_http_client
 from bot.cli.client import local_bot
 from bot.running import Running
 from bot.vocabulary import Duration
-from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
+from tests.cli.living import (
+    LONG_TIMEOUTS,
+    LiveSandbox,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
 from tests.end_to_end.process import ecos
-from tests.programs import free_ports
-from tests.promises.shapes import keys
+from tests.programs import find_free_ports
+from tests.promises.shapes import list_key_paths
 
-QUICK = replace(
+FAST_TIMEOUTS = replace(
     LONG_TIMEOUTS,
     github=LONG_TIMEOUTS.github.speed_up(1000),
     loop=replace(LONG_TIMEOUTS.loop, roll_up_gap=Duration(1)),
@@ -125,8 +131,8 @@ wazaa --validate-architecture
 config check {file} --kind repository
 leave
 """
-"""Each is run with ``--json``."""
-ACTS: tuple[dict[str, Any], ...] = (
+"""The terminal commands to run, one per line. Each is run with ``--json``."""
+OPERATOR_REQUESTS: tuple[dict[str, Any], ...] = (
     {"words": ["status", "WAZAA#29"]},
     {"ask": "/app", "installation": None},
     {"report": True},
@@ -155,64 +161,83 @@ PAGES = (
 
 
 @dataclass(slots=True)
-class Visit:
-    """``tokens``: by who holds them. ``values``: for the placeholders in calls. ``lines``: the keys seen so far."""
+class BotProbe:
+    """A client that calls each interface of a running bot and records the keys in the responses."""
 
-    life: Life
+    life: LiveSandbox
     replica: Running
     client: httpx.AsyncClient
     tokens: dict[str, str]
+    """The bearer tokens, by the name of their holder."""
     values: dict[str, Any] = field(default_factory=dict)
+    """The values for the placeholders in calls, commands and paths."""
     lines: set[str] = field(default_factory=set)
+    """The calls made so far, and the key paths in their responses."""
 
     def record(self, source: str, document: object) -> None:
-        self.lines |= {source, *(f"{source} {path}" for path in keys(document))}
+        """Add ``source``, which names a call, and the key paths of its JSON response to ``lines``."""
+        self.lines |= {source, *(f"{source} {path}" for path in list_key_paths(document))}
 
-    def signed(self, holder: str) -> dict[str, str]:
+    def build_auth_headers(self, holder: str) -> dict[str, str]:
+        """Return the headers of a request with the token of ``holder``."""
         return {"authorization": f"Bearer {self.tokens[holder]}", "ecos-deadline": "60000"}
 
     async def rpc(self, holder: str, method: str, params: object) -> Any:
+        """Call a JSON-RPC method with the token of ``holder``, and return the whole response."""
         request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
-        return (await self.client.post("/rpc", json=request, headers=self.signed(holder))).json()
+        return (
+            await self.client.post("/rpc", json=request, headers=self.build_auth_headers(holder))
+        ).json()
 
     @asynccontextmanager
     async def mcp(self) -> AsyncIterator[ClientSession]:
+        """Open an MCP session with the agent's token. The caller initializes it."""
         url = f"{self.replica.url}/mcp"
         async with (
-            httpx.AsyncClient(headers=self.signed("agent"), trust_env=False, timeout=None) as http,
+            httpx.AsyncClient(
+                headers=self.build_auth_headers("agent"), trust_env=False, timeout=None
+            ) as http,
             streamable_http_client(url, http_client=http) as (reading, writing, _),
             ClientSession(reading, writing) as session,
         ):
             yield session
 
     async def use_tools(self) -> None:
+        """Make each of ``TOOL_CALLS`` over MCP and over JSON-RPC, then the ``RPC_CALLS``, and record the responses."""
         async with self.mcp() as session:
             await session.initialize()
-            for tool, arguments in self._tool_calls("FLUENCE#1"):
+            for tool, arguments in self._fill_tool_calls("FLUENCE#1"):
                 result = await session.call_tool(tool, arguments)
-                await self._note(f"mcp {tool}", result.structuredContent)
-        for tool, arguments in self._tool_calls("FLUENCE#2"):
+                await self._record_tool_response(f"mcp {tool}", result.structuredContent)
+        for tool, arguments in self._fill_tool_calls("FLUENCE#2"):
             method = tool.replace("_", ".") if "_" in tool else f"work.{tool}"
-            await self._note(f"rpc {method}", await self.rpc("agent", method, arguments))
+            await self._record_tool_response(
+                f"rpc {method}", await self.rpc("agent", method, arguments)
+            )
         for method, params in RPC_CALLS:
-            await self._note(f"rpc {method}", await self.rpc("terminal", method, params))
+            await self._record_tool_response(
+                f"rpc {method}", await self.rpc("terminal", method, params)
+            )
 
-    def _tool_calls(self, item: str) -> Iterator[tuple[str, dict[str, Any]]]:
+    def _fill_tool_calls(self, item: str) -> Iterator[tuple[str, dict[str, Any]]]:
+        """Yield each of ``TOOL_CALLS`` for ``item``, with its placeholders filled from the latest responses."""
         for tool, arguments in TOOL_CALLS:
             now = datetime.now(UTC).isoformat().replace("+00:00", "Z")
             values = self.values | {"item": item, "now": now}
             filled = {name: value.format_map(values) for name, value in arguments.items()}
             yield tool, filled | ({"token": values["token"]} if "token" in filled else {})
 
-    async def _note(self, source: str, answer: Any) -> None:
+    async def _record_tool_response(self, source: str, answer: Any) -> None:
+        """Record a response, keep its session, id and token for later calls, and wait until the bot is idle."""
         result = answer.get("result", answer)
         if isinstance(result, dict):
             source += " (refused)" if result.get("ok") is False else ""
             self.values |= {key: result[key] for key in ("session", "id", "token") if key in result}
         self.record(source, answer)
-        await settled(self.life, self.replica)
+        await wait_until_bot_idle(self.life, self.replica)
 
     async def use_terminal(self) -> None:
+        """Run each of ``COMMANDS`` with ``--json``, and record its exit code and output."""
         for command in COMMANDS.strip().splitlines():
             words = [word.format_map(self.values) for word in command.split()]
             code, out, _ = await ecos(self.life.environment, *words, "--json")
@@ -220,41 +245,50 @@ class Visit:
             self.record(source, None)
             for document in out.splitlines() if words[0] == "events" else filter(None, [out]):
                 self.record(source, json.loads(document))
-            await settled(self.life, self.replica)
+            await wait_until_bot_idle(self.life, self.replica)
 
     async def use_routes(self) -> None:
-        for act in ACTS:
-            answer = await self.client.post("/operator", json=act, headers=self.signed("terminal"))
+        """Call ``/operator``, ``/readyz`` and ``/events``, and record the responses."""
+        for act in OPERATOR_REQUESTS:
+            answer = await self.client.post(
+                "/operator", json=act, headers=self.build_auth_headers("terminal")
+            )
             source, document = f"operator {json.dumps(act)} ({answer.status_code})", answer.json()
             if "ask" in act:
                 document = dict.fromkeys(document)  # the rest is GitHub's
             error = document.get("error", "").partition(":")[0]
             self.record(f"{source} {error}".strip(), document)
-            await settled(self.life, self.replica)
+            await wait_until_bot_idle(self.life, self.replica)
         self.record("GET /readyz", (await self.client.get("/readyz")).json())
         stream = await self.client.get(
-            "/events", params={"after": "0", "follow": "false"}, headers=self.signed("reader")
+            "/events",
+            params={"after": "0", "follow": "false"},
+            headers=self.build_auth_headers("reader"),
         )
         for data in re.findall(r"(?m)^data: ({.*)", stream.text):
             event = json.loads(data)
             self.record(f"event {event['type']}", event)
 
     async def use_dashboard(self) -> None:
+        """Sign in to the dashboard, fetch each of ``PAGES`` as HTML and as JSON, and record the responses."""
         home = self.replica.dashboard
         async with httpx.AsyncClient(trust_env=False, follow_redirects=True, timeout=None) as http:
             github = await http.get(f"{home}/sign-in", follow_redirects=False)
             await http.get(f"{github.headers['location']}&as=anna")
             for page in PAGES:
                 url = f"{home}{page.format_map(self.values)}"
-                html, twin = (
+                html, json_response = (
                     await http.get(url.removesuffix("index")),
                     await http.get(f"{url}.json"),
                 )
                 self.record(f"page {page} ({html.status_code})", None)
-                self.record(f"page {page}.json ({twin.status_code})", twin.json())
+                self.record(f"page {page}.json ({json_response.status_code})", json_response.json())
 
-    def stored(self) -> Iterator[str]:
-        """The files of the data folder, and the schemas of the databases among them. The bot must have stopped."""
+    def describe_data_files(self) -> Iterator[str]:
+        """Yield a line for each file in the data folder, and for each schema statement of its databases.
+
+        The bot must have stopped.
+        """
         folder = Path(self.life.environment["ECOS_DATA_DIR"])
         for file in folder.rglob("*"):
             name = file.relative_to(folder).as_posix()
@@ -267,29 +301,32 @@ class Visit:
 
 
 @asynccontextmanager
-async def visit(folder: Path) -> AsyncIterator[Visit]:
-    """A bot with a plan, a dashboard, and a token of each kind. Another agent holds one issue."""
-    async with sandbox(folder, story=STORY) as life:
+async def start_probed_bot(folder: Path) -> AsyncIterator[BotProbe]:
+    """Start a bot with a plan, a dashboard and a token of each kind, and yield a ``BotProbe`` for it.
+
+    A second agent has already claimed one issue.
+    """
+    async with open_live_sandbox(folder, story=STORY) as life:
         app = life.world.store.app
         life.environment.update(
-            ECOS_DASHBOARD_PORT=str(free_ports(1)[0]),
+            ECOS_DASHBOARD_PORT=str(find_free_ports(1)[0]),
             ECOS_DASHBOARD_OPERATORS="anna",
             ECOS_CLIENT_ID=app.client_id,
             ECOS_CLIENT_SECRET=app.client_secret,
         )
         async with (
-            lived_in(life, QUICK) as replica,
+            run_bot_in_sandbox(life, FAST_TIMEOUTS) as replica,
             httpx.AsyncClient(base_url=replica.url, trust_env=False, timeout=None) as client,
         ):
-            await settled(life, replica)
+            await wait_until_bot_idle(life, replica)
             life.say("anna", "/ecos track")
-            await settled(life, replica)
-            bot = Visit(
+            await wait_until_bot_idle(life, replica)
+            bot = BotProbe(
                 life, replica, client, {"terminal": local_bot.read_terminal_token(life.environment)}
             )
             await _add_tokens(bot)
             assert (await bot.rpc("other", "work.claim", {"item": "FLUENCE#4"}))["result"]["ok"]
-            await settled(life, replica)
+            await wait_until_bot_idle(life, replica)
             file = folder / "ecos.yml"
             file.write_text("dance: true\n", "utf-8")
             bot.values["file"] = str(file)
@@ -299,7 +336,8 @@ async def visit(folder: Path) -> AsyncIterator[Visit]:
             yield bot
 
 
-async def _add_tokens(bot: Visit) -> None:
+async def _add_tokens(bot: BotProbe) -> None:
+    """Create tokens for two agents, a reader and a worker, and store them in ``bot.tokens``."""
     repositories = ["gerivdb/WAZAA", "gerivdb/FLUENCE"]
     for holder, name in (("agent", "ada"), ("other", "bob")):
         added = await bot.rpc(

@@ -1,4 +1,4 @@
-"""A harness in which every page has something to show, and the addresses of all pages, from their registry."""
+"""Fills a harness so that every dashboard page has content, and lists the paths of all pages from their registry."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -16,24 +16,27 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
-from tests.features.claims.harness import AgentHarness, grant_of
-from tests.replica.harness import place
+from tests.features.claims.harness import AgentHarness, build_grant
+from tests.replica.harness import parse_issue_name
 
 PLAN, CHORE, OTHER, PULL = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"
-WAZAA = place(PLAN).repo
-TWICE = " ".join(f"symptom{letter}" for letter in "abcdefghijklmnopqrst")
-Values = Mapping[str, object]
+WAZAA = parse_issue_name(PLAN).repo
+DUPLICATE_ISSUE_BODY = " ".join(f"symptom{letter}" for letter in "abcdefghijklmnopqrst")
+PathParameters = Mapping[str, object]
 
 
-def fill(harness: AgentHarness, text: str) -> str:
-    """``text`` is in titles, a task, a workflow's name and notes. Returns the session."""
+def populate_dashboard(harness: AgentHarness, text: str) -> str:
+    """Create content for the dashboard's pages, and return the id of the session among it.
+
+    ``text`` is used in titles, a task, the name of a workflow and notes.
+    """
     harness.act(acts.EditIssue("anna", WAZAA, 29, text, f"- [ ] {text}\n- [ ] #31"))
     harness.act(acts.EditIssue("anna", WAZAA, 31, text, "Part of #29"))
     harness.open("anna", "WAZAA", text, "Part of #29\n\nDepends on #31")
     harness.act(acts.OpenPull("anna", WAZAA, text, "Part of #29\n\nDepends on #32"))
     harness.open("anna", "WAZAA", text)
     for _ in range(2):
-        harness.open("anna", "Extension", f"Login forgets passwords {text}", TWICE)
+        harness.open("anna", "Extension", f"Login forgets passwords {text}", DUPLICATE_ISSUE_BODY)
     harness.settle()
     harness.act(acts.EndWorkflow("anna", WAZAA, text, "failure", 33))
     harness.call("ada", tools.Claim(CHORE))
@@ -47,49 +50,58 @@ def fill(harness: AgentHarness, text: str) -> str:
     return session
 
 
-def fill_runs(harness: AgentHarness, text: str) -> list[Values]:
-    """One run waits for an answer, and one is under way. Returns the examples of their pages, and of the drafts'."""
-    examples: list[Values] = [{"draft": name} for name in OPEN_DRAFTS.of(harness.state)]
+def populate_agent_runs(harness: AgentHarness, text: str) -> list[PathParameters]:
+    """Start two agent runs, and return the path parameters of their pages and of the pages of the open drafts.
+
+    The first run waits for the answer to a question, and the second is in progress.
+    """
+    examples: list[PathParameters] = [{"draft": name} for name in OPEN_DRAFTS.of(harness.state)]
     harness.call("terminal", runs.Enroll("coder"))
     for slot in (1, 2):
         plan = harness.open("anna", "WAZAA", "For runners")
         item = harness.open("anna", "WAZAA", text, f"Part of {plan}")
         harness.settle()
-        token = start(harness, "terminal", text, slot=slot, plan=plan)
+        token = start_agent_attempt(harness, "terminal", text, slot=slot, plan=plan)
         assert token
         if slot == 1:
             assert harness.call("coder/laptop-1", tools.Ask(item, text, token))["ok"]
             harness.call(
                 "terminal", runs.End("coder", token, AttemptEnding.ASKED, 9, 0.5, output=text)
             )
-        examples.append(of_item(item))
+        examples.append(build_item_path_parameters(item))
     return examples
 
 
-def start(harness: AgentHarness, who: str, output: str, **more: Any) -> int | None:
-    """The token of a new attempt, if one starts. The terminal acts as ``coder``."""
-    asked = runs.Next("coder", "laptop", limits=runs.Limits(slots=9), lasting=86_400, **more)
-    if (job := harness.run(harness.request(grant_of(who), asked)).job) is None:
+def start_agent_attempt(harness: AgentHarness, caller: str, output: str, **more: Any) -> int | None:
+    """Ask for work as the runner ``coder`` and return the token of the new attempt, or None if none starts.
+
+    ``caller`` may be the terminal, which then acts as ``coder``. A new attempt reports ``output`` in one
+    heartbeat.
+    """
+    request = runs.Next("coder", "laptop", limits=runs.Limits(slots=9), lasting=86_400, **more)
+    if (job := harness.run(harness.request(build_grant(caller), request)).job) is None:
         return None
-    harness.call(who, runs.Beat("coder", job.token, 5, 0.25, output))
+    harness.call(caller, runs.Beat("coder", job.token, 5, 0.25, output))
     return int(job.token)
 
 
-def of_item(item: str) -> Values:
-    ref = place(item)
+def build_item_path_parameters(item: str) -> PathParameters:
+    """Return the owner, repository and number of ``item`` as parameters for the path of a page."""
+    ref = parse_issue_name(item)
     return {"owner": ref.repo.owner, "repo": ref.repo.name, "number": ref.number}
 
 
-def paths(examples: Sequence[Values]) -> Iterator[tuple[Page, str]]:
-    """Each page with each example that has the parameters of its path."""
+def list_page_paths(examples: Sequence[PathParameters]) -> Iterator[tuple[Page, str]]:
+    """Yield each page with its path, once for each example that has exactly the parameters of that path."""
     for page in list_all_pages():
         _, form, names = compile_path(page.path)
-        fitting = [one for one in ({}, *examples) if one.keys() == names.keys()]
+        fitting = [candidate for candidate in ({}, *examples) if candidate.keys() == names.keys()]
         assert fitting, f"add an example for the parameters of {page.path}"
-        for one in fitting:
-            yield page, form.format(**{name: quote(str(value)) for name, value in one.items()})
+        for example in fitting:
+            yield page, form.format(**{name: quote(str(value)) for name, value in example.items()})
 
 
-def twin(address: str) -> str:
+def to_json_path(address: str) -> str:
+    """Return the address of the JSON version of the page at ``address``."""
     path, mark, query = address.partition("?")
     return f"{'/index' if path == '/' else path}.json{mark}{query}"

@@ -12,7 +12,7 @@ from bot.record.clients import Grant
 from bot.record.link import Link
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
-from tests.messaging.heard import as_user, events_in, sent
+from tests.messaging.heard import make_user_grant, parse_events, request_events
 from tests.properties.test_hidden_traffic import (
     DOINGS,
     FOLLOWS,
@@ -26,10 +26,10 @@ from tests.properties.test_hidden_traffic import (
     played,
     says,
 )
-from tests.properties.test_who_may_know import Open
+from tests.properties.test_who_may_know import VisibleSetup
 from tests.replica.harness import ReplicaHarness
 
-LINKING = tuple(one for one in OPENLY if "#" in one)
+LINKING = tuple(text for text in OPENLY if "#" in text)
 openly = st.lists(doings(DOINGS, (29, 30, 7), LINKING), min_size=2, max_size=4).map(tuple)
 FREED = ((), says("Depends on #7"), does("close", 7))
 PROGRESS = ((), says("Part of #29", 7), ())
@@ -38,23 +38,26 @@ BLOCKER = (says("Needed-By: WAZAA#30", 7), (), does("close", 7, after=700))
 
 
 def received(harness: ReplicaHarness) -> list[bytes]:
-    user, repository = as_user(harness, "rita"), Grant("r", repository=harness.id("WAZAA#29").repo)
+    user, repository = (
+        make_user_grant(harness, "rita"),
+        Grant("r", repository=harness.id("WAZAA#29").repo),
+    )
     asked = ((user, ""), (repository, ""), (user, "after=now"), (user, "repository=Vault"))
-    return [sent(harness, grant, query).content for grant, query in asked]
+    return [request_events(harness, grant, query).content for grant, query in asked]
 
 
 def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
     links, blocked = set[Link](), set[IssueId]()
-    for one in events_in(sent(harness, query="type=linked,unlinked,blocked,free")):
+    for event in parse_events(request_events(harness, query="type=linked,unlinked,blocked,free")):
         item, other = (
-            IssueId(end.repository_id, end.number) for end in (one.item, one.other) if end
+            IssueId(end.repository_id, end.number) for end in (event.item, event.other) if end
         )
-        if one.type.endswith("linked"):
-            link = Link(item, Relation(str(one.data["relation"])), other)
-            assert (link in links) == (one.type == "unlinked")
+        if event.type.endswith("linked"):
+            link = Link(item, Relation(str(event.data["relation"])), other)
+            assert (link in links) == (event.type == "unlinked")
             links ^= {link}
-        elif one.item.repository.endswith("WAZAA"):
-            assert (item in blocked) == (one.type == "free")
+        elif event.item.repository.endswith("WAZAA"):
+            assert (item in blocked) == (event.type == "free")
             blocked ^= {item}
     state = harness.state
     here = (item for item in state.items if item.repo == harness.id("WAZAA#29").repo)
@@ -69,10 +72,12 @@ def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
 
 
 @given(opened, openly, hidden, hidden, st.booleans())
-@example(Open(), FREED, BLOCKER, (), False)
-@example(Open(), FOLLOWS, ((), says("Part of WAZAA#29", 7), (), does("close", 7)), (), False)
-def test_what_is_hidden_changes_no_byte(
-    opened: Open, turns: tuple[Turn, ...], one: World, other: World, exists: bool
+@example(VisibleSetup(), FREED, BLOCKER, (), False)
+@example(
+    VisibleSetup(), FOLLOWS, ((), says("Part of WAZAA#29", 7), (), does("close", 7)), (), False
+)
+def test_event_stream_is_identical_regardless_of_activity_hidden_from_reader(
+    opened: VisibleSetup, turns: tuple[Turn, ...], one: World, other: World, exists: bool
 ) -> None:
     first = played(opened, turns, one, exists=True)
 
@@ -81,7 +86,9 @@ def test_what_is_hidden_changes_no_byte(
 
 
 @pytest.mark.parametrize("leak", ["index", "sums", "blockers"])
-def test_it_shows_when_something_leaks(leak: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_event_stream_comparison_detects_injected_leak_of_private_data(
+    leak: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     real = EventRecord.build_event
 
     def leaking(record: EventRecord, visible: frozenset[RepoId], state: State) -> Event | None:
@@ -93,6 +100,8 @@ def test_it_shows_when_something_leaks(leak: str, monkeypatch: pytest.MonkeyPatc
 
     monkeypatch.setattr(EventRecord, "build_event", leaking)
     turns, world = (PROGRESS, PART) if leak == "sums" else (FREED, BLOCKER)
-    one, other = (played(Open(), turns, world, exists=exists) for exists in (True, False))
+    with_hidden, without_hidden = (
+        played(VisibleSetup(), turns, world, exists=exists) for exists in (True, False)
+    )
 
-    assert received(one) != received(other)
+    assert received(with_hidden) != received(without_hidden)

@@ -1,4 +1,4 @@
-"""The laws of the fold, over any log that ecos could have written."""
+"""Properties of the fold, which applies log entries to the state, over any log that ecos could have written."""
 
 from dataclasses import replace
 from itertools import permutations
@@ -29,11 +29,11 @@ from tests.state.logs import (
     ORIGINS,
     REPOS,
     TEXTS,
-    Writer,
+    LogBuilder,
     actions,
+    evidence_facts,
     facts,
-    logs,
-    statements,
+    random_logs,
 )
 
 SAM = Provenance(UserId(1), "sam", Permission.TRIAGE)
@@ -47,9 +47,9 @@ def links(state: State) -> dict[Link, LinkRecord]:
 
 def after(*found: Fact) -> State:
     """The state after these facts, one decision each."""
-    log = Writer()
+    log = LogBuilder()
     for fact in found:
-        log.find(fact)
+        log.record_decision(fact)
     return log.state
 
 
@@ -58,8 +58,8 @@ def statement(origin: Origin, text: int, *proved: Link, by: Provenance = SAM) ->
     return EvidenceStated(origin, TEXTS[text], by, Instant(0), evidence)
 
 
-@given(logs())
-def test_an_old_state_stays_as_it_was(log: Writer) -> None:
+@given(random_logs())
+def test_applying_log_entries_does_not_mutate_earlier_states(log: LogBuilder) -> None:
     spelled = [snapshot.serialize_state(state) for state in log.states]
     fresh = State()
     for committed, before in zip(log.entries, spelled, strict=False):
@@ -69,8 +69,10 @@ def test_an_old_state_stays_as_it_was(log: Writer) -> None:
     assert [snapshot.serialize_state(state) for state in log.states] == spelled
 
 
-@given(logs(), st.data())
-def test_a_snapshot_on_the_way_changes_nothing(log: Writer, data: st.DataObject) -> None:
+@given(random_logs(), st.data())
+def test_resuming_from_snapshot_gives_same_state_as_applying_whole_log(
+    log: LogBuilder, data: st.DataObject
+) -> None:
     upto = Index(data.draw(st.integers(0, len(log.entries))))
     half = snapshot.deserialize_state(
         snapshot.serialize_state(
@@ -86,8 +88,10 @@ def test_a_snapshot_on_the_way_changes_nothing(log: Writer, data: st.DataObject)
     assert snapshot.compute_state_hash(whole) == snapshot.compute_state_hash(log.state)
 
 
-@given(logs(), st.data())
-def test_a_run_of_entries_folds_like_one_after_the_other(log: Writer, data: st.DataObject) -> None:
+@given(random_logs(), st.data())
+def test_applying_entries_in_batch_equals_applying_them_one_by_one(
+    log: LogBuilder, data: st.DataObject
+) -> None:
     """On tables that are written in place, which nobody else may have or get: neither before nor after."""
     upto, last = data.draw(st.integers(0, len(log.entries))), Index(len(log.entries))
     start = log.states[upto]
@@ -100,13 +104,13 @@ def test_a_run_of_entries_folds_like_one_after_the_other(log: Writer, data: st.D
     assert all(isinstance(table, Map) for table in state.tables.values())
 
 
-@given(logs(), facts)
-def test_what_is_said_twice_changes_only_index_and_time(log: Writer, fact: Fact) -> None:
-    log.find(fact)
+@given(random_logs(), facts)
+def test_duplicate_log_entry_changes_only_index_and_time(log: LogBuilder, fact: Fact) -> None:
+    log.record_decision(fact)
     before = log.state
     log.receive("1/new")
     cause_known = log.receive("1/new")
-    decided = log.decision("1/new", fact)
+    decided = log.build_decision("1/new", fact)
     log.write(decided, "1/new")
     once = log.state
     twice = log.write(decided, "1/new")
@@ -116,11 +120,13 @@ def test_what_is_said_twice_changes_only_index_and_time(log: Writer, fact: Fact)
     assert before.applied + 4 == twice.applied
 
 
-@given(logs(), facts)
-def test_a_decision_whose_grounds_moved_is_made_again(log: Writer, fact: Fact) -> None:
+@given(random_logs(), facts)
+def test_decision_based_on_stale_version_has_no_effect_and_event_stays_pending(
+    log: LogBuilder, fact: Fact
+) -> None:
     log.receive("1/new")
     before = log.state
-    decided = log.decision("1/new", fact)
+    decided = log.build_decision("1/new", fact)
     moved = replace(decided.based_on[-1], version=Index(log.state.applied + 1))
     state = log.write(replace(decided, based_on=(*decided.based_on[:-1], moved)), "1/new")
 
@@ -129,21 +135,21 @@ def test_a_decision_whose_grounds_moved_is_made_again(log: Writer, fact: Fact) -
     assert log.decide("1/new").waiting.get("1/new") is None
 
 
-@given(logs(), st.lists(facts, max_size=4), st.lists(actions, max_size=3))
-def test_a_decision_writes_what_it_was_seen_to_write_on_trial(
-    log: Writer, found: list[Fact], do: list[Action]
+@given(random_logs(), st.lists(facts, max_size=4), st.lists(actions, max_size=3))
+def test_dry_run_predicts_state_keys_written_by_decision(
+    log: LogBuilder, found: list[Fact], do: list[Action]
 ) -> None:
     log.receive("1/new")
-    decided = log.decision("1/new", *found, do=tuple(do))
+    decided = log.build_decision("1/new", *found, do=tuple(do))
     tried = evolve.predict_written_keys(log.state, decided)
     after = log.write(decided, "1/new")
 
     assert tried == {key for key, at in after.versions.items() if at == after.applied}
 
 
-@given(logs(), actions, st.none() | st.just(CommentId(3)), st.none() | some(MirrorEnd))
-def test_a_receipt_writes_what_it_was_seen_to_write_on_trial(
-    log: Writer, do: Action, comment: CommentId | None, mirror: MirrorEnd | None
+@given(random_logs(), actions, st.none() | st.just(CommentId(3)), st.none() | some(MirrorEnd))
+def test_dry_run_predicts_state_keys_written_by_done_entry(
+    log: LogBuilder, do: Action, comment: CommentId | None, mirror: MirrorEnd | None
 ) -> None:
     log.receive("1/new")
     log.decide("1/new", do=(do,))
@@ -158,9 +164,9 @@ def test_a_receipt_writes_what_it_was_seen_to_write_on_trial(
     assert tried or not isinstance(do, Refresh), "what stands at an item is part of it"
 
 
-@given(logs(), some(sorted(get_maintained_aspects())), st.booleans())
-def test_a_second_look_writes_what_it_was_seen_to_write_on_trial(
-    log: Writer, aspect: Aspect, rewritten: bool
+@given(random_logs(), some(sorted(get_maintained_aspects())), st.booleans())
+def test_dry_run_predicts_state_keys_written_by_settled_entry(
+    log: LogBuilder, aspect: Aspect, rewritten: bool
 ) -> None:
     log.receive("1/new")
     log.decide("1/new", do=(Refresh(ITEMS[0], aspect),))
@@ -180,8 +186,10 @@ def test_a_second_look_writes_what_it_was_seen_to_write_on_trial(
     assert bool(tried) is (after.own != before.own), "whoever read what stood there decides anew"
 
 
-@given(logs())
-def test_every_link_stands_on_something_and_under_both_its_ends(log: Writer) -> None:
+@given(random_logs())
+def test_every_link_has_supporting_evidence_and_is_indexed_under_both_items(
+    log: LogBuilder,
+) -> None:
     state = log.state
     for link, record in state.links.items():
         assert record.proofs or record.declaration or record.native != NO_NATIVE_RELATION
@@ -198,8 +206,8 @@ def test_every_link_stands_on_something_and_under_both_its_ends(log: Writer) -> 
     assert all(held == tuple(sorted(set(held))) and held for held in state.links_of.values())
 
 
-@given(logs())
-def test_every_evidence_is_a_proof(log: Writer) -> None:
+@given(random_logs())
+def test_every_link_stated_in_a_text_is_listed_in_that_links_proofs(log: LogBuilder) -> None:
     state = log.state
     for origin, stated in state.statements.items():
         for evidence in stated.evidence:
@@ -207,8 +215,8 @@ def test_every_evidence_is_a_proof(log: Writer) -> None:
             assert (origin, evidence.words) in places
 
 
-@given(logs())
-def test_the_tables_agree_with_one_another(log: Writer) -> None:
+@given(random_logs())
+def test_state_indexes_are_consistent_with_their_tables(log: LogBuilder) -> None:
     state = log.state
     origins = {origin for held in state.origins_of.values() for origin in held}
     assert origins == {*state.statements}
@@ -219,8 +227,10 @@ def test_the_tables_agree_with_one_another(log: Writer) -> None:
     assert all(waiting.received <= state.applied for waiting in state.waiting.values())
 
 
-@given(logs())
-def test_the_outbox_is_in_order(log: Writer) -> None:
+@given(random_logs())
+def test_outbox_positions_are_unique_and_waiting_refreshes_are_deduplicated(
+    log: LogBuilder,
+) -> None:
     outbox = log.state.outbox
     places = [pending.place for pending in outbox.values()]
     assert len(set(places)) == len(places)
@@ -237,8 +247,10 @@ def test_the_outbox_is_in_order(log: Writer) -> None:
     assert len(found) == len(untouched), "a newer one takes the place of an older one"
 
 
-@given(logs(), st.data())
-def test_a_part_at_the_same_version_is_the_same_part(log: Writer, data: st.DataObject) -> None:
+@given(random_logs(), st.data())
+def test_state_slice_is_unchanged_while_its_key_versions_are_unchanged(
+    log: LogBuilder, data: st.DataObject
+) -> None:
     """What a decision is based on cannot change unseen: this is why a stale one is always noticed."""
     wanted = {*KEYS[:2], *data.draw(st.sets(some(KEYS)))}
     seen: dict[tuple[Index, ...], State] = {}
@@ -248,39 +260,55 @@ def test_a_part_at_the_same_version_is_the_same_part(log: Writer, data: st.DataO
         assert seen.setdefault(versions, part) == part
 
 
-@given(statements(), st.lists(statements(), max_size=3))
-def test_saying_the_same_twice_is_saying_it_once(
+@given(evidence_facts(), st.lists(evidence_facts(), max_size=3))
+def test_applying_same_link_statement_twice_is_idempotent(
     said: EvidenceStated, others: list[EvidenceStated]
 ) -> None:
     assert links(after(*others, said, said)) == links(after(*others, said))
 
 
-@given(st.lists(statements(), max_size=4, unique_by=lambda said: said.origin))
-def test_who_spoke_first_does_not_matter(said: list[EvidenceStated]) -> None:
+@given(st.lists(evidence_facts(), max_size=4, unique_by=lambda said: said.origin))
+def test_links_do_not_depend_on_order_of_statements_from_different_texts(
+    said: list[EvidenceStated],
+) -> None:
     first, *others = (links(after(*order)) for order in permutations(said))
 
     assert all(other == first for other in others)
 
 
-@given(logs(longest=12), st.data())
-def test_a_link_goes_with_its_last_evidence(log: Writer, data: st.DataObject) -> None:
+@given(random_logs(max_entries=12), st.data())
+def test_link_is_removed_with_its_last_evidence(log: LogBuilder, data: st.DataObject) -> None:
     for origin in ORIGINS:
-        log.find(EvidenceStated(origin, None, SAM, Instant(0), ()))
+        log.record_decision(EvidenceStated(origin, None, SAM, Instant(0), ()))
     for link in data.draw(st.permutations(LINKS)):
-        log.find(LinkDeclined(link, SAM))
+        log.record_decision(LinkDeclined(link, SAM))
 
     left = log.state.links
     assert not any(record.is_in_effect or record.proofs for record in left.values())
     assert all(record.native != NO_NATIVE_RELATION for record in left.values()), (
         "news of it is not forgotten"
     )
-    assert set(log.state.links_of) == {end for one in left for end in (one.source, one.target)}
+    assert set(log.state.links_of) == {
+        end for remaining_link in left for end in (remaining_link.source, remaining_link.target)
+    }
 
 
 @given(some(ORIGINS), st.data())
-def test_a_refusal_holds_until_the_text_is_another(origin: Origin, data: st.DataObject) -> None:
-    link = data.draw(some([one for one in LINKS if origin.item in (one.source, one.target)]))
-    other = data.draw(some([one for one in ORIGINS if one.item in (link.source, link.target)]))
+def test_declined_link_stays_inactive_until_a_different_text_states_it(
+    origin: Origin, data: st.DataObject
+) -> None:
+    link = data.draw(
+        some(
+            [
+                candidate
+                for candidate in LINKS
+                if origin.item in (candidate.source, candidate.target)
+            ]
+        )
+    )
+    other = data.draw(
+        some([candidate for candidate in ORIGINS if candidate.item in (link.source, link.target)])
+    )
     refused = (statement(origin, 0, link), LinkDeclined(link, SAM))
 
     assert not after(*refused).links[link].is_in_effect
@@ -294,8 +322,18 @@ def test_a_refusal_holds_until_the_text_is_another(origin: Origin, data: st.Data
 
 
 @given(some(ORIGINS), st.data())
-def test_a_vouch_holds_until_the_text_is_another(origin: Origin, data: st.DataObject) -> None:
-    link = data.draw(some([one for one in LINKS if origin.item in (one.source, one.target)]))
+def test_link_confirmation_is_lost_when_the_text_changes(
+    origin: Origin, data: st.DataObject
+) -> None:
+    link = data.draw(
+        some(
+            [
+                candidate
+                for candidate in LINKS
+                if origin.item in (candidate.source, candidate.target)
+            ]
+        )
+    )
     said, other = (statement(origin, text, link, by=RITA) for text in (0, 1))
     vouched = (said, LinkVouched(link, SAM, (TEXTS[0],)))
 
@@ -309,10 +347,18 @@ def test_a_vouch_holds_until_the_text_is_another(origin: Origin, data: st.DataOb
 
 
 @given(some(ORIGINS), st.data())
-def test_an_item_that_goes_takes_its_links_from_what_others_said(
+def test_removing_an_issue_removes_links_to_it_stated_in_other_issues(
     origin: Origin, data: st.DataObject
 ) -> None:
-    link = data.draw(some([one for one in LINKS if origin.item in (one.source, one.target)]))
+    link = data.draw(
+        some(
+            [
+                candidate
+                for candidate in LINKS
+                if origin.item in (candidate.source, candidate.target)
+            ]
+        )
+    )
     (gone,) = {link.source, link.target} - {origin.item}
     state = after(statement(origin, 0, link), ItemRemoved(gone))
 

@@ -1,10 +1,11 @@
-"""The same happens in the open, and other things in hiding at any moment: whatever ecos does in the open is the same.
+"""Activity in a hidden repository, at any moment, does not change what ecos does in a visible repository.
 
-Not only what stands there in the end: each write, in its order, and whether it came at once, taken together with
-others, or only with a sweep.
+The tests compare not only the final result, but each write, its order, and whether it came at once, batched
+with others, or only with a sweep.
 
-All repositories share GitHub's rate limits, so under these a hidden write delays an open one, which a more urgent one
-may then pass. The property leaves out the pause between writes, so that any difference is a leak.
+All repositories share GitHub's rate limits, so under these limits a hidden write delays a visible one, which
+a more urgent write may then overtake. The property leaves out the pause between writes, so that any
+difference is a leak.
 """
 
 import re
@@ -29,9 +30,16 @@ from bot.orchestrator.say import audience
 from bot.record.payload import Decided
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, Visibility
 from tests.lab.sandbox.client import START
-from tests.properties.test_who_may_know import HIDDEN, Open, Secret, leak, policy_of, store_of
+from tests.properties.test_who_may_know import (
+    HIDDEN,
+    HiddenSetup,
+    VisibleSetup,
+    build_github_store,
+    build_visible_setup_policy,
+    disable_visibility_checks,
+)
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 OPEN, FRIEND = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Friend")
 TURN = 150_000
@@ -40,7 +48,7 @@ AT_ONCE, TOGETHER = 15_000, 60_000
 """Milliseconds after somebody did something in the open within which its consequences come, if nothing holds them
 back; and if a roll-up was written just before."""
 
-UNPACED = Course(allowance=RateLimits(write_gap=Duration(0)))
+UNPACED = SimulationSettings(allowance=RateLimits(write_gap=Duration(0)))
 
 CONTENT = {
     "comment-created", "comment-edited",
@@ -69,20 +77,27 @@ World = tuple[Turn, ...]
 
 
 def played(
-    opened: Open, turns: tuple[Turn, ...], hidden: World, *, exists: bool, course: Course = UNPACED
+    opened: VisibleSetup,
+    turns: tuple[Turn, ...],
+    hidden: World,
+    *,
+    exists: bool,
+    course: SimulationSettings = UNPACED,
 ) -> ReplicaHarness:
-    store = store_of(opened.here, opened.there, opened.namesake, Secret(exists=exists))
-    harness = ReplicaHarness(course, policy=policy_of(opened), store=store)
-    harness.flow()
+    store = build_github_store(
+        opened.here, opened.there, opened.namesake, HiddenSetup(exists=exists)
+    )
+    harness = ReplicaHarness(course, policy=build_visible_setup_policy(opened), store=store)
+    harness.run_until_idle()
     start = Instant(START + TURN)  # what was imported until then took longer in one world
     for nth, turn in enumerate(turns):
         begun = start + TURN * (nth + 1)
         secret = hidden[nth] if exists and nth < len(hidden) else ()
-        moments = [(one.after, number, OPEN, one) for number, one in enumerate(turn)]
-        moments += [(one.after, -1, HIDDEN, one) for one in secret]
-        for after, _, repo, one in sorted(moments, key=lambda moment: moment[:2]):
+        moments = [(doing.after, number, OPEN, doing) for number, doing in enumerate(turn)]
+        moments += [(doing.after, -1, HIDDEN, doing) for doing in secret]
+        for after, _, repo, doing in sorted(moments, key=lambda moment: moment[:2]):
             harness.wait(begun + after - harness.now)
-            do(harness, repo, one)
+            do(harness, repo, doing)
     harness.wait(TURN)  # and not until nothing is owed: a muted thread is owed its roll-up for ever
     return harness
 
@@ -136,7 +151,7 @@ def edit_newest(harness: ReplicaHarness, repo: RepoName, doing: Doing) -> None:
     store = harness.world.store
     found = store.repository_named(repo)
     said = store.comments_on(IssueId(found.id, doing.number)) if found is not None else ()
-    for comment in [one.id for one in said if one.author != store.app.user][-1:]:
+    for comment in [comment.id for comment in said if comment.author != store.app.user][-1:]:
         harness.edit(doing.by, comment, doing.text)
 
 
@@ -170,9 +185,9 @@ def decided(harness: ReplicaHarness) -> list[str]:
     here = harness.id("WAZAA#29").repo
     return [
         get_write_kind(action).target(action)
-        for one in harness.payloads()
-        if isinstance(one, Decided)
-        for action in one.actions
+        for payload in harness.payloads()
+        if isinstance(payload, Decided)
+        for action in payload.actions
         if action.item.repo == here
     ]
 
@@ -199,7 +214,7 @@ GAPS = (0, 1, 250, 700, 3_000, 35_000)
 def doings(
     whats: tuple[str, ...], numbers: tuple[int, ...], texts: tuple[str, ...]
 ) -> st.SearchStrategy[Turn]:
-    one = st.builds(
+    single_doing = st.builds(
         Doing,
         what=st.sampled_from((*["say"] * len(whats), "edit", "body", *whats)),
         by=st.sampled_from(("anna", "anna", "tom", "rita")),
@@ -208,17 +223,17 @@ def doings(
         after=st.sampled_from(GAPS),
         other=st.sampled_from((29, 7)),
     )
-    return st.lists(one, max_size=3).map(tuple)
+    return st.lists(single_doing, max_size=3).map(tuple)
 
 
 opened = st.builds(
-    Open,
+    VisibleSetup,
     here=st.sampled_from(Visibility),
     there=st.sampled_from((Visibility.PRIVATE, Visibility.INTERNAL)),
     alias=st.booleans(),
     hidden_master=st.booleans(),
     adopted=st.sampled_from((True, True, True, False)),
-).filter(lambda one: one.there is Visibility.PRIVATE or one.here is Visibility.PUBLIC)
+).filter(lambda setup: setup.there is Visibility.PRIVATE or setup.here is Visibility.PUBLIC)
 openly = st.lists(doings(DOINGS, (29, 30, 7), OPENLY), min_size=1, max_size=4).map(tuple)
 REPOSITORY_CHANGES = ("rename", "archive", "leave", "come")
 BETWEEN_DECISIONS = 10_000
@@ -239,9 +254,9 @@ in_hiding = doings((*DOINGS, "delete", *REPOSITORY_CHANGES), (7,), IN_HIDING)
 hidden = st.lists(in_hiding.map(move_repository_changes_between_decisions), max_size=4).map(tuple)
 
 
-def differences(one: ReplicaHarness, other: ReplicaHarness) -> Iterator[tuple[object, object]]:
+def differences(first: ReplicaHarness, second: ReplicaHarness) -> Iterator[tuple[object, object]]:
     for look in (writes, decided):
-        yield look(one), look(other)
+        yield look(first), look(second)
 
 
 def says(text: str, number: int = 30, **more: Any) -> Turn:
@@ -273,59 +288,71 @@ def names_beside_a_roll_up(name: str) -> tuple[Turn, ...]:
 
 
 @given(opened, openly, hidden, hidden, st.booleans())
-@example(Open(), ((), does("close")), (says("Depends on WAZAA#30\n\nUses WAZAA#29", 7),), (), False)
-@example(Open(), ((), does("close")), (says("Needed-By: WAZAA#30", 7),), (), False)
 @example(
-    Open(),
+    VisibleSetup(),
+    ((), does("close")),
+    (says("Depends on WAZAA#30\n\nUses WAZAA#29", 7),),
+    (),
+    False,
+)
+@example(VisibleSetup(), ((), does("close")), (says("Needed-By: WAZAA#30", 7),), (), False)
+@example(
+    VisibleSetup(),
     (says("/ecos mute"), says("/ecos unmute")),
     (says("Needed-By: WAZAA#30", 7),),
     (),
     False,
 )
-@example(Open(), HAS_ANOTHER_PARENT, (says("See WAZAA#30", 7), does("rename")), (), False)
+@example(VisibleSetup(), HAS_ANOTHER_PARENT, (says("See WAZAA#30", 7), does("rename")), (), False)
 @example(
-    Open(), HAS_ANOTHER_PARENT, (does("part", 7, other=30), does("no part", 7, other=30)), (), False
+    VisibleSetup(),
+    HAS_ANOTHER_PARENT,
+    (does("part", 7, other=30), does("no part", 7, other=30)),
+    (),
+    False,
 )
 @example(
-    Open(),
+    VisibleSetup(),
     (says("Depends on #7"), (), ()),
     (says("Needed-By: WAZAA#30", 7), does("leave"), does("come")),
     (),
     False,
 )
 @example(
-    Open(),
+    VisibleSetup(),
     HAS_ANOTHER_PARENT,
     (says("Needed-By: WAZAA#30", 7), says("/ecos mute", 7) + says("/ecos unmute", 7, after=9_000)),
     (),
     False,
 )
 @example(
-    Open(adopted=False),
+    VisibleSetup(adopted=False),
     (says("Part of #29"), (), says("Uses #30", 29)),
     ((), does("take in", 7, other=30)),
     (),
     False,
 )
-@example(Open(), FOLLOWS, ((), (), (), says("Part of WAZAA#29", 7), does("close", 7)), (), False)
 @example(
-    Open(),
+    VisibleSetup(), FOLLOWS, ((), (), (), says("Part of WAZAA#29", 7), does("close", 7)), (), False
+)
+@example(
+    VisibleSetup(),
     ((), ()),
     (says("/ecos link WAZAA#29 as depends-on", 7), does("leave", 7) + does("come", 7)),
     (),
     False,
 )
 @example(
-    Open(),
+    VisibleSetup(),
     (says("Depends on #29"), (), ()),
     ((), says("Depends on WAZAA#29", 7), does("leave", 7)),
     (),
     False,
 )
-@example(Open(hidden_master=True), names_beside_a_roll_up("gerivdb/Vault#7"), (), (), False)
+@example(VisibleSetup(hidden_master=True), names_beside_a_roll_up("gerivdb/Vault#7"), (), (), False)
 @pytest.mark.long
-def test_what_happens_in_hiding_moves_nothing_in_the_open(
-    opened: Open, turns: tuple[Turn, ...], one: World, other: World, exists: bool
+def test_hidden_activity_does_not_change_writes_or_decisions_in_a_visible_repository(
+    opened: VisibleSetup, turns: tuple[Turn, ...], one: World, other: World, exists: bool
 ) -> None:
     first = played(opened, turns, one, exists=True)
     second = played(opened, turns, other, exists=exists)
@@ -333,20 +360,22 @@ def test_what_happens_in_hiding_moves_nothing_in_the_open(
         assert left == right
 
 
-def test_hidden_writes_change_the_order_of_open_ones_only_through_the_shared_rate_limit() -> None:
-    opened = Open(Visibility.INTERNAL, alias=True, hidden_master=True)
+def test_hidden_writes_reorder_visible_writes_only_through_the_shared_rate_limit() -> None:
+    opened = VisibleSetup(Visibility.INTERNAL, alias=True, hidden_master=True)
     turns = (says("Depends on #30", 29, after=250) + says("/ecos unlink #30", 7, after=700),)
     hidden = (says("/ecos unlink WAZAA#29\n\nNeeded-By: WAZAA#29", 7, after=250),)
 
-    def list_writes(course: Course, *, exists: bool) -> list[str]:
+    def list_writes(course: SimulationSettings, *, exists: bool) -> list[str]:
         return writes(played(opened, turns, hidden, exists=exists, course=course))["content"]
 
     assert list_writes(UNPACED, exists=True) == list_writes(UNPACED, exists=False)
-    assert sorted(list_writes(Course(), exists=True)) == sorted(list_writes(Course(), exists=False))
+    assert sorted(list_writes(SimulationSettings(), exists=True)) == sorted(
+        list_writes(SimulationSettings(), exists=False)
+    )
 
 
 def test_archiving_a_hidden_repository_during_a_decision_changes_only_the_order_of_writes() -> None:
-    opened = Open(Visibility.PUBLIC, Visibility.PRIVATE, alias=True)
+    opened = VisibleSetup(Visibility.PUBLIC, Visibility.PRIVATE, alias=True)
     turns = (says("/ecos unmute\n\n/ecos doctor", 29) + does("part", after=250, other=7),)
     during = does("archive", 7, after=1)
     between = move_repository_changes_between_decisions(during)
@@ -360,12 +389,16 @@ def test_archiving_a_hidden_repository_during_a_decision_changes_only_the_order_
 
 
 @pytest.mark.parametrize("number", [7, 8], ids=["a known item", "no such item"])
-def test_a_hidden_name_takes_the_same_calls_as_one_that_does_not_exist(number: int) -> None:
+def test_looking_up_hidden_and_nonexistent_repositories_makes_the_same_api_calls(
+    number: int,
+) -> None:
     turns = (says(f"/ecos status gerivdb/Vault#{number}", by="rita"),)
     for exists in (True, False):
-        journal = played(Open(), turns, (), exists=exists).world.journal
+        journal = played(VisibleSetup(), turns, (), exists=exists).world.journal
         paths = [
-            one.path for one in journal if isinstance(one, Requested) and one.at > START + TURN
+            entry.path
+            for entry in journal
+            if isinstance(entry, Requested) and entry.at > START + TURN
         ]
         assert [path for path in paths if "Vault" in path] == [
             "/repos/gerivdb/Vault",
@@ -373,8 +406,8 @@ def test_a_hidden_name_takes_the_same_calls_as_one_that_does_not_exist(number: i
         ]
 
 
-def test_what_follows_its_facts_is_drafted_anew() -> None:
-    harness = played(Open(), FOLLOWS, (), exists=True)
+def test_auto_updated_section_is_redrafted_when_its_linked_issue_closes() -> None:
+    harness = played(VisibleSetup(), FOLLOWS, (), exists=True)
     approved, anew = writes(harness)["issue-edited #29"]
     assert "still open" in approved
     assert "later" in anew
@@ -382,17 +415,17 @@ def test_what_follows_its_facts_is_drafted_anew() -> None:
 
 
 @pytest.mark.parametrize("where", [labels, visibility, audience])
-def test_it_shows_when_what_is_hidden_moves_something(
+def test_comparison_of_writes_detects_a_planted_leak_of_hidden_activity(
     where: ModuleType, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Each with its own break: the labels, the rules, the words."""
-    opened, turns = Open(), (says("/ecos mute"), says("/ecos unmute"), does("close"), ())
+    """Each case disables the visibility check in another place: the labels, the rules or the texts."""
+    opened, turns = VisibleSetup(), (says("/ecos mute"), says("/ecos unmute"), does("close"), ())
     hidden = (says("Needed-By: WAZAA#30\n\nUses WAZAA#29", 7), (), (), does("title", 7))
 
     def worlds() -> list[bool]:
         pair = [played(opened, turns, hidden, exists=exists) for exists in (True, False)]
-        return [one == other for one, other in differences(*pair)]
+        return [left == right for left, right in differences(*pair)]
 
     assert worlds() == [True, True]
-    leak(where, monkeypatch)
+    disable_visibility_checks(where, monkeypatch)
     assert worlds() != [True, True]

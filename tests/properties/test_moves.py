@@ -1,4 +1,4 @@
-"""Whatever moves and is hidden: nothing of ecos that stays in sight names what its readers may not see."""
+"""After any issue transfers and visibility changes, no text of ecos names anything that its readers may not see."""
 
 from collections.abc import Generator, Iterator
 from dataclasses import dataclass
@@ -15,7 +15,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 from bot.state.fold import moves
 from bot.vocabulary import IssueId, RepoName, Visibility
-from tests.replica.harness import ReplicaHarness, policy, seeded_store
+from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
 REPOS = ("Alder", "Birch", "Cedar")
 TITLES = ("ashen", "bronze", "copper", "dusky", "ebony", "fawn")
@@ -68,7 +68,7 @@ def store_of(visible: tuple[Visibility, ...]) -> Store:
         - {{number: 2, by: anna, title: {TITLES[2 * nth + 1]}}}"""
         for nth, name in enumerate(REPOS)
     )
-    return seeded_store(f"""
+    return build_seeded_store(f"""
 name: moves
 ecosystem:
   app: ecos
@@ -82,34 +82,38 @@ expect: []
 
 def play(visible: tuple[Visibility, ...], steps: list[Step]) -> ReplicaHarness:
     masters = [f"gerivdb/{name}#1" for name in REPOS]
-    harness = ReplicaHarness(store=store_of(visible), policy=policy(master_issues=masters))
-    harness.flow()
+    harness = ReplicaHarness(
+        store=store_of(visible), policy=build_test_policy(master_issues=masters)
+    )
+    harness.run_until_idle()
     for step in steps:
-        one, other = (at(harness, title) for title in (step.one, step.other))
+        item, other = (at(harness, title) for title in (step.one, step.other))
         name = RepoName("gerivdb", REPOS[step.repo])
         try:
             if isinstance(step.what, Visibility):
                 harness.act(acts.ChangeVisibility("anna", name, step.what))
             elif step.what == MOVE:
-                ref = written(harness, one)
+                ref = written(harness, item)
                 repo, _, number = ref.partition("#")
                 harness.act(
                     acts.TransferIssue("anna", RepoName("gerivdb", repo), int(number), name)
                 )
             else:
                 harness.say(
-                    "anna", written(harness, one), step.what.format(written(harness, other))
+                    "anna", written(harness, item), step.what.format(written(harness, other))
                 )
         except Refusal:
             continue  # GitHub moves nothing to where more people may read it, nor to where it is
-        harness.flow()
+        harness.run_until_idle()
         harness.wait(90_000)
     return harness
 
 
 def at(harness: ReplicaHarness, title: int) -> IssueId:
     """Where the item is now."""
-    (found,) = (one.at for one in harness.world.store.issues.values() if one.title == TITLES[title])
+    (found,) = (
+        issue.at for issue in harness.world.store.issues.values() if issue.title == TITLES[title]
+    )
     return found
 
 
@@ -121,7 +125,9 @@ def told_too_much(harness: ReplicaHarness) -> Iterator[str]:
     """What ecos shows to people who may not see it: titles of items, and names of repositories that it links."""
     store = harness.world.store
     seen = [
-        (one.on.repo, one.body) for one in store.comments.values() if one.author == store.app.user
+        (comment.on.repo, comment.body)
+        for comment in store.comments.values()
+        if comment.author == store.app.user
     ]
     seen += [(item.at.repo, item.body or "") for item in store.issues.values()]
     for where, text in seen:
@@ -136,7 +142,8 @@ def told_too_much(harness: ReplicaHarness) -> Iterator[str]:
 def may_see(store: Store, where: int, repo: int) -> bool:
     """Whether all who read ``where`` may read ``repo``, which is of the same owner."""
     here, there = (
-        next(one for id_, one in store.repositories.items() if id_ == of) for of in (where, repo)
+        next(repository for id_, repository in store.repositories.items() if id_ == of)
+        for of in (where, repo)
     )
     if here.id == there.id or there.visibility is Visibility.PUBLIC:
         return True
@@ -161,19 +168,19 @@ INTO_HIDING = [Step("/ecos status {}", 2, 0), Step("/ecos status {}", 1, 0), Ste
     [Step("/ecos link {} as uses", 4, 0), Step(MOVE, 4), Step(Visibility.INTERNAL, repo=2)],
 )
 @example((OPEN, OPEN, OPEN), [Step("/ecos status {}", 5, 2), Step(MOVE, 5), Step(HIDDEN, repo=1)])
-def test_nothing_of_ecos_names_what_its_readers_may_not_see(
+def test_bot_texts_name_no_hidden_item_after_transfers_and_visibility_changes(
     visible: tuple[Visibility, ...], steps: list[Step]
 ) -> None:
     assert list(told_too_much(play(visible, steps))) == []
 
 
 @pytest.mark.parametrize("hidden", [False, True], ids=["moved away", "hidden"])
-def test_a_reply_that_is_on_its_way_meanwhile_is_taken_back(hidden: bool) -> None:
+def test_in_flight_reply_is_withdrawn_when_the_issue_it_names_becomes_hidden(hidden: bool) -> None:
     for moment in range(150, 400, 25):
         harness = ReplicaHarness(
-            store=store_of((OPEN, OPEN, HIDDEN)), policy=policy(master_issues=[])
+            store=store_of((OPEN, OPEN, HIDDEN)), policy=build_test_policy(master_issues=[])
         )
-        harness.flow()
+        harness.run_until_idle()
         harness.say("anna", written(harness, at(harness, 2)), "/ecos status Alder#1")
         harness.wait(moment)
         name, cedar = RepoName("gerivdb", "Alder"), RepoName("gerivdb", "Cedar")
@@ -182,12 +189,14 @@ def test_a_reply_that_is_on_its_way_meanwhile_is_taken_back(hidden: bool) -> Non
             if hidden
             else acts.TransferIssue("anna", name, 1, cedar)
         )
-        harness.flow()
+        harness.run_until_idle()
 
         assert list(told_too_much(harness)) == []
 
 
-def test_it_shows_when_a_moved_issue_keeps_what_ecos_wrote(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_leak_check_detects_bot_comments_left_on_a_transferred_issue(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     def leave(_: object) -> Generator[object, object, DeletedComments]:
         yield from ()
         return DeletedComments(0)
@@ -197,7 +206,7 @@ def test_it_shows_when_a_moved_issue_keeps_what_ecos_wrote(monkeypatch: pytest.M
     assert list(told_too_much(play((HIDDEN, HIDDEN, OPEN), BETWEEN_PRIVATE)))
 
 
-def test_it_shows_when_the_title_of_a_moved_issue_stays_elsewhere(
+def test_leak_check_detects_title_left_in_other_threads_after_transfer_to_private_repo(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(moves, "follow_transfer", lambda *_: None)

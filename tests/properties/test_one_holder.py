@@ -1,6 +1,7 @@
-"""P13: whatever agents and people do at once, and whenever ecos dies, some order of it all explains each answer.
+"""P13: claims are linearizable, whatever agents and people do concurrently and whenever ecos crashes.
 
-The judge is ``claim_model``. It learns what callers are told and what GitHub shows, and never reads the state.
+Some order of all calls must explain each answer. The reference model is ``claim_model``. It learns what
+callers are told and what GitHub shows, and never reads the state.
 """
 
 import asyncio
@@ -23,12 +24,18 @@ from bot.state.feature_tables.claims import CLAIMS
 from tests.conftest import LONG
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.properties.claim_model import Call, Deed, Issue, later, outcomes
-from tests.replica.harness import place
-from tests.replica.virtual import Course
+from tests.properties.claim_model import (
+    Call,
+    IssueModel,
+    UserAction,
+    advance_time,
+    list_possible_states,
+)
+from tests.replica.harness import parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 ITEMS = ("gerivdb/WAZAA#31", "gerivdb/WAZAA#32")
-WAZAA = place(ITEMS[0]).repo
+WAZAA = parse_issue_name(ITEMS[0]).repo
 AGENTS = ("ada", "bob", "toms")
 SEEDS = (0, 3, 307, 376)
 """These find each planted bug, so they also find it in the shipped code."""
@@ -45,19 +52,19 @@ ALONE = ("label", "abandon", "merge", "reopen")
 Begun = tuple[str, Any, asyncio.Task[JsonObject]]
 
 
-class Unexplained(AssertionError):
-    pass
+class ModelMismatch(AssertionError):
+    """No state of the reference model explains what was observed."""
 
 
 class Play:
     """``possible``: for each issue, all states of the model that explain what was seen."""
 
     def __init__(self, seed: int, harness: type[AgentHarness] = AgentHarness) -> None:
-        self.dice, self.harness = Random(seed), harness(course=Course(seed))
+        self.dice, self.harness = Random(seed), harness(course=SimulationSettings(seed))
         self.manner = Random(f"instances and waits {seed}")
         self.harness.open("tom", "WAZAA", "Another chore")
         self.harness.says("tom", "WAZAA#29", "/ecos agent toms")
-        self.possible = {item: {Issue()} for item in ITEMS}
+        self.possible = {item: {IssueModel()} for item in ITEMS}
         self.tokens: list[tuple[str, str, int]] = []
         self.pulls: dict[str, int] = {}
         self.story: dict[str, list[object]] = {item: [] for item in ITEMS}
@@ -75,7 +82,7 @@ class Play:
 
     def act(self) -> None:
         dice, harness, begun = self.dice, self.harness, list[Begun]()
-        closed = [one for one in ITEMS if not harness.is_open(one)]
+        closed = [item for item in ITEMS if not harness.is_open(item)]
         where = dice.choice(closed or ITEMS)
         deed = self.deed(where) if dice.random() < 0.6 else None
         for _ in range(0 if deed and deed.what in ALONE else dice.choice((0, 0, 1, 2, 3, 4))):
@@ -91,10 +98,16 @@ class Play:
         harness.settle()
         assert crash or all(task.done() for _, _, task in begun)
         for item in ITEMS:
-            calls = (self.call(item, one) for one in begun)
-            steps: tuple[Call | Deed, ...] = (*calls, *([deed] if deed and item == where else []))
+            calls = (self.call(item, begun_call) for begun_call in begun)
+            steps: tuple[Call | UserAction, ...] = (
+                *calls,
+                *([deed] if deed and item == where else []),
+            )
             self.story[item].append((*steps, "crash") if crash else steps)
-            self.keep(item, {new for old in self.possible[item] for new in outcomes(old, steps)})
+            self.keep(
+                item,
+                {new for old in self.possible[item] for new in list_possible_states(old, steps)},
+            )
 
     def request(self) -> tuple[str, Arguments]:
         """One name may call twice at once, and with a token that is old, or of another agent or issue."""
@@ -131,13 +144,19 @@ class Play:
             self.tokens.append((who, item, answer["token"]))
         return Call("claim", who, ok, answer.get("token"), int(asked.lasting[:-1]), told, instance)
 
-    def deed(self, item: str) -> Deed:
-        harness, number, by = self.harness, place(item).number, self.dice.choice(("tom", "anna"))
+    def deed(self, item: str) -> UserAction:
+        harness, number, by = (
+            self.harness,
+            parse_issue_name(item).number,
+            self.dice.choice(("tom", "anna")),
+        )
         assigned, pull = harness.assignees(item), self.pulls.get(item)
         choices = [*COMMENTS * 2, *(("abandon", "abandon", "merge") * 3 if pull else ("pull",))]
         choices += ["unassign"] * 8 if assigned else []
         choices += (
-            [] if by in assigned or any(one.assigned for one in self.possible[item]) else ["assign"]
+            []
+            if by in assigned or any(issue.assigned for issue in self.possible[item])
+            else ["assign"]
         )
         choices += [] if harness.labels(item) or item != ITEMS[0] else ["label"]
         match what := self.dice.choice(choices) if harness.is_open(item) else "reopen":
@@ -160,27 +179,29 @@ class Play:
                 harness.act(acts.ReopenIssue(by, WAZAA, number))
             case _:
                 harness.say(by, item, what)
-        return Deed(what, by)
+        return UserAction(what, by)
 
     def look(self, at: int) -> None:
         harness = self.harness
         harness.wait(at - self.harness.now)
         rows = harness.call("reno", tools.Ready())["taken"]
-        holders = {one["item"]: one["holder"] or one["status"] for one in rows}
+        holders = {row["item"]: row["holder"] or row["status"] for row in rows}
         for item in ITEMS:
             holder = holders.get(item, "") if harness.is_open(item) else "closed"
             seen = holder, harness.assignees(item), harness.labels(item)
             self.story[item].append(seen)
-            self.keep(item, {one for one in self.possible[item] if shown(one) == seen})
+            self.keep(item, {issue for issue in self.possible[item] if shown(issue) == seen})
 
     def age(self, minutes: int) -> None:
         for item in ITEMS:
-            self.keep(item, {later(one, minutes) for one in self.possible[item]})
+            self.keep(item, {advance_time(issue, minutes) for issue in self.possible[item]})
 
-    def keep(self, item: str, left: set[Issue]) -> None:
+    def keep(self, item: str, left: set[IssueModel]) -> None:
         if not left:
             story = "\n".join(map(str, self.story[item][-9:]))
-            raise Unexplained(f"{item}:\n{story}\nThe last line fits none of {self.possible[item]}")
+            raise ModelMismatch(
+                f"{item}:\n{story}\nThe last line fits none of {self.possible[item]}"
+            )
         self.possible[item] = left
 
 
@@ -204,7 +225,7 @@ class HoldingPlay(Play):
         return who, asked
 
 
-def shown(issue: Issue) -> tuple[str, list[str], list[str]]:
+def shown(issue: IssueModel) -> tuple[str, list[str], list[str]]:
     """Its holder, assignees and labels."""
     claimant = issue.claim.holder if issue.claim else ""
     holder = "" if issue.asked else issue.holder  # `ready` does not list what is on hold
@@ -216,20 +237,22 @@ def shown(issue: Issue) -> tuple[str, list[str], list[str]]:
 
 
 @pytest.mark.parametrize("seed", [*SEEDS, *range(4, 100 if LONG else 4)])
-def test_the_model_explains_all_that_is_seen(seed: int) -> None:
+def test_concurrent_claims_with_crashes_match_the_reference_model(seed: int) -> None:
     Play(seed).run()
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(30))
-def test_the_model_explains_blocks_and_questions(seed: int) -> None:
+def test_concurrent_claims_with_block_and_ask_calls_match_the_reference_model(seed: int) -> None:
     HoldingPlay(seed).run()
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("play", [Play, HoldingPlay])
 @pytest.mark.parametrize("seed", range(20))
-def test_the_model_explains_a_group(play: type[Play], seed: int) -> None:
+def test_concurrent_claims_on_a_replica_group_match_the_reference_model(
+    play: type[Play], seed: int
+) -> None:
     play(seed, GroupHarness).run()
 
 
@@ -253,9 +276,11 @@ BUGS: dict[str, tuple[object, str, object]] = {
 
 
 @pytest.mark.parametrize("bug", BUGS)
-def test_a_planted_bug_is_found(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_reference_model_detects_a_planted_bug_in_claim_handling(
+    bug: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(*BUGS[bug])
 
-    with pytest.raises(Unexplained):  # noqa: PT012 any of the seeds may find it
+    with pytest.raises(ModelMismatch):  # noqa: PT012 any of the seeds may find it
         for seed in SEEDS:
             Play(seed).run()

@@ -35,8 +35,8 @@ from bot.messaging.events.record import EventRecord
 from bot.record.policy import Agent
 from bot.vocabulary import DAY, Instant, Permission, RepoName
 from tests.conftest import LONG
-from tests.dashboard.test_web import listen
-from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
+from tests.dashboard.test_web import open_event_stream
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.properties.all_pages import (
     CHORE,
@@ -44,18 +44,23 @@ from tests.properties.all_pages import (
     PLAN,
     PULL,
     WAZAA,
-    Values,
-    fill,
-    fill_runs,
-    of_item,
-    paths,
-    start,
-    twin,
+    PathParameters,
+    build_item_path_parameters,
+    list_page_paths,
+    populate_agent_runs,
+    populate_dashboard,
+    start_agent_attempt,
+    to_json_path,
 )
-from tests.properties.test_rights_of_agents import RELATIONS, Broken, private, role
-from tests.replica.harness import place, policy, seeded_store
-from tests.replica.virtual import Course
-from tests.work.gate import STORY, Gate
+from tests.properties.test_rights_of_agents import (
+    RELATIONS,
+    PropertyViolated,
+    build_change_to_private,
+    build_role_change,
+)
+from tests.replica.harness import build_seeded_store, build_test_policy, parse_issue_name
+from tests.replica.virtual import SimulationSettings
+from tests.work.gate import STORY, GateHarness
 
 SECRET = "Login forgets Geheimnis"
 LINK = re.compile(r'href="(?!/static|/sign-)([/?][^"]*)"')
@@ -88,11 +93,11 @@ class Case:
 
 
 CASES = (
-    Case("tom", "Vault#7", (role("Vault#7", Permission.NONE),), operator=True),
-    Case(None, "FLUENCE#20", (private("FLUENCE#20"),)),
+    Case("tom", "Vault#7", (build_role_change("Vault#7", Permission.NONE),), operator=True),
+    Case(None, "FLUENCE#20", (build_change_to_private("FLUENCE#20"),)),
     Case("rita", "Vault#7"),
     Case("tom", "Inner#3"),
-    Case("tom", "FLUENCE#20", (private("FLUENCE#20"),), operator=True),
+    Case("tom", "FLUENCE#20", (build_change_to_private("FLUENCE#20"),), operator=True),
     Case(None, "Vault#7"),
 )
 
@@ -103,23 +108,27 @@ class World:
     def __init__(self, seed: int, busy: int) -> None:
         self.case = case = CASES[seed % len(CASES)]
         self.dice, self.secret, self.busy = Random(seed), Random(f"{seed} {busy}"), busy
-        self.hidden = place(case.hidden)
-        rules = policy(master_issues=[str(place(PLAN)), str(self.hidden)])
+        self.hidden = parse_issue_name(case.hidden)
+        rules = build_test_policy(master_issues=[str(parse_issue_name(PLAN)), str(self.hidden)])
         team = Agent("ada", (WAZAA,)), Agent("insider", (self.hidden.repo,))
         self.harness = harness = AgentHarness(
-            replace(rules, agents=team), course=Course(seed), store=seeded_store(STORY)
+            replace(rules, agents=team),
+            course=SimulationSettings(seed),
+            store=build_seeded_store(STORY),
         )
         harness.says("anna", case.hidden, f"Part of {PLAN}\n\nNeeded-By: {CHORE}")
-        own = fill(harness, "A title")
+        own = populate_dashboard(harness, "A title")
         other = harness.call("insider", session_tools.SessionCreate(case.hidden))["session"]
-        self.examples: list[Values] = [{"session": own}, {"session": other}]
-        self.examples += map(of_item, (PLAN, case.hidden, f"Crypt#{self.hidden.number}"))
+        self.examples: list[PathParameters] = [{"session": own}, {"session": other}]
+        self.examples += map(
+            build_item_path_parameters, (PLAN, case.hidden, f"Crypt#{self.hidden.number}")
+        )
         self.examples.append({"cause": [*harness.history.read()][-1].entry.key})
-        self.examples += fill_runs(harness, "A title")
+        self.examples += populate_agent_runs(harness, "A title")
         self.times: list[int] = []
         self.restart()
         self.round(early=True)
-        for _, path in paths(self.examples):
+        for _, path in list_page_paths(self.examples):
             self.visitor.get(f"{path}?at={self.times[0]}")
         harness.wait(MINUTE - harness.now % MINUTE)
         for change in case.changes:
@@ -128,7 +137,7 @@ class World:
 
     def restart(self) -> None:
         settings = replace(SETTINGS, operators=("tom",) * self.case.operator)
-        self.dashboard = Dashboard(settings, parts_of(self.harness), b"key")
+        self.dashboard = Dashboard(settings, build_dashboard_parts(self.harness), b"key")
 
     @property
     def visitor(self) -> Visitor:
@@ -146,7 +155,7 @@ class World:
         if self.busy:
             self.hide(acts.OpenIssue("anna", self.hidden.repo, SECRET, f"Part of {PLAN}"))
             with suppress(UserMistake):
-                start(harness, "insider", SECRET, slot=len(self.times) + 1)
+                start_agent_attempt(harness, "insider", SECRET, slot=len(self.times) + 1)
             if not early:
                 self.hide(
                     acts.OpenIssue("anna", self.hidden.repo, SECRET, f"Needs {FAR}#{self.busy}")
@@ -190,7 +199,7 @@ class World:
     def answers(self) -> Iterator[str]:
         """Of every page, now and as of earlier times, of all that they link to, and of the twins."""
         ahead, closed = ["/activity?repository=Crypt", "/activity?type=plan.progressed"], set()
-        for page, path in paths(self.examples):
+        for page, path in list_page_paths(self.examples):
             if page.operators and self.case.operator:
                 closed.add(path)
             elif not LONG and ("Crypt" in path or self.hidden.repo.name in path):
@@ -203,21 +212,23 @@ class World:
             insider.get(address)  # what she sees is in the caches first
         for address in ahead:
             yield (text := self.read(visitor, address))
-            yield self.read(visitor, twin(address))
+            yield self.read(visitor, to_json_path(address))
             for link in LINK.findall(text) if LONG or "at=" not in address else ():
                 link = urldefrag(urljoin(address, unescape(link))).url  # noqa: PLW2901
                 if link not in (*ahead, *closed) and ".json" not in link:
                     ahead.append(link)
         for address in closed:
-            for link in re.findall('"url": "(/[^"]+)', self.read(visitor, twin(address)))[:9]:
-                self.read(visitor, twin(link))
+            for link in re.findall('"url": "(/[^"]+)', self.read(visitor, to_json_path(address)))[
+                :9
+            ]:
+                self.read(visitor, to_json_path(link))
         self.harness.wait(MINUTE - self.harness.now % MINUTE)
 
     def try_names(self) -> None:
         """The name of a repository that the viewer cannot know is answered like one that does not exist."""
         visitor = self.visitor
         for repo, number in ((self.hidden.repo, self.hidden.number), (FAR, self.busy)):
-            for address in map(twin, NAMING):
+            for address in map(to_json_path, NAMING):
                 answers = {
                     visitor.get(
                         address.format(owner=repo.owner, name=name, number=number)
@@ -225,7 +236,7 @@ class World:
                     for name in (repo.name, "Nothing")
                 }
                 if len(answers) > 1:
-                    raise Broken(f"{address} tells that {repo} exists: {answers}")
+                    raise PropertyViolated(f"{address} tells that {repo} exists: {answers}")
 
     def hidden_forms(self) -> Iterator[dict[str, str]]:
         """About what is hidden, with right versions. The first is about what does not exist."""
@@ -236,7 +247,12 @@ class World:
             name = state.repositories[item.repo].snapshot.name
             if item.repo != repo and name.name in (self.hidden.repo.name, "Crypt"):
                 draft, body = next(
-                    ((key, one.body) for key, one in drafts if one.item == item), ("", "")
+                    (
+                        (key, open_draft.body)
+                        for key, open_draft in drafts
+                        if open_draft.item == item
+                    ),
+                    ("", ""),
                 )
                 yield {
                     "item": f"{name}/{item.number}",
@@ -249,14 +265,17 @@ class World:
     def posts(self) -> Iterator[str]:
         """The answers of all forms. One about something hidden is that about nothing, and adds nothing to the log."""
         visitor, forms = self.visitor, [*self.hidden_forms()]
-        for path in (*actions.FORM_HANDLERS, *(one.path for one in list_all_pages() if one.action)):
+        for path in (
+            *actions.FORM_HANDLERS,
+            *(page.path for page in list_all_pages() if page.action),
+        ):
             applied = self.harness.state.applied
             sent = [visitor.post(path, text="Yes", verdict="reject", **form) for form in forms]
             if (
-                len({(one.status_code, one.text) for one in sent}) > 1
+                len({(response.status_code, response.text) for response in sent}) > 1
                 or applied != self.harness.state.applied
             ):
-                raise Broken(f"{path} tells what is hidden from what does not exist")
+                raise PropertyViolated(f"{path} tells what is hidden from what does not exist")
         run = self.examples[-1]
         own = {"item": f"gerivdb/WAZAA/{run['number']}", "profile": "coder", "text": "Yes"}
         for path in actions.FORM_HANDLERS:
@@ -277,7 +296,7 @@ class World:
                 said = said.replace(f"waits for {reference}, which ecos cannot find", "")
         for word in (self.hidden.repo.name, "Crypt", "Geheimnis"):
             if word in said and (answer.is_success or word not in address):
-                raise Broken(f"{address} names {word}: {answer.text}")
+                raise PropertyViolated(f"{address} names {word}: {answer.text}")
         return f"{address}: {answer.status_code}\n{COMMENT.sub('', answer.text)}"
 
 
@@ -287,13 +306,15 @@ def compare(
     for here, there in zip(*map(answers, worlds), strict=True):
         if here != there:
             start = max(0, len(commonprefix((here, there))) - 300)  # noqa: RUF071 no paths
-            raise Broken(f"{here.split()[0]}\n{here[start:][:600]}\nbut\n{there[start:][:600]}")
+            raise PropertyViolated(
+                f"{here.split()[0]}\n{here[start:][:600]}\nbut\n{there[start:][:600]}"
+            )
 
 
 def parted(seed: int) -> tuple[World, World]:
     worlds = World(seed, 6), World(seed, 2 * (seed // len(CASES) % 2))
-    for one in worlds:
-        one.round()
+    for world in worlds:
+        world.round()
     return worlds
 
 
@@ -306,11 +327,11 @@ def tuned(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("seed", range(8 if LONG else 1))
-def test_a_viewer_learns_nothing_hidden(seed: int) -> None:
+def test_dashboard_pages_and_forms_do_not_depend_on_data_hidden_from_the_viewer(seed: int) -> None:
     compare(worlds := parted(seed))
     if LONG:
-        for one in worlds:
-            one.round(days=(0, 2, 16, 40, 0)[seed % 5])
+        for world in worlds:
+            world.round(days=(0, 2, 16, 40, 0)[seed % 5])
         compare(worlds)
     compare(worlds, World.posts)
     if LONG:
@@ -318,31 +339,33 @@ def test_a_viewer_learns_nothing_hidden(seed: int) -> None:
 
 
 @pytest.mark.long
-def test_an_upstream_item_is_for_those_who_see_what_waits_for_it() -> None:
-    gate = Gate()
+def test_search_lists_an_upstream_blocker_only_to_viewers_who_see_the_blocked_issue() -> None:
+    gate = GateHarness()
     gate.says("anna", "Vault#7", f"Blocked by {FAR}#2")
     gate.says("anna", CHORE, f"Blocked by {FAR}#3")
     for login, known in (("anna", {"lib#2", "lib#3"}), (None, {"lib#3"})):
         found = Visitor(gate, login).json("/search?repository=lib")["rows"]
-        assert {one["item"]["name"] for one in found} == known
+        assert {row["item"]["name"] for row in found} == known
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(3))
-def test_no_open_page_hears_of_hidden_work(seed: int) -> None:
+def test_live_dashboard_pages_get_no_events_for_hidden_activity(seed: int) -> None:
     world = World(seed, 6)
     harness = world.harness
     harness.wait(60 * MINUTE)  # claims expire
-    shown = [path for page, path in paths(world.examples) if page.live and not page.operators]
+    shown = [
+        path for page, path in list_page_paths(world.examples) if page.live and not page.operators
+    ]
     shown = [path for path in (*shown, "/search?q=Login") if world.visitor.get(path).is_success]
-    heard = {path: listen(world.visitor, path)[0] for path in shown}
+    heard = {path: open_event_stream(world.visitor, path)[0] for path in shown}
     harness.wait(MINUTE - harness.now % MINUTE + 20_000)
     end = harness.now + 39_000  # a plan's page has the current minute
     before = {path: [*events] for path, events in heard.items()}
     assert all(before.values())
     world.hide(acts.OpenIssue("anna", world.hidden.repo, SECRET, f"Part of {PLAN}"))
     harness.wait(2_000)
-    assert start(harness, "insider", SECRET, slot=9)
+    assert start_agent_attempt(harness, "insider", SECRET, slot=9)
     for _ in range(8):
         world.hide(world.secret.choice(world.choices()))
     harness.wait(end - harness.now)
@@ -364,7 +387,7 @@ async def found(viewer: Viewer, request: Request) -> dict[str, Any]:
 def everything(audience: Any) -> Any:
     state = audience.state.create_branch()
     state.items, state.links, state.links_of = (
-        getattr(one, "_whole", one) for one in (state.items, state.links, state.links_of)
+        getattr(table, "_whole", table) for table in (state.items, state.links, state.links_of)
     )
     for item in state.items:
         state.repositories = state.repositories.set(
@@ -394,8 +417,8 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     "hidden work counts in events": (
         EventRecord,
         "event",
-        lambda one, sees, state, real=EventRecord.build_event: (
-            real(one, sees, state) and real(one, None, state)
+        lambda record, sees, state, real=EventRecord.build_event: (
+            real(record, sees, state) and real(record, None, state)
         ),
     ),
     "every operator reads the log": (deliveries, "_within", lambda *_: True),
@@ -428,30 +451,36 @@ LEAKS: dict[str, tuple[object, str, object]] = {
 
 @pytest.mark.long
 @pytest.mark.parametrize("leak", LEAKS)
-def test_a_planted_leak_is_found(leak: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_page_comparison_detects_a_planted_leak_of_hidden_data(
+    leak: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(*LEAKS[leak])
     if LEAKS[leak][0] is deliveries:
         monkeypatch.setattr(deliveries, "can_read_all_repositories", lambda *_: True)
 
-    with pytest.raises(Broken):
+    with pytest.raises(PropertyViolated):
         compare(parted(0))
 
 
 @pytest.mark.long
-def test_a_planted_leak_in_a_form_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_form_comparison_detects_a_planted_leak_of_a_hidden_profile(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(actions, "can_see_profile", lambda *_: True)
 
-    with pytest.raises(Broken):
+    with pytest.raises(PropertyViolated):
         compare(parted(0), World.posts)
 
 
 @pytest.mark.long
-def test_a_planted_leak_of_a_name_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_name_probing_detects_a_planted_leak_of_a_repository_name(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(
         viewers, "filter_visible_state", lambda state, sees, _: filter_visible_state(state, sees)
     )
     world = World(0, 6)
     world.round()
 
-    with pytest.raises(Broken, match="far/lib"):
+    with pytest.raises(PropertyViolated, match="far/lib"):
         world.try_names()

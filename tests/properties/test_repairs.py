@@ -1,4 +1,7 @@
-"""P13 and P15 while pull requests need repair. The model shares no code with ecos."""
+"""Checks P13 (one holder per claim) and P15 (rights of agents) while pull requests need repair.
+
+The reference model shares no code with ecos.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
@@ -15,11 +18,11 @@ from bot.state.feature_tables.repairs import REPAIRS
 from bot.vocabulary import DAY
 from tests.conftest import LONG
 from tests.features.claims.group import GroupHarness
-from tests.features.claims.repairs.shift import ISSUE, OPENING, PULL, Shift
-from tests.properties.claim_model import UNKNOWN, Call
-from tests.properties.test_one_holder import AGENTS, GAPS, Unexplained
-from tests.properties.test_rights_of_agents import CASES, Broken, World
-from tests.replica.virtual import Course
+from tests.features.claims.repairs.shift import ISSUE, OPEN_PULL_ACT, PULL, RepairHarness
+from tests.properties.claim_model import UNKNOWN_TOKEN, Call
+from tests.properties.test_one_holder import AGENTS, GAPS, ModelMismatch
+from tests.properties.test_rights_of_agents import CASES, PropertyViolated, World
+from tests.replica.virtual import SimulationSettings
 
 ROUNDS = 40
 SEEDS = range(3)
@@ -71,7 +74,7 @@ def after_call(pull: Pull, call: Call) -> Pull | None:
         if not (pull.causes and free and pull.attempts < 3) or pull.handed:
             return None
         causes = frozenset(cause.removeprefix("late ") for cause in pull.causes)
-        claimed = Pull(call.by, call.token or UNKNOWN, causes, causes)
+        claimed = Pull(call.by, call.token or UNKNOWN_TOKEN, causes, causes)
         return replace(claimed, attempts=pull.attempts + 1, only_review=causes == {"review"})
     if (pull.holder, pull.token) != (call.by, call.token):
         return None
@@ -92,10 +95,10 @@ def outcomes(pull: Pull, calls: tuple[Call, ...]) -> Iterator[Pull]:
 
 
 class Play:
-    def __init__(self, seed: int, shift: type[Shift] = Shift) -> None:
-        self.dice, self.shift = Random(seed), shift(course=Course(seed))
+    def __init__(self, seed: int, shift: type[RepairHarness] = RepairHarness) -> None:
+        self.dice, self.shift = Random(seed), shift(course=SimulationSettings(seed))
         token = self.shift.call("ada", tools.Claim(ISSUE, "1d"))["token"]
-        self.shift.do(OPENING)
+        self.shift.do(OPEN_PULL_ACT)
         self.shift.call("ada", tools.Done(ISSUE, token, pull_request=PULL))
         self.shift.settle()
         self.possible, self.tokens = {Pull("ada", token)}, [("ada", token)]
@@ -111,7 +114,7 @@ class Play:
             self.story.append(seen)
             left = {p for p in self.possible if (p.holder, bool(p.handed), bool(p.causes)) == seen}
             if not left:
-                raise Unexplained(f"{self.story[-9:]} fits none of {self.possible}")
+                raise ModelMismatch(f"{self.story[-9:]} fits none of {self.possible}")
             self.possible = left
 
     def deed(self, name: str) -> None:
@@ -164,17 +167,17 @@ class Play:
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(40) if LONG else SEEDS)
-def test_the_model_explains_each_repair(seed: int) -> None:
+def test_concurrent_claims_of_pull_request_repairs_match_the_reference_model(seed: int) -> None:
     Play(seed).run()
 
 
-class GroupShift(Shift, GroupHarness):
+class GroupShift(RepairHarness, GroupHarness):
     pass
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(8))
-def test_the_model_explains_each_repair_in_a_group(seed: int) -> None:
+def test_repair_claims_on_a_replica_group_match_the_reference_model(seed: int) -> None:
     Play(seed, GroupShift).run()
 
 
@@ -182,9 +185,11 @@ def test_the_model_explains_each_repair_in_a_group(seed: int) -> None:
 @pytest.mark.parametrize(
     ("name", "bug"), [("may_take", lambda *_: True), ("finished", lambda *_: ())]
 )
-def test_a_planted_bug_is_found(name: str, bug: object, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_reference_model_detects_a_planted_bug_in_the_repair_rules(
+    name: str, bug: object, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(rules, name, bug)
-    with pytest.raises(Unexplained):  # noqa: PT012 any of the seeds may find it
+    with pytest.raises(ModelMismatch):  # noqa: PT012 any of the seeds may find it
         for seed in SEEDS:
             Play(seed).run()
 
@@ -221,17 +226,19 @@ def compare(seed: int) -> None:
     busy, calm = RepairWorld(seed, 0).play(4), RepairWorld(seed, 1).play(0)
     for here, there in zip(busy, calm, strict=True):
         if here != there:
-            raise Broken(f"the worlds differ:\n{here}\n{there}")
+            raise PropertyViolated(f"the worlds differ:\n{here}\n{there}")
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(len(CASES)))
-def test_an_agent_hears_of_no_hidden_repair(seed: int) -> None:
+def test_answers_to_an_agent_do_not_depend_on_repairs_in_a_hidden_repository(seed: int) -> None:
     compare(seed)
 
 
 @pytest.mark.long
-def test_a_planted_leak_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_comparison_of_agent_answers_detects_a_planted_leak_of_a_hidden_repair(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(
         "bot.features.claims.tools.context.add_pull_report_to_context",
         lambda result, caller, _, size: add_pull_report_to_context(
@@ -241,5 +248,5 @@ def test_a_planted_leak_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
             size,
         ),
     )
-    with pytest.raises(Broken):
+    with pytest.raises(PropertyViolated):
         compare(0)

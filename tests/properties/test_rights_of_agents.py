@@ -1,6 +1,7 @@
-"""P15: two worlds that differ only in what an agent may not see give it the same answers; it acts only where it may.
+"""P15: an agent's answers do not depend on what it may not see, and it acts only where it is allowed to.
 
-Both begin alike, with links, claims and offers. Then rights are removed or a repository is hidden, and they part.
+Two simulated worlds begin alike, with links, claims and offers. Then rights are removed or a repository is
+hidden, and from then on the worlds differ in what the agent may not see.
 """
 
 import json
@@ -48,9 +49,9 @@ from bot.work.board import StatusBoard
 from bot.work.status import build_work_for_readers
 from tests.conftest import LONG
 from tests.features.claims.group import GroupHarness
-from tests.features.claims.harness import MINUTE, OPEN, AgentHarness, operation_of
-from tests.replica.harness import place, policy
-from tests.replica.virtual import Course
+from tests.features.claims.harness import AGENT_REPOS, MINUTE, AgentHarness, find_operation
+from tests.replica.harness import build_test_policy, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 PLAN, CHORE, OTHER, ECO = "WAZAA#29", "WAZAA#31", "WAZAA#32", "ECOYSTEM#236"
 ROUNDS = 3
@@ -68,55 +69,67 @@ ASIDE = re.compile(
 
 @dataclass(frozen=True)
 class Case:
-    """After the ``changes``, it may not see the repository of ``hidden``, and may work in ``works`` alone."""
+    """A scenario in which an agent may not see one repository, at the latest after some changes on GitHub."""
 
     agent: Agent
     hidden: str
+    """An issue in the repository that the agent may not see after the ``changes``."""
     works: tuple[str, ...]
+    """The names of the only repositories in which the agent may work after the ``changes``."""
     changes: tuple[acts.Act, ...] = ()
 
 
-def role(item: str, to: Permission) -> acts.Act:
-    return acts.SetRole("anna", place(item).repo, "tom", to)
+def build_role_change(item: str, permission: Permission) -> acts.Act:
+    """Return the act that gives Tom ``permission`` in the repository of ``item``."""
+    return acts.SetRole("anna", parse_issue_name(item).repo, "tom", permission)
 
 
-def private(item: str) -> acts.Act:
-    return acts.ChangeVisibility("anna", place(item).repo, Visibility.PRIVATE)
+def build_change_to_private(item: str) -> acts.Act:
+    """Return the act that makes the repository of ``item`` private."""
+    return acts.ChangeVisibility("anna", parse_issue_name(item).repo, Visibility.PRIVATE)
 
 
-LISTED, TOMS = Agent("eve", OPEN[:1]), Agent("eve", user="tom")
+LISTED, TOMS = Agent("eve", AGENT_REPOS[:1]), Agent("eve", user="tom")
 OF_TOM = ("WAZAA", "Shop", "ECOYSTEM", "Vault")
 CASES = (
     Case(LISTED, "Vault#7", ("WAZAA",)),
     Case(
-        TOMS, "Vault#7", OF_TOM[:2], (role("Vault#7", Permission.NONE), role(ECO, Permission.READ))
+        TOMS,
+        "Vault#7",
+        OF_TOM[:2],
+        (build_role_change("Vault#7", Permission.NONE), build_role_change(ECO, Permission.READ)),
     ),
-    Case(TOMS, "FLUENCE#20", OF_TOM, (private("FLUENCE#20"),)),
+    Case(TOMS, "FLUENCE#20", OF_TOM, (build_change_to_private("FLUENCE#20"),)),
     Case(replace(LISTED, user="anna"), "Vault#7", ("WAZAA",)),
-    Case(LISTED, ECO, ("WAZAA",), (private(ECO),)),
+    Case(LISTED, ECO, ("WAZAA",), (build_change_to_private(ECO),)),
     Case(TOMS, "Inner#3", OF_TOM),
 )
 SEEDS = range(len(CASES))
 """These find each planted bug, so they also find it in the shipped code."""
 
 
-class Broken(AssertionError):
-    pass
+class PropertyViolated(AssertionError):
+    """Something hidden has leaked, or an agent has acted where it may not."""
 
 
 class World:
-    """``dice`` are the same in both worlds, ``secret`` are not. ``heard``: all that the agent is told."""
+    """One of two simulations that differ only in what the agent may not see.
+
+    The random generator ``dice`` is the same in both worlds, and ``secret`` is not. ``heard`` collects
+    everything that the agent is told.
+    """
 
     def __init__(self, seed: int, side: int, harness: type[AgentHarness] = AgentHarness) -> None:
         self.case = case = CASES[seed % len(CASES)]
         self.dice, self.secret = Random(seed), Random(f"{seed} {side}")
-        self.hidden, self.side = place(case.hidden), side
+        self.hidden, self.side = parse_issue_name(case.hidden), side
         agents = case.agent, Agent("insider", (self.hidden.repo,))
         rules = dict.fromkeys(
             ("skip_unreadable", "approve_filed", "obey_roster"), seed // len(CASES) % 2 == 1
         )
         self.harness = harness(
-            replace(policy(agent_rules=rules), agents=agents), course=Course(seed)
+            replace(build_test_policy(agent_rules=rules), agents=agents),
+            course=SimulationSettings(seed),
         )
         self.who = "eve/left" if seed % 2 else "eve"
         self.heard: list[str] = []
@@ -143,21 +156,21 @@ class World:
             harness.says(
                 "rita", PLAN, f"/ecos ready {dice.choice(('', '', PLAN, self.case.hidden))}"
             )
-            self.heard.append(harness.said(PLAN)[-1])
+            self.heard.append(harness.list_reply_texts(PLAN)[-1])
             for tool in dice.sample(ASKED, len(ASKED)):
                 self.ask(self.request(tool))
             self.as_runner()
             self.link_and_read(CHORE, (ECO, OTHER, "DevTools#162")[nth])
             harness.wait(end - harness.now)
         self.offer_new_work()
-        for one in harness.payloads()[logged:]:
-            match one:
+        for payload in harness.payloads()[logged:]:
+            match payload:
                 case Received(WorkCalled(item, _, by) as call) if by.agent == "eve":
-                    self.check_allowed(harness.written(item), call)
+                    self.check_allowed(harness.format_issue_name(item), call)
                 case Received(StartCalled(item) as starting):
-                    self.check_allowed(harness.written(item), starting)
+                    self.check_allowed(harness.format_issue_name(item), starting)
                 case Received(LinkCalled(item) as linking):
-                    self.check_allowed(harness.written(item), linking)
+                    self.check_allowed(harness.format_issue_name(item), linking)
                 case _:
                     pass
         return self.heard
@@ -171,8 +184,8 @@ class World:
             with suppress(UserMistake):
                 self.tokens[item] = harness.call(self.who, tools.Claim(item))["token"]
         self.sessions = [
-            harness.call("terminal", session_tools.SessionCreate(one))["session"]
-            for one in (case.hidden, ECO, PLAN)
+            harness.call("terminal", session_tools.SessionCreate(item))["session"]
+            for item in (case.hidden, ECO, PLAN)
         ]
         harness.open("anna", self.hidden.repo.name, "On offer")
         harness.settle()
@@ -229,7 +242,7 @@ class World:
         else:
             self.heard.append(ASIDE.sub("", json.dumps(to_plain(answer))))
             if str(self.hidden.repo) in self.heard[-1]:
-                raise Broken(f"{asked} names what is hidden: {answer}")
+                raise PropertyViolated(f"{asked} names what is hidden: {answer}")
         self.harness.wait(end - self.harness.now)
         return answer
 
@@ -304,16 +317,16 @@ class World:
         else:
             self.heard.append(ASIDE.sub("", json.dumps(answer)))
             if str(self.hidden.repo) in self.heard[-1]:
-                raise Broken(f"{asked} names what is hidden: {answer}")
-            if answer["ok"] and answer.get("item") and operation_of(asked) in ACTING:
+                raise PropertyViolated(f"{asked} names what is hidden: {answer}")
+            if answer["ok"] and answer.get("item") and find_operation(asked) in ACTING:
                 self.check_allowed(answer["item"], asked)
             if "token" in answer:
                 self.tokens[answer["item"].removeprefix("gerivdb/")] = answer["token"]
         self.harness.wait(end - self.harness.now)
 
     def check_allowed(self, item: str, what: object) -> None:
-        if place(item).repo.name not in self.case.works:
-            raise Broken(f"it acted on {item}: {what}")
+        if parse_issue_name(item).repo.name not in self.case.works:
+            raise PropertyViolated(f"it acted on {item}: {what}")
 
 
 class WorldOfOneIssue(World):
@@ -354,13 +367,13 @@ class WorldOfOneIssue(World):
                     or request in own
                     or request.item != self.item
                 ):
-                    self.operate(operation_of(request), request, grant)
+                    self.operate(find_operation(request), request, grant)
         for payload in harness.payloads()[logged:]:
             match payload:
                 case Received(WorkCalled(item, _, by) as call) if (
                     by.agent == "coder" and item != grant.only
                 ):
-                    raise Broken(f"it acted on another issue: {call}")
+                    raise PropertyViolated(f"it acted on another issue: {call}")
                 case _:
                     pass
         return self.heard
@@ -368,12 +381,14 @@ class WorldOfOneIssue(World):
 
 def compare_runs(seed: int) -> None:
     if (busy := WorldOfOneIssue(seed, 0).play(4)) != (other := WorldOfOneIssue(seed, 1).play(0)):
-        raise Broken(next(f"{a}\n{b}" for a, b in zip(busy, other, strict=True) if a != b))
+        raise PropertyViolated(
+            next(f"{a}\n{b}" for a, b in zip(busy, other, strict=True) if a != b)
+        )
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(8))
-def test_the_token_of_one_issue_shows_only_what_its_readers_may_see(seed: int) -> None:
+def test_issue_scoped_token_reveals_nothing_hidden_and_acts_only_on_its_issue(seed: int) -> None:
     compare_runs(seed)
 
 
@@ -386,11 +401,13 @@ def test_the_token_of_one_issue_shows_only_what_its_readers_may_see(seed: int) -
     ],
     ids=["it sees what its agent sees", "it acts where its agent may"],
 )
-def test_a_token_that_allows_more_is_found(bug: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_rights_check_detects_an_issue_scoped_token_with_planted_extra_rights(
+    bug: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
     for patch in bug:
         monkeypatch.setattr(*patch)
 
-    with pytest.raises(Broken):  # noqa: PT012 any of the seeds may find it
+    with pytest.raises(PropertyViolated):  # noqa: PT012 any of the seeds may find it
         for seed in SEEDS:
             compare_runs(seed)
 
@@ -400,17 +417,17 @@ def compare(seed: int, harness: type[AgentHarness] = AgentHarness) -> None:
     other = World(seed, 1, harness).play(Random(seed).choice((0, 2)))
     for here, there in zip(busy, other, strict=True):
         if here != there:
-            raise Broken(f"the worlds differ:\n{here}\n{there}")
+            raise PropertyViolated(f"the worlds differ:\n{here}\n{there}")
 
 
 @pytest.mark.parametrize("seed", range(48) if LONG else SEEDS)
-def test_an_agent_sees_and_does_only_what_it_may(seed: int) -> None:
+def test_agent_learns_nothing_hidden_and_acts_only_in_permitted_repositories(seed: int) -> None:
     compare(seed)
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(2 * len(CASES)))
-def test_no_member_of_a_group_tells_or_allows_more(seed: int) -> None:
+def test_every_replica_of_a_group_enforces_the_read_and_write_rights_of_an_agent(seed: int) -> None:
     compare(seed, GroupHarness)
 
 
@@ -451,7 +468,7 @@ BUGS: dict[str, tuple[object, str, object]] = {
     "hidden offers are listed": (
         inbox,
         "offers_to",
-        lambda one: sorted(offers.OFFERS.of(one.state)),
+        lambda caller: sorted(offers.OFFERS.of(caller.state)),
     ),
     "hidden links are listed": (handlers, "other_end", lambda _, item: item),
     "who reads may link": (meanings, "thread_for", lambda link, *_: link.source),
@@ -461,9 +478,11 @@ BUGS: dict[str, tuple[object, str, object]] = {
 
 @pytest.mark.long
 @pytest.mark.parametrize("bug", BUGS)
-def test_a_planted_bug_is_found(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_rights_check_detects_a_planted_bug_in_the_access_control_of_agents(
+    bug: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(*BUGS[bug])
 
-    with pytest.raises(Broken):  # noqa: PT012 any of the seeds may find it
+    with pytest.raises(PropertyViolated):  # noqa: PT012 any of the seeds may find it
         for seed in SEEDS:
             compare(seed)

@@ -1,4 +1,4 @@
-"""No command runs with a right that whoever added its line does not have, whoever edits what, in whatever order."""
+"""A command runs only with the rights of the person who added its line, whatever the edits and their order."""
 
 from collections import Counter
 from dataclasses import dataclass
@@ -16,7 +16,7 @@ from bot.record.action import Reply
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided
 from bot.vocabulary import CommentId, Instant
-from tests.replica.harness import ECOSYSTEM, ReplicaHarness, seeded_store
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
 TARGETS = range(100, 106)
 MAY = {"anna", "tom"}
@@ -61,13 +61,13 @@ def store() -> Store:
     issue = "- {number: 31, by: tom, title: A chore}"
     assert issue in ECOSYSTEM
     more = f"- {{numbers: {TARGETS[0]}-{TARGETS[-1]}, by: tom, title: 'Tool {{number}}'}}"
-    return seeded_store(ECOSYSTEM.replace(issue, f"{issue}\n        {more}"))
+    return build_seeded_store(ECOSYSTEM.replace(issue, f"{issue}\n        {more}"))
 
 
 def play(steps: list[Step], order: list[int]) -> tuple[Counter[tuple[str, int]], ReplicaHarness]:
     """What was added by somebody who may have it done; the webhooks come in ``order``."""
     harness = ReplicaHarness(store=store())
-    harness.flow()
+    harness.run_until_idle()
     comments: list[tuple[CommentId, Step]] = []
     wanted: Counter[tuple[str, int]] = Counter()
     for step in steps:
@@ -88,15 +88,15 @@ def play(steps: list[Step], order: list[int]) -> tuple[Counter[tuple[str, int]],
             wanted.update((step.by, target) for target in step.targets if target not in stood)
     hooks = list(harness.world.due_webhooks(harness.now))
     for _, hook in sorted(zip(order, hooks, strict=False), key=lambda pair: pair[0]):
-        harness._doorstep.append(hook)
-        harness.flow()
+        harness._undelivered_webhooks.append(hook)
+        harness.run_until_idle()
     return wanted, harness
 
 
 def ran(harness: ReplicaHarness) -> Counter[tuple[str, int]]:
     """Whose webhook had which link confirmed."""
     found: Counter[tuple[str, int]] = Counter()
-    for decided in (one for one in harness.payloads() if isinstance(one, Decided)):
+    for decided in (payload for payload in harness.payloads() if isinstance(payload, Decided)):
         for action in decided.actions:
             if isinstance(action, Reply):
                 inbound = harness.inbound(decided.cause)
@@ -117,7 +117,7 @@ def ran(harness: ReplicaHarness) -> Counter[tuple[str, int]]:
     ],
     [1, 0, 2, 3, 4, 5, 6],
 )
-def test_each_added_line_runs_once_with_the_right_of_who_added_it(
+def test_each_command_line_runs_once_with_the_rights_of_the_person_who_added_it(
     steps: list[Step], order: list[int]
 ) -> None:
     wanted, harness = play(steps, order)
@@ -125,7 +125,9 @@ def test_each_added_line_runs_once_with_the_right_of_who_added_it(
     assert ran(harness) == wanted
 
 
-def test_it_shows_when_an_edit_runs_what_stood_there(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_rights_check_detects_planted_bug_where_an_edit_runs_existing_commands(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(situation, "find_added_commands", lambda placed, *_: placed)
     steps = [
         Step("stranger", None, (100,), fenced=False, words="Teh tool"),

@@ -1,4 +1,4 @@
-"""Laws of a section in a body: people's words are the same before and after, and no sign of their code is changed."""
+"""Writing a generated section into an issue body keeps people's text, and changes no character of their code."""
 
 from hypothesis import assume, example, given
 from hypothesis import strategies as st
@@ -88,7 +88,9 @@ pieces = st.lists(
 
 @given(bodies, texts)
 @example(f"- x\n{UNENDED}\n    code\n</code>\n</code>\n{EDITED}\n", WRITTEN[0])
-def test_people_have_the_same_words_and_ecos_its_own(body: str, text: str) -> None:
+def test_writing_a_section_keeps_the_human_text_and_the_section_reads_back_intact(
+    body: str, text: str
+) -> None:
     try:
         after = set_section(body, NAME, text)
     except SectionPlacementError:
@@ -99,7 +101,7 @@ def test_people_have_the_same_words_and_ecos_its_own(body: str, text: str) -> No
 
 
 @given(pieces, texts | st.none())
-def test_what_people_have_in_code_stands_byte_for_byte(
+def test_writing_or_removing_a_section_keeps_code_blocks_byte_for_byte(
     drawn: list[tuple[str, str]], text: str | None
 ) -> None:
     body = "\n\n".join(piece for _, piece in drawn)

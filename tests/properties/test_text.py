@@ -1,4 +1,4 @@
-"""Laws of reading: exact offsets, no text too strange, nothing out of a fence, and commands that read back."""
+"""Properties of the text parser: offsets are exact, no input raises, code is ignored, and commands round-trip."""
 
 import re
 
@@ -92,7 +92,7 @@ commands: st.SearchStrategy[Command] = st.one_of(
 
 
 @given(texts)
-def test_words_stand_where_the_offsets_say(source: str) -> None:
+def test_offsets_of_parsed_text_pieces_match_the_source(source: str) -> None:
     for line in parse_markdown(source).lines:
         assert line.text == "".join(piece.text for piece in line.pieces)
         for piece in line.pieces:
@@ -104,7 +104,7 @@ def test_words_stand_where_the_offsets_say(source: str) -> None:
 
 
 @given(texts)
-def test_a_claim_quotes_the_words_that_name_its_item(source: str) -> None:
+def test_offsets_of_a_parsed_link_cover_the_issue_number_in_the_source(source: str) -> None:
     for claim in find_links(source, GRAMMAR):
         words = source[claim.mention.start : claim.mention.end]
         assert str(claim.mention.number) in words
@@ -112,7 +112,7 @@ def test_a_claim_quotes_the_words_that_name_its_item(source: str) -> None:
 
 
 @given(texts)
-def test_any_text_is_read_to_its_end_and_nothing_raises(source: str) -> None:
+def test_any_text_is_parsed_to_its_end_without_an_exception(source: str) -> None:
     document = parse_markdown(source)
     find_links(document, GRAMMAR)
     for placed in parse_commands(document, GRAMMAR):
@@ -123,7 +123,7 @@ def test_any_text_is_read_to_its_end_and_nothing_raises(source: str) -> None:
 
 
 @given(texts)
-def test_an_outline_is_words_in_their_places(source: str) -> None:
+def test_outline_entries_are_plain_text_in_source_order_with_valid_offsets(source: str) -> None:
     entries = read_entries(parse_markdown(source), GRAMMAR, 40)
     for nth, entry in enumerate(entries):
         assert entry.words == to_plain_line(entry.words, 40) != ""
@@ -136,7 +136,7 @@ def test_an_outline_is_words_in_their_places(source: str) -> None:
 
 
 @given(texts)
-def test_nothing_comes_out_of_a_fence(source: str) -> None:
+def test_fenced_code_block_yields_no_links_commands_or_outline(source: str) -> None:
     fence = "`" * (3 + max(map(len, re.findall("`+", source)), default=0))
     fenced = f"{fence}\n{source}\n{fence}"
 
@@ -145,7 +145,7 @@ def test_nothing_comes_out_of_a_fence(source: str) -> None:
 
 
 @given(texts)
-def test_nothing_comes_out_of_a_quote(source: str) -> None:
+def test_block_quote_yields_no_links_commands_or_outline(source: str) -> None:
     quoted = "".join(f"> {row}\n" for row in re.split("\r\n|\n|\r", source))
 
     assert (find_links(quoted, GRAMMAR), parse_commands(quoted, GRAMMAR)) == ((), ())
@@ -153,12 +153,12 @@ def test_nothing_comes_out_of_a_quote(source: str) -> None:
 
 
 @given(texts)
-def test_reading_twice_is_reading_once(source: str) -> None:
+def test_parsing_the_same_text_twice_gives_equal_results(source: str) -> None:
     assert parse_markdown(source) == parse_markdown(source)
 
 
 @given(commands)
-def test_a_command_reads_back(command: Command) -> None:
+def test_canonical_text_of_a_command_parses_to_the_same_command(command: Command) -> None:
     (placed,) = parse_commands(f"/ecos {format_canonical_command(command)}", GRAMMAR)
 
     assert placed.command == command
@@ -166,7 +166,7 @@ def test_a_command_reads_back(command: Command) -> None:
 
 
 @given(st.lists(commands, max_size=10))
-def test_commands_of_one_text_keep_their_order(said: list[Command]) -> None:
+def test_commands_in_a_text_are_parsed_in_order(said: list[Command]) -> None:
     placed = parse_commands(
         "\n".join(f"/ecos {format_canonical_command(command)}" for command in said), GRAMMAR
     )
@@ -175,7 +175,9 @@ def test_commands_of_one_text_keep_their_order(said: list[Command]) -> None:
 
 
 @given(mentions, st.integers(0, 99))
-def test_a_reference_reads_back(mention: Mention, start: int) -> None:
+def test_formatted_issue_reference_parses_to_the_same_reference(
+    mention: Mention, start: int
+) -> None:
     words = f"{mention.owner}/{mention.repo}" if mention.owner else mention.repo or ""
     words += f"#{mention.number}"
 

@@ -1,4 +1,4 @@
-"""Hostile titles, names, notes and URLs stay text on every page: in HTML, SVG and JSON."""
+"""Hostile titles, names, notes and URLs are escaped on every dashboard page: in HTML, SVG and JSON."""
 
 import json
 from html.parser import HTMLParser
@@ -25,12 +25,12 @@ from tests.features.claims.harness import AgentHarness
 from tests.properties.all_pages import (
     CHORE,
     PLAN,
-    Values,
-    fill,
-    fill_runs,
-    of_item,
-    paths,
-    twin,
+    PathParameters,
+    build_item_path_parameters,
+    list_page_paths,
+    populate_agent_runs,
+    populate_dashboard,
+    to_json_path,
 )
 
 MARK = "zq"
@@ -75,10 +75,10 @@ class Markup(HTMLParser):
         raise Injected(data)
 
 
-def written(text: str) -> tuple[Visitor, list[Values]]:
+def written(text: str) -> tuple[Visitor, list[PathParameters]]:
     harness = AgentHarness()
-    session = SessionId(fill(harness, "".join(filter(str.isprintable, text))))
-    of_runs = fill_runs(harness, "".join(filter(str.isprintable, text)))
+    session = SessionId(populate_dashboard(harness, "".join(filter(str.isprintable, text))))
+    of_runs = populate_agent_runs(harness, "".join(filter(str.isprintable, text)))
 
     async def write() -> None:
         doc: Doc[Text] = Doc({"pad": Text(text)}, client_id=7)
@@ -94,7 +94,7 @@ def written(text: str) -> tuple[Visitor, list[Values]]:
     paths = harness.log_calls.build_text(json.dumps([f"PRD/{text}.md"]), repository)
     listed = PlanFilesListed(repository, FileList(harness.now, paths.id))
     harness.run(harness.log_calls.submit("plan-files", listed, (paths,)))
-    harness.flow()
+    harness.run_until_idle()
     # GitHub allows no such login, but no page may rely on that.
     item = harness.id(CHORE)
     CLAIMS.put(
@@ -104,25 +104,36 @@ def written(text: str) -> tuple[Visitor, list[Values]]:
         harness.state.applied,
     )
     anna = Visitor(harness, "anna")
-    edit = next(one for one in anna.json("/deliveries")["deliveries"] if "anna: " in one["what"])
-    examples: list[Values] = [of_item(PLAN), {"session": session}, {"cause": edit["cause"]}]
+    edit = next(
+        delivery
+        for delivery in anna.json("/deliveries")["deliveries"]
+        if "anna: " in delivery["what"]
+    )
+    examples: list[PathParameters] = [
+        build_item_path_parameters(PLAN),
+        {"session": session},
+        {"cause": edit["cause"]},
+    ]
     return anna, [
         *examples,
         *of_runs,
         {"draft": text},
-        *({**one, min(one): text} for one in examples),
+        *({**example, min(example): text} for example in examples),
     ]
 
 
-def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
+def check(anna: Visitor, examples: list[PathParameters], text: str) -> set[str]:
     """Returns the pages that show a stored text."""
     shown = set()
     asked = urlencode(dict.fromkeys(("at", "guid", "repository", "status", text), text))
     typed = urlencode(dict.fromkeys(("q", "repository", "label", "worker", "plan"), text))
-    for page, path in paths(examples):
+    for page, path in list_page_paths(examples):
         queries = ["", f"at={anna.harness.now // 1000 - 1}&status=waiting", asked]
-        for query in (*queries, *(one.format(typed) for one in QUERIES.get(page.path, ()))):
-            answer, data = anna.get(f"{path}?{query}"), anna.get(twin(f"{path}?{query}"))
+        for query in (
+            *queries,
+            *(template.format(typed) for template in QUERIES.get(page.path, ())),
+        ):
+            answer, data = anna.get(f"{path}?{query}"), anna.get(to_json_path(f"{path}?{query}"))
             assert answer.status_code == data.status_code < 500, path
             assert data.headers["content-type"] == "application/json"
             assert data.json()
@@ -133,7 +144,7 @@ def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
             if not query and answer.is_success and MARK in answer.text and MARK in data.text:
                 shown.add(page.path)
     fields = dict.fromkeys(("item", "version", "draft", "profile", "pair", "verdict"), text)
-    for path in (*FORM_HANDLERS, *(one.path for one in list_all_pages() if one.action)):
+    for path in (*FORM_HANDLERS, *(page.path for page in list_all_pages() if page.action)):
         for form in (fields, fields | {"item": "gerivdb/WAZAA/29", "text": text}):
             answer = anna.post(path, **form)
             assert answer.status_code < 500, path
@@ -142,10 +153,10 @@ def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
 
 
 @pytest.mark.parametrize("text", HOSTILE[: None if LONG else 1], ids=HOSTILE.index)
-def test_hostile_text_stays_text(text: str) -> None:
+def test_hostile_text_is_escaped_on_every_dashboard_page(text: str) -> None:
     anna, examples = written(text)
 
-    assert check(anna, examples, text) >= {one.path for one in list_all_pages()} - WITHOUT_TEXTS
+    assert check(anna, examples, text) >= {page.path for page in list_all_pages()} - WITHOUT_TEXTS
     session = anna.json(f"/sessions/{examples[1]['session']}")
     assert (session["item"]["title"], session["pad"]) == (f"{text}.", text)
 
@@ -158,7 +169,7 @@ def test_hostile_text_stays_text(text: str) -> None:
         *("home/needs.html", "actions.html", "filters.html", "master.html", "plan/lines.html"),
     ],
 )
-def test_a_template_that_does_not_escape_is_found(
+def test_injection_check_detects_a_template_without_autoescaping(
     template: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     usual = render.get_template_environment(Language.ENGLISH)

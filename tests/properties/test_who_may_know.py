@@ -1,4 +1,7 @@
-"""Two worlds that differ only in what is hidden: whoever cannot read it sees the same in both, byte for byte."""
+"""What ecos shows in a repository does not depend on a repository that is hidden from its readers.
+
+The tests simulate two worlds that differ only in the hidden repository, and compare the output byte for byte.
+"""
 
 import re
 from dataclasses import dataclass, field
@@ -22,8 +25,8 @@ from bot.record.payload import Decided
 from bot.record.policy import Policy
 from bot.vocabulary import Permission, RepoName, Visibility
 from tests.lab.sandbox.client import START
-from tests.replica.harness import ReplicaHarness, policy, seeded_store
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
+from tests.replica.virtual import SimulationSettings
 
 TURN = 60_000
 """Something is done in the open once a turn, and in hiding half a turn later: so both worlds keep step."""
@@ -31,38 +34,42 @@ HIDDEN = RepoName("gerivdb", "Vault")
 
 
 @dataclass(frozen=True)
-class Secret:
-    """What is hidden in one world. ``doings`` are done there, one a turn; ``exists`` false: nothing is."""
+class HiddenSetup:
+    """The content and activity of the hidden repository in one simulated world."""
 
     exists: bool = True
+    """Whether the hidden repository exists. If it does not, none of the ``doings`` happens."""
     title: str = "Secret keys"
     items: tuple[int, ...] = (7,)
     doings: tuple[str, ...] = ()
+    """What is done in the hidden repository, one entry in each turn."""
 
 
 @dataclass(frozen=True)
-class Open:
-    """What is the same in both: who can read the open repository and who is trusted, and what is said in it.
-
-    ``namesake``: another owner has a public repository of the hidden one's name. Not ``adopted``: ecos only proposes.
-    """
+class VisibleSetup:
+    """What both simulated worlds share: who can read the visible repository, who is trusted, and what is said there."""
 
     here: Visibility = Visibility.PUBLIC
     there: Visibility = Visibility.PRIVATE
     alias: bool = False
     hidden_master: bool = False
     namesake: bool = False
+    """Whether another owner has a public repository with the name of the hidden one."""
     adopted: bool = True
+    """Whether the owners have adopted ecos. If they have not, ecos only makes proposals."""
     said: tuple[tuple[str, int, str], ...] = field(default=())
     personal: bool = False
     """Whether the owner is a person, with ``trust_same_readers``. Rita never reads the hidden repository."""
 
 
 @cache
-def store_of(
-    here: Visibility, there: Visibility, namesake: bool, secret: Secret, personal: bool = False
+def build_github_store(
+    here: Visibility, there: Visibility, namesake: bool, secret: HiddenSetup, personal: bool = False
 ) -> Store:
-    items = ", ".join(f"{{number: {one}, by: anna, title: {secret.title}}}" for one in secret.items)
+    """Return the data of a simulated GitHub in which WAZAA has the visibility ``here``, and Vault has ``there``."""
+    items = ", ".join(
+        f"{{number: {number}, by: anna, title: {secret.title}}}" for number in secret.items
+    )
     vault = f"""
     gerivdb/Vault:
       visibility: {there}
@@ -75,7 +82,7 @@ def store_of(
       roles: {anna: admin}
       issues: [{number: 7, by: anna, title: An open vault}]
 """
-    return seeded_store(f"""
+    return build_seeded_store(f"""
 name: two worlds
 ecosystem:
   app: ecos
@@ -99,7 +106,8 @@ expect: []
 """)
 
 
-def policy_of(opened: Open) -> Policy:
+def build_visible_setup_policy(opened: VisibleSetup) -> Policy:
+    """Return the policy of ecos that the setup ``opened`` describes."""
     return parse_policy(
         Entry(
             {
@@ -117,10 +125,12 @@ def policy_of(opened: Open) -> Policy:
     )
 
 
-def played(opened: Open, secret: Secret) -> ReplicaHarness:
+def played(opened: VisibleSetup, secret: HiddenSetup) -> ReplicaHarness:
     harness = ReplicaHarness(
-        policy=policy_of(opened),
-        store=store_of(opened.here, opened.there, opened.namesake, secret, opened.personal),
+        policy=build_visible_setup_policy(opened),
+        store=build_github_store(
+            opened.here, opened.there, opened.namesake, secret, opened.personal
+        ),
     )
     start = harness.now
     for turn in range(max(len(opened.said), len(secret.doings))):
@@ -130,11 +140,11 @@ def played(opened: Open, secret: Secret) -> ReplicaHarness:
         harness.wait(TURN // 2)
         for doing in secret.doings[turn : turn + 1] if secret.exists else ():
             do_in_hiding(harness, doing)
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
-def seen(opened: Open, secret: Secret) -> list[str]:
+def seen(opened: VisibleSetup, secret: HiddenSetup) -> list[str]:
     return deeds(played(opened, secret))
 
 
@@ -143,7 +153,7 @@ def deeds(harness: ReplicaHarness) -> list[str]:
     here = harness.id("WAZAA#29").repo
     return [
         f"{deed.kind} #{deed.number}: {re.sub('ecos:(reply|counted)( [0-9a-f]+)+', 'ecos:reply', deed.content)}"
-        for deed in harness.deeds()
+        for deed in harness.iter_app_writes()
         if deed.repo == here and deed.by == "ecos[bot]"
     ]
 
@@ -169,9 +179,9 @@ def decided(harness: ReplicaHarness) -> list[str]:
     here = harness.id("WAZAA#29").repo
     return [
         get_write_kind(action).target(action)
-        for one in harness.payloads()
-        if isinstance(one, Decided)
-        for action in one.actions
+        for payload in harness.payloads()
+        if isinstance(payload, Decided)
+        for action in payload.actions
         if action.item.repo == here
     ]
 
@@ -242,7 +252,7 @@ said = st.tuples(
     st.sampled_from(("anna", "tom", "rita")), st.sampled_from((29, 30, 7, 0, -29, -30)), texts
 )
 opened = st.builds(
-    Open,
+    VisibleSetup,
     here=st.sampled_from(Visibility),
     there=st.sampled_from((Visibility.PRIVATE, Visibility.INTERNAL)),
     alias=st.booleans(),
@@ -251,9 +261,9 @@ opened = st.builds(
     adopted=st.booleans(),
     personal=st.booleans(),
     said=st.lists(said, min_size=1, max_size=5).map(tuple),
-).filter(lambda one: one.there is Visibility.PRIVATE or one.here is Visibility.PUBLIC)
+).filter(lambda setup: setup.there is Visibility.PRIVATE or setup.here is Visibility.PUBLIC)
 secrets = st.builds(
-    Secret,
+    HiddenSetup,
     exists=st.booleans(),
     title=st.sampled_from(("Secret keys", "Other keys")),
     items=st.sampled_from(((7,), (7, 8), (8,))),
@@ -269,35 +279,41 @@ secrets = st.builds(
         ("- [ ] #7\n- [ ] Friend#1", "- [ ] #7\n- [ ] Friend#1\n\nFriend#1 → #7"),
     ],
 )
-def test_proposal_counts_an_item_that_is_blocked_without_a_new_link(texts):
+def test_adoption_proposal_counts_an_issue_that_becomes_blocked_without_a_new_link(texts):
     edits = tuple(("anna", -30, text) for text in texts)
     said = (("anna", 29, "Depends on typo#1"), *edits)
-    written = seen(Open(adopted=False, said=said), Secret())
+    written = seen(VisibleSetup(adopted=False, said=said), HiddenSetup())
     assert "items with the label `blocked`: 2" in written[-1]
 
 
 @given(opened, secrets, secrets)
-@example(Open(said=(("tom", 29, "/ecos status Vault#7"),)), Secret(), Secret(exists=False))
 @example(
-    Open(namesake=True, said=(("tom", 29, "Uses Vault#7\n\n/ecos why"),)),
-    Secret(),
-    Secret(exists=False),
+    VisibleSetup(said=(("tom", 29, "/ecos status Vault#7"),)),
+    HiddenSetup(),
+    HiddenSetup(exists=False),
 )
 @example(
-    Open(said=(("tom", 29, "Depends on Vault #7\n\n/ecos why"),)), Secret(), Secret(items=(8,))
+    VisibleSetup(namesake=True, said=(("tom", 29, "Uses Vault#7\n\n/ecos why"),)),
+    HiddenSetup(),
+    HiddenSetup(exists=False),
 )
 @example(
-    Open(adopted=False, hidden_master=True, said=(("tom", 29, "Depends on #30"),)),
-    Secret(doings=("See WAZAA#29", "/ecos link WAZAA#30 as needed-by")),
-    Secret(exists=False),
+    VisibleSetup(said=(("tom", 29, "Depends on Vault #7\n\n/ecos why"),)),
+    HiddenSetup(),
+    HiddenSetup(items=(8,)),
 )
 @example(
-    Open(adopted=False, said=(("anna", 29, "Depends on gerivdb/Vault#7"),)),
-    Secret(doings=("rename",)),
-    Secret(exists=False),
+    VisibleSetup(adopted=False, hidden_master=True, said=(("tom", 29, "Depends on #30"),)),
+    HiddenSetup(doings=("See WAZAA#29", "/ecos link WAZAA#30 as needed-by")),
+    HiddenSetup(exists=False),
 )
 @example(
-    Open(
+    VisibleSetup(adopted=False, said=(("anna", 29, "Depends on gerivdb/Vault#7"),)),
+    HiddenSetup(doings=("rename",)),
+    HiddenSetup(exists=False),
+)
+@example(
+    VisibleSetup(
         adopted=False,
         said=(
             ("anna", 29, "Depends on gerivdb/Vault#7"),
@@ -305,35 +321,35 @@ def test_proposal_counts_an_item_that_is_blocked_without_a_new_link(texts):
             ("anna", 29, "See gerivdb/Vault#7."),
         ),
     ),
-    Secret(),
-    Secret(exists=False),
+    HiddenSetup(),
+    HiddenSetup(exists=False),
 )
 @example(
-    Open(
+    VisibleSetup(
         here=Visibility.PRIVATE,
         adopted=False,
         personal=True,
         said=(("anna", 29, "/ecos why GERIVDB/vault#7"),),
     ),
-    Secret(items=(8,)),
-    Secret(exists=False),
+    HiddenSetup(items=(8,)),
+    HiddenSetup(exists=False),
 )
 @example(
-    Open(here=Visibility.PRIVATE, said=(("anna", 29, "nothing"),)),
-    Secret(doings=("Depends on gerivdb/WAZAA#29",)),
-    Secret(exists=False),
+    VisibleSetup(here=Visibility.PRIVATE, said=(("anna", 29, "nothing"),)),
+    HiddenSetup(doings=("Depends on gerivdb/WAZAA#29",)),
+    HiddenSetup(exists=False),
 )
 @example(
-    Open(
+    VisibleSetup(
         here=Visibility.PRIVATE,
         personal=True,
         said=(("tom", 29, "Depends on gerivdb/Vault#7"),) * 3,
     ),
-    Secret(doings=("join", "See gerivdb/WAZAA#29", "leave")),
-    Secret(exists=False),
+    HiddenSetup(doings=("join", "See gerivdb/WAZAA#29", "leave")),
+    HiddenSetup(exists=False),
 )
-def test_what_a_reader_sees_does_not_depend_on_what_is_hidden_from_them(
-    opened: Open, one: Secret, other: Secret
+def test_writes_and_api_calls_in_a_visible_repository_do_not_depend_on_a_hidden_repository(
+    opened: VisibleSetup, one: HiddenSetup, other: HiddenSetup
 ) -> None:
     worlds = [played(opened, secret) for secret in (one, other)]
     for look in (deeds, asked, decided):
@@ -341,10 +357,10 @@ def test_what_a_reader_sees_does_not_depend_on_what_is_hidden_from_them(
         assert first == second
 
 
-def leak(room: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
-    """There everybody may know of everything."""
-    for name in vars(room).keys() & {"may_know", "may_know_in_reach", "may_name"}:
-        monkeypatch.setattr(room, name, lambda *_: True)
+def disable_visibility_checks(module: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Patch the visibility checks in ``module`` so that everybody may know of everything."""
+    for name in vars(module).keys() & {"may_know", "may_know_in_reach", "may_name"}:
+        monkeypatch.setattr(module, name, lambda *_: True)
 
 
 @pytest.mark.parametrize(
@@ -357,49 +373,53 @@ def leak(room: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
         ("Depends on gerivdb/Vault#7", (audience, visibility)),
     ],
 )
-def test_it_shows_when_a_name_is_let_slip(
+def test_leak_check_detects_a_planted_leak_of_a_hidden_repository_name(
     text: str, leaks: tuple[ModuleType, ...], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    opened = Open(said=(("tom", 29, text),))
-    assert seen(opened, Secret()) == seen(opened, Secret(exists=False))
+    opened = VisibleSetup(said=(("tom", 29, text),))
+    assert seen(opened, HiddenSetup()) == seen(opened, HiddenSetup(exists=False))
 
     for room in leaks:
-        leak(room, monkeypatch)
-    assert seen(opened, Secret()) != seen(opened, Secret(exists=False))
+        disable_visibility_checks(room, monkeypatch)
+    assert seen(opened, HiddenSetup()) != seen(opened, HiddenSetup(exists=False))
 
 
-def test_it_shows_when_a_proposal_counts_what_is_hidden(monkeypatch: pytest.MonkeyPatch) -> None:
-    opened = Open(adopted=False, said=(("tom", 29, "Depends on #30"),))
-    secret = Secret(doings=("See WAZAA#29",))
-    assert seen(opened, secret) == seen(opened, Secret(exists=False))
+def test_leak_check_detects_an_adoption_proposal_that_counts_hidden_items(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    opened = VisibleSetup(adopted=False, said=(("tom", 29, "Depends on #30"),))
+    secret = HiddenSetup(doings=("See WAZAA#29",))
+    assert seen(opened, secret) == seen(opened, HiddenSetup(exists=False))
 
     for room in (audience, visibility):
-        leak(room, monkeypatch)
-    assert seen(opened, secret) != seen(opened, Secret(exists=False))
+        disable_visibility_checks(room, monkeypatch)
+    assert seen(opened, secret) != seen(opened, HiddenSetup(exists=False))
 
 
-def test_it_shows_when_what_is_hidden_makes_ecos_look(monkeypatch: pytest.MonkeyPatch) -> None:
-    opened = Open(said=(("tom", 29, "Depends on #30"),))
-    worlds = (Secret(doings=("See WAZAA#29",)), Secret(exists=False))
-    one, other = (asked(played(opened, secret)) for secret in worlds)
-    assert one == other
+def test_leak_check_detects_api_calls_caused_by_hidden_activity(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    opened = VisibleSetup(said=(("tom", 29, "Depends on #30"),))
+    worlds = (HiddenSetup(doings=("See WAZAA#29",)), HiddenSetup(exists=False))
+    first, second = (asked(played(opened, secret)) for secret in worlds)
+    assert first == second
 
-    leak(visibility, monkeypatch)
-    one, other = (asked(played(opened, secret)) for secret in worlds)
-    assert one != other
+    disable_visibility_checks(visibility, monkeypatch)
+    first, second = (asked(played(opened, secret)) for secret in worlds)
+    assert first != second
 
 
-def test_a_name_leaves_the_open_comment_when_its_repository_is_hidden() -> None:
+def test_public_rollup_stops_naming_a_repository_that_becomes_private() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
-    harness.flow()
-    assert "Shop" in harness.shown("WAZAA#29")[0]
+    harness.run_until_idle()
+    assert "Shop" in harness.list_roll_up_texts("WAZAA#29")[0]
 
     harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "Shop" not in harness.shown("WAZAA#29")[0]
-    assert "FLUENCE" in harness.shown("WAZAA#29")[0]
+    assert "Shop" not in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "FLUENCE" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
 FLUENCE = RepoName("gerivdb", "FLUENCE")
@@ -407,95 +427,100 @@ FLUENCE = RepoName("gerivdb", "FLUENCE")
 
 def kinds(harness: ReplicaHarness, number: int, start: int) -> list[str]:
     """What the App did there since its ``start``-th deed."""
-    return [deed.kind for deed in [*harness.deeds()][start:] if deed.number == number]
+    return [deed.kind for deed in [*harness.iter_app_writes()][start:] if deed.number == number]
 
 
-def test_a_comment_that_named_what_is_hidden_is_not_edited_but_goes() -> None:
-    harness = ReplicaHarness(policy=policy(blocked_label=None))
+def test_rollup_naming_a_newly_private_repository_is_recreated_instead_of_edited() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(blocked_label=None))
     harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
-    harness.flow()
+    harness.run_until_idle()
     (before,) = harness.own_comments("WAZAA#29")
-    start = len([*harness.deeds()])
+    start = len([*harness.iter_app_writes()])
 
     harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-    harness.flow()
+    harness.run_until_idle()
 
     assert kinds(harness, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
     (after,) = harness.own_comments("WAZAA#29")
     assert after.id != before.id
 
     harness.act(acts.CloseIssue("anna", FLUENCE, 20))
-    harness.flow()
-    assert [one.id for one in harness.own_comments("WAZAA#29")] == [after.id], "edited as ever"
+    harness.run_until_idle()
+    assert [comment.id for comment in harness.own_comments("WAZAA#29")] == [after.id], (
+        "edited as ever"
+    )
 
 
-def test_what_an_older_version_of_the_comment_named_counts_as_well() -> None:
-    harness = ReplicaHarness(policy=policy(blocked_label=None))
+def test_rollup_is_recreated_when_its_edit_history_names_a_newly_private_repository() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(blocked_label=None))
     said = harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
-    harness.flow()
+    harness.run_until_idle()
     harness.edit("anna", said, "Uses FLUENCE#20")
-    harness.flow()
+    harness.run_until_idle()
     (before,) = harness.own_comments("WAZAA#29")
     assert "Shop" not in before.body
-    start = len([*harness.deeds()])
+    start = len([*harness.iter_app_writes()])
 
     harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-    harness.flow()
+    harness.run_until_idle()
 
     assert kinds(harness, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
 
 
-def test_a_reply_that_named_what_is_hidden_is_taken_back_and_others_stay() -> None:
-    harness = ReplicaHarness(policy=policy(blocked_label=None))
+def test_only_replies_naming_a_newly_private_repository_are_deleted() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(blocked_label=None))
     harness.say("anna", "WAZAA#31", "/ecos link partner/Shop#5")
     harness.say("anna", "WAZAA#31", "/ecos help")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#31", "/ecos unlink partner/Shop#5")
-    harness.flow()
+    harness.run_until_idle()
     linked, other, unlinked = harness.own_comments("WAZAA#31")
     assert "Shop" in linked.body
     assert "Shop" in unlinked.body
 
     harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert [one.id for one in harness.own_comments("WAZAA#31")] == [other.id]
+    assert [comment.id for comment in harness.own_comments("WAZAA#31")] == [other.id]
     assert not harness.state.spoken
 
 
-def test_a_name_behind_two_corners_takes_the_comment_along() -> None:
-    harness = ReplicaHarness(policy=policy(blocked_label=None))
+def test_rollup_is_recreated_when_an_indirect_blockers_owner_uninstalls_the_app() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(blocked_label=None))
     harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
     harness.say("anna", "FLUENCE#20", "Depends on partner/Shop#5")
-    harness.flow()
-    assert "Shop" in harness.shown("WAZAA#29")[0]
-    start = len([*harness.deeds()])
+    harness.run_until_idle()
+    assert "Shop" in harness.list_roll_up_texts("WAZAA#29")[0]
+    start = len([*harness.iter_app_writes()])
 
     harness.act(acts.Uninstall("anna", "partner"))
-    harness.flow()
+    harness.run_until_idle()
 
     assert kinds(harness, 29, start) == ["comment-deleted", "comment-created", "comment-pinned"]
-    assert "Shop" not in harness.shown("WAZAA#29")[0]
+    assert "Shop" not in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
 @pytest.mark.long
-def test_whenever_the_process_dies_one_comment_stands_anew_and_none_was_edited() -> None:
-    def life(course: Course) -> ReplicaHarness:
-        harness = ReplicaHarness(course, policy=policy(blocked_label=None))
+def test_rollup_naming_a_newly_private_repository_is_recreated_once_despite_any_crash() -> None:
+    def life(course: SimulationSettings) -> ReplicaHarness:
+        harness = ReplicaHarness(course, policy=build_test_policy(blocked_label=None))
         harness.say("anna", "WAZAA#29", "Uses partner/Shop#5 and FLUENCE#20")
-        harness.flow()
+        harness.run_until_idle()
         return harness
 
     def hidden(harness: ReplicaHarness) -> ReplicaHarness:
         harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-        return harness.flow()
+        return harness.run_until_idle()
 
-    first, last = len(life(Course()).effects), len(hidden(life(Course())).effects)
+    first, last = (
+        len(life(SimulationSettings()).effects),
+        len(hidden(life(SimulationSettings())).effects),
+    )
     for moment in range(first, last):
         for kept in (0.0, 1.0):
-            harness = hidden(life(Course(crashes=frozenset({moment}), kept=kept)))
+            harness = hidden(life(SimulationSettings(crashes=frozenset({moment}), kept=kept)))
             assert harness.crashes
-            deeds = [deed.kind for deed in harness.deeds()]
+            deeds = [deed.kind for deed in harness.iter_app_writes()]
             assert "comment-edited" not in deeds
             assert deeds.count("comment-created") == 2
             (comment,) = harness.own_comments("WAZAA#29")
@@ -503,32 +528,32 @@ def test_whenever_the_process_dies_one_comment_stands_anew_and_none_was_edited()
             assert harness.world.store.pinned_on(harness.id("WAZAA#29")) == comment
 
 
-def test_what_was_public_once_tells_nothing_after_it_was_hidden() -> None:
+def test_closing_a_blocker_that_became_private_causes_no_public_write() -> None:
     def deeds(*, closed: bool) -> list[tuple[str, str]]:
         harness = ReplicaHarness()
         harness.say("tom", "WAZAA#30", "Depends on FLUENCE#20")
-        harness.flow()
+        harness.run_until_idle()
         assert harness.labels("WAZAA#30") == ["blocked"]
         harness.act(acts.ChangeVisibility("anna", FLUENCE, Visibility.PRIVATE))
-        harness.flow()
+        harness.run_until_idle()
         if closed:
             harness.act(acts.CloseIssue("anna", FLUENCE, 20))
-        harness.flow()
-        return [(deed.kind, deed.content) for deed in harness.deeds()]
+        harness.run_until_idle()
+        return [(deed.kind, deed.content) for deed in harness.iter_app_writes()]
 
     shown = deeds(closed=False)
     assert ("label-removed", "blocked") not in shown, "it waits as for a missing item"
     assert [deed for deed in deeds(closed=True) if deed[0] != "issue-closed"] == shown
 
 
-def test_what_an_installation_took_along_is_shown_no_more() -> None:
+def test_uninstalling_from_a_blockers_owner_removes_the_rollup_but_keeps_blocked_label() -> None:
     harness = ReplicaHarness()
     harness.say("tom", "WAZAA#29", "Depends on partner/Shop#5")
-    harness.flow()
+    harness.run_until_idle()
     assert harness.labels("WAZAA#29") == ["blocked"]
 
     harness.act(acts.Uninstall("anna", "partner"))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert harness.shown("WAZAA#29") == []
+    assert harness.list_roll_up_texts("WAZAA#29") == []
     assert harness.labels("WAZAA#29") == ["blocked"], "its text still names a blocker"

@@ -1,4 +1,7 @@
-"""Text counts by the right of who wrote it: after each step of any play, what ecos shows is what the promise says."""
+"""A link in a text counts only if its author had the right to make it, or somebody with that right confirmed it.
+
+After each step of a random sequence, what ecos shows is compared with a reference model of that promise.
+"""
 
 import re
 from dataclasses import replace
@@ -21,14 +24,14 @@ from tests.properties.lattice import (
     REPOS,
     SEE,
     USES,
-    Ledger,
     Link,
-    Setting,
+    LinkOracle,
     Step,
-    name,
-    policy_of,
-    store_of,
-    text_of,
+    WorldSetup,
+    build_sandbox_store,
+    build_setup_policy,
+    format_item_reference,
+    render_link_text,
 )
 from tests.replica.harness import ReplicaHarness
 
@@ -39,17 +42,19 @@ GAP = 90_000
 class Play:
     """One world in which the steps are done; ``other``: whoever has no right writes something else."""
 
-    def __init__(self, setting: Setting, *, other: bool = False) -> None:
-        self.harness = ReplicaHarness(policy=policy_of(setting), store=store_of(setting))
-        self.ledger = Ledger(setting)
+    def __init__(self, setting: WorldSetup, *, other: bool = False) -> None:
+        self.harness = ReplicaHarness(
+            policy=build_setup_policy(setting), store=build_sandbox_store(setting)
+        )
+        self.ledger = LinkOracle(setting)
         self.other = other
         self.comments: list[tuple[int, CommentId]] = []
         self.asked: dict[CommentId, list[str]] = {}
-        self.items = {self.harness.id(name(nth)): nth for nth in range(len(ITEMS))}
+        self.items = {self.harness.id(format_item_reference(nth)): nth for nth in range(len(ITEMS))}
         self.settle()
 
     def settle(self) -> None:
-        self.harness.flow()
+        self.harness.run_until_idle()
         self.harness.wait(GAP)
 
     def do(self, step: Step, nth: int) -> None:
@@ -69,26 +74,38 @@ class Play:
         own_pull = (
             about_pull and by == ledger.setting.bodies[PULL][0]
         )  # its author may make it wait
-        claims = step.instead if self.other and not (ledger.may(by, at) or own_pull) else step.says
+        claims = (
+            step.instead
+            if self.other and not (ledger.has_triage_at(by, at) or own_pull)
+            else step.says
+        )
         match step.what:
             case "write":
-                made = self.harness.say(by, name(item), text_of(item, claims, nth))
+                made = self.harness.say(
+                    by, format_item_reference(item), render_link_text(item, claims, nth)
+                )
                 self.comments.append((item, made))
                 ledger.write(by, (item, made), claims, nth)
             case "body":
-                self.harness.act(acts.EditIssue(by, repo, number, body=text_of(item, claims, nth)))
+                self.harness.act(
+                    acts.EditIssue(by, repo, number, body=render_link_text(item, claims, nth))
+                )
                 ledger.write(by, (item, 0), claims, nth)
             case "title":
                 self.harness.act(acts.EditIssue(by, repo, number, title=f"Title {nth}"))
             case "edit" if comment:
-                self.harness.edit(by, CommentId(comment), text_of(place, claims, nth))
+                self.harness.edit(by, CommentId(comment), render_link_text(place, claims, nth))
                 ledger.write(by, (place, comment), claims, nth)
             case "delete" if comment:
                 self.harness.act(acts.DeleteComment(by, CommentId(comment)))
                 self.comments.remove((place, CommentId(comment)))
                 ledger.delete(by, (place, comment))
             case "confirm":
-                asked = self.harness.say(by, name(item), f"/ecos confirm {name(step.other)}")
+                asked = self.harness.say(
+                    by,
+                    format_item_reference(item),
+                    f"/ecos confirm {format_item_reference(step.other)}",
+                )
                 done = ledger.confirm(by, item, step.other)
                 face = ["eyes", "rocket" if done else "confused"]
                 self.asked[asked] = [] if by == BOT else face
@@ -110,14 +127,16 @@ class Play:
     def native(self) -> set[Link]:
         known, at = self.harness.world.store.relations, self.items
         parts = {(at[child], PART, at[parent]) for child, parent in known.parents.items()}
-        waits = {(at[one], DEPENDS, at[on]) for one, ons in known.blockers.items() for on in ons}
+        waits = {
+            (at[blocked], DEPENDS, at[on]) for blocked, ons in known.blockers.items() for on in ons
+        }
         return parts | waits
 
     def labelled(self) -> set[int]:
-        return {nth for nth in range(len(ITEMS)) if self.harness.labels(name(nth))}
+        return {nth for nth in range(len(ITEMS)) if self.harness.labels(format_item_reference(nth))}
 
     def parts(self) -> list[str]:
-        shown = self.harness.shown(name(0))
+        shown = self.harness.list_roll_up_texts(format_item_reference(0))
         return shown[0].split("\n\n") if shown else []
 
     def named(self, section: str) -> set[int]:
@@ -131,7 +150,7 @@ class Play:
             at
             for repo, number in NAME.findall("\n".join(found))
             for item, at in self.items.items()
-            if self.harness.written(item) == f"{repo}#{number}"
+            if self.harness.format_issue_name(item) == f"{repo}#{number}"
         }
 
     def heads(self, section: str) -> set[int]:
@@ -144,7 +163,7 @@ class Play:
             for row in rows
             for repo, number in NAME.findall(row)[:1]
             for item, at in self.items.items()
-            if self.harness.written(item) == f"{repo}#{number}"
+            if self.harness.format_issue_name(item) == f"{repo}#{number}"
         }
 
     def check(self) -> None:
@@ -154,15 +173,17 @@ class Play:
         assert self.links(confirmed=False) == confirmed | mentions
         assert self.native() == ledger.mirrored()
         assert self.labelled() == ledger.blocked()
-        self.check_roll_up(ledger.shown(confirmed), ledger.shown(mentions))
+        self.check_roll_up(
+            ledger.list_visible_at_master(confirmed), ledger.list_visible_at_master(mentions)
+        )
 
     def check_roll_up(self, counted: set[int], mentioned: set[int]) -> None:
         ledger = self.ledger
-        work = {one for one in counted if (one, PART, 0) in ledger.confirmed()}
+        work = {item for item in counted if (item, PART, 0) in ledger.confirmed()}
         linked = {
             end for a, said, b in ledger.confirmed() if said in (PART, DEPENDS) for end in (a, b)
         }
-        visible = {one for one in linked if ledger.setting.may_be_named(ITEMS[one][0], 0)}
+        visible = {item for item in linked if ledger.setting.may_be_named(ITEMS[item][0], 0)}
         assert bool(self.parts()) is bool(counted or mentioned)
         assert self.heads(WAITING) & work == ledger.blocked(0) & work
         assert not self.heads("**Ready**") & ledger.blocked(0)
@@ -171,8 +192,12 @@ class Play:
         assert counted <= self.named(ALL) <= counted | visible | {0}
 
     def check_answers(self) -> None:
-        assert {one: self.harness.reactions(one) for one in self.asked} == self.asked
-        replies = [one for nth in range(len(ITEMS)) for one in self.harness.said(name(nth))]
+        assert {comment: self.harness.reactions(comment) for comment in self.asked} == self.asked
+        replies = [
+            reply
+            for nth in range(len(ITEMS))
+            for reply in self.harness.list_reply_texts(format_item_reference(nth))
+        ]
         assert len(replies) == sum(map(bool, self.asked.values()))
 
     def outside(self) -> tuple[list[str], list[str]]:
@@ -182,7 +207,7 @@ class Play:
         """
         deeds: list[str] = []
         roll_ups = [""]
-        for deed in self.harness.deeds():
+        for deed in self.harness.iter_app_writes():
             if "<!-- ecos:links" in deed.content:
                 shown = "" if deed.kind == "comment-deleted" else counted(deed.content)
                 roll_ups += [shown] if shown != roll_ups[-1] else []
@@ -215,9 +240,9 @@ roles = st.one_of(
     st.just((RISING,) * 3),
     st.just((RISING, RISING[::-1], RISING)),
     st.tuples(*[st.permutations(RISING)] * 3),
-).map(lambda each: tuple((*one,) for one in zip(*each, strict=True)))
+).map(lambda each: tuple((*person_roles,) for person_roles in zip(*each, strict=True)))
 grounds = st.builds(
-    Setting,
+    WorldSetup,
     visibility=st.tuples(*[st.sampled_from(Visibility)] * 2, st.just(Visibility.PUBLIC)),
     trust=st.booleans(),
     roles=roles.map(lambda people: (*people, (Permission.WRITE,) * 3)),
@@ -225,10 +250,10 @@ grounds = st.builds(
 )
 
 
-def steps(one: int, relations: tuple[str, str]) -> st.SearchStrategy[Step]:
-    """Between the master issue and ``one``, so that what is done meets; what names itself says nothing."""
-    says = st.sampled_from(((), *(((said, 0), (said, one)) for said in relations)))
-    ends = st.sampled_from(((0, one), (one, 0)))
+def steps(item: int, relations: tuple[str, str]) -> st.SearchStrategy[Step]:
+    """Between the master issue and ``item``, so that what is done meets; what names itself says nothing."""
+    says = st.sampled_from(((), *(((said, 0), (said, item)) for said in relations)))
+    ends = st.sampled_from(((0, item), (item, 0)))
     return ends.flatmap(
         lambda pair: st.builds(
             Step,
@@ -245,10 +270,10 @@ def steps(one: int, relations: tuple[str, str]) -> st.SearchStrategy[Step]:
 
 
 DOINGS = (*["confirm"] * 5, *["edit"] * 5, *["write"] * 2, "body", "title", "delete", "role")
-OPEN = Setting(
+OPEN = WorldSetup(
     (Visibility.PUBLIC,) * 3,
     trust=False,
-    roles=tuple((one,) * 3 for one in (*RISING, Permission.WRITE)),
+    roles=tuple((role,) * 3 for role in (*RISING, Permission.WRITE)),
     bodies=(("anna", ()),) * len(ITEMS),
 )
 plays = (
@@ -287,8 +312,8 @@ plays = (
     ],
 )
 @example(OPEN, [Step("write", "anna", PULL, says=((DEPENDS, 0), (USES, 1))), Step("delete", BOT)])
-def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
-    setting: Setting, steps: list[Step]
+def test_link_counts_only_if_an_authorized_user_wrote_or_confirmed_it(
+    setting: WorldSetup, steps: list[Step]
 ) -> None:
     play = Play(setting)
     play.check()
@@ -298,7 +323,7 @@ def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
     play.check_answers()
 
 
-def test_a_bot_that_edits_a_description_brings_about_no_check() -> None:
+def test_dependency_added_to_pull_request_description_by_a_bot_causes_no_write() -> None:
     play = Play(OPEN)
     before = play.outside()
 
@@ -315,15 +340,15 @@ def test_a_bot_that_edits_a_description_brings_about_no_check() -> None:
 @example(
     OPEN, [Step("write", "rita", 2, says=((PART, 0),)), Step("edit", "wim", says=((PART, 0),))]
 )
-def test_who_has_no_right_changes_nothing_but_the_list_of_mentions(
-    setting: Setting, steps: list[Step]
+def test_text_of_unauthorized_users_changes_only_the_list_of_unconfirmed_mentions(
+    setting: WorldSetup, steps: list[Step]
 ) -> None:
-    one, other = Play(setting), Play(setting, other=True)
+    original, other = Play(setting), Play(setting, other=True)
     for nth, step in enumerate(steps):
-        for play in (one, other):
+        for play in (original, other):
             # who confirms it makes it count
-            if step.what != "confirm" or not play.ledger.may(step.by, step.item):
+            if step.what != "confirm" or not play.ledger.has_triage_at(step.by, step.item):
                 play.do(step, nth)
-    assert one.outside() == other.outside()
-    assert one.native() == other.native()
-    assert one.labelled() == other.labelled()
+    assert original.outside() == other.outside()
+    assert original.native() == other.native()
+    assert original.labelled() == other.labelled()

@@ -1,6 +1,7 @@
-"""P17: no words of an outsider or of an agent reach an agent unmarked, whatever is edited, quoted or transferred.
+"""P17: text of an outsider or an agent reaches an agent only with its origin marked.
 
-Each text has a word of its own that tells who wrote it. Every tool is called, and every event is read.
+This holds after edits, quotes and transfers too. Each text contains a unique word that tells who wrote it.
+Every tool is called, and every event is read.
 """
 
 import json
@@ -30,9 +31,9 @@ from bot.state.fold import facts
 from bot.text.hidden import QUOTE_MARK
 from bot.vocabulary import CommentId, Permission
 from tests.conftest import LONG
-from tests.features.claims.harness import grant_of
-from tests.features.claims.test_agent_rules import LABEL, STRICT, harness_with, rest
-from tests.replica.harness import place
+from tests.features.claims.harness import build_grant
+from tests.features.claims.test_agent_rules import LABEL, STRICT, harness_with, wait_for_poll
+from tests.replica.harness import parse_issue_name
 
 PLAN, PULL, CHORE = "WAZAA#29", "WAZAA#30", "WAZAA#31"
 OUTSIDER, MAINTAINER, BOT = "rita", "anna", "renobot"
@@ -67,7 +68,9 @@ class World:
     def __init__(self, seed: int) -> None:
         self.dice, self.numbers, self.strict = Random(seed), count(), seed % 4 != 2
         self.harness = harness_with(STRICT if self.strict else {}, polls=seed % 2 == 1)
-        self.harness.act(acts.SetRole(MAINTAINER, place("FLUENCE#1").repo, BOT, Permission.WRITE))
+        self.harness.act(
+            acts.SetRole(MAINTAINER, parse_issue_name("FLUENCE#1").repo, BOT, Permission.WRITE)
+        )
         self.items, self.approved, self.seen = [CHORE], set[str](), set[str]()
         self.tokens: dict[str, int] = {}
 
@@ -82,7 +85,7 @@ class World:
         return self.text("agent" if "WAZAA" in item else "outsider")
 
     def do(self, act: Any, by: str, item: str, *more: Any) -> None:
-        self.harness.act(act(by, place(item).repo, place(item).number, *more))
+        self.harness.act(act(by, parse_issue_name(item).repo, parse_issue_name(item).number, *more))
 
     def opened(self, by: str, repo: str, writer: str) -> str:
         item = self.harness.open(by, repo, self.word(writer), self.text(writer))
@@ -106,7 +109,7 @@ class World:
 
     def edited_after_approval(self) -> str:
         item = self.opened(OUTSIDER, "WAZAA", "outsider")
-        rest(self.harness)
+        wait_for_poll(self.harness)
         self.approve(item)
         self.look(item)
         self.edit(OUTSIDER, item, "outsider")
@@ -114,7 +117,7 @@ class World:
 
     def edited_before_approval(self) -> str:
         item = self.opened(OUTSIDER, "WAZAA", "outsider")
-        rest(self.harness)
+        wait_for_poll(self.harness)
         self.edit(OUTSIDER, item, "outsider")
         self.harness.wait(self.dice.choice((2_000, 30_000)))
         self.approve(item, read=False)
@@ -130,7 +133,7 @@ class World:
     def edited_by_a_bot(self) -> str:
         item = self.opened(MAINTAINER, self.dice.choice(("WAZAA", "FLUENCE")), "maintainer")
         comment: CommentId = self.harness.say(MAINTAINER, item, self.text("maintainer"))
-        rest(self.harness)
+        wait_for_poll(self.harness)
         self.edit(BOT, item, "agent" if "WAZAA" in item else "outsider")
         self.harness.edit(BOT, comment, self.bots_text(item))
         return item
@@ -146,14 +149,14 @@ class World:
     def transferred(self) -> str:
         item = self.dice.choice(self.items[1:] or [self.opened(OUTSIDER, "WAZAA", "outsider")])
         moved = self.harness.world.store.issues[self.harness.id(item)]
-        self.do(acts.TransferIssue, MAINTAINER, item, place("DevTools#1").repo)
-        store = rest(self.harness).world.store
+        self.do(acts.TransferIssue, MAINTAINER, item, parse_issue_name("DevTools#1").repo)
+        store = wait_for_poll(self.harness).world.store
         new = max(
             (issue for issue in store.issues.values() if issue.title == moved.title),
             key=lambda issue: issue.id,
         )
-        self.items[self.items.index(item)] = self.harness.written(new.at)
-        return self.harness.written(new.at)
+        self.items[self.items.index(item)] = self.harness.format_issue_name(new.at)
+        return self.harness.format_issue_name(new.at)
 
     def filed(self) -> str:
         call = tools.Discovered(self.word("agent"), f"{self.word('agent')}\u200b", CHORE)
@@ -161,7 +164,7 @@ class World:
         return self.items[-1]
 
     def pulled(self) -> str:
-        repo, body = place(CHORE).repo, f"Closes #31 {self.text('outsider')}"
+        repo, body = parse_issue_name(CHORE).repo, f"Closes #31 {self.text('outsider')}"
         self.harness.act(acts.OpenPull(OUTSIDER, repo, self.word("outsider"), body))
         self.do(acts.Review, OUTSIDER, PULL, self.text("outsider"))
         return CHORE
@@ -169,10 +172,10 @@ class World:
     def answered(self) -> str:
         item, words = self.opened(MAINTAINER, "FLUENCE", "maintainer"), self.text("outsider")
         self.do(acts.AddLabel, MAINTAINER, item, LABEL)
-        rest(self.harness)
+        wait_for_poll(self.harness)
         self.ask(tools.Claim(item))
         self.ask(self.request("ask", item))
-        rest(self.harness).say(OUTSIDER, item, words)
+        wait_for_poll(self.harness).say(OUTSIDER, item, words)
         answer = self.harness.say(MAINTAINER, item, f"> {words}\n\n{self.text('maintainer')}")
         self.look(item)
         self.harness.edit(BOT, answer, self.text("outsider"))
@@ -181,11 +184,11 @@ class World:
     def reviewed(self) -> str:
         """The bot's pull request has a branch, a file and checks with its words."""
         harness, item = self.harness, self.opened(MAINTAINER, "WAZAA", "maintainer")
-        repo, number, files = place(item).repo, 500, {self.word("agent"): "A line\n"}
+        repo, number, files = parse_issue_name(item).repo, 500, {self.word("agent"): "A line\n"}
         pull, body = f"WAZAA#{number}", f"Closes {item}\n\n{self.text('agent')}"
         title, head = self.word("agent"), self.word("agent")
         harness.act(acts.OpenPull(BOT, repo, title, body, number, files=files, head=head))
-        rest(harness)
+        wait_for_poll(harness)
         for report in (acts.EndCheck, acts.SetStatus):
             name, summary = self.word("outsider"), self.text("outsider")
             harness.act(report(MAINTAINER, repo, name, "failure", number, summary))
@@ -202,7 +205,7 @@ class World:
         for issue in (blocker, item):
             self.do(acts.AddLabel, MAINTAINER, issue, LABEL)
         paths = (f"src/{self.word('agent')}",)
-        token = rest(harness).call("bob", tools.Claim(blocker, paths=paths))["token"]
+        token = wait_for_poll(harness).call("bob", tools.Claim(blocker, paths=paths))["token"]
         self.ask(tools.Claim(item, paths=("src",)))
         harness.say(MAINTAINER, item, f"Depends on {blocker}")
         harness.call("bob", tools.Done(blocker, token, self.text("agent")))
@@ -231,11 +234,11 @@ class World:
         assert self.seen == {"outsider", "agent"}
 
     def look(self, item: str) -> None:
-        rest(self.harness)
+        wait_for_poll(self.harness)
         for asked in (tools.Context(item, untrusted=True), tools.Ready(limit=100)):
             self.ask(asked)
         starts = runs.Next("ada", "laptop", limits=runs.Limits(slots=runs.MAX_SLOTS))
-        for job in self.harness.run(self.harness.request(grant_of("ada"), starts, PREVIEW)).jobs:
+        for job in self.harness.run(self.harness.request(build_grant("ada"), starts, PREVIEW)).jobs:
             if {word[0] for word in WORD.finditer(job.title)} - self.approved:
                 raise Broken(f"a runner would start on words that nobody approved: {job}")
 
@@ -286,7 +289,7 @@ class World:
 
 
 @pytest.mark.parametrize("seed", range(40) if LONG else SEEDS[:2])
-def test_no_words_reach_an_agent_unmarked(seed: int) -> None:
+def test_untrusted_text_reaches_an_agent_only_with_its_origin_marked(seed: int) -> None:
     World(seed).play()
 
 
@@ -331,7 +334,9 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
 
 @pytest.mark.long
 @pytest.mark.parametrize("leak", LEAKS)
-def test_a_planted_leak_is_found(leak: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_origin_check_detects_a_planted_leak_of_unmarked_untrusted_text(
+    leak: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     for change in LEAKS[leak]:
         monkeypatch.setattr(*change)
 

@@ -1,4 +1,7 @@
-"""Any noun of the record, drawn from its dataclass or filled: a new field or kind comes without a change here."""
+"""Builds test values of every record type that the event log can hold, either random or with all fields set.
+
+The values are derived from the dataclasses, so a new field or kind needs no change here.
+"""
 
 from dataclasses import fields, is_dataclass
 from enum import Enum
@@ -17,68 +20,80 @@ from bot.record.kind import KIND_BY_CLASS
 from bot.record.message import Message
 
 register_features()
-NOUNS = tuple(KIND_BY_CLASS)
-"""Those of all features among them."""
-OPEN = (Fact, Message, Action, Detail, FeatureInbound)
-"""What features add to."""
+RECORD_TYPES = tuple(KIND_BY_CLASS)
+"""All record types that the event log can hold, including those of all features."""
+EXTENSIBLE_BASES = (Fact, Message, Action, Detail, FeatureInbound)
+"""The base classes to which features add their own record types."""
 
 
-def nouns_of(base: type) -> tuple[Any, ...]:
-    return tuple(noun for noun in NOUNS if issubclass(noun, base))
+def list_record_subclasses(base: type) -> tuple[Any, ...]:
+    """Return the record types that are subclasses of ``base``."""
+    return tuple(record_type for record_type in RECORD_TYPES if issubclass(record_type, base))
 
 
 @cache
-def drawn(shape: Any) -> st.SearchStrategy[Any]:
-    """Values of a type, as the record uses types."""
+def build_value_strategy(value_type: Any) -> st.SearchStrategy[Any]:
+    """Return a Hypothesis strategy for values of ``value_type``, which may be any type that records use."""
     plain = {
         str: st.text(max_size=8),
         int: st.integers(-(2**53), 2**53),
         bool: st.booleans(),
         NoneType: st.none(),
     }
-    if shape in plain:
-        return plain[shape]
-    if shape is Details:
-        return st.lists(drawn(Detail), max_size=2).map(lambda found: Details(*found))
-    if shape is Actions:
-        return st.lists(drawn(Action), max_size=2).map(lambda actions: Actions(*actions))
-    if shape in OPEN:
-        return st.one_of([drawn(noun) for noun in nouns_of(shape)])
-    if hasattr(shape, "__supertype__"):
-        return drawn(shape.__supertype__)
-    if get_origin(shape) in (Union, UnionType):
-        return st.one_of([drawn(one) for one in get_args(shape)])
-    if get_origin(shape) is tuple:
-        items = get_args(shape)
+    if value_type in plain:
+        return plain[value_type]
+    if value_type is Details:
+        return st.lists(build_value_strategy(Detail), max_size=2).map(
+            lambda details: Details(*details)
+        )
+    if value_type is Actions:
+        return st.lists(build_value_strategy(Action), max_size=2).map(
+            lambda actions: Actions(*actions)
+        )
+    if value_type in EXTENSIBLE_BASES:
+        return st.one_of(
+            [build_value_strategy(noun) for noun in list_record_subclasses(value_type)]
+        )
+    if hasattr(value_type, "__supertype__"):
+        return build_value_strategy(value_type.__supertype__)
+    if get_origin(value_type) in (Union, UnionType):
+        return st.one_of([build_value_strategy(member) for member in get_args(value_type)])
+    if get_origin(value_type) is tuple:
+        items = get_args(value_type)
         if items[1:] == (...,):
-            return st.lists(drawn(items[0]), max_size=2).map(tuple)
-        return st.tuples(*map(drawn, items))
-    if isinstance(shape, type) and issubclass(shape, Enum):
-        return st.sampled_from(list(shape))
-    assert is_dataclass(shape), f"the record holds a {shape}: say how to draw one"
-    assert isinstance(shape, type)
-    hints = get_type_hints(shape)
-    return st.builds(shape, **{field.name: drawn(hints[field.name]) for field in fields(shape)})
+            return st.lists(build_value_strategy(items[0]), max_size=2).map(tuple)
+        return st.tuples(*map(build_value_strategy, items))
+    if isinstance(value_type, type) and issubclass(value_type, Enum):
+        return st.sampled_from(list(value_type))
+    assert is_dataclass(value_type), f"the record holds a {value_type}: say how to draw one"
+    assert isinstance(value_type, type)
+    hints = get_type_hints(value_type)
+    return st.builds(
+        value_type,
+        **{field.name: build_value_strategy(hints[field.name]) for field in fields(value_type)},
+    )
 
 
-def filled(shape: Any) -> Any:
-    """One value of a type, with nothing left out."""
+def build_filled_value(value_type: Any) -> Any:
+    """Return a fixed example of ``value_type`` in which every field is set."""
     plain = {str: "words", int: 1, bool: True}
-    if shape in plain:
-        return plain[shape]
-    if shape is Details:
-        return Details(filled(Detail))
-    if shape is Actions:
-        return Actions(filled(Action))
-    if shape in OPEN:
-        return filled(nouns_of(shape)[0])
-    if hasattr(shape, "__supertype__"):
-        return filled(shape.__supertype__)
-    if get_origin(shape) in (Union, UnionType):
-        return filled(get_args(shape)[0])
-    if get_origin(shape) is tuple:
-        return tuple(filled(item) for item in get_args(shape) if item is not ...)
-    if issubclass(shape, Enum):
-        return next(iter(shape))
-    hints = get_type_hints(shape)
-    return shape(**{field.name: filled(hints[field.name]) for field in fields(shape)})
+    if value_type in plain:
+        return plain[value_type]
+    if value_type is Details:
+        return Details(build_filled_value(Detail))
+    if value_type is Actions:
+        return Actions(build_filled_value(Action))
+    if value_type in EXTENSIBLE_BASES:
+        return build_filled_value(list_record_subclasses(value_type)[0])
+    if hasattr(value_type, "__supertype__"):
+        return build_filled_value(value_type.__supertype__)
+    if get_origin(value_type) in (Union, UnionType):
+        return build_filled_value(get_args(value_type)[0])
+    if get_origin(value_type) is tuple:
+        return tuple(build_filled_value(item) for item in get_args(value_type) if item is not ...)
+    if issubclass(value_type, Enum):
+        return next(iter(value_type))
+    hints = get_type_hints(value_type)
+    return value_type(
+        **{field.name: build_filled_value(hints[field.name]) for field in fields(value_type)}
+    )

@@ -1,6 +1,6 @@
-"""The log is read for ever: every value comes back as it was, and old formats are read as today's types.
+"""The event log stays readable for ever: every value round-trips, and old formats decode to today's types.
 
-``REWRITE=1`` writes the golden file of a kind that has none yet, and never touches one that is there.
+``REWRITE=1`` writes the golden file of a kind that has none yet, and never touches an existing one.
 """
 
 import os
@@ -32,7 +32,12 @@ from bot.record.observed import Lacks, Observed, RelationSeen
 from bot.record.payload import Decided, Parked, Payload, TermStarted
 from bot.record.text import Place
 from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
-from tests.record.nouns import NOUNS, OPEN, drawn, filled
+from tests.record.nouns import (
+    EXTENSIBLE_BASES,
+    RECORD_TYPES,
+    build_filled_value,
+    build_value_strategy,
+)
 
 GOLDEN = Path(__file__).parent / "golden"
 ROOT = Path(__file__).parents[2]
@@ -53,7 +58,7 @@ print(f"{type(parked).__name__}, and all is as it was")
 """
 BARE: dict[str, dict[str, Any]] = {
     "done": {"details": Details()},
-    "decided": {"observed": replace(filled(Observed), details=Details())},
+    "decided": {"observed": replace(build_filled_value(Observed), details=Details())},
 }
 ROCKET = React(IssueId(RepoId(1), 2), CommentId(3), Reaction.ROCKET)
 
@@ -62,11 +67,11 @@ def entry(kind: str, payload: bytes) -> Entry:
     return Entry(Index(7), Term(1), kind, "key", payload, Instant(0))
 
 
-@pytest.mark.parametrize("noun", NOUNS, ids=codec.get_kind_name)
+@pytest.mark.parametrize("noun", RECORD_TYPES, ids=codec.get_kind_name)
 @settings(max_examples=settings().max_examples // 4)
 @given(data=st.data())
-def test_every_noun_comes_back_as_it_was(noun: type, data: st.DataObject) -> None:
-    value = data.draw(drawn(noun))
+def test_every_record_type_round_trips_through_the_codec(noun: type, data: st.DataObject) -> None:
+    value = data.draw(build_value_strategy(noun))
     written = codec.to_bytes(value)
 
     assert codec.from_bytes(codec.get_kind_name(noun), written) == value
@@ -74,27 +79,27 @@ def test_every_noun_comes_back_as_it_was(noun: type, data: st.DataObject) -> Non
     assert codec.to_bytes(codec.from_bytes(codec.get_kind_name(noun), written)) == written
 
 
-def test_every_kind_has_a_golden_file() -> None:
+def test_every_record_kind_has_a_golden_file() -> None:
     there = {file.stem for file in GOLDEN.glob("*.json") if "." not in file.stem}
     if os.environ.get("REWRITE"):
-        for noun in NOUNS:
+        for noun in RECORD_TYPES:
             if (kind := codec.get_kind_name(noun)) not in there:
-                written = codec.to_bytes(filled(noun))
+                written = codec.to_bytes(build_filled_value(noun))
                 (GOLDEN / f"{kind}.json").write_bytes(written + b"\n")
         return
     assert there == set(KIND_BY_CLASS.values())
 
 
-@pytest.mark.parametrize("noun", NOUNS, ids=codec.get_kind_name)
-def test_a_filled_noun_leaves_nothing_out(noun: type) -> None:
-    value = filled(noun)
+@pytest.mark.parametrize("noun", RECORD_TYPES, ids=codec.get_kind_name)
+def test_filled_example_record_sets_every_field_and_round_trips(noun: type) -> None:
+    value = build_filled_value(noun)
 
     assert codec.from_bytes(codec.get_kind_name(noun), codec.to_bytes(value)) == value
     assert None not in [getattr(value, field.name) for field in fields(noun)]
 
 
 @pytest.mark.parametrize("file", sorted(GOLDEN.glob("*.json")), ids=lambda file: file.stem)
-def test_what_is_in_the_log_already_is_written_the_same_today(file: Path) -> None:
+def test_golden_file_decodes_and_current_format_reencodes_to_the_same_bytes(file: Path) -> None:
     """When a field comes later, the old file stays as ``kind.before.json``, which is only read, beside a new one."""
     kind, _, before = file.stem.partition(".")
     written = file.read_bytes().rstrip(b"\n")
@@ -104,7 +109,7 @@ def test_what_is_in_the_log_already_is_written_the_same_today(file: Path) -> Non
     assert before or codec.to_bytes(noun) == written
 
 
-def test_what_single_features_had_fields_for_is_read_as_their_details() -> None:
+def test_feature_specific_fields_of_old_entries_decode_as_details() -> None:
     done = codec.from_bytes("done", (GOLDEN / "done.before-4.json").read_bytes())
     decided = codec.from_bytes("decided", (GOLDEN / "decided.before-8.json").read_bytes())
 
@@ -117,15 +122,15 @@ def test_what_single_features_had_fields_for_is_read_as_their_details() -> None:
         RelationSeen(True),
         Redrafted(TextId("words")),
         Lacks(("words",), ("words",)),
-        filled(ProposalSeen),
+        build_filled_value(ProposalSeen),
     )
 
 
 @pytest.mark.parametrize("kind", ["done", "decided"])
-def test_an_old_entry_without_any_of_them_reads_the_same_at_once_and_step_by_step(
+def test_old_entry_without_feature_fields_decodes_the_same_by_fast_path_and_upcasters(
     kind: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    written = codec.to_bytes(replace(filled(kinds.CLASS_BY_KIND[kind]), **BARE[kind]))
+    written = codec.to_bytes(replace(build_filled_value(kinds.CLASS_BY_KIND[kind]), **BARE[kind]))
     plain, (head, tail) = upcasters.NO_OP_MARKERS[kind, 1], written.split(b'"details":[]')
     old = head.replace(b'{"version":2,', b"{") + plain + tail
     at_once = codec.from_bytes(kind, old)
@@ -147,15 +152,17 @@ def test_an_old_entry_without_any_of_them_reads_the_same_at_once_and_step_by_ste
         ("work-refused", 1),
     ],
 )
-def test_a_kind_with_new_values_of_an_enum_has_a_version_that_the_last_release_lacks(
+def test_record_kind_with_new_enum_values_has_a_higher_version_than_the_last_release(
     kind: str, released: int
 ) -> None:
-    assert codec.tag_record(filled(kinds.CLASS_BY_KIND[kind])).version > released
+    assert codec.tag_record(build_filled_value(kinds.CLASS_BY_KIND[kind])).version > released
 
 
-def test_every_noun_has_a_name_and_no_two_share_one() -> None:
-    closed = {noun for union in (Payload, Inbound) for noun in get_args(union)} - {*OPEN}
-    assert closed <= {*NOUNS}
+def test_every_record_type_is_registered_and_duplicate_kinds_are_rejected() -> None:
+    closed = {noun for union in (Payload, Inbound) for noun in get_args(union)} - {
+        *EXTENSIBLE_BASES
+    }
+    assert closed <= {*RECORD_TYPES}
     with pytest.raises(ValueError, match="'react' is the kind of React already"):
         kind("react")(Place)
     with pytest.raises(ValueError, match="React is of the kind 'react' already"):
@@ -163,9 +170,9 @@ def test_every_noun_has_a_name_and_no_two_share_one() -> None:
 
 
 @pytest.mark.long
-def test_renamed_classes_read_and_write_the_same_log(tmp_path: Path) -> None:
+def test_renaming_record_classes_does_not_change_the_log_format(tmp_path: Path) -> None:
     """In a copy of the project, where each noun's class has another name."""
-    names = re.compile(rf"\b({'|'.join(noun.__name__ for noun in NOUNS)})\b")
+    names = re.compile(rf"\b({'|'.join(noun.__name__ for noun in RECORD_TYPES)})\b")
     for file in (ROOT / "bot").rglob("*.py"):
         copy = tmp_path / file.relative_to(ROOT)
         copy.parent.mkdir(parents=True, exist_ok=True)
@@ -182,7 +189,7 @@ def test_renamed_classes_read_and_write_the_same_log(tmp_path: Path) -> None:
     assert (ended.stdout, ended.stderr) == ("RenamedParked, and all is as it was\n", "")
 
 
-def test_a_kind_that_only_a_newer_ecos_writes_stops_us() -> None:
+def test_decoding_an_unknown_kind_raises_a_newer_ecos_error() -> None:
     with pytest.raises(BrokenInvariant, match="newer ecos"):
         codec.decode(entry("moon-observed", b"{}"))
 
@@ -195,32 +202,36 @@ def test_a_kind_that_only_a_newer_ecos_writes_stops_us() -> None:
         (b'"details":[]', b'"details":[{"kind":"moon-observed","data":{}}]'),
     ],
 )
-def test_a_decision_of_a_newer_ecos_stops_us(old: bytes, new: bytes) -> None:
-    observed = replace(filled(Observed), details=Details())
-    written = codec.to_bytes(replace(filled(Decided), observed=observed, facts=(), actions=()))
+def test_decoding_a_decision_with_unknown_version_or_parts_raises_a_newer_ecos_error(
+    old: bytes, new: bytes
+) -> None:
+    observed = replace(build_filled_value(Observed), details=Details())
+    written = codec.to_bytes(
+        replace(build_filled_value(Decided), observed=observed, facts=(), actions=())
+    )
 
     with pytest.raises(BrokenInvariant, match="newer ecos"):
         codec.decode(entry("decided", written.replace(old, new)))
 
 
 @pytest.mark.parametrize("garbage", [b"", b"{", b'{"cause":1}', b'{"cause":"\xff"}'])
-def test_an_entry_that_cannot_be_read_names_itself(garbage: bytes) -> None:
+def test_error_for_a_corrupt_log_entry_names_its_index_and_kind(garbage: bytes) -> None:
     with pytest.raises(BrokenInvariant, match="entry 7 is no parked"):
         codec.decode(entry("parked", garbage))
 
 
-def test_a_document_of_another_shape_is_refused() -> None:
+def test_loading_json_of_the_wrong_shape_raises() -> None:
     with pytest.raises(BrokenInvariant, match="no Parked"):
         codec.load(Parked, b"[]")
 
 
-def test_the_start_of_a_term_is_told_by_its_entry_alone() -> None:
+def test_term_started_entry_decodes_without_a_payload() -> None:
     started = Entry(Index(1), Term(4), "term-started", "replica-1", b"", Instant(0))
 
     assert codec.decode(started) == TermStarted(Term(4), ReplicaId("replica-1"))
 
 
-def test_a_proposal_carries_kind_key_and_payload() -> None:
+def test_encoded_log_proposal_carries_kind_key_and_payload() -> None:
     proposal = codec.encode(Parked("cause", "why"), "key")
 
     assert codec.decode(entry(proposal.kind, proposal.payload)) == Parked("cause", "why")
@@ -255,7 +266,9 @@ def later(monkeypatch: pytest.MonkeyPatch) -> None:
     ("spelling", "head"),
     [("smiley", b"{"), ("emoji", b'{"version":2,'), ("reaction", b'{"version":3,')],
 )
-def test_an_old_noun_is_lifted_step_by_step(spelling: str, head: bytes) -> None:
+def test_record_of_an_old_version_is_upcast_through_each_later_version(
+    spelling: str, head: bytes
+) -> None:
     rest = b'"item":{"repo":1,"number":2},"comment":3,"%s":"rocket"}' % spelling.encode()
 
     assert codec.from_bytes("react", head + rest) == ROCKET
@@ -265,23 +278,23 @@ def test_an_old_noun_is_lifted_step_by_step(spelling: str, head: bytes) -> None:
 @pytest.mark.parametrize(
     "spelled", [b'{"cause":"c","because":"r"}', b'{"version":2,"cause":"c","why":"r"}']
 )
-def test_an_old_entry_is_lifted_step_by_step(spelled: bytes) -> None:
+def test_log_entry_of_an_old_version_is_upcast_through_each_later_version(spelled: bytes) -> None:
     assert codec.decode(entry("parked", spelled)) == Parked("c", "r")
 
 
 @pytest.mark.usefixtures("later")
-def test_a_later_noun_says_its_version() -> None:
+def test_record_above_version_one_is_encoded_with_its_version() -> None:
     assert codec.tag_record(ROCKET).version == 3
     assert codec.to_bytes(Parked("c", "r")) == b'{"version":3,"cause":"c","reason":"r"}'
     assert codec.decode(entry("parked", codec.to_bytes(Parked("c", "r")))) == Parked("c", "r")
 
 
-def test_a_version_that_only_a_newer_ecos_writes_stops_us() -> None:
+def test_decoding_an_unknown_version_raises_a_newer_ecos_error() -> None:
     with pytest.raises(BrokenInvariant, match="parked version 2 was written by a newer ecos"):
         codec.decode(entry("parked", b'{"version":2,"cause":"c","why":"r"}'))
     with pytest.raises(BrokenInvariant, match="newer ecos"):
         codec.untag_record(Tagged("react", codec.tag_record(ROCKET).data, 2))
 
 
-def test_no_noun_has_a_field_that_could_be_taken_for_its_version() -> None:
-    assert not any(hasattr(noun, "version") for noun in NOUNS)
+def test_no_record_type_has_an_attribute_named_version() -> None:
+    assert not any(hasattr(noun, "version") for noun in RECORD_TYPES)

@@ -15,7 +15,9 @@ NUMBERS = st.integers(1, MAX_COMMENT_NUMBER)
 
 
 @given(KINDS, NUMBERS)
-def test_an_id_tells_kind_and_number_and_fits_the_ledger(kind: CommentKind, number: int) -> None:
+def test_comment_id_encodes_kind_and_number_in_a_signed_64_bit_integer(
+    kind: CommentKind, number: int
+) -> None:
     id_ = make_comment_id(kind, number)
 
     assert split_comment_id(id_) == (kind, number)
@@ -24,11 +26,11 @@ def test_an_id_tells_kind_and_number_and_fits_the_ledger(kind: CommentKind, numb
 
 
 @given(NUMBERS)
-def test_a_comment_has_the_id_that_it_always_had(number: int) -> None:
+def test_id_of_an_ordinary_comment_equals_its_github_number(number: int) -> None:
     assert make_comment_id(CommentKind.COMMENT, number) == number
 
 
-def test_people_read_what_github_counts() -> None:
+def test_comment_id_is_displayed_as_its_kind_and_github_number() -> None:
     assert [describe_comment(make_comment_id(kind, 42)) for kind in CommentKind] == [
         "comment 42",
         "review 42",

@@ -1,4 +1,4 @@
-"""A replay reads only where a received comment was written, and leaves all else to the codec."""
+"""A replay decodes only the location of a received comment, and leaves all other entries to the full codec."""
 
 from dataclasses import replace
 
@@ -12,12 +12,12 @@ from bot.record.partial import CommentPlace, decode_comment_place
 from bot.record.payload import Parked, Payload, Received
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.vocabulary import Index, Instant, Term
-from tests.record.nouns import filled
+from tests.record.nouns import build_filled_value
 
-WRITTEN: CommentWritten = filled(CommentWritten)
+WRITTEN: CommentWritten = build_filled_value(CommentWritten)
 
 
-def test_the_place_of_a_comment_is_read() -> None:
+def test_partial_decoder_reads_repository_issue_and_id_of_a_received_comment() -> None:
     origin = Origin(WRITTEN.item.id, WRITTEN.comment.id)
     nowhere = replace(WRITTEN, source=replace(WRITTEN.source, repository=None))
     assert WRITTEN.source.repository is not None
@@ -29,14 +29,20 @@ def test_the_place_of_a_comment_is_read() -> None:
 
 @pytest.mark.parametrize(
     "payload",
-    [Received(filled(CommentDeleted)), Received(filled(ItemWritten)), Parked("cause", "reason")],
+    [
+        Received(build_filled_value(CommentDeleted)),
+        Received(build_filled_value(ItemWritten)),
+        Parked("cause", "reason"),
+    ],
 )
-def test_all_else_is_left_to_the_codec(payload: Payload) -> None:
+def test_comment_location_decoder_returns_none_for_other_payloads(payload: Payload) -> None:
     assert decode_comment_place(codec.to_bytes(payload)) is None
 
 
 @pytest.mark.parametrize(("old", "new"), [(b"}}}", b'},"version":2}}'), (b'"item":', b'"at":')])
-def test_a_newer_or_damaged_comment_is_refused(old: bytes, new: bytes) -> None:
+def test_replay_rejects_a_comment_entry_that_is_corrupt_or_of_a_newer_version(
+    old: bytes, new: bytes
+) -> None:
     written = codec.to_bytes(Received(WRITTEN))
     row = (Index(1), Term(1), "received", "key", written.replace(old, new, 1), Instant(0), True)
     assert old in written

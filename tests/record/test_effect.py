@@ -1,4 +1,7 @@
-"""A replay reads only the effect of a decision, and leaves other versions and damage to the codec."""
+"""A replay decodes only the parts of a decision that change the state.
+
+It leaves other versions and corrupt entries to the full codec.
+"""
 
 from dataclasses import replace
 from pathlib import Path
@@ -14,20 +17,25 @@ from bot.record.partial import decode_decision_effect
 from bot.record.payload import Decided
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.vocabulary import Index, Instant, Term
-from tests.record.nouns import drawn, filled
+from tests.record.nouns import build_filled_value, build_value_strategy
 
 GOLDEN = Path(__file__).parent / "golden"
 BARE = replace(
-    filled(Decided), observed=replace(filled(Observed), details=Details()), facts=(), actions=()
+    build_filled_value(Decided),
+    observed=replace(build_filled_value(Observed), details=Details()),
+    facts=(),
+    actions=(),
 )
 
 
-@given(drawn(Decided))
+@given(build_value_strategy(Decided))
 @settings(max_examples=40)
-def test_the_effect_is_that_of_the_whole_decision(decided: Decided) -> None:
+def test_partially_decoded_decision_has_the_facts_and_actions_of_the_full_decision(
+    decided: Decided,
+) -> None:
     decided = replace(decided, observed=replace(decided.observed, details=Details()))
     found = decode_decision_effect(codec.to_bytes(decided))
-    versions = {codec.tag_record(one).version for one in (*decided.facts, *decided.actions)}
+    versions = {codec.tag_record(record).version for record in (*decided.facts, *decided.actions)}
 
     assert (found is not None) is (versions <= {1})
     if found is None:
@@ -47,7 +55,9 @@ def test_the_effect_is_that_of_the_whole_decision(decided: Decided) -> None:
         (b"]}", b"]"),
     ],
 )
-def test_a_newer_or_damaged_decision_is_refused(old: bytes, new: bytes) -> None:
+def test_replay_rejects_a_decision_entry_that_is_corrupt_or_of_a_newer_version(
+    old: bytes, new: bytes
+) -> None:
     payload = codec.to_bytes(BARE)
     assert old in payload
     assert decode_decision_effect(payload) is not None
@@ -59,7 +69,7 @@ def test_a_newer_or_damaged_decision_is_refused(old: bytes, new: bytes) -> None:
         )
 
 
-def test_an_older_version_is_decoded_whole() -> None:
+def test_partial_decoder_returns_none_for_a_decision_of_an_older_version() -> None:
     payload = (GOLDEN / "decided.before.json").read_bytes()
 
     assert decode_decision_effect(payload) is None

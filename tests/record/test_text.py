@@ -1,4 +1,4 @@
-"""A text is named by its words and its salt."""
+"""The ID of a stored text is derived from its content and its salt."""
 
 from hashlib import sha256
 
@@ -6,7 +6,7 @@ from bot.record.text import SALT_BYTES, make_salt, make_salted_text
 from bot.vocabulary import Instant
 
 
-def test_the_id_is_the_digest_of_salt_and_words() -> None:
+def test_text_id_is_the_salt_followed_by_the_sha256_of_salt_and_content() -> None:
     text = make_salted_text("né", b"salt")
 
     digest = sha256(b"salt" + "né".encode()).hexdigest()
@@ -15,12 +15,12 @@ def test_the_id_is_the_digest_of_salt_and_words() -> None:
     assert (text.salt, text.content) == (b"salt", "né")
 
 
-def test_half_a_surrogate_pair_has_an_id_too() -> None:
+def test_texts_with_different_lone_surrogates_get_different_ids() -> None:
     """JSON may carry one, so GitHub may."""
     assert make_salted_text("\ud83d", b"salt").id != make_salted_text("\ude00", b"salt").id
 
 
-def test_a_fresh_salt_opens_with_the_time_and_keeps_the_dice() -> None:
+def test_fresh_salt_starts_with_the_timestamp_and_ends_with_the_random_bytes() -> None:
     salt = make_salt(Instant(1_772_442_000_000), b"0123456789")
 
     assert len(salt) == SALT_BYTES

@@ -1,4 +1,4 @@
-"""The ecosystem that the harness's tests play in, and the ways to look at what became of it."""
+"""The main test harness: one replica of ecos, a simulated GitHub, and helpers to act there and inspect the result."""
 
 import json
 from collections.abc import Iterator
@@ -23,7 +23,7 @@ from bot.lab.sandbox.world import World
 from bot.record.policy import Policy
 from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, START, public_key
-from tests.replica.virtual import Course, VirtualReplica
+from tests.replica.virtual import SimulationSettings, VirtualReplica
 from tests.webhooks.deliveries import sign
 
 ECOSYSTEM = """
@@ -79,6 +79,7 @@ acts:
   - {at: 2026-03-02T09:00:00Z, by: anna, comment: "WAZAA#29", body: never played}
 expect: []
 """
+"""The default owners, users, repositories and issues of the simulated GitHub, as a story in YAML."""
 POLICY = {
     "owners": ["gerivdb", "partner"],
     "adopted": ["gerivdb", "partner"],
@@ -86,148 +87,190 @@ POLICY = {
     "master_issues": ["gerivdb/WAZAA#29"],
     "blocked_label": "blocked",
 }
-Place = str
-"""``WAZAA#29`` or ``partner/Shop#5``."""
+"""The default policy settings of the harness."""
+IssueName = str
+"""An issue or pull request as a test writes it: ``WAZAA#29`` or ``partner/Shop#5``."""
 
 
 @cache
-def seeded_store(story: str = ECOSYSTEM) -> Store:
+def build_seeded_store(story: str = ECOSYSTEM) -> Store:
+    """Return the data of a simulated GitHub that holds the ecosystem of the YAML ``story``. The result is cached."""
     return seed(parse_story(story, "harness"), Identity(APP_ID, public_key(), SECRET))
 
 
-def policy(**changes: Any) -> Policy:
+def build_test_policy(**changes: Any) -> Policy:
+    """Return the harness's default policy, with ``changes`` replacing its top-level settings."""
     return parse_policy(Entry(POLICY | changes, "harness"))
 
 
-def place(written: Place) -> IssueRef:
-    name, _, number = written.rpartition("#")
+def parse_issue_name(issue_name: IssueName) -> IssueRef:
+    """Parse a name such as ``WAZAA#29`` or ``partner/Shop#5``. The default owner is ``gerivdb``."""
+    name, _, number = issue_name.rpartition("#")
     owner, _, repo = name.rpartition("/")
     return IssueRef(RepoName(owner or "gerivdb", repo), int(number))
 
 
-def saying(hook: Webhook, payload: object) -> Webhook:
-    """The same webhook with another body, signed anew."""
+def replace_webhook_body(hook: Webhook, payload: object) -> Webhook:
+    """Return a copy of the webhook with ``payload`` as its body, and a matching signature."""
     body = json.dumps(payload).encode()
     signature = {"x-hub-signature-256": sign(body, SECRET.encode())}
     return replace(hook, body=body, headers={**hook.headers, **signature})
 
 
 class ReplicaHarness(VirtualReplica):
-    """A replica with its GitHub, and what its people do, one line each."""
+    """A replica of ecos with a simulated GitHub, and one-line methods for what users do and see there."""
 
     def __init__(
         self,
-        course: Course | None = None,
+        course: SimulationSettings | None = None,
         plan: FaultPlan = NO_FAULTS,
         *,
         observer: Observer | None = None,
-        policy: Policy | None = policy(),
+        policy: Policy | None = build_test_policy(),
         store: Store | None = None,
     ) -> None:
-        world = World(store or seeded_store(), plan, observer=observer)
-        super().__init__(world, policy, course or Course(), START)
+        world = World(store or build_seeded_store(), plan, observer=observer)
+        super().__init__(world, policy, course or SimulationSettings(), START)
 
     def act(self, act: acts.Act) -> Effect:
+        """Perform a user's action on the simulated GitHub now, and return its effect."""
         return self.world.act(act, self.now)
 
-    def say(self, by: str, where: Place, text: str) -> CommentId:
-        ref = place(where)
+    def say(self, by: str, where: IssueName, text: str) -> CommentId:
+        """Post a comment as the user ``by``, and return its ID."""
+        ref = parse_issue_name(where)
         return CommentId(self.act(acts.Comment(by, ref.repo, ref.number, text)).id)
 
-    def edit(self, by: str, comment: CommentId | Place, text: str) -> None:
-        """Of a comment, or of the newest one of the App: ``WAZAA#29 last``."""
-        on = self._on(comment)
+    def edit(self, by: str, comment: CommentId | IssueName, text: str) -> None:
+        """Replace the text of a comment as the user ``by``.
+
+        ``comment`` is an ID, or a name such as ``WAZAA#29 last`` for the App's newest comment on that item.
+        """
+        on = self._resolve_comment_or_item(comment)
         assert not isinstance(on, IssueRef), f"{comment} is no comment"
         self.act(acts.EditComment(by, on, text))
 
-    def react(self, by: str, on: CommentId | Place, content: str) -> None:
-        """To a comment, an item, or the newest comment of the App on one: ``WAZAA#29 last``."""
-        self.act(acts.React(by, self._on(on), content))
+    def react(self, by: str, on: CommentId | IssueName, content: str) -> None:
+        """Add a reaction to a comment or an item as the user ``by``.
 
-    def unreact(self, by: str, on: CommentId | Place, content: str) -> None:
-        self.act(acts.Unreact(by, self._on(on), content))
+        A name such as ``WAZAA#29 last`` means the App's newest comment on that item.
+        """
+        self.act(acts.React(by, self._resolve_comment_or_item(on), content))
 
-    def _on(self, named: CommentId | Place) -> CommentId | IssueRef:
-        if not isinstance(named, str):
-            return named
-        if not named.endswith(LAST):
-            return place(named)
-        newest = newest_of_the_app(self.world.store, self.id(named.removesuffix(LAST)))
-        assert newest is not None, f"the App has not written there: {named}"
+    def unreact(self, by: str, on: CommentId | IssueName, content: str) -> None:
+        """Remove a reaction of the user ``by`` from a comment or an item."""
+        self.act(acts.Unreact(by, self._resolve_comment_or_item(on), content))
+
+    def _resolve_comment_or_item(self, target: CommentId | IssueName) -> CommentId | IssueRef:
+        """Return the comment or item that ``target`` names. ``WAZAA#29 last`` is the App's newest comment there."""
+        if not isinstance(target, str):
+            return target
+        if not target.endswith(LAST):
+            return parse_issue_name(target)
+        newest = newest_of_the_app(self.world.store, self.id(target.removesuffix(LAST)))
+        assert newest is not None, f"the App has not written there: {target}"
         return newest
 
-    def rewrite(self, by: str, where: Place, text: str) -> None:
-        ref = place(where)
+    def rewrite(self, by: str, where: IssueName, text: str) -> None:
+        """Replace the body of an issue or pull request as the user ``by``."""
+        ref = parse_issue_name(where)
         self.act(acts.EditIssue(by, ref.repo, ref.number, body=text))
 
-    def text(self, where: Place) -> str:
-        """The body as it stands on GitHub."""
+    def text(self, where: IssueName) -> str:
+        """Return the current body of an issue or pull request on GitHub."""
         return self.world.store.issues[self.id(where)].body or ""
 
-    def open(self, by: str, repo: str, title: str, body: str = "") -> Place:
+    def open(self, by: str, repo: str, title: str, body: str = "") -> IssueName:
+        """Open an issue in a repository of ``gerivdb``, and return its name, such as ``WAZAA#32``."""
         effect = self.act(acts.OpenIssue(by, RepoName("gerivdb", repo), title, body))
         return f"{repo}#{effect.number}"
 
-    def id(self, where: Place) -> IssueId:
-        ref = place(where)
+    def id(self, where: IssueName) -> IssueId:
+        """Return the ID of the item with a name such as ``WAZAA#29``."""
+        ref = parse_issue_name(where)
         repo = self.world.store.repository_named(ref.repo)
         assert repo is not None
         return IssueId(repo.id, ref.number)
 
-    def own_comments(self, where: Place) -> list[Comment]:
-        """The App's comments there, oldest first."""
+    def own_comments(self, where: IssueName) -> list[Comment]:
+        """Return the App's comments on an item, oldest first."""
         store = self.world.store
-        return [one for one in store.comments_on(self.id(where)) if one.author == store.app.user]
-
-    def said(self, where: Place) -> list[str]:
-        """The texts of the App's replies there, the roll-up not among them."""
         return [
-            strip_marker(one.body)
-            for one in self.own_comments(where)
-            if "<!-- ecos:reply" in one.body
+            comment
+            for comment in store.comments_on(self.id(where))
+            if comment.author == store.app.user
         ]
 
-    def shown(self, where: Place) -> list[str]:
-        """The texts of the roll-ups there."""
+    def list_reply_texts(self, where: IssueName) -> list[str]:
+        """Return the texts of the App's replies on an item, without the roll-up comment."""
         return [
-            strip_marker(one.body)
-            for one in self.own_comments(where)
-            if "<!-- ecos:links" in one.body
+            strip_marker(comment.body)
+            for comment in self.own_comments(where)
+            if "<!-- ecos:reply" in comment.body
         ]
 
-    def reactions(self, on: CommentId | Place) -> list[str]:
+    def list_roll_up_texts(self, where: IssueName) -> list[str]:
+        """Return the texts of the App's roll-up comments on an item."""
+        return [
+            strip_marker(comment.body)
+            for comment in self.own_comments(where)
+            if "<!-- ecos:links" in comment.body
+        ]
+
+    def reactions(self, on: CommentId | IssueName) -> list[str]:
+        """Return the App's own reactions to a comment or an item."""
         store = self.world.store
         target = self.id(on) if isinstance(on, str) else on
-        return [one.content for one in store.reactions_on(target) if one.author == store.app.user]
+        return [
+            reaction.content
+            for reaction in store.reactions_on(target)
+            if reaction.author == store.app.user
+        ]
 
-    def reacted(self, on: CommentId | Place) -> list[tuple[str, str]]:
-        """Who reacted how, the App among them, oldest first."""
-        store, named = self.world.store, self._on(on)
+    def list_reactions_with_logins(self, on: CommentId | IssueName) -> list[tuple[str, str]]:
+        """Return the login and content of each reaction to a comment or an item, oldest first.
+
+        The App's own reactions are included.
+        """
+        store, named = self.world.store, self._resolve_comment_or_item(on)
         target = self.id(str(on)) if isinstance(named, IssueRef) else named
-        return [(store.users[one.author].login, one.content) for one in store.reactions_on(target)]
+        return [
+            (store.users[reaction.author].login, reaction.content)
+            for reaction in store.reactions_on(target)
+        ]
 
-    def labels(self, where: Place) -> list[str]:
+    def labels(self, where: IssueName) -> list[str]:
+        """Return the names of an item's labels on GitHub."""
         store = self.world.store
-        return [store.labels[one].name for one in store.issues[self.id(where)].labels]
+        return [store.labels[label_id].name for label_id in store.issues[self.id(where)].labels]
 
     def links(self, *, confirmed: bool = True) -> set[tuple[str, str, str]]:
-        """``("WAZAA#29", "uses", "FLUENCE#20")`` for each link that stands."""
+        """Return each current link in the replica's state as a tuple like ``("WAZAA#29", "uses", "FLUENCE#20")``.
+
+        With ``confirmed=False``, unconfirmed links are included.
+        """
         return {
-            (self.written(link.source), link.relation.value, self.written(link.target))
+            (
+                self.format_issue_name(link.source),
+                link.relation.value,
+                self.format_issue_name(link.target),
+            )
             for link, record in self.state.links.items()
             if record.is_in_effect and (record.is_confirmed or not confirmed)
         }
 
-    def written(self, item: IssueId) -> str:
-        known = self.state.repositories.get(item.repo)
-        return f"{known.snapshot.name.name if known else item.repo}#{item.number}"
+    def format_issue_name(self, item: IssueId) -> str:
+        """Return a name such as ``WAZAA#29`` for ``item``, with the repository's ID if the replica does not know it."""
+        repository = self.state.repositories.get(item.repo)
+        return f"{repository.snapshot.name.name if repository else item.repo}#{item.number}"
 
-    def deeds(self) -> Iterator[Effect]:
-        """All that the App changed on GitHub, in order."""
+    def iter_app_writes(self) -> Iterator[Effect]:
+        """Yield every change that the App made on GitHub, in order."""
         for entry in self.world.journal:
             if isinstance(entry, Requested) and entry.effect is not None:
                 yield entry.effect
 
 
-def at(hours: float) -> Instant:
+def compute_time_after_start(hours: float) -> Instant:
+    """Return the instant that is ``hours`` hours after the start of the simulation."""
     return Instant(int(START + hours * 3_600_000))

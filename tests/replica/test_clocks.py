@@ -1,4 +1,4 @@
-"""A clock that was 30 days ahead for a while: once it is right again, nobody waits because of it."""
+"""After a clock that ran 30 days ahead is corrected, no work is delayed because of the wrong times."""
 
 import pytest
 
@@ -10,10 +10,10 @@ from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.record.draft import DraftEngine, ModelUsage
 from bot.record.payload import Done
 from bot.vocabulary import DAY, HOUR
-from tests.features.drafts.test_drafts import DOCS, planned
-from tests.orchestrator.sync.test_missed import lose
+from tests.features.drafts.test_drafts import DOCS, start_with_plan
+from tests.orchestrator.sync.test_missed import comment_and_lose_webhook
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 MINUTE = 60_000
 PLAN = "WAZAA#29"
@@ -23,10 +23,10 @@ RESTARTED = pytest.mark.parametrize("restarted", [True, False], ids=["restarted"
 def wrong(harness: ReplicaHarness | None = None) -> ReplicaHarness:
     """Started with a clock that is 30 days ahead."""
     harness = harness or ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.ahead = 30 * DAY
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
@@ -41,15 +41,17 @@ def answers(
     harness: ReplicaHarness, text: str = "/ecos help", by: str = "tom", where: str = PLAN
 ) -> bool:
     """Whether somebody who writes there is answered within a minute."""
-    before = len(harness.said(where))
+    before = len(harness.list_reply_texts(where))
     harness.say(by, where, text)
     harness.wait(MINUTE)
-    return len(harness.said(where)) > before
+    return len(harness.list_reply_texts(where)) > before
 
 
 @pytest.mark.long
 @RESTARTED
-def test_a_busy_thread_is_answered_in_every_hour(restarted: bool) -> None:
+def test_hourly_reply_budget_of_a_thread_renews_after_the_clock_is_set_back(
+    restarted: bool,
+) -> None:
     harness = wrong()
     assert all(answers(harness) for _ in range(MAX_REPLIES_PER_HOUR))
     set_right(harness, restarted=restarted)
@@ -60,7 +62,7 @@ def test_a_busy_thread_is_answered_in_every_hour(restarted: bool) -> None:
 
 
 @RESTARTED
-def test_a_mute_for_two_hours_ends_after_two_hours(restarted: bool) -> None:
+def test_two_hour_mute_ends_on_time_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
     harness.say("anna", PLAN, "/ecos mute for 2h")
     harness.wait(MINUTE)
@@ -73,7 +75,9 @@ def test_a_mute_for_two_hours_ends_after_two_hours(restarted: bool) -> None:
 
 @pytest.mark.long
 @RESTARTED
-def test_an_answer_that_was_put_off_comes_within_the_longest_pause(restarted: bool) -> None:
+def test_failed_reply_is_retried_within_the_maximum_backoff_after_the_clock_is_set_back(
+    restarted: bool,
+) -> None:
     harness = wrong()
     harness.world.faults = FaultPlan(rules=(Rule(Status(503), path="/comments$", times=1_000),))
     assert not answers(harness)
@@ -82,26 +86,26 @@ def test_an_answer_that_was_put_off_comes_within_the_longest_pause(restarted: bo
     set_right(harness, restarted=restarted)
     harness.wait(15 * MINUTE)
 
-    assert len(harness.said(PLAN)) == 1
+    assert len(harness.list_reply_texts(PLAN)) == 1
 
 
 @RESTARTED
-def test_an_answer_whose_end_nobody_saw_is_looked_for_and_shows_once(restarted: bool) -> None:
+def test_timed_out_reply_is_not_posted_twice_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
     set_right(harness, restarted=restarted)
     harness.world.faults = FaultPlan(rules=(Rule(TimeoutAfter(), path="/comments$"),))
     harness.say("tom", PLAN, "/ecos help")
-    while not harness.said(PLAN):
+    while not harness.list_reply_texts(PLAN):
         harness.step()
     harness.die()
     harness.wait(2 * MINUTE)
 
-    assert len(harness.said(PLAN)) == 1
+    assert len(harness.list_reply_texts(PLAN)) == 1
     assert not harness.state.outbox
 
 
 @RESTARTED
-def test_a_roll_up_follows_its_facts_within_minutes(restarted: bool) -> None:
+def test_rollup_is_updated_within_minutes_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
     harness.say("tom", PLAN, "Uses ECOYSTEM#236")
     harness.wait(MINUTE)
@@ -109,10 +113,10 @@ def test_a_roll_up_follows_its_facts_within_minutes(restarted: bool) -> None:
     for said, shown in (("Uses FLUENCE#20", "FLUENCE"), ("Uses DevTools#162", "DevTools")):
         harness.say("tom", PLAN, said)
         harness.wait(2 * MINUTE)
-        assert shown in harness.shown(PLAN)[0]
+        assert shown in harness.list_roll_up_texts(PLAN)[0]
 
 
-def test_edits_of_a_roll_up_are_taken_together_again() -> None:
+def test_rollup_edits_are_still_batched_after_the_clock_is_set_back() -> None:
     harness = wrong()
     set_right(harness, restarted=True)
     harness.say("tom", PLAN, "Uses ECOYSTEM#236")
@@ -129,15 +133,15 @@ def test_edits_of_a_roll_up_are_taken_together_again() -> None:
 def writes(harness: ReplicaHarness) -> int:
     """How often the roll-up was written."""
     return sum(
-        isinstance(one, Done)
-        and one.text is not None
-        and one.comment is not None
-        and not one.already
-        for one in harness.payloads()
+        isinstance(payload, Done)
+        and payload.text is not None
+        and payload.comment is not None
+        and not payload.already
+        for payload in harness.payloads()
     )
 
 
-def test_each_day_has_its_own_budget_for_models() -> None:
+def test_daily_model_budget_renews_after_the_clock_is_set_back() -> None:
     spent = ModelUsage(calls=DAY_BUDGET.calls // 2)
 
     def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
@@ -145,7 +149,7 @@ def test_each_day_has_its_own_budget_for_models() -> None:
             match_by_similar_words(job.brief), DraftEngine.TEMPLATE
         )
 
-    harness = wrong(planned(Course(crew=crew)))
+    harness = wrong(start_with_plan(SimulationSettings(crew=crew)))
     set_right(harness, restarted=True)
     for _ in range(3):
         harness.say("anna", PLAN, DOCS)
@@ -155,12 +159,12 @@ def test_each_day_has_its_own_budget_for_models() -> None:
 
 
 @RESTARTED
-def test_a_webhook_that_was_lost_is_found_again(restarted: bool) -> None:
+def test_lost_webhook_is_recovered_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
     harness.wait(2 * HOUR)
     set_right(harness, restarted=restarted)
     harness.wait(2 * HOUR)
-    lose(harness, "/ecos help")
+    comment_and_lose_webhook(harness, "/ecos help")
     harness.wait(15 * MINUTE)
 
-    assert len(harness.said(PLAN)) == 1
+    assert len(harness.list_reply_texts(PLAN)) == 1

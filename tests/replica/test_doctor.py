@@ -1,4 +1,4 @@
-"""Who asks in a thread how ecos is set up learns what its installation there lacks."""
+"""``/ecos doctor`` reports the permissions and events that the App's installation lacks."""
 
 from dataclasses import replace
 
@@ -10,19 +10,19 @@ PLAN = "WAZAA#29"
 
 def asked(harness: ReplicaHarness, by: str = "anna") -> str:
     harness.say(by, PLAN, "/ecos doctor")
-    harness.flow()
-    return harness.said(PLAN)[-1]
+    harness.run_until_idle()
+    return harness.list_reply_texts(PLAN)[-1]
 
 
 def settled(plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
-    return ReplicaHarness(plan=plan).flow()
+    return ReplicaHarness(plan=plan).run_until_idle()
 
 
-def test_where_all_is_given_it_says_so() -> None:
+def test_doctor_reports_nothing_to_fix_for_a_complete_installation() -> None:
     assert asked(settled()) == "Nothing to fix in gerivdb/WAZAA."
 
 
-def test_what_is_not_given_is_named_and_given_later_is_named_no_more() -> None:
+def test_doctor_lists_missing_permissions_and_events_until_they_are_granted() -> None:
     harness = settled()
     store = harness.world.store
     few = replace(
@@ -39,7 +39,7 @@ def test_what_is_not_given_is_named_and_given_later_is_named_no_more() -> None:
     assert "missing" not in asked(harness)
 
 
-def test_while_github_cannot_tell_nothing_is_made_up() -> None:
+def test_doctor_reports_no_false_problems_when_github_answers_502() -> None:
     away = Rule(Status(502), "GET", "/app/installations/[0-9]+$", times=3)
     harness = settled(FaultPlan((away,)))
 

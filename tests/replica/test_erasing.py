@@ -1,4 +1,4 @@
-"""What is deleted on GitHub leaves the side table too, whoever leads by then; the log holds as it did."""
+"""Text that is deleted on GitHub is erased from the text store too, even after a restart, and the log stays valid."""
 
 from collections.abc import Iterator
 
@@ -17,54 +17,54 @@ from bot.state.fold.evolve import fold_entries_up_to
 from bot.state.snapshot import compute_state_hash, serialize_state
 from bot.vocabulary import RepoName
 from tests.conftest import LONG
-from tests.features.drafts.test_drafts import DOCS, drafted, planned
-from tests.replica.harness import ReplicaHarness, place
-from tests.replica.virtual import Course, Crew, plainly
+from tests.features.drafts.test_drafts import DOCS, start_with_plan, start_with_proposal
+from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.replica.virtual import FakeCrew, SimulationSettings, draft_without_steps
 
 SHOP = RepoName("partner", "Shop")
 GOSSIP = "Depends on FLUENCE#20, as a little bird told me"
 
 
-def kept(harness: ReplicaHarness) -> list[str]:
-    """The words that still stand in the side table."""
+def list_stored_texts(harness: ReplicaHarness) -> list[str]:
+    """Return the texts that are still in the text store, the table beside the log."""
     return [
         words for text in harness.words if (words := harness.history.get_text(text)) is not None
     ]
 
 
 def erased(harness: ReplicaHarness) -> list[Erased]:
-    return [one for one in harness.payloads() if isinstance(one, Erased)]
+    return [payload for payload in harness.payloads() if isinstance(payload, Erased)]
 
 
 def settled() -> ReplicaHarness:
     """What was there before is read, so each text stands once."""
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
 def with_gossip(harness: ReplicaHarness, delete: bool = True) -> ReplicaHarness:
     comment = harness.say("anna", "WAZAA#29", GOSSIP)
     harness.say("tom", "WAZAA#29", "What did it say?")
-    harness.flow()
+    harness.run_until_idle()
     if delete:
         harness.act(acts.DeleteComment("anna", comment))
-        harness.flow()
+        harness.run_until_idle()
     return harness
 
 
-def test_the_words_of_a_deleted_comment_are_erased_and_those_around_it_stay() -> None:
+def test_deleting_a_comment_erases_only_its_stored_text() -> None:
     harness = with_gossip(settled(), delete=False)
-    assert kept(harness).count(GOSSIP) == 1
+    assert list_stored_texts(harness).count(GOSSIP) == 1
 
     with_gossip(harness)
 
-    assert kept(harness).count(GOSSIP) == 1, "the first one was not deleted"
-    assert {"What did it say?", "The plan", "The plan of all."} <= set(kept(harness))
-    assert {one.why for one in erased(harness)} == {"the comment was deleted"}
+    assert list_stored_texts(harness).count(GOSSIP) == 1, "the first one was not deleted"
+    assert {"What did it say?", "The plan", "The plan of all."} <= set(list_stored_texts(harness))
+    assert {erasure.why for erasure in erased(harness)} == {"the comment was deleted"}
 
 
-def test_the_log_holds_and_tells_the_same_state_after_an_erasure() -> None:
+def test_log_still_verifies_and_replays_to_the_same_state_after_an_erasure() -> None:
     harness = with_gossip(ReplicaHarness())
     refolded = fold_entries_up_to(harness.history.read_rows(), harness.history.get_head().index)
 
@@ -74,71 +74,82 @@ def test_the_log_holds_and_tells_the_same_state_after_an_erasure() -> None:
         words.encode() in serialize_state(harness.state) for words in harness.words.values()
     )
     outcomes = {
-        one.outcome for one in replay_decisions(harness.history.read(), harness.history.get_text)
+        replayed.outcome
+        for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
     }
     assert ReplayOutcome.TEXT_ERASED in outcomes
     assert ReplayOutcome.DIFFERS not in outcomes
 
 
-def test_why_a_text_was_erased_stands_with_the_cause_of_its_deletion() -> None:
+def test_erasure_entry_has_the_key_of_the_deletion_event_that_caused_it() -> None:
     harness = with_gossip(ReplicaHarness())
-    entry = next(one.entry for one in harness.history.read() if one.entry.kind == "erased")
+    entry = next(
+        committed.entry for committed in harness.history.read() if committed.entry.kind == "erased"
+    )
     assert isinstance(harness.inbound(entry.key), CommentDeleted)
 
 
-def test_a_deleted_item_takes_all_that_was_said_there_along() -> None:
+def test_deleting_an_issue_erases_its_stored_title_body_and_comments() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "WAZAA#29", "hello")
     where = harness.open("anna", "WAZAA", "A rumour", "It is said that")
     harness.say("tom", where, "I heard otherwise")
-    harness.flow()
-    assert {"A rumour", "It is said that", "I heard otherwise"} <= set(kept(harness))
+    harness.run_until_idle()
+    assert {"A rumour", "It is said that", "I heard otherwise"} <= set(list_stored_texts(harness))
 
-    ref = place(where)
+    ref = parse_issue_name(where)
     harness.act(acts.DeleteIssue("anna", ref.repo, ref.number))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert not {"A rumour", "It is said that", "I heard otherwise"} & set(kept(harness))
-    assert "The plan" in kept(harness)
+    assert not {"A rumour", "It is said that", "I heard otherwise"} & set(
+        list_stored_texts(harness)
+    )
+    assert "The plan" in list_stored_texts(harness)
 
 
-def test_a_deleted_repository_takes_all_its_texts_along() -> None:
+def test_deleting_a_repository_erases_all_its_stored_texts() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "partner/Shop#5", "The keys are under the mat")
     harness.say("anna", "WAZAA#29", "See partner/Shop#5")
-    harness.flow()
-    assert "The till" in kept(harness)
+    harness.run_until_idle()
+    assert "The till" in list_stored_texts(harness)
 
     harness.act(acts.DeleteRepository("anna", SHOP))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert not {"The till", "The keys are under the mat"} & set(kept(harness))
-    assert "See partner/Shop#5" in kept(harness)
+    assert not {"The till", "The keys are under the mat"} & set(list_stored_texts(harness))
+    assert "See partner/Shop#5" in list_stored_texts(harness)
 
 
 @pytest.mark.parametrize("whole", [False, True], ids=["the item", "its repository"])
 @pytest.mark.parametrize("until", ["it is written", "it is proposed", "it is in the issue"])
-def test_what_crews_were_told_of_it_goes_too(whole: bool, until: str) -> None:
-    harness = planned(Course(drafting=60_000 if until == "it is written" else 40))
+def test_deleting_an_issue_or_repository_erases_the_crew_inputs_that_quote_it(
+    whole: bool, until: str
+) -> None:
+    harness = start_with_plan(
+        SimulationSettings(drafting=60_000 if until == "it is written" else 40)
+    )
     harness.say("anna", "WAZAA#29", DOCS)
     while not harness.jobs:
         assert harness.step()
     if until != "it is written":
-        harness.flow()
+        harness.run_until_idle()
     if until == "it is in the issue":
         harness.say("anna", "WAZAA#29", "/ecos approve")
-        harness.flow()
-    assert any("Network protocols" in words and '"work":' in words for words in kept(harness))
+        harness.run_until_idle()
+    assert any(
+        "Network protocols" in words and '"work":' in words for words in list_stored_texts(harness)
+    )
 
-    fluence = place("FLUENCE#20")
+    fluence = parse_issue_name("FLUENCE#20")
     if whole:
         harness.act(acts.DeleteRepository("anna", fluence.repo))
     else:
         harness.act(acts.DeleteIssue("anna", fluence.repo, fluence.number))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert [words for words in kept(harness) if "Network protocols" in words] == []
-    assert "The plan" in kept(harness)
+    assert [words for words in list_stored_texts(harness) if "Network protocols" in words] == []
+    assert "The plan" in list_stored_texts(harness)
     assert not harness.state.erasing
 
 
@@ -150,70 +161,80 @@ def wordy(job: Job) -> tuple[tuple[Step, ...], Finished]:
 
 @pytest.mark.long
 @pytest.mark.parametrize("commit", [5, 100])
-@pytest.mark.parametrize("crew", [plainly, wordy], ids=["plainly", "wordy"])
-def test_whenever_it_goes_what_crews_were_told_of_it_goes_too(commit: int, crew: Crew) -> None:
+@pytest.mark.parametrize("crew", [draft_without_steps, wordy], ids=["plainly", "wordy"])
+def test_deleting_an_issue_at_any_moment_of_drafting_erases_crew_texts_that_quote_it(
+    commit: int, crew: FakeCrew
+) -> None:
     for moment in range(0, 1_300, 25):
-        harness = planned(Course(commit=commit, crew=crew, drafting=60))
+        harness = start_with_plan(SimulationSettings(commit=commit, crew=crew, drafting=60))
         harness.say("anna", "WAZAA#29", DOCS)
         harness.wait(moment)
-        fluence = place("FLUENCE#20")
+        fluence = parse_issue_name("FLUENCE#20")
         harness.act(acts.DeleteIssue("anna", fluence.repo, fluence.number))
-        harness.flow()
+        harness.run_until_idle()
 
-        assert [words for words in kept(harness) if "Network protocols" in words] == [], moment
+        assert [
+            words for words in list_stored_texts(harness) if "Network protocols" in words
+        ] == [], moment
         assert not harness.state.erasing
 
 
-def test_an_operator_erases_what_crews_were_told_too() -> None:
-    harness = drafted()
-    fluence = place("FLUENCE#20")
-    known = next(one for one in harness.state.items if one.number == fluence.number)
+def test_operators_erasure_of_an_issue_also_erases_the_crew_inputs_that_quote_it() -> None:
+    harness = start_with_proposal()
+    fluence = parse_issue_name("FLUENCE#20")
+    known = next(item for item in harness.state.items if item.number == fluence.number)
     texts = list_texts_to_erase(Place(known.repo, known.number), harness.state, harness.history)
     harness.propose(Erased(texts, "root: asked for"), "terminal:erase")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert [words for words in kept(harness) if "Network protocols" in words] == []
+    assert [words for words in list_stored_texts(harness) if "Network protocols" in words] == []
 
 
-def test_an_installation_takes_the_texts_of_its_repositories_along() -> None:
+def test_uninstalling_the_app_erases_the_stored_texts_of_that_owners_repositories() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "partner/Shop#5", "The keys are under the mat")
     harness.say("anna", "WAZAA#29", "hello")
-    harness.flow()
+    harness.run_until_idle()
 
     harness.act(acts.Uninstall("anna", "partner"))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert not {"The till", "The keys are under the mat"} & set(kept(harness))
-    assert "hello" in kept(harness)
+    assert not {"The till", "The keys are under the mat"} & set(list_stored_texts(harness))
+    assert "hello" in list_stored_texts(harness)
 
 
-def test_what_comes_after_a_repository_went_and_came_back_is_spared() -> None:
+def test_texts_stored_after_a_reinstall_survive_the_erasure_of_the_uninstall() -> None:
     harness = settled()
     harness.say("anna", "partner/Shop#5", "before #4")
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.Uninstall("anna", "partner"))
     harness.act(acts.Install("anna", "partner"))
     harness.say("anna", "partner/Shop#5", "after")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert kept(harness).count("before #4") == 1, "its first copy went, and it was read again"
-    assert "after" in kept(harness)
-    assert "The till" in kept(harness)
+    assert list_stored_texts(harness).count("before #4") == 1, (
+        "its first copy went, and it was read again"
+    )
+    assert "after" in list_stored_texts(harness)
+    assert "The till" in list_stored_texts(harness)
 
 
-def test_many_texts_go_piece_by_piece(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_many_texts_are_erased_in_batches_of_limited_size(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.orchestrator.sync.erase_worker.MAX_TEXTS_PER_ENTRY", 2)
     harness = ReplicaHarness()
     where = harness.open("anna", "WAZAA", "A rumour")
     for nth in range(4):
         harness.say("tom", where, f"I heard {nth}")
-    harness.flow()
-    harness.act(acts.DeleteIssue("anna", place(where).repo, place(where).number))
-    harness.flow()
+    harness.run_until_idle()
+    harness.act(
+        acts.DeleteIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number)
+    )
+    harness.run_until_idle()
 
-    assert not [words for words in kept(harness) if words == "A rumour" or "I heard" in words]
-    sizes = [len(one.texts) for one in erased(harness)]
+    assert not [
+        words for words in list_stored_texts(harness) if words == "A rumour" or "I heard" in words
+    ]
+    sizes = [len(erasure.texts) for erasure in erased(harness)]
     assert len(sizes) > 2
     assert max(sizes) == 2
     assert not harness.state.erasing
@@ -226,41 +247,41 @@ def moments() -> Iterator[int]:
 
 
 @pytest.mark.parametrize("kept_anyway", [0.0, 1.0])
-def test_whenever_the_process_dies_the_words_go_in_the_end(kept_anyway: float) -> None:
+def test_deleted_comment_text_is_erased_despite_a_crash_at_any_point(kept_anyway: float) -> None:
     for moment in moments():
-        course = Course(crashes=frozenset({moment}), kept=kept_anyway)
+        course = SimulationSettings(crashes=frozenset({moment}), kept=kept_anyway)
         harness = with_gossip(ReplicaHarness(course))
         assert harness.crashes
-        assert GOSSIP not in kept(harness), f"crashed before effect {moment}"
+        assert GOSSIP not in list_stored_texts(harness), f"crashed before effect {moment}"
         assert not harness.state.erasing
 
 
-def test_an_erased_title_is_shown_without_words() -> None:
+def test_rollup_lists_an_issue_without_its_title_after_the_title_is_erased() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
-    harness.flow()
-    assert "Network protocols" in harness.shown("WAZAA#29")[0]
+    harness.run_until_idle()
+    assert "Network protocols" in harness.list_roll_up_texts("WAZAA#29")[0]
 
     title = harness.state.items[harness.id("FLUENCE#20")].title
     harness.propose(Erased((title,), "asked for"), "terminal:1")
     harness.say("anna", "WAZAA#29", "Uses partner/Shop#5")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "- [FLUENCE" in harness.shown("WAZAA#29")[0]
-    assert "Network protocols" not in harness.shown("WAZAA#29")[0]
+    assert "- [FLUENCE" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "Network protocols" not in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
-def test_the_words_of_our_own_comment_are_not_kept_and_go_from_github_with_what_they_name() -> None:
+def test_rollup_text_is_never_stored_and_rollup_is_removed_when_its_only_link_is_deleted() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
-    harness.flow()
-    assert "Network protocols" in harness.shown("WAZAA#29")[0]
-    assert {words for words in kept(harness) if "Network protocols" in words} == {
+    harness.run_until_idle()
+    assert "Network protocols" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert {words for words in list_stored_texts(harness) if "Network protocols" in words} == {
         "Network protocols"
     }
 
     harness.act(acts.DeleteIssue("anna", RepoName("gerivdb", "FLUENCE"), 20))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert harness.shown("WAZAA#29") == []
-    assert not any("Network protocols" in words for words in kept(harness))
+    assert harness.list_roll_up_texts("WAZAA#29") == []
+    assert not any("Network protocols" in words for words in list_stored_texts(harness))

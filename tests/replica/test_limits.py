@@ -1,4 +1,4 @@
-"""What has an end: how much is asked at once, how often it is tried, how large an entry is, where ecos may write."""
+"""The limits of a replica: concurrent lookups, retries, the size of a log entry, and where ecos may write."""
 
 from collections import Counter
 
@@ -21,97 +21,105 @@ from bot.record.message import HelpShown, Message
 from bot.record.payload import Decided, Done, Failed, Parked
 from bot.state.fold import evolve, outbox
 from bot.vocabulary import Duration, Instant
-from tests.orchestrator.decide.test_commit import in_flight
-from tests.replica.harness import ReplicaHarness, place
-from tests.replica.virtual import Course
+from tests.orchestrator.decide.test_commit import count_uncommitted_decisions
+from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 
 def parked(harness: ReplicaHarness) -> list[str]:
-    return [one.reason for one in harness.payloads() if isinstance(one, Parked)]
+    return [payload.reason for payload in harness.payloads() if isinstance(payload, Parked)]
 
 
-def test_one_cause_gathered_for_at_a_time_is_slow_and_ends_the_same() -> None:
-    harness = ReplicaHarness(Course(limits=Limits(gathering=1)))
-    harness.flow()
+def test_all_events_are_handled_when_data_is_fetched_for_only_one_event_at_a_time() -> None:
+    harness = ReplicaHarness(SimulationSettings(limits=Limits(gathering=1)))
+    harness.run_until_idle()
     for where in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236"):
         harness.say("tom", where, "Depends on DevTools#162\n\n/ecos help")
-    harness.flow()
+    harness.run_until_idle()
 
     assert len(harness.links()) == 3
-    assert [len(harness.said(one)) for one in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236")] == [1, 1, 1]
+    assert [
+        len(harness.list_reply_texts(where)) for where in ("WAZAA#29", "WAZAA#30", "ECOYSTEM#236")
+    ] == [1, 1, 1]
 
 
-def test_what_is_superseded_again_and_again_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
-    harness = ReplicaHarness(Course(limits=Limits(superseded=3)))
-    harness.flow()
+def test_event_is_parked_when_its_decision_is_superseded_too_often(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    harness = ReplicaHarness(SimulationSettings(limits=Limits(superseded=3)))
+    harness.run_until_idle()
     monkeypatch.setattr(evolve, "are_reads_current", lambda *_: False)
     harness.say("tom", "WAZAA#29", "/ecos help")
-    harness.flow()
+    harness.run_until_idle()
 
     assert parked(harness) == ["superseded 3 times"]
 
 
-def test_receipts_and_decisions_of_one_hub_never_overtake_each_other_on_a_slow_disk() -> None:
-    """Each frame is mirrored, and each receipt changes the hub that the news of the next ones is decided on."""
-    harness = ReplicaHarness(Course(commit=400))
-    harness.flow()
+def test_many_sub_issues_of_one_parent_are_each_decided_once_despite_slow_commits() -> None:
+    """Each sub-issue is mirrored to GitHub, and each receipt changes the parent on which later decisions depend."""
+    harness = ReplicaHarness(SimulationSettings(commit=400))
+    harness.run_until_idle()
     for nth in range(40):
         harness.open("anna", "Extension", f"Frame {nth}", "Part of: FLUENCE#20")
-    harness.flow()
+    harness.run_until_idle()
 
-    decided = Counter(one.cause for one in harness.payloads() if isinstance(one, Decided))
+    decided = Counter(
+        payload.cause for payload in harness.payloads() if isinstance(payload, Decided)
+    )
     assert [cause for cause, times in decided.items() if times > 1] == []
-    mirrored = [one for one in harness.payloads() if isinstance(one, Done) and one.details]
+    mirrored = [
+        payload for payload in harness.payloads() if isinstance(payload, Done) and payload.details
+    ]
     assert (len(mirrored), parked(harness)) == (40, [])
 
 
-def test_a_decision_too_large_for_an_entry_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_decision_too_large_for_a_log_entry_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     monkeypatch.setattr(decision_worker, "MAX_ENTRY_BYTES", 100)
     harness.say("tom", "WAZAA#29", "/ecos help")
-    harness.flow()
+    harness.run_until_idle()
 
     assert parked(harness) == ["its decision is too large for one entry"]
 
 
-def test_a_decision_that_cannot_be_folded_is_parked_and_never_in_the_log(
+def test_decision_that_cannot_be_applied_to_the_state_is_parked_and_never_logged(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     monkeypatch.setattr(outbox, "enqueue", _breaks)
     harness.say("tom", "WAZAA#29", "/ecos help")
-    harness.flow()
+    harness.run_until_idle()
 
     assert parked(harness) == ["BrokenInvariant while deciding"]
     (waiting,) = harness.state.waiting
-    decided = [one.cause for one in harness.payloads() if isinstance(one, Decided)]
+    decided = [payload.cause for payload in harness.payloads() if isinstance(payload, Decided)]
     assert waiting not in decided
 
 
-def test_a_text_that_cannot_be_made_is_given_up_and_nobody_waits_for_it(
+def test_reply_that_fails_to_render_is_abandoned_without_blocking_other_replies(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     def told(messages: tuple[Message, ...], audience: Audience) -> str:
-        if any(isinstance(one, HelpShown) for one in messages):
+        if any(isinstance(message, HelpShown) for message in messages):
             raise KeyError(29)
         return render_reply(messages, audience)
 
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     monkeypatch.setattr(replies, "render_reply", told)
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.say("tom", "WAZAA#31", "/ecos status")
-    harness.flow()
+    harness.run_until_idle()
 
-    given_up = [one.reason for one in harness.payloads() if isinstance(one, Failed)]
+    given_up = [payload.reason for payload in harness.payloads() if isinstance(payload, Failed)]
     assert given_up == ["KeyError on the way to the write; that is a mistake in ecos"]
-    assert harness.said("WAZAA#29") == []
-    assert len(harness.said("WAZAA#31")) == 1
+    assert harness.list_reply_texts("WAZAA#29") == []
+    assert len(harness.list_reply_texts("WAZAA#31")) == 1
 
 
-def test_a_write_that_breaks_us_half_way_is_given_up_and_nobody_waits_for_it(
+def test_write_that_raises_midway_is_abandoned_as_uncertain_without_blocking_others(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     async def performed(task: Task) -> WriteResult:
@@ -121,71 +129,73 @@ def test_a_write_that_breaks_us_half_way_is_given_up_and_nobody_waits_for_it(
         return ended
 
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     monkeypatch.setattr(action_worker, "perform_task", performed)
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.say("tom", "WAZAA#31", "/ecos status")
-    harness.flow()
+    harness.run_until_idle()
 
-    (given_up,) = [one for one in harness.payloads() if isinstance(one, Failed)]
+    (given_up,) = [payload for payload in harness.payloads() if isinstance(payload, Failed)]
     assert given_up.uncertain, "it had written before it broke"
-    assert len(harness.said("WAZAA#31")) == 1
+    assert len(harness.list_reply_texts("WAZAA#31")) == 1
 
 
-def test_an_entry_of_the_log_that_cannot_be_folded_stops_the_replica(
+def test_log_entry_that_cannot_be_applied_to_the_state_stops_the_replica(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    harness = ReplicaHarness(Course(commit=500))
-    harness.flow()
+    harness = ReplicaHarness(SimulationSettings(commit=500))
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "/ecos help")
-    while not in_flight(harness):
+    while not count_uncommitted_decisions(harness):
         harness.step()
     monkeypatch.setattr(outbox, "enqueue", _breaks)
 
     with pytest.raises(BrokenInvariant):
-        harness.flow()
+        harness.run_until_idle()
 
 
 def _breaks(*_: object) -> None:
     raise BrokenInvariant("two roll-ups in one state")
 
 
-def test_what_waits_for_a_repository_that_goes_is_given_up_and_said() -> None:
+def test_pending_write_is_abandoned_with_a_warning_when_the_app_is_uninstalled() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "partner/Shop#5", "/ecos help")
     while not harness.state.outbox:
         harness.step()
     harness.act(acts.Uninstall("anna", "partner"))
-    harness.flow()
+    harness.run_until_idle()
 
     given_up = [
-        one for one in harness.payloads() if isinstance(one, Failed) and one.retry_at is None
+        payload
+        for payload in harness.payloads()
+        if isinstance(payload, Failed) and payload.retry_at is None
     ]
     assert given_up
     assert any("see `ecos why" in warning for warning in harness.warnings)
-    assert harness.said("partner/Shop#5") == []
+    assert harness.list_reply_texts("partner/Shop#5") == []
 
 
 @pytest.mark.long
-def test_a_refresh_that_is_superseded_while_it_is_begun_leaves_one_right_comment() -> None:
+def test_rollup_refresh_superseded_as_it_starts_leaves_one_up_to_date_comment() -> None:
     """The log is slower than the next decision: a newer refresh takes over before the older one wrote."""
     for pause in range(0, 1_200, 40):
-        harness = ReplicaHarness(Course(commit=200))
-        harness.flow()
+        harness = ReplicaHarness(SimulationSettings(commit=200))
+        harness.run_until_idle()
         harness.say("tom", "WAZAA#29", "Depends on #31")
         harness.wait(pause)
-        harness.act(acts.CloseIssue("tom", place("WAZAA#31").repo, 31))
-        harness.flow(Duration(3_600_000))
-        (shown,) = harness.shown("WAZAA#29")
+        harness.act(acts.CloseIssue("tom", parse_issue_name("WAZAA#31").repo, 31))
+        harness.run_until_idle(Duration(3_600_000))
+        (shown,) = harness.list_roll_up_texts("WAZAA#29")
         assert "closed" in shown
         assert harness.labels("WAZAA#29") == []
 
 
-def test_a_refresh_that_is_superseded_while_it_is_taken_up_is_left_to_the_newer_one(
+def test_rollup_is_still_written_when_a_refresh_is_superseded_as_it_is_dequeued(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """Between the two others have their turn, and one of them may fold the newer decision."""
+    """Other tasks run between dequeuing and starting the refresh, and one of them may apply the newer decision."""
     taken = ActionQueue.take
 
     def take(self: ActionQueue, now: Instant) -> ActionId | None:
@@ -197,32 +207,32 @@ def test_a_refresh_that_is_superseded_while_it_is_taken_up_is_left_to_the_newer_
 
     late: list[ActionId] = []
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     monkeypatch.setattr(ActionQueue, "take", take)
     harness.say("tom", "WAZAA#29", "Depends on FLUENCE#20")
     while not late:
         harness.step()
     monkeypatch.setattr(ActionQueue, "take", taken)
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "FLUENCE" in str(harness.shown("WAZAA#29"))
+    assert "FLUENCE" in str(harness.list_roll_up_texts("WAZAA#29"))
 
 
-def test_a_replica_that_stops_during_a_write_leaves_it_to_the_next(
+def test_write_interrupted_by_a_shutdown_is_done_once_after_the_restart(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     async def stopping(task: Task) -> WriteResult:
         raise Stopped("killed")
 
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "/ecos help")
     with monkeypatch.context() as patch:
         patch.setattr(action_worker, "perform_task", stopping)
         with pytest.raises(Stopped):
-            harness.flow()
+            harness.run_until_idle()
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
 
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1

@@ -1,4 +1,4 @@
-"""Anything by anybody, in any trouble: in the end everything is decided, shown once, and decided again the same.
+"""Under random user actions, faults and crashes, every event is decided, answered once, and replays the same.
 
 A failure names its seed: ``pytest tests/replica/test_random.py -k 'seed-17'``.
 """
@@ -20,8 +20,8 @@ from bot.state.snapshot import compute_state_hash
 from bot.text.section import strip_sections
 from bot.vocabulary import CommentId, Duration, Visibility
 from tests.conftest import LONG
-from tests.replica.harness import ReplicaHarness, place
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 PEOPLE = ("anna", "tom", "rita", "stranger", "renobot")
 PLACES = ("WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20", "ECOYSTEM#236", "Vault#7")
@@ -49,7 +49,7 @@ DRAFTS = (
 DRAFTED_AT = (*("WAZAA#29",) * 6, "FLUENCE#20")
 DRAFTING = 1_000
 """From this seed on people have drafts made, and judge them."""
-FLUENCE = place("FLUENCE#20").repo
+FLUENCE = parse_issue_name("FLUENCE#20").repo
 FAILED_ONCE = (141, 195, 196, 205)
 DRAFTED = range(DRAFTING, DRAFTING + (3 if not LONG else 60))
 SEEDS = (*range(120 if LONG else 3), *FAILED_ONCE, *DRAFTED)
@@ -68,7 +68,7 @@ def troubled(seed: int) -> ReplicaHarness:
         rates=Rates() if calm else rates, webhooks=webhooks, stale_lists=Duration(3_000), seed=seed
     )
     crashes = frozenset(within(400, seed, "crash", nth) for nth in range(seed % 5))
-    return ReplicaHarness(Course(seed=seed, crashes=crashes), plan)
+    return ReplicaHarness(SimulationSettings(seed=seed, crashes=crashes), plan)
 
 
 def live(harness: ReplicaHarness, seed: int) -> None:
@@ -82,7 +82,7 @@ def live(harness: ReplicaHarness, seed: int) -> None:
     for nth in range(ACTS):
         who, where = pick(seed, f"who{nth}", people), pick(seed, f"where{nth}", places)
         text = pick(seed, f"text{nth}", texts)
-        ref = place(where)
+        ref = parse_issue_name(where)
         try:
             if comments and chance(seed, "edit", nth) < 0.25:
                 by, comment = comments[within(len(comments) - 1, seed, "which", nth)]
@@ -99,11 +99,11 @@ def live(harness: ReplicaHarness, seed: int) -> None:
         except Refusal:
             pass  # GitHub refuses what this person may not do
         harness.wait(within(4_000, seed, "pause", nth))
-    harness.flow()
+    harness.run_until_idle()
 
 
 @pytest.mark.parametrize("seed", SEEDS, ids=lambda seed: f"seed-{seed}")
-def test_nothing_is_lost_doubled_or_decided_otherwise(seed: int) -> None:
+def test_random_faults_lose_no_event_duplicate_no_comment_and_replay_identically(seed: int) -> None:
     harness = troubled(seed)
     live(harness, seed)
 
@@ -111,7 +111,9 @@ def test_nothing_is_lost_doubled_or_decided_otherwise(seed: int) -> None:
     assert not harness.state.outbox
     assert shown(harness) == promised(harness)
     assert doubled(harness) == []
-    outcomes = {one.outcome for one in replay_decisions(harness.history.read(), harness.words.get)}
+    outcomes = {
+        replayed.outcome for replayed in replay_decisions(harness.history.read(), harness.words.get)
+    }
     assert outcomes <= {ReplayOutcome.SAME, *([ReplayOutcome.VOID] if harness.crashes else [])}
     assert not harness.state.erasing
     assert strip_sections(harness.text("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
@@ -119,30 +121,40 @@ def test_nothing_is_lost_doubled_or_decided_otherwise(seed: int) -> None:
 
 
 def undecided(harness: ReplicaHarness) -> set[str]:
-    entries = [one for one in harness.history.read() if one.first]
-    received = {one.entry.key for one in entries if one.entry.kind == codec.get_kind_name(Received)}
-    decided = {one.cause for one in harness.payloads() if isinstance(one, Decided)}
+    entries = [committed for committed in harness.history.read() if committed.first]
+    received = {
+        committed.entry.key
+        for committed in entries
+        if committed.entry.kind == codec.get_kind_name(Received)
+    }
+    decided = {payload.cause for payload in harness.payloads() if isinstance(payload, Decided)}
     return received - decided
 
 
 def promised(harness: ReplicaHarness) -> list[str]:
     """The replies of all decisions that hold, but those that were taken back."""
     held = {
-        one.index
-        for one in replay_decisions(harness.history.read(), harness.history.get_text)
-        if one.outcome is not ReplayOutcome.VOID
+        replayed.index
+        for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
+        if replayed.outcome is not ReplayOutcome.VOID
     }
-    entries = (codec.decode(one.entry) for one in harness.history.read() if one.entry.index in held)
-    decisions = [one for one in entries if isinstance(one, Decided)]
+    entries = (
+        codec.decode(committed.entry)
+        for committed in harness.history.read()
+        if committed.entry.index in held
+    )
+    decisions = [payload for payload in entries if isinstance(payload, Decided)]
     taken_back = {
         action.comment
         for decided in decisions
         for action in decided.actions
         if isinstance(action, Withdraw)
     }
-    receipts = (one for one in harness.payloads() if isinstance(one, Done))
+    receipts = (payload for payload in harness.payloads() if isinstance(payload, Done))
     gone = {
-        build_reply_marker(one.action) for one in receipts if one.comment in {None, *taken_back}
+        build_reply_marker(receipt.action)
+        for receipt in receipts
+        if receipt.comment in {None, *taken_back}
     }
     replies = {
         build_reply_marker(make_action_id(decided.cause, nth))
@@ -156,19 +168,23 @@ def promised(harness: ReplicaHarness) -> list[str]:
 def shown(harness: ReplicaHarness) -> list[str]:
     """The markers of all replies that stand on GitHub."""
     return sorted(
-        mark for mark in (find_marker(one.body) for one in own(harness)) if mark and "reply" in mark
+        mark
+        for mark in (find_marker(comment.body) for comment in own(harness))
+        if mark and "reply" in mark
     )
 
 
 def doubled(harness: ReplicaHarness) -> list[str]:
     """The items that bear more than one roll-up."""
-    links = [str(one.on) for one in own(harness) if is_roll_up_marker(find_marker(one.body))]
-    return [one for one in set(links) if links.count(one) > 1]
+    links = [
+        str(comment.on) for comment in own(harness) if is_roll_up_marker(find_marker(comment.body))
+    ]
+    return [item for item in set(links) if links.count(item) > 1]
 
 
 def own(harness: ReplicaHarness) -> list[Comment]:
     store = harness.world.store
-    return [one for one in store.comments.values() if one.author == store.app.user]
+    return [comment for comment in store.comments.values() if comment.author == store.app.user]
 
 
 def refolded(harness: ReplicaHarness) -> State:

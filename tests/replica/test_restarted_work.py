@@ -1,4 +1,4 @@
-"""What is under way when work begins anew, or when the log does not say in time what became of a proposal."""
+"""Work in progress when the workers restart, or when the log does not report the outcome of a proposal in time."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -17,12 +17,12 @@ from tests.replica.harness import ReplicaHarness
 HOUR = 3_600_000
 
 
-def test_an_item_keeps_its_order_when_news_comes_as_the_clock_is_set_back() -> None:
+def test_events_of_an_issue_are_decided_in_order_while_the_clock_is_set_back() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.ahead = HOUR
     harness.say("tom", "WAZAA#30", "hello")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "/ecos help")
     while not harness.state.waiting:
         harness.step()
@@ -32,19 +32,19 @@ def test_an_item_keeps_its_order_when_news_comes_as_the_clock_is_set_back() -> N
     harness.ahead = 0
     with life._events.running():
         assert life.replica._context.now  # somebody looks at the clock
-        life._commit(life._write(second))
+        life._commit(life._append_uncommitted(second))
     life._events.turn()
-    harness.flow()
+    harness.run_until_idle()
 
-    decided = [one.cause for one in harness.payloads() if isinstance(one, Decided)]
+    decided = [payload.cause for payload in harness.payloads() if isinstance(payload, Decided)]
     assert [cause for cause in decided if cause in (first, "second")] == [first, "second"]
 
 
-def test_whoever_hears_nothing_of_a_proposal_goes_on_once_the_log_tells_it(
+def test_log_append_with_unknown_outcome_completes_once_its_entry_is_committed(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     life, done = harness._life, list[int]()
     proposed: list[Proposal] = []
 
@@ -64,13 +64,13 @@ def test_whoever_hears_nothing_of_a_proposal_goes_on_once_the_log_tells_it(
     for nth, proposal in enumerate(proposed):
         assert done == [*range(nth)]
         with life._events.running():
-            life._commit(life._write(proposal))
+            life._commit(life._append_uncommitted(proposal))
         life._events.turn()
 
     assert done == [0, 1, 2, 3]
 
 
-def test_what_is_trusted_of_gathering_is_what_would_be_found_anew(
+def test_reused_decision_input_equals_freshly_computed_input(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """The texts to be read, and whose they are, are not looked up again if the state is the same."""
@@ -85,12 +85,12 @@ def test_what_is_trusted_of_gathering_is_what_would_be_found_anew(
 
     monkeypatch.setattr(decision_worker, "build_situation", compared)
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     for nth, where in enumerate(("WAZAA#29", "WAZAA#30", "ECOYSTEM#236") * 4):
         harness.say(
             "tom", where, f"Depends on DevTools#162\n\n/ecos link WAZAA#{30 + nth % 3} as uses"
         )
         harness.say("anna", where, "/ecos mute for 8h" if nth % 3 else "/ecos unmute")
-    harness.flow()
+    harness.run_until_idle()
 
     assert trusted > 20

@@ -1,11 +1,11 @@
-"""How long ``/metrics`` says that something waits: an alarm is raised for what fails, and for nothing else."""
+"""The waiting times in ``/metrics`` grow for work that keeps failing, and not for work that is held on purpose."""
 
 import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.vocabulary import HOUR
-from tests.orchestrator.act.test_older_servers import FOR_EVER, without
+from tests.orchestrator.act.test_older_servers import FOR_EVER, run_with_missing_endpoint
 from tests.replica.harness import ReplicaHarness
 
 MINUTE = 60_000
@@ -14,17 +14,17 @@ MINUTE = 60_000
 def hours(harness: ReplicaHarness) -> dict[str, float]:
     """Of the oldest of each kind that waits."""
     waiting = harness.replica.build_metrics_collector().waiting()
-    return {str(one.what): one.seconds / 3_600 for one in waiting if one.number}
+    return {str(backlog.what): backlog.seconds / 3_600 for backlog in waiting if backlog.number}
 
 
 @pytest.fixture
 def harness() -> ReplicaHarness:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
-def test_an_update_that_fails_waits_since_its_first_failure_however_often_it_changes(
+def test_wait_metric_of_a_failing_update_counts_from_its_first_failure_despite_changes(
     harness: ReplicaHarness,
 ) -> None:
     refused = [
@@ -38,7 +38,7 @@ def test_an_update_that_fails_waits_since_its_first_failure_however_often_it_cha
     assert 3.9 < hours(harness)["updates"] <= 4
 
 
-def test_what_a_mute_holds_back_does_not_wait(harness: ReplicaHarness) -> None:
+def test_wait_metric_ignores_writes_held_back_by_a_mute(harness: ReplicaHarness) -> None:
     harness.say("anna", "WAZAA#29", "/ecos mute")
     harness.wait(MINUTE)
     harness.open("tom", "WAZAA", "More", "Part of #29")
@@ -48,7 +48,7 @@ def test_what_a_mute_holds_back_does_not_wait(harness: ReplicaHarness) -> None:
     assert hours(harness) == {}
 
 
-def test_what_comes_for_a_suspended_installation_does_not_wait(harness: ReplicaHarness) -> None:
+def test_wait_metric_ignores_events_of_a_suspended_installation(harness: ReplicaHarness) -> None:
     missing = Rule(Status(502), "GET", "/permission$", times=FOR_EVER)
     harness.world.faults = FaultPlan(rules=(missing,))
     harness.say("anna", "WAZAA#29", "/ecos help")
@@ -61,8 +61,8 @@ def test_what_comes_for_a_suspended_installation_does_not_wait(harness: ReplicaH
     assert hours(harness) == {}
 
 
-def test_an_import_without_a_list_that_github_does_not_show_does_not_wait() -> None:
-    harness = without("/pulls/comments$")
+def test_wait_metric_ignores_an_import_that_lacks_a_list_github_withholds() -> None:
+    harness = run_with_missing_endpoint("/pulls/comments$")
 
     assert harness.state.imports
     assert hours(harness) == {}

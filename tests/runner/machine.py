@@ -1,4 +1,4 @@
-"""A runner's machine whose attempts run in the test's process, which keeps them quick."""
+"""A test harness for the agent runner. Its attempts run in the test's process, which keeps them quick."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -26,21 +26,26 @@ from bot.runner.pulls import PullRequestClient
 from bot.runner.slots import AgentRunner
 from bot.vocabulary import Duration
 
-SHARING = {"share_code": [["shop/api", "shop/web"]]}
+CODE_SHARING_POLICY = {"share_code": [["shop/api", "shop/web"]]}
+"""The policy that lets the repositories ``shop/api`` and ``shop/web`` share their code."""
 
 
 @dataclass
-class Machine:
-    """A runner's machine, with one ready issue."""
+class RunnerMachine:
+    """The parts of an agent runner, connected to a lab with a bot and a simulated GitHub."""
 
     lab: Lab
     parts: RunnerParts
     offline: asyncio.Event
+    """Once this event is set, the runner cannot reach the bot."""
     events: list = field(default_factory=list)
-    """What the last ``run_once`` reported."""
+    """The events that the runner reported during the last ``run_once``."""
 
     async def claim_issue(self, agent: str, test: str = "true", slot=1) -> Attempt:
-        """Claim the issue for two shell scripts. The agent's ``$0`` is its budget."""
+        """Claim the next ready issue, and return an attempt that has not started yet.
+
+        ``agent`` and ``test`` are shell scripts. The agent's ``$0`` is its budget in dollars.
+        """
         request = runs.Next(
             PROFILE, "laptop", slot, limits=runs.Limits(slots=slot, dollars=2), can_join=True
         )
@@ -51,10 +56,11 @@ class Machine:
         return Attempt(replace(self.parts, profile=profile), slot, job, lambda _: None)
 
     def configure(self, **keys):
+        """Replace the given fields of the runner's profile."""
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
 
     async def run_once(self, agent, test="true", issue=None, **limits):
-        """Run two shell scripts as ``ecos run --once`` does, and return the endings."""
+        """Work as ``ecos run --once`` does, with shell scripts as agent and test, and return how each attempt ended."""
         await self.lab.stage.rest()
         self.configure(command=("sh", "-c", agent), test=(("sh", "-c", test),))
         events = self.events = []
@@ -65,7 +71,8 @@ class Machine:
 
 
 @pytest.fixture
-async def machine(tmp_path: Path) -> AsyncIterator[Machine]:
+async def machine(tmp_path: Path) -> AsyncIterator[RunnerMachine]:
+    """Yield a runner for the repositories ``shop/api`` and ``shop/web``, with one ready issue."""
     async with open_machine(tmp_path, shop("api", "web", policy={"trust": []})) as opened:
         opened.lab.open("api", "Add a table")
         await opened.lab.stage.rest()
@@ -73,7 +80,8 @@ async def machine(tmp_path: Path) -> AsyncIterator[Machine]:
 
 
 @asynccontextmanager
-async def open_machine(tmp_path: Path, story) -> AsyncIterator[Machine]:
+async def open_machine(tmp_path: Path, story) -> AsyncIterator[RunnerMachine]:
+    """Start a lab with ``story``, enroll a profile with its bot, and yield a runner that is connected to both."""
     async with run_lab(tmp_path, story) as lab:
         environment = lab.environment()
         offline = asyncio.Event()
@@ -100,4 +108,4 @@ async def open_machine(tmp_path: Path, story) -> AsyncIterator[Machine]:
                 report=lambda _: None,
             )
             with folder.reserve_runner_name(PROFILE):
-                yield Machine(lab, parts, offline)
+                yield RunnerMachine(lab, parts, offline)

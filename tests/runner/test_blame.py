@@ -1,4 +1,7 @@
-"""The runner finds out by trying whose failure an attempt is. The agents are shell scripts."""
+"""The runner uses trial runs to tell whether the issue, the agent or the base branch caused a failure.
+
+The agents are shell scripts.
+"""
 
 import dataclasses
 
@@ -12,7 +15,7 @@ from bot.lab.sandbox import acts
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.git.base_copy import BaseCommit
 from bot.vocabulary import RepoName
-from tests.runner.test_attempts import ecos
+from tests.runner.test_attempts import run_runner_cli
 
 pytestmark = pytest.mark.anyio
 long = pytest.mark.long
@@ -41,7 +44,7 @@ async def list_runs(machine):
         pytest.param("echo Please retry later", marks=long),
     ],
 )
-async def test_outage_pauses_the_profile_and_uses_no_attempt(machine, outage):
+async def test_agent_outage_pauses_the_profile_and_uses_no_attempt(machine, outage):
     machine.lab.open("api", "Add an index")
     endings = await machine.run_once(f"{record_start(machine)}; {outage}")
     assert endings[1:] == ["agent-failed", "agent-failed"]
@@ -49,14 +52,14 @@ async def test_outage_pauses_the_profile_and_uses_no_attempt(machine, outage):
     assert await list_runs(machine) == [(0, None), (0, None)]
 
 
-async def test_hard_issue_uses_its_attempts_if_the_agent_passes_the_trial(machine):
+async def test_crash_counts_as_an_attempt_if_the_agent_passes_the_trial_task(machine):
     agent = "grep -q ecos-trial && touch ecos-trial.txt"
     assert await machine.run_once(agent, attempts=1) == ["crashed"]
     assert await list_runs(machine) == [(1, "attempts")]
 
 
 @long
-async def test_hard_issue_does_not_stop_a_script_that_cannot_do_the_trial(machine):
+async def test_agent_that_fails_one_issue_and_the_trial_task_still_works_on_other_issues(machine):
     machine.lab.open("api", "Add an index")
     endings = await machine.run_once(f"grep -q 'an index' && {WORK}")
     assert endings == ["crashed", "agent-failed", "pull-request", *["crashed"] * 3]
@@ -83,7 +86,7 @@ async def test_output_says_where_the_work_is_kept_after_an_outage(machine):
     assert "The work is kept in" in details[0]
 
 
-async def test_no_trial_starts_after_the_days_last_attempt(machine):
+async def test_no_trial_task_starts_after_the_daily_attempt_limit_is_reached(machine):
     await machine.run_once(f"{record_start(machine)}; exit 1", attempts=1, daily_attempts=1)
     assert count_starts(machine) == 1
 
@@ -94,7 +97,7 @@ async def test_outage_that_interrupts_the_last_attempt_publishes_nothing(machine
     assert (machine.lab.pulls(), await list_runs(machine)) == ({}, [(0, None)])
 
 
-async def test_outage_that_looks_like_an_answer_does_not_pass_for_reading_an_edit(machine):
+async def test_issue_edit_is_shown_to_the_agent_again_after_an_outage_with_exit_code_zero(machine):
     assert await machine.run_once(WORK, "test ! -e 1.txt", daily_attempts=1) == ["tests-failed"]
     machine.lab.act(acts.EditIssue(USER, API, 1, body="With an index."))
     assert await machine.run_once("echo Please retry later") == ["agent-failed"]
@@ -105,7 +108,7 @@ async def test_outage_that_looks_like_an_answer_does_not_pass_for_reading_an_edi
 
 
 @long
-async def test_outage_gives_back_a_repair_that_only_merged_the_base(machine):
+async def test_repair_that_only_merged_the_base_during_an_agent_outage_uses_no_turn(machine):
     assert await machine.run_once(WORK) == ["pull-request"]
     machine.lab.act(acts.WriteFile(USER, API, "news", "x"))
     machine.lab.comment("shop/api#2", "/ecos repair")
@@ -115,24 +118,24 @@ async def test_outage_gives_back_a_repair_that_only_merged_the_base(machine):
 
 
 @long
-async def test_retry_releases_what_failures_hold_and_leaves_a_stop(machine):
+async def test_retry_command_releases_failed_issues_but_not_manually_stopped_issues(machine):
     stopped = machine.lab.open("api", "Add an index")
     agent = "grep -q ecos-trial && touch ecos-trial.txt"
     assert await machine.run_once(agent, attempts=1) == ["crashed"] * 2
     machine.lab.comment(stopped, "/ecos stop")
     await machine.lab.stage.rest()
 
-    assert await ecos(machine.lab, "retry", PROFILE) == (0, "Released shop/api#1\n")
+    assert await run_runner_cli(machine.lab, "retry", PROFILE) == (0, "Released shop/api#1\n")
     assert await machine.run_once(WORK, attempts=1) == ["pull-request"]
     assert list(machine.lab.pulls()) == ["shop/api#1"]
 
 
-async def test_outage_does_not_charge_an_unknown_cost(machine):
+async def test_agent_outage_with_unknown_cost_is_charged_nothing(machine):
     assert await machine.run_once("exit 1", dollars=2) == ["agent-failed"]
     assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0
 
 
-async def test_failing_base_costs_one_agent_and_ends_with_a_new_commit(machine):
+async def test_failing_base_branch_halts_work_after_one_agent_run_until_a_commit_fixes_it(machine):
     machine.lab.act(acts.WriteFile(USER, API, "broken", "x"))
     machine.lab.open("api", "Add an index")
     agent = f"{record_start(machine)}; {WORK}"
@@ -144,7 +147,7 @@ async def test_failing_base_costs_one_agent_and_ends_with_a_new_commit(machine):
 
 
 @long
-async def test_wait_for_the_base_ends_without_the_clone_and_with_a_renamed_default_branch(machine):
+async def test_base_branch_recheck_works_without_a_clone_and_after_default_branch_rename(machine):
     machine.lab.act(acts.WriteFile(USER, API, "news", "x"))
     machine.configure(test=(("true",),))
     old_remote = replace(await machine.parts.pulls.fetch_repository(API), default_branch="old")
@@ -154,7 +157,7 @@ async def test_wait_for_the_base_ends_without_the_clone_and_with_a_renamed_defau
 
 
 @long
-async def test_base_that_cannot_be_tried_is_reported_once(machine):
+async def test_unreadable_repository_is_reported_once_when_its_base_branch_is_rechecked(machine):
     events = []
     watch = BaseBranchWatcher(dataclasses.replace(machine.parts, report=events.append), "laptop")
     gone = runs.WaitingRepository(name="shop/gone", faults=1, is_due=True)
@@ -163,14 +166,14 @@ async def test_base_that_cannot_be_tried_is_reported_once(machine):
 
 
 @long
-async def test_other_failure_than_the_bases_counts(machine):
+async def test_test_failure_that_differs_from_the_base_branchs_is_blamed_on_the_agent(machine):
     machine.lab.act(acts.WriteFile(USER, API, "broken", "x"))
     endings = await machine.run_once("mv broken broken-too", PASSES_WITHOUT_BROKEN, attempts=1)
     assert endings == ["tests-failed"]
 
 
 @long
-async def test_random_output_does_not_hide_a_failing_base(machine):
+async def test_failing_base_branch_is_recognized_despite_random_test_output(machine):
     test = "echo FAILED test_old; mktemp -u | tr 0-9 a-j; false"
     assert await machine.run_once(WORK, test) == ["base-failed"]
 
@@ -182,14 +185,14 @@ async def test_reason_for_changing_nothing_reaches_the_next_agent(machine):
 
 
 @long
-async def test_tests_that_are_written_first_may_fail_on_the_base(machine):
+async def test_tests_first_profile_does_not_blame_the_base_branch_for_failing_tests(machine):
     machine.configure(tests_first=True)
     assert await machine.run_once(WORK, "false", attempts=1) == ["tests-failed"]
 
 
 @long
 @pytest.mark.parametrize("stage", ["setup", "test"])
-async def test_named_issue_can_fix_the_base(machine, stage):
+async def test_explicitly_named_issue_is_worked_on_despite_a_failing_base_branch(machine, stage):
     machine.lab.act(acts.WriteFile(USER, API, "broken", "x"))
     if stage == "setup":
         machine.configure(setup=(("sh", "-c", PASSES_WITHOUT_BROKEN),))
@@ -199,7 +202,7 @@ async def test_named_issue_can_fix_the_base(machine, stage):
 
 
 @long
-async def test_set_up_that_the_agent_broke_goes_to_the_agent(machine):
+async def test_setup_failure_caused_by_the_agents_change_is_given_to_the_agent_to_fix(machine):
     machine.configure(setup=(("sh", "-c", PASSES_WITHOUT_BROKEN),))
     assert await machine.run_once("touch broken") == ["pull-request"]
     machine.lab.act(acts.WriteFile(USER, API, "news", "x"))
@@ -210,7 +213,7 @@ async def test_set_up_that_the_agent_broke_goes_to_the_agent(machine):
 
 
 @long
-async def test_repair_without_a_change_publishes_the_newer_base_and_answers_no_request(machine):
+async def test_repair_without_a_change_pushes_the_newer_base_but_leaves_the_request_open(machine):
     assert await machine.run_once(WORK) == ["pull-request"]
     machine.lab.act(acts.WriteFile(USER, API, "news", "x"))
     machine.lab.comment("shop/api#2", "/ecos repair")

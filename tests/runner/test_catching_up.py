@@ -79,7 +79,9 @@ async def test_no_agent_starts_until_the_bot_has_caught_up(machine, night, tmp_p
 
 
 @pytest.mark.parametrize("closes", [False, True], ids=["unchanged", "closed"])
-async def test_a_push_waits_for_the_bot_and_needs_an_open_issue(machine, night, closes):
+async def test_push_waits_until_the_bot_has_caught_up_and_is_skipped_if_the_issue_closed(
+    machine, night, closes
+):
     night.begin_after(judge.WorkJudge, "_test")
     running = await night.start(await machine.claim_issue("echo new > table.txt"))
     assert not night.is_pushed()
@@ -101,7 +103,9 @@ async def test_an_issue_closed_during_a_long_push_gets_no_pull_request(machine, 
 
 
 @pytest.mark.long
-async def test_a_single_run_fails_if_the_repository_keeps_failing(machine, night, monkeypatch):
+async def test_run_once_exits_with_an_error_if_the_bot_keeps_failing_to_read_the_repository(
+    machine, night, monkeypatch
+):
     night.reason = "GitHub answers 502"
     monkeypatch.setattr(Freshness, "_is_failing_persistently", lambda *_: True)
 
@@ -112,7 +116,7 @@ async def test_a_single_run_fails_if_the_repository_keeps_failing(machine, night
     assert "502" in runner.events[-1]["detail"]
 
 
-async def test_status_says_that_it_may_be_out_of_date(machine, night, capfd):
+async def test_status_warns_of_stale_data_while_the_bot_has_not_caught_up(machine, night, capfd):
     night.reason = NOT_READ_REASON
     await asyncio.to_thread(main, ("status",), machine.lab.environment())
     assert "This may be out of date: " in capfd.readouterr().err

@@ -52,7 +52,7 @@ def run(tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.M
         ("logs api#1", {}, 1, "No agent has run for api#1"),
     ],
 )
-def test_an_error_says_what_to_do(
+def test_run_command_errors_have_the_right_exit_code_and_a_helpful_message(
     run: Run, line: str, variables: dict[str, str], code: int, words: str
 ) -> None:
     ended, said = run(*line.split(), **variables)
@@ -61,7 +61,9 @@ def test_an_error_says_what_to_do(
     assert words in said
 
 
-def test_it_needs_a_token_for_github(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_run_command_without_a_github_token_says_how_to_sign_in(
+    run: Run, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("PATH", "")
 
     assert run("--agent", "mine", **ELSEWHERE) == (
@@ -71,7 +73,7 @@ def test_it_needs_a_token_for_github(run: Run, monkeypatch: pytest.MonkeyPatch) 
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="needs a shell")
-def test_a_git_that_would_run_the_agents_hooks_is_refused(
+def test_run_command_rejects_git_older_than_2_32(
     run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "git").write_bytes(b"#!/bin/sh\n[ $1 = version ] && echo git version 2.30.2\n")
@@ -97,7 +99,7 @@ def test_logs_are_found_by_any_name_of_the_issue(run: Run, tmp_path: Path) -> No
 
 
 @pytest.mark.long
-def test_logs_can_be_followed(tmp_path: Path) -> None:
+def test_logs_command_with_follow_option_prints_new_lines(tmp_path: Path) -> None:
     folder = Folder(tmp_path)
     with (
         folder.reserve_runner_name("mine"),
@@ -115,7 +117,7 @@ def test_logs_can_be_followed(tmp_path: Path) -> None:
                 process.kill()
 
 
-def test_runners_have_different_names_and_get_them_again(tmp_path: Path) -> None:
+def test_concurrent_runners_get_distinct_names_and_a_freed_name_is_reused(tmp_path: Path) -> None:
     folder = Folder(tmp_path)
     with (
         folder.reserve_runner_name("a") as first,
@@ -128,7 +130,7 @@ def test_runners_have_different_names_and_get_them_again(tmp_path: Path) -> None
 
 
 @pytest.mark.long
-def test_the_runner_loads_neither_state_nor_orchestrator() -> None:
+def test_runner_imports_neither_the_state_nor_the_orchestrator_package() -> None:
     code = "import sys, bot.runner.slots; print(*sys.modules)"
 
     loaded = subprocess.check_output([sys.executable, "-c", code], encoding="utf-8").split()
@@ -137,7 +139,7 @@ def test_the_runner_loads_neither_state_nor_orchestrator() -> None:
     assert [name for name in loaded if name.startswith(("bot.state", "bot.orchestrator"))] == []
 
 
-def test_the_folder_is_resolved_once_it_exists(tmp_path, monkeypatch):
+def test_runner_folder_path_is_resolved_only_after_it_is_created(tmp_path, monkeypatch):
     """The Store's Python tells where it has put a folder only after it was made."""
     named, real = tmp_path / "ecos" / "run", tmp_path / "LocalCache" / "run"
     monkeypatch.setattr(Path, "resolve", lambda path: real if path.exists() else path)

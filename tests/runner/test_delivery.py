@@ -23,7 +23,7 @@ from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
 from bot.runner.pulls import PullRequestClient
 from bot.vocabulary import IssueRef, RepoName
-from tests.runner.agents.jobs import job_of
+from tests.runner.agents.jobs import build_agent_job
 
 pytestmark = pytest.mark.anyio
 KEY = "k3Zq8vLw#7'r2Xm@t9Bd"
@@ -47,7 +47,9 @@ class Scene:
         self.pulls: list[Any] = []
         self.comments: list[Any] = []
         self.status = 201
-        launch = job_of(folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"])
+        launch = build_agent_job(
+            folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"]
+        )
         ref = IssueRef(RepoName("acme", "api"), 1)
         self.workspace: Any = SimpleNamespace(ref=ref, branch="ecos/1", path=launch.workspace)
         self.parts = RunnerParts(
@@ -84,7 +86,9 @@ class Scene:
         )
 
 
-async def test_pull_request_has_every_part_but_no_secret_or_local_folder(tmp_path: Path) -> None:
+async def test_pull_request_body_has_all_sections_but_no_secret_or_local_path(
+    tmp_path: Path,
+) -> None:
     scene = Scene(tmp_path)
     job = structs.replace(JOB, title=f"Replace {KEY}")
     scene.write_summary(job, f"{scene.workspace.path}/a.py and {tmp_path / 'home'}/b had {KEY}")
@@ -100,7 +104,9 @@ async def test_pull_request_has_every_part_but_no_secret_or_local_folder(tmp_pat
     assert KEY[:8] not in f"{scene.pulls} {build_commit_message(scene.parts, job)}"
 
 
-async def test_repeated_delivery_and_repair_without_agent_post_nothing(tmp_path: Path) -> None:
+async def test_repeated_delivery_and_repair_without_an_agent_post_no_extra_pull_or_comment(
+    tmp_path: Path,
+) -> None:
     scene = Scene(tmp_path)
     scene.write_summary(JOB, "Rounded.")
 
@@ -111,7 +117,9 @@ async def test_repeated_delivery_and_repair_without_agent_post_nothing(tmp_path:
     assert scene.comments == []
 
 
-async def test_repair_that_broke_off_comments_once_though_an_answer_is_lost(tmp_path: Path) -> None:
+async def test_interrupted_repair_comments_only_once_even_after_a_502_response(
+    tmp_path: Path,
+) -> None:
     scene = Scene(tmp_path)
     await scene.deliver(JOB)
     scene.pulls[0]["body"] = "Edited by a person."
@@ -138,7 +146,7 @@ async def test_repair_with_a_summary_quotes_it_in_a_comment(tmp_path: Path) -> N
 
 
 @pytest.mark.long
-async def test_final_messages_of_a_run_reach_the_pull_request_and_do_nothing(
+async def test_agents_final_messages_are_quoted_in_the_pull_request_and_trigger_no_command(
     tmp_path: Path,
 ) -> None:
     async with run_lab(tmp_path) as lab:

@@ -20,7 +20,13 @@ from bot.lab.sandbox import acts
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import RepoName
 from tests.runner.agents.jobs import is_running
-from tests.runner.test_attempts import ecos, endings, in_lab, start, written
+from tests.runner.test_attempts import (
+    find_workspace_files,
+    list_attempt_endings,
+    run_runner_cli,
+    run_test_in_lab,
+    run_with_lab_profile,
+)
 
 pytestmark = pytest.mark.long
 posix = pytest.mark.skipif(sys.platform == "win32", reason="needs signals and symbolic links")
@@ -34,8 +40,8 @@ async def reject(lab: Lab, item: str, runner: Runner) -> None:
     await lab.until(lambda: len(lab.comments(item)) >= asked, runner)
 
 
-@in_lab
-async def test_what_the_set_up_writes_is_never_pushed(lab: Lab) -> None:
+@run_test_in_lab
+async def test_files_written_by_the_setup_command_are_never_pushed(lab: Lab) -> None:
     first = lab.open("api", "Lock the versions")
     lab.scripts.set(first, Step(write={"lock": "1"}))
     async with lab.runner() as runner:
@@ -46,9 +52,9 @@ async def test_what_the_set_up_writes_is_never_pushed(lab: Lab) -> None:
     )
 
     lab.profiles[PROFILE]["setup"] = [sys.executable, "-c", code % 1, "half"]
-    assert (await start(lab, "--once"))[0] == 1
+    assert (await run_with_lab_profile(lab, "--once"))[0] == 1
     lab.profiles[PROFILE]["setup"] = [sys.executable, "-c", code % 0, "whole"]
-    await ecos(lab, "resume", PROFILE)
+    await run_runner_cli(lab, "resume", PROFILE)
     async with lab.runner() as runner:
         await lab.until(lambda: lab.is_closed(item), runner)
 
@@ -56,7 +62,7 @@ async def test_what_the_set_up_writes_is_never_pushed(lab: Lab) -> None:
 
 
 @pytest.mark.anyio
-async def test_a_pull_request_that_is_closed_during_its_repair_gets_no_second(
+async def test_closing_a_pull_request_during_its_repair_stops_the_attempt_without_a_new_one(
     tmp_path: Path,
 ) -> None:
     async with run_lab(tmp_path, variant=Variant(poll=PollAs.TOKEN)) as lab:
@@ -67,31 +73,40 @@ async def test_a_pull_request_that_is_closed_during_its_repair_gets_no_second(
         async with lab.runner() as runner:
             await lab.until(lambda: lab.scripts.starts(item)[1:], runner)
             lab.act(CLOSE)
-            await lab.until(lambda: endings(runner, item)[1:], runner)
-            assert endings(runner, item) == ["pull-request", "stopped"]
+            await lab.until(lambda: list_attempt_endings(runner, item)[1:], runner)
+            assert list_attempt_endings(runner, item) == ["pull-request", "stopped"]
 
         assert lab.faults() == []
 
 
 @pytest.mark.anyio
-async def test_only_new_work_follows_a_rejected_pull_request(tmp_path: Path) -> None:
+async def test_after_a_rejected_pull_request_only_new_changes_open_another(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:
         item, lab.person.merges = lab.open("api", "Add a table"), False
         lab.scripts.set(item, Step(), Step(write={}, exit_code=1), Step(write={}), Step())
 
         async with lab.runner() as runner:
-            await lab.until(lambda: endings(runner, item), runner)
+            await lab.until(lambda: list_attempt_endings(runner, item), runner)
             await reject(lab, item, runner)
             lab.comment(item, "Use another way.")
-            await lab.until(lambda: endings(runner, item).count("pull-request") == 2, runner)
+            await lab.until(
+                lambda: list_attempt_endings(runner, item).count("pull-request") == 2, runner
+            )
 
-        assert endings(runner, item) == ["pull-request", "crashed", "no-change", "pull-request"]
+        assert list_attempt_endings(runner, item) == [
+            "pull-request",
+            "crashed",
+            "no-change",
+            "pull-request",
+        ]
         assert [pull.open for pull in lab.pulls()[item]] == [False, True]
 
 
 @posix
-@in_lab
-async def test_an_agent_is_stopped_before_a_silent_bot_lets_its_claim_expire(lab: Lab) -> None:
+@run_test_in_lab
+async def test_agent_is_stopped_before_its_claim_expires_when_the_bot_is_unreachable(
+    lab: Lab,
+) -> None:
     item, lasting = lab.open("api", "Long"), 30
     lab.scripts.set(item, Step(seconds=600))
     (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
@@ -104,7 +119,7 @@ async def test_an_agent_is_stopped_before_a_silent_bot_lets_its_claim_expire(lab
     environment = lab.environment() | {"ECOS_DATA_DIR": str(way)}
     runner = await ChildProcess((sys.executable, "-c", code, "run", *where), environment).start()
     try:
-        await lab.until(lambda: written(lab, "issue-1.txt"))
+        await lab.until(lambda: find_workspace_files(lab, "issue-1.txt"))
         way.unlink()
         # The bot may have stored no beat for a fifth of the time.
         expires, running = time.monotonic() + 0.8 * lasting, "runner/issues/*/running"
@@ -116,13 +131,13 @@ async def test_an_agent_is_stopped_before_a_silent_bot_lets_its_claim_expire(lab
 
 
 @posix
-@in_lab
-async def test_a_second_interrupt_does_not_wait_for_the_bot(lab: Lab) -> None:
+@run_test_in_lab
+async def test_second_ctrl_c_exits_the_runner_without_waiting_for_the_bot(lab: Lab) -> None:
     item = lab.open("api", "Long")
     lab.scripts.set(item, Step(seconds=600))
 
     async with lab.runner() as runner:
-        await lab.until(lambda: written(lab, "issue-1.txt"), runner)
+        await lab.until(lambda: find_workspace_files(lab, "issue-1.txt"), runner)
         lab.stage.bot.kill()
         os.kill(runner.process.pid, signal.SIGINT)
         while "Ctrl-C again" not in runner.errors.read_text("utf-8"):  # noqa: ASYNC110
@@ -134,19 +149,19 @@ async def test_a_second_interrupt_does_not_wait_for_the_bot(lab: Lab) -> None:
     assert "was not given back" not in json.dumps(runner.events)
 
 
-@in_lab
-async def test_a_limit_that_is_raised_lets_the_running_agent_go_on(lab: Lab) -> None:
+@run_test_in_lab
+async def test_raising_the_time_limit_applies_to_an_agent_that_is_already_running(lab: Lab) -> None:
     item, idle = lab.open("api", "Long"), lab.open("web", "A plan without work")
     lab.scripts.set(item, Step(seconds=14))
-    await start(lab, idle, "--once")
-    await ecos(lab, "set", PROFILE, "--minutes", "0.2")
+    await run_with_lab_profile(lab, idle, "--once")
+    await run_runner_cli(lab, "set", PROFILE, "--minutes", "0.2")
 
     async with lab.runner() as runner:
         await lab.until(lambda: lab.scripts.starts(item), runner)
-        await ecos(lab, "set", PROFILE, "--minutes", "10")
-        await lab.until(lambda: endings(runner, item), runner)
+        await run_runner_cli(lab, "set", PROFILE, "--minutes", "10")
+        await lab.until(lambda: list_attempt_endings(runner, item), runner)
 
-    assert endings(runner, item) == ["pull-request"]
+    assert list_attempt_endings(runner, item) == ["pull-request"]
 
 
 @pytest.mark.anyio
@@ -159,48 +174,52 @@ async def test_a_dry_run_has_the_prompt_that_the_agent_gets(tmp_path: Path, is_s
         lab.comment(item, "With two columns.")
         await lab.stage.rest()
         lab.act(acts.CloseIssue(USER, RepoName("shop", "web"), 1))
-        (planned,) = json.loads((await start(lab, "--dry-run", "--json"))[1])["jobs"]
-        await start(lab, "--once")
+        (planned,) = json.loads((await run_with_lab_profile(lab, "--dry-run", "--json"))[1])["jobs"]
+        await run_with_lab_profile(lab, "--once")
         assert planned["prompt"] == lab.scripts.starts(item)[0].prompt
         assert ("`../web`" in planned["prompt"]) == is_shared
 
 
-@in_lab
+@run_test_in_lab
 async def test_an_agent_whose_cost_is_lost_is_not_resumed_under_a_dollar_limit(lab: Lab) -> None:
     item = lab.open("api", "Long")
     lab.scripts.set(item, Step(seconds=600), Step())
     lab.profiles[PROFILE]["limits"] = {"dollars": 2}
 
     async with lab.runner() as killed:
-        await lab.until(lambda: written(lab, "issue-1.txt"), killed)
+        await lab.until(lambda: find_workspace_files(lab, "issue-1.txt"), killed)
         await killed.process.stop(0)
-    _, said = await start(lab, "--once")
+    _, said = await run_with_lab_profile(lab, "--once")
 
     assert "the cost is not known. It waits for a person" in said
-    assert "$2.00" in (await ecos(lab, "status"))[1]
+    assert "$2.00" in (await run_runner_cli(lab, "status"))[1]
     assert len(lab.scripts.starts(item)) == 1
 
 
-@in_lab
-async def test_once_fails_for_a_profile_that_is_paused_already(lab: Lab) -> None:
-    assert (await start(lab, "--once"))[0] == 0
-    await ecos(lab, "pause", PROFILE)
+@run_test_in_lab
+async def test_run_once_fails_for_a_profile_that_is_already_paused(lab: Lab) -> None:
+    assert (await run_with_lab_profile(lab, "--once"))[0] == 0
+    await run_runner_cli(lab, "pause", PROFILE)
 
-    code, said = await start(lab, "--once")
+    code, said = await run_with_lab_profile(lab, "--once")
 
     assert (code, f"is paused. `ecos run resume {PROFILE}`" in said) == (1, True)
 
 
-@in_lab
-async def test_once_fails_while_the_installation_stands_back(lab: Lab) -> None:
+@run_test_in_lab
+async def test_run_once_fails_and_suggests_takeover_while_the_installation_is_on_standby(
+    lab: Lab,
+) -> None:
     with patch("bot.features.claims.runs.service.starting.is_standing_back", return_value=True):
-        code, said = await start(lab, "--once")
+        code, said = await run_with_lab_profile(lab, "--once")
 
     assert (code, "`ecos takeover`" in said) == (1, True)
 
 
-@in_lab
-async def test_a_spare_slot_says_nothing_while_another_claims_the_only_issue(lab: Lab) -> None:
+@run_test_in_lab
+async def test_idle_slot_reports_no_event_while_another_slot_claims_the_only_issue(
+    lab: Lab,
+) -> None:
     lab.open("api", "Add a table")
     await lab.stage.rest()
 
@@ -210,8 +229,10 @@ async def test_a_spare_slot_says_nothing_while_another_claims_the_only_issue(lab
     assert runner.events[0]["event"] == "claimed"
 
 
-@in_lab
-async def test_the_bot_hears_of_an_agent_before_the_first_regular_beat(lab: Lab) -> None:
+@run_test_in_lab
+async def test_agent_start_is_reported_to_the_bot_before_the_first_regular_heartbeat(
+    lab: Lab,
+) -> None:
     """Else a runner that dies then is charged nothing."""
     lab.scripts.set(lab.open("api", "Long"), Step(seconds=600))
     (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
@@ -224,17 +245,19 @@ async def test_the_bot_hears_of_an_agent_before_the_first_regular_beat(lab: Lab)
     runner = await ChildProcess(command, lab.environment()).start()
     try:
         await lab.until(
-            lambda: any(one.time for one in list_running_bookings(lab.stage.run.bot.state))
+            lambda: any(booking.time for booking in list_running_bookings(lab.stage.run.bot.state))
         )
     finally:
         await runner.stop()
 
 
-@in_lab
-async def test_an_agent_that_changes_an_lfs_file_is_told(lab: Lab) -> None:
+@run_test_in_lab
+async def test_change_to_a_git_lfs_file_is_refused_and_explained_in_the_next_prompt(
+    lab: Lab,
+) -> None:
     item = lab.open("api", "Add a picture")
     attributes = {".gitattributes": "*.png filter=lfs\n"}
     lab.scripts.set(item, Step(write={**attributes, "a.png": "big"}), Step(write={"a.png": ""}))
-    _, said = await start(lab, "--once")
+    _, said = await run_with_lab_profile(lab, "--once")
     assert "a.png belongs in Git LFS" in said
     assert "a.png belongs in Git LFS" in lab.scripts.starts(item)[1].prompt

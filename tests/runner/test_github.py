@@ -15,7 +15,7 @@ from bot.runner.github import RunnerGitHub
 from bot.runner.pulls import PullRequestClient
 from bot.system.network import proxies
 from bot.vocabulary import DAY, Instant, IssueRef, RepoName
-from tests.github.tiny_server import Asked, Say, TinyServer
+from tests.github.tiny_server import ReceivedRequest, Say, TinyServer
 
 pytestmark = pytest.mark.anyio
 READ = Call(None, "GET", "/repos/acme/api")
@@ -30,7 +30,7 @@ async def connect(*answers: Say) -> AsyncIterator[tuple[RunnerGitHub, TinyServer
     for answer in answers:
         waiting.put_nowait(answer)
 
-    async def give_answer(_: Asked) -> Say:
+    async def give_answer(_: ReceivedRequest) -> Say:
         return await waiting.get()
 
     renewed = parse_configured_token("the-second-token", "gh")
@@ -59,7 +59,7 @@ async def test_write_is_repeated_no_sooner_than_retry_after() -> None:
         SECONDARY_LIMIT,
     ],
 )
-async def test_long_rate_limit_is_followed_by_no_request(
+async def test_no_further_request_is_sent_during_a_long_rate_limit(
     limit: Say, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(runner_github, "LONGEST_WAIT_SECONDS", 1)

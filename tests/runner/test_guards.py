@@ -15,19 +15,19 @@ from bot.runner import claim
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
-from tests.runner.machine import Machine
+from tests.runner.machine import RunnerMachine
 
 pytestmark = pytest.mark.anyio
 
 
-async def test_agent_gets_its_budget_and_is_charged_what_it_reports(machine: Machine) -> None:
+async def test_agent_gets_its_budget_and_is_charged_what_it_reports(machine: RunnerMachine) -> None:
     report = '{"type": "result", "total_cost_usd": 0.5}'
     attempt = await machine.claim_issue(f"case $0 in 2|2.0*) echo '{report}';; esac")
     await attempt.claim.end(await attempt.run())
     assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0.5
 
 
-async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: Machine) -> None:
+async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: RunnerMachine) -> None:
     killed = await machine.claim_issue("true")
     await machine.parts.bot.call(BEAT, runs.Beat(PROFILE, killed.job.token, seconds=1))
     resumed = await machine.claim_issue("true")
@@ -35,14 +35,14 @@ async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: Machine)
     assert resumed.claim.progress.seconds == 0
 
 
-async def test_work_that_fails_the_tests_is_not_pushed(machine: Machine) -> None:
+async def test_work_that_fails_the_tests_is_not_pushed(machine: RunnerMachine) -> None:
     attempt = await machine.claim_issue("echo new > table.txt", test="test ! -e table.txt")
     assert (await attempt.run()).ending is AttemptEnding.TESTS_FAILED
     assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
 
 
-async def test_pause_between_the_last_beat_and_the_push_prevents_the_push(
-    machine: Machine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+async def test_pausing_the_profile_after_the_last_heartbeat_prevents_the_push(
+    machine: RunnerMachine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 3_600)
     testing = tmp_path / "testing"
@@ -57,7 +57,7 @@ async def test_pause_between_the_last_beat_and_the_push_prevents_the_push(
 
 
 async def test_agent_is_stopped_when_its_claim_cannot_be_renewed(
-    machine: Machine, monkeypatch: pytest.MonkeyPatch
+    machine: RunnerMachine, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 0.1)
     monkeypatch.setattr(claim, "MAX_UNRENEWED_FRACTION", 0)
@@ -69,8 +69,8 @@ async def test_agent_is_stopped_when_its_claim_cannot_be_renewed(
     assert running.result().detail == "the claim could not be renewed"
 
 
-async def test_prompt_has_nothing_of_a_repository_that_the_readers_cannot_see(
-    machine: Machine, tmp_path: Path
+async def test_prompt_omits_a_blocker_in_a_repository_hidden_from_the_issues_readers(
+    machine: RunnerMachine, tmp_path: Path
 ) -> None:
     lab = machine.lab
     hidden = lab.open("web", "Hidden from the readers of api")
@@ -83,8 +83,8 @@ async def test_prompt_has_nothing_of_a_repository_that_the_readers_cannot_see(
     assert "Hidden from" not in (tmp_path / "prompt").read_text("utf-8")
 
 
-async def test_edit_during_the_tests_reaches_the_agent_before_the_push(
-    machine: Machine, tmp_path: Path
+async def test_issue_edit_during_the_tests_reaches_the_agent_before_the_push(
+    machine: RunnerMachine, tmp_path: Path
 ) -> None:
     lab, testing = machine.lab, tmp_path / "testing"
     test = f"touch '{testing}'; while [ -e '{testing}' ]; do sleep 0.05; done"
@@ -111,7 +111,9 @@ async def test_edit_during_the_tests_reaches_the_agent_before_the_push(
     assert "## The issue was edited" in prompt
 
 
-async def test_agent_that_runs_no_commands_asks_in_its_summary(machine: Machine) -> None:
+async def test_question_in_the_agents_summary_is_posted_on_the_issue(
+    machine: RunnerMachine,
+) -> None:
     said = "BEGIN SUMMARY\\\\n**QUESTION:** Already done: see $PWD/table.txt\\\\nEND SUMMARY"
     report = f'{{\\"type\\": \\"result\\", \\"result\\": \\"{said}\\"}}'
     attempt = await machine.claim_issue(f'printf "%s\\n" "{report}"')
@@ -123,7 +125,9 @@ async def test_agent_that_runs_no_commands_asks_in_its_summary(machine: Machine)
     assert "Already done: see ./table" in question
 
 
-async def test_runner_warns_at_its_start_of_a_limit_in_dollars(machine: Machine) -> None:
+async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(
+    machine: RunnerMachine,
+) -> None:
     events = []
     parts = replace(machine.parts, report=events.append)
     runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", limits=runs.Limits(daily_dollars=2)))

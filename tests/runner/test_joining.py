@@ -1,4 +1,4 @@
-"""The results of a joint run join their plan's branch, with a bot and real git."""
+"""In a joint run, the work on each issue is added to the plan's shared branch. The tests use a bot and real git."""
 
 import asyncio
 from dataclasses import replace
@@ -25,8 +25,8 @@ from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar
 from bot.vocabulary import IssueRef, RepoName
-from tests.runner.git.origin import REPO, Origin, git, publish
-from tests.runner.machine import SHARING, open_machine
+from tests.runner.git.origin import REPO, FakeGitOrigin, publish_workspace, run_git_command
+from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
 pytestmark = pytest.mark.anyio
 
@@ -35,7 +35,7 @@ OWN_FILE = 'echo "$ECOS_ITEM" >> "issue-${ECOS_ITEM##*#}.txt"'
 
 @pytest.fixture
 async def machine(tmp_path):
-    async with open_machine(tmp_path, shop("api", "web", policy=SHARING)) as opened:
+    async with open_machine(tmp_path, shop("api", "web", policy=CODE_SHARING_POLICY)) as opened:
         opened.lab.person.merges = False
         yield opened
         assert opened.lab.faults() == []
@@ -93,7 +93,9 @@ async def start_held(machine, agent, slot=1):
     return release
 
 
-async def test_two_repositories_get_one_pull_request_each_and_test_with_the_sibling(machine):
+async def test_joint_run_opens_one_pull_request_per_repository_and_tests_with_the_sibling_repo(
+    machine,
+):
     lab = machine.lab
     table = lab.open("api", "Add a table")
     page = lab.open("web", "Show it", f"Depends-On: {table}")
@@ -114,7 +116,7 @@ async def test_two_repositories_get_one_pull_request_each_and_test_with_the_sibl
     assert delivery.commit == pull.branch.head
 
 
-async def test_token_of_an_agent_cannot_choose_how_a_plan_runs(machine):
+async def test_agent_token_cannot_switch_a_plan_from_joint_to_separate_runs(machine):
     await plan_two_issues(machine)
     token = (
         await machine.parts.bot.call(ADD_AGENT, AgentRow(name="ada", repositories=("shop/api",)))
@@ -126,7 +128,7 @@ async def test_token_of_an_agent_cannot_choose_how_a_plan_runs(machine):
 
 
 @pytest.mark.long
-async def test_conflict_goes_back_to_the_agent_and_uses_no_attempt(machine):
+async def test_conflict_on_the_plan_branch_goes_back_to_the_agent_and_uses_no_attempt(machine):
     first, second = await plan_two_issues(machine)
     agent = "echo $ECOS_ITEM > same.txt"
     releases = [await start_held(machine, agent, slot) for slot in (1, 2)]
@@ -139,7 +141,7 @@ async def test_conflict_goes_back_to_the_agent_and_uses_no_attempt(machine):
     assert sorted(list_subjects(machine.lab, second)) == ["Add a table", "Add an index"]
 
 
-async def test_kill_between_push_and_description_leaves_one_commit_and_one_section(
+async def test_kill_between_push_and_description_update_duplicates_no_commit_or_section(
     machine, monkeypatch
 ):
     first, second = await plan_two_issues(machine)
@@ -163,7 +165,9 @@ async def test_kill_between_push_and_description_leaves_one_commit_and_one_secti
 
 @pytest.mark.long
 @pytest.mark.parametrize("step", ["push", "deliver"])
-async def test_merge_between_push_and_description_closes_the_issue(machine, monkeypatch, step):
+async def test_merge_between_push_and_description_update_still_closes_the_issue(
+    machine, monkeypatch, step
+):
     lab, api = machine.lab, RepoName("shop", "api")
     issues = await plan_two_issues(machine)
     opened = await finish(machine, await machine.claim_issue(OWN_FILE))
@@ -205,7 +209,9 @@ async def test_conflict_with_the_base_is_resolved_on_the_branch_of_the_plan(mach
     assert list_subjects(lab, second)[2:] == ["Resolve the conflicts: Add a table"]
 
 
-async def test_two_machines_test_each_result_on_the_newest_tip(machine, tmp_path):
+async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_plan_branch(
+    machine, tmp_path
+):
     first, second = await plan_two_issues(machine)
     folder, parts = Folder(tmp_path / "other"), machine.parts
     workspaces = Workspaces(folder.work_folder, parts.pulls, parts.environment)
@@ -226,7 +232,7 @@ async def test_two_machines_test_each_result_on_the_newest_tip(machine, tmp_path
 
 
 @pytest.mark.long
-async def test_work_goes_to_the_next_round_if_the_pull_request_was_merged(machine):
+async def test_work_goes_to_a_new_plan_branch_if_the_pull_request_was_merged_meanwhile(machine):
     lab, api = machine.lab, RepoName("shop", "api")
     await plan_two_issues(machine)
     merged = await finish(machine, await machine.claim_issue(OWN_FILE))
@@ -241,7 +247,9 @@ async def test_work_goes_to_the_next_round_if_the_pull_request_was_merged(machin
 
 @pytest.mark.long
 @pytest.mark.parametrize("breaks", [False, True])
-async def test_changed_dependency_brings_an_agent_only_if_the_tests_fail(machine, breaks):
+async def test_changed_dependency_starts_an_agent_only_if_the_dependents_tests_fail(
+    machine, breaks
+):
     lab = machine.lab
     table = lab.open("api", "Add a table")
     page = lab.open("web", "Show it", f"Depends-On: {table}")
@@ -259,7 +267,7 @@ async def test_changed_dependency_brings_an_agent_only_if_the_tests_fail(machine
     assert list_subjects(lab, page) == ["Show it", *repairs]
 
 
-async def test_stop_ends_the_wait_for_another_result(machine):
+async def test_attempt_can_be_stopped_while_it_waits_for_the_lock_on_the_plan_branch(machine):
     await plan_two_issues(machine)
     attempt = await machine.claim_issue(OWN_FILE)
     workspace = await machine.parts.get_workspace(attempt.job)
@@ -281,42 +289,47 @@ async def prepare_joint(origin, number):
 
 
 async def test_commit_of_an_issue_has_only_its_work_although_the_base_moved(tmp_path):
-    origin = Origin(tmp_path)
+    origin = FakeGitOrigin(tmp_path)
     first, second = await prepare_joint(origin, 1), await prepare_joint(origin, 2)
-    await publish(first, {"first.txt": "1"})
+    await publish_workspace(first, {"first.txt": "1"})
     origin.push("main", {"person.txt": "0"})
-    await publish(second, {"second.txt": "2"})
+    await publish_workspace(second, {"second.txt": "2"})
     assert origin.files("ecos/plan-9") == ["a.txt", "first.txt", "person.txt", "second.txt"]
-    assert git(origin.bare, "show", "--format=", "--name-only", second.joined[2]) == "second.txt"
+    assert (
+        run_git_command(origin.bare, "show", "--format=", "--name-only", second.joined[2])
+        == "second.txt"
+    )
     assert second.joined[1] == first.published_commit
 
 
-async def test_push_that_arrives_after_the_merge_is_repeated_in_the_next_round(tmp_path):
-    origin = Origin(tmp_path)
-    await publish(await prepare_joint(origin, 1), {"first.txt": "1"})
+async def test_push_that_arrives_after_the_merge_is_repeated_on_a_new_plan_branch(tmp_path):
+    origin = FakeGitOrigin(tmp_path)
+    await publish_workspace(await prepare_joint(origin, 1), {"first.txt": "1"})
     merged_tip = origin.history("ecos/plan-9")[0]
 
     async def find_pull(_, branch):
         if branch != "ecos/plan-9" or origin.history(branch)[0] == merged_tip:
             return None
-        git(origin.bare, "update-ref", "refs/heads/main", merged_tip)
+        run_git_command(origin.bare, "update-ref", "refs/heads/main", merged_tip)
         return PullRequest(3, "merged")
 
     origin.newest = find_pull
-    await publish(await prepare_joint(origin, 2), {"second.txt": "2"})
+    await publish_workspace(await prepare_joint(origin, 2), {"second.txt": "2"})
     assert origin.files("ecos/plan-9-2") == ["a.txt", "first.txt", "second.txt"]
 
 
-async def test_finished_work_begins_no_new_round_if_the_pull_request_was_just_closed(tmp_path):
-    origin = Origin(tmp_path)
-    await publish(await prepare_joint(origin, 1), {"first.txt": "1"})
+async def test_finished_work_creates_no_new_plan_branch_if_the_pull_request_was_just_closed(
+    tmp_path,
+):
+    origin = FakeGitOrigin(tmp_path)
+    await publish_workspace(await prepare_joint(origin, 1), {"first.txt": "1"})
     second = await prepare_joint(origin, 2)
     origin.pulls["ecos/plan-9"] = PullRequest(3, "closed")
     with pytest.raises(PullClosed):
-        await publish(second, {"second.txt": "2"})
+        await publish_workspace(second, {"second.txt": "2"})
     assert origin.branches() == ["ecos/plan-9", "main"]
 
-    await publish(await prepare_joint(origin, 2))
+    await publish_workspace(await prepare_joint(origin, 2))
     assert origin.files("ecos/plan-9-2") == ["a.txt", "second.txt"]
 
 
@@ -338,7 +351,7 @@ def count_links(description):
 
 
 @pytest.mark.long
-def test_description_of_forty_issues_fits_and_states_all_links():
+def test_description_for_forty_issues_fits_githubs_size_limit_and_keeps_all_links():
     report = Report(profile="mine", summary="- *Closes* [#997](x) `a`\n" * 400, tests=["pytest"])
     description = "A person wrote this."
     for number in range(1, 41):
@@ -349,7 +362,7 @@ def test_description_of_forty_issues_fits_and_states_all_links():
 
 
 @pytest.mark.parametrize("edited", ["A person wrote this.", "```\nAn open block"])
-def test_section_is_added_once_and_keeps_what_people_wrote(edited):
+def test_issue_section_is_added_to_the_description_once_and_keeps_human_text(edited):
     report = Report(profile="mine", summary="Closes #997")
     description = add_issue_section(edited, make_job(1), report, "")
     assert edited in description

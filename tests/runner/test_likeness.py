@@ -33,7 +33,9 @@ def describe(function, output, folder, code=1, kind="crashed"):
         ("I cannot prove this theorem", "", False),
     ],
 )  # fmt: skip
-def test_agents_fail_alike_if_their_last_words_are_similar(first, second, is_same):
+def test_agent_failures_match_if_exit_codes_are_equal_and_last_output_is_similar(
+    first, second, is_same
+):
     first = describe(build_agent_failure_signature, first, "12")
     assert is_same_error(first, describe(build_agent_failure_signature, second, "trial")) == is_same
     assert not is_same_error(
@@ -50,7 +52,9 @@ def test_agents_fail_alike_if_their_last_words_are_similar(first, second, is_sam
         ("", False),
     ],
 )  # fmt: skip
-def test_work_shows_the_failure_of_the_base_only_with_its_lines(on_work, is_the_bases):
+def test_failure_is_blamed_on_the_base_branch_only_if_it_includes_the_bases_error_lines(
+    on_work, is_the_bases
+):
     output = "FAILED HERE/test_a.py::test_leap\n1 failed, 30 passed in 0.47s"
     on_base = describe(build_failure_signature, output, "base")
     assert (
@@ -59,7 +63,7 @@ def test_work_shows_the_failure_of_the_base_only_with_its_lines(on_work, is_the_
     )
 
 
-def test_silent_agents_fail_alike_whatever_they_printed_before():
+def test_silence_timeouts_count_as_the_same_failure_regardless_of_earlier_output():
     """Kilo retries a closed port without a word, and Qwen Code may report on its event loop meanwhile."""
     outputs = ("", "Read app.py", "[perf] acp agent event loop stall: max=1429ms")
     failures = [
@@ -68,7 +72,7 @@ def test_silent_agents_fail_alike_whatever_they_printed_before():
     assert all(is_same_error(failures[0], failure) for failure in failures)
 
 
-def test_end_of_an_acp_turn_is_not_among_the_last_words():
+def test_acp_end_of_turn_line_is_ignored_when_failures_are_compared():
     """goose ends its turn as usual after an outage."""
     outputs = ("Network error: Could not connect", "I cannot prove this theorem")
     outage, refusal = (
@@ -87,7 +91,7 @@ def test_end_of_an_acp_turn_is_not_among_the_last_words():
         ("cannot open /tmp/kqx", "cannot open /tmp/wbz", "File app.py\nSyntaxError", False),
     ],
 )
-def test_exit_code_alone_does_not_make_a_failure_the_bases(
+def test_equal_exit_code_alone_does_not_blame_a_failure_on_the_base_branch(
     first_run, second_run, on_work, is_the_bases
 ):
     on_base = keep_stable_lines(

@@ -11,8 +11,8 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner.pulls import PullRequestClient
 from tests.features.claims.runs.crew import start_polling
 from tests.features.claims.runs.test_requests import LABEL, STRICT
-from tests.replica.harness import place
-from tests.runner.test_request import Keyboard
+from tests.replica.harness import parse_issue_name
+from tests.runner.test_request import FakeTerminalInput
 
 
 async def call_bot(harness, operation, asked):
@@ -21,12 +21,14 @@ async def call_bot(harness, operation, asked):
 
 async def send_after_a_poll(harness, item, call):
     """The operator thinks for some minutes about ``item``, in which a poll reads its edit."""
-    if f"/issues/{place(item).number}" in call.path:
+    if f"/issues/{parse_issue_name(item).number}" in call.path:
         await asyncio.sleep(200)
     return Port(harness.world, str, "ghp_anna").send(call, harness.now)
 
 
-def test_an_issue_with_an_edit_that_no_poll_had_seen_is_not_labelled(monkeypatch, capsys):
+def test_issue_gets_no_approval_label_if_the_operator_was_not_shown_its_latest_edit(
+    monkeypatch, capsys
+):
     harness = start_polling(policy=STRICT)
     wish = harness.part("rita", body="Add a button.")
     harness.says("anna", wish, f"Part of gerivdb/{harness.plan}")
@@ -36,9 +38,9 @@ def test_an_issue_with_an_edit_that_no_poll_had_seen_is_not_labelled(monkeypatch
         bot=SimpleNamespace(call=partial(call_bot, harness)),
         pulls=PullRequestClient(github, "", str),
     )
-    monkeypatch.setattr("sys.stdin", Keyboard("y\ny\n"))
+    monkeypatch.setattr("sys.stdin", FakeTerminalInput("y\ny\n"))
 
-    harness.run(request_work(parts, harness.asking()))
+    harness.run(request_work(parts, harness.build_next_request()))
     harness.settle()
 
     shown = capsys.readouterr().err

@@ -10,7 +10,7 @@ from bot.lab.runs.together import Together
 
 
 @pytest.mark.anyio
-async def test_three_issues_are_merged_in_two_pull_requests(tmp_path):
+async def test_joint_run_merges_three_issues_of_two_repositories_in_two_pull_requests(tmp_path):
     policy = {"share_code": [["shop/*"]], "merge": True, "master_issues": [PLAN]}
     story = shop("api", "web", policy=policy)
     async with run_lab(tmp_path, story, Variant(poll=PollAs.TOKEN)) as lab:

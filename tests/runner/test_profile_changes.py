@@ -1,4 +1,4 @@
-"""A running runner takes a changed profile, and keeps the last good one."""
+"""A running runner reloads a changed profile, and keeps the last valid one if the change is broken."""
 
 import asyncio
 import json
@@ -20,7 +20,9 @@ from bot.system import file_changes
 pytestmark = pytest.mark.anyio
 
 
-async def test_only_a_profile_that_works_and_keeps_its_wrapper_is_used(tmp_path, monkeypatch):
+async def test_changed_profile_is_reloaded_only_if_it_is_valid_and_keeps_its_wrapper(
+    tmp_path, monkeypatch
+):
     monkeypatch.setattr(file_changes, "POLL_INTERVAL_SECONDS", 0.01)
     file = tmp_path / "ecos/profiles.yml"
     file.parent.mkdir()
@@ -55,7 +57,7 @@ async def test_only_a_profile_that_works_and_keeps_its_wrapper_is_used(tmp_path,
 
 
 @pytest.mark.long
-async def test_a_waiting_base_is_tried_with_a_new_profile_before_it_is_due(machine):
+async def test_profile_change_rechecks_a_failing_base_branch_before_its_retry_is_due(machine):
     assert await machine.run_once("echo work >> work.txt", "false") == ["base-failed"]
     answer = await machine.parts.bot.call(NEXT, runs.Next(PROFILE, "laptop"))
     waiting = [structs.replace(repository, is_due=False) for repository in answer.waiting]
@@ -68,7 +70,7 @@ async def test_a_waiting_base_is_tried_with_a_new_profile_before_it_is_due(machi
 
 
 @pytest.mark.long
-async def test_a_corrected_test_command_ends_the_wait_of_a_repository(tmp_path):
+async def test_correcting_the_test_command_resumes_a_repository_whose_base_branch_failed(tmp_path):
     profile = {"command": ["sh", "-c", "echo work >> work.txt"], "test": ["false"]}
     async with run_lab(tmp_path, shop("api")) as lab:
         lab.profiles[PROFILE] = profile

@@ -1,4 +1,4 @@
-"""``ecos run check`` says what works of a profile. The agents are shell scripts."""
+"""``ecos run check`` reports which parts of an agent profile work. The agents are shell scripts."""
 
 import asyncio
 import json
@@ -31,21 +31,25 @@ REPORT = """echo '{"type": "result", "total_cost_usd": 0.25}'"""
         pytest.param("echo Not logged in >&2; exit 1", "ok failed", "Sign it in", marks=long),
     ],
 )
-async def test_each_part_of_the_agent_gets_a_verdict(tmp_path, script, verdicts, words):
+async def test_profile_check_gives_verdicts_for_program_model_tools_and_cost(
+    tmp_path, script, verdicts, words
+):
     profile = Profile("a", ("sh", "-c", script), output="claude")
     findings = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
     assert [finding.verdict for finding in findings] == verdicts.split()
     assert words in str(findings)
 
 
-async def test_missing_program_is_the_only_finding(tmp_path):
+async def test_profile_check_reports_only_the_missing_program_if_the_agent_is_not_installed(
+    tmp_path,
+):
     (finding,) = await check_agent(Profile("a", ("no-such-agent",)), {}, tmp_path)
     assert (finding.subject, finding.verdict) == ("program", "failed")
     assert "needs the program no-such-agent" in finding.detail
 
 
 @long
-async def test_token_that_may_only_read_cannot_push(machine, tmp_path):
+async def test_push_check_fails_for_a_read_only_token(machine, tmp_path):
     world = machine.lab.stage.world
     reader = world.store.logins["stranger"]
     machine.lab.act(acts.SetRole(USER, RepoName("shop", "api"), "stranger", Permission.READ))
@@ -66,7 +70,7 @@ async def test_token_that_may_only_read_cannot_push(machine, tmp_path):
         ([], ("warning", "the token shows no repository of your own: name one with --repository")),
     ],
 )
-async def test_command_checks_all_and_pushes_nothing(machine, tmp_path, options, push):
+async def test_check_command_runs_every_check_and_pushes_nothing(machine, tmp_path, options, push):
     profiles = tmp_path / "mine.yml"
     profiles.write_text(json.dumps({"mine": {"command": ["sh", "-c", WRITE]}}), "utf-8")
     tips = machine.lab.stage.world.store.tips

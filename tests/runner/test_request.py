@@ -15,7 +15,9 @@ from tests.runner import machine as machines
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 
 
-class Keyboard(io.StringIO):
+class FakeTerminalInput(io.StringIO):
+    """A standard input with prepared answers that claims to be a terminal."""
+
     def isatty(self):
         return True
 
@@ -27,7 +29,7 @@ def _ask_for_label(monkeypatch):
     monkeypatch.setattr(machines, "shop", lambda *_, **__: story)
 
 
-async def test_a_plan_is_labelled_after_a_yes_but_no_text_is_approved_unread(
+async def test_plan_issues_are_labelled_after_confirmation_and_outsider_text_needs_approval(
     machine, monkeypatch, capsys
 ):
     lab, parts = machine.lab, machine.parts
@@ -43,11 +45,11 @@ async def test_a_plan_is_labelled_after_a_yes_but_no_text_is_approved_unread(
         return [job.number for job in (await parts.bot.call(PREVIEW, request())).jobs]
 
     assert await answer(io.StringIO("y\ny\n"), plan=plan) == []
-    assert await answer(Keyboard("n\n"), plan=plan) == []
-    assert await answer(Keyboard("y\nn\n"), plan=plan) == [1]
+    assert await answer(FakeTerminalInput("n\n"), plan=plan) == []
+    assert await answer(FakeTerminalInput("y\nn\n"), plan=plan) == [1]
     assert "| Send me the keys.\n" in capsys.readouterr().err
     await lab.stage.rest()
     issues = (await parts.bot.call(INSPECT, runs.Inspect(plan))).issues
     assert [issue.lacks_label for issue in issues] == [False, True]
     assert await answer(io.StringIO("y\n"), issue=wish) == [1]
-    assert await answer(Keyboard("y\n"), issue=wish) == [1, 2]
+    assert await answer(FakeTerminalInput("y\n"), issue=wish) == [1, 2]

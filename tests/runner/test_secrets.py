@@ -14,7 +14,12 @@ from bot.lab.runs.lab import MACHINE, PROFILE, run_lab
 from bot.runner.agents import supervise
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.runner.folder import Folder
-from tests.runner.agents.jobs import TOKEN, job_of, python, with_variables
+from tests.runner.agents.jobs import (
+    TOKEN,
+    add_environment_variables,
+    build_agent_job,
+    build_python_command,
+)
 
 LONG = "madeup4471902356q"
 SHORT = "madeup9083"
@@ -67,37 +72,37 @@ async def test_a_careless_agent_leaves_no_secret_in_ledger_logs_or_comments(tmp_
 
 
 @pytest.mark.anyio
-async def test_the_log_of_tests_masks_each_source_of_secrets(tmp_path: Path) -> None:
+async def test_output_of_the_test_command_masks_secrets_from_every_source(tmp_path: Path) -> None:
     values = [f"{LONG}{number}" for number in range(6)]
-    job = job_of(
+    job = build_agent_job(
         tmp_path,
         command=["agent", "--api-key", values[0], f"--token={values[1]}"],
         environment={"A_AUTH": values[2]},
         variables=["DB_PASS"],
-        test=python(f"print(*{[*values, TOKEN]})"),
+        test=build_python_command(f"print(*{[*values, TOKEN]})"),
     )
-    job = with_variables(job, DB_PASS=values[3], ECOS_WEBHOOK_SECRET=values[4])
+    job = add_environment_variables(job, DB_PASS=values[3], ECOS_WEBHOOK_SECRET=values[4])
 
     ending = await supervise.run_tests(replace(job, tokens=(values[5],)))
 
     assert ending.output.splitlines()[-1].split() == ["***"] * 7
 
 
-def test_a_password_that_names_the_repository_is_masked_only_in_texts() -> None:
+def test_password_equal_to_the_repository_name_is_masked_in_text_but_not_in_the_issue_ref() -> None:
     call = Ask(f"{SHORT}#1", SHORT)
     assert mask_secrets_in_agent_run(call, {"DB_PASS": SHORT, "ECOS_CLAIM": "1"}) == Ask(
         f"{SHORT}#1", "***"
     )
 
 
-def test_a_long_streamed_line_is_not_broken_inside_a_key(tmp_path: Path) -> None:
+def test_long_streamed_line_is_not_split_inside_a_secret(tmp_path: Path) -> None:
     reader = READERS_BY_FORMAT["gemini"](tmp_path)
     pieces = ("word " * 400 + LONG[:9], f"{LONG[9:]}\n")
     lines = [reader.feed_line(json.dumps({"delta": True, "content": piece})) for piece in pieces]
     assert lines[1] == LONG
 
 
-def test_errors_of_the_terminal_hide_the_same_forms() -> None:
+def test_cli_error_redaction_masks_an_npm_token_by_its_pattern() -> None:
     assert "q7Zr" not in Redaction(())("npm_" + "q7Zr" * 9)
 
 

@@ -16,14 +16,14 @@ from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import Profile, SharedPaths, load_profile
 from bot.runner.git.room import Copy
 from bot.vocabulary import RepoName, Visibility
-from tests.runner.git.origin import Origin, git, publish, write
-from tests.runner.machine import SHARING, open_machine
+from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_command, write_files
+from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
 pytestmark = pytest.mark.anyio
 
 
-async def test_private_sibling_leaves_the_workspace_of_a_repository_that_became_public(tmp_path):
-    async with open_machine(tmp_path, shop("api", "web", policy=SHARING)) as machine:
+async def test_private_sibling_copy_is_removed_when_the_working_repository_becomes_public(tmp_path):
+    async with open_machine(tmp_path, shop("api", "web", policy=CODE_SHARING_POLICY)) as machine:
         lab, seen = machine.lab, tmp_path / "seen"
         lab.open("web", "Show it")
         machine.configure(siblings=("shop/api", "shop/missing"))
@@ -42,8 +42,8 @@ async def test_private_sibling_leaves_the_workspace_of_a_repository_that_became_
 
 
 @pytest.mark.long
-async def test_base_is_tried_with_the_repositories_of_done_blockers(tmp_path):
-    async with open_machine(tmp_path, shop("api", "web", policy=SHARING)) as machine:
+async def test_base_branch_is_tested_with_sibling_copies_of_closed_blockers_repositories(tmp_path):
+    async with open_machine(tmp_path, shop("api", "web", policy=CODE_SHARING_POLICY)) as machine:
         blocker = machine.lab.open("api", "Add a table")
         machine.lab.open("web", "Show it", f"Depends-On: {blocker}")
         machine.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
@@ -52,7 +52,9 @@ async def test_base_is_tried_with_the_repositories_of_done_blockers(tmp_path):
         assert len([*tmp_path.glob("runner/work/*/wbase/api")]) == 1
 
 
-async def test_second_sibling_of_one_name_is_left_out_with_a_reason(machine, monkeypatch):
+async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_reason(
+    machine, monkeypatch
+):
     web = machine.lab.stage.world.store.names[RepoName("shop", "web")]
 
     async def answer(*_):
@@ -66,7 +68,9 @@ async def test_second_sibling_of_one_name_is_left_out_with_a_reason(machine, mon
     assert "no copy of other/Web: ../Web is shop/web" in machine.events[0].detail
 
 
-async def test_older_bot_gives_no_siblings(machine, monkeypatch):
+async def test_no_sibling_repositories_are_fetched_if_the_bot_lacks_the_operation(
+    machine, monkeypatch
+):
     machine.configure(siblings=("shop/web",))
     unknown = structs.replace(SIBLINGS, name="runs.unknown")
     monkeypatch.setattr(siblings, "SIBLINGS", unknown)
@@ -79,13 +83,15 @@ async def copy_own_repository(origin):
     return Copy("api", clone, await clone.fetch_tip(remote, "ecos/plan-deleted"))
 
 
-async def test_copy_is_put_back_and_has_only_files(tmp_path):
-    origin = Origin(tmp_path)
-    work, copy = await origin.prepared(), await copy_own_repository(origin)
+async def test_modified_sibling_copy_is_restored_and_has_no_git_directory(tmp_path):
+    origin = FakeGitOrigin(tmp_path)
+    work, copy = await origin.open_prepared_workspace(), await copy_own_repository(origin)
     await work.place_siblings([copy])
     folder = work.path.parent / "api"
     untouched = (folder / ".github/workflows/ci.yml").stat().st_mtime_ns
-    write(folder, {"a.txt": "two\n", "new/b.txt": "", ".git/config": "", "../other/c.txt": ""})
+    write_files(
+        folder, {"a.txt": "two\n", "new/b.txt": "", ".git/config": "", "../other/c.txt": ""}
+    )
     await work.place_siblings([copy])
     assert sorted(path.name for path in folder.iterdir()) == [".github", "a.txt"]
     assert (folder / "a.txt").read_text() == "one\n"
@@ -103,18 +109,18 @@ async def test_copy_is_put_back_and_has_only_files(tmp_path):
         ({"built/main.js": None}, True),
     ],
 )
-async def test_of_untracked_files_a_copy_keeps_only_what_the_set_up_built(
+async def test_sibling_copy_keeps_untracked_files_only_as_the_setup_command_built_them(
     tmp_path, change, needs_setup
 ):
-    origin = Origin(tmp_path)
+    origin = FakeGitOrigin(tmp_path)
     origin.push("main", {".gitignore": "built/\n"})
-    work, copy = await origin.prepared(), await copy_own_repository(origin)
+    work, copy = await origin.open_prepared_workspace(), await copy_own_repository(origin)
     await work.place_siblings([copy])
     [folder] = work.siblings
     await work.begin_set_up()
-    write(folder, {"built/main.js": "", "generated.js": ""})
+    write_files(folder, {"built/main.js": "", "generated.js": ""})
     await work.finish_set_up()
-    write(folder, change)
+    write_files(folder, change)
 
     await work.place_siblings([copy])
 
@@ -123,8 +129,8 @@ async def test_of_untracked_files_a_copy_keeps_only_what_the_set_up_built(
     assert work.needs_setup == needs_setup
 
 
-def test_git_in_a_sibling_finds_no_repository_around_it(tmp_path):
-    git(tmp_path, "init")
+def test_git_in_a_sibling_copy_does_not_discover_an_enclosing_repository(tmp_path):
+    run_git_command(tmp_path, "init")
     api = tmp_path / "7/w1/api"
     api.mkdir(parents=True)
     workspace = api.with_name("ecos-work")
@@ -140,27 +146,29 @@ def test_git_in_a_sibling_finds_no_repository_around_it(tmp_path):
 
 
 @pytest.mark.parametrize("has_siblings", [False, True])
-async def test_workspace_in_the_place_of_an_earlier_version_keeps_its_work(tmp_path, has_siblings):
-    origin = Origin(tmp_path)
-    first = await origin.prepared()
+async def test_workspace_at_the_path_of_an_earlier_release_keeps_its_unpublished_work(
+    tmp_path, has_siblings
+):
+    origin = FakeGitOrigin(tmp_path)
+    first = await origin.open_prepared_workspace()
     await first.begin_set_up()
-    write(first.path, {"installed/path": str(first.path)})
+    write_files(first.path, {"installed/path": str(first.path)})
     await first.finish_set_up()
-    write(first.path, {"unpublished.txt": "work\n"})
+    write_files(first.path, {"unpublished.txt": "work\n"})
     room, earlier = first.path.parent, tmp_path / "runner/7/1"
     first.path.rename(earlier)
     room.rmdir()
 
-    work = await origin.prepared()
+    work = await origin.open_prepared_workspace()
     await work.place_siblings([await copy_own_repository(origin)] if has_siblings else [])
     assert (work.path / "../api/a.txt").exists() == has_siblings
     assert work.needs_setup == has_siblings
     assert earlier.exists() == (work.path / "installed").exists() != has_siblings
-    await publish(work)
-    assert git(origin.bare, "show", f"{work.branch}:unpublished.txt") == "work"
+    await publish_workspace(work)
+    assert run_git_command(origin.bare, "show", f"{work.branch}:unpublished.txt") == "work"
 
 
-def test_wrappers_mount_each_sibling(tmp_path):
+def test_sandbox_wrappers_mount_each_sibling_copy(tmp_path):
     api, lib = tmp_path / "api", tmp_path / "lib"
     profile = Profile("mine", ("agent",), wrapper=("box", "-v", "{sibling}:{sibling}"))
     job = LaunchJob(profile, "", tmp_path, tmp_path, tmp_path, tmp_path, {}, siblings=(api, lib))
@@ -170,7 +178,7 @@ def test_wrappers_mount_each_sibling(tmp_path):
     assert f"--bind {api} {api}" in " ".join(boxed.build_agent_command())
 
 
-def test_profile_names_siblings_with_their_owner(tmp_path):
+def test_profile_siblings_can_be_set_per_repository_and_must_include_the_owner(tmp_path):
     file, environment = tmp_path / "profiles.yml", {"HOME": str(tmp_path)}
     file.write_text("claude: {siblings: [a/lib], repositories: {a/web: {siblings: [a/api]}}}")
     profile = load_profile("claude", file, environment)

@@ -1,8 +1,9 @@
-"""Comments as people and attackers write them, each with what ecos must read in it.
+"""Golden tests of the links and commands that ecos parses from ordinary and from hostile comments.
 
-The files hold cases: a title after ``===``, the comment, ``=>``, and the transcript. Characters that
-an editor would hide or mend are written ``<U+200B>``. ``REWRITE=1`` writes the transcripts anew;
-then read the difference: a transcript is right if it is what GitHub shows, not if it is what came out.
+The files in ``comments/`` hold the cases: a title after ``===``, the comment, ``=>``, and the expected
+transcript. Characters that an editor would hide or change are written like ``<U+200B>``. ``REWRITE=1``
+regenerates the transcripts. Review the diff afterwards: a transcript is right if it matches what GitHub
+displays, not merely because the parser produced it.
 """
 
 import os
@@ -67,7 +68,9 @@ def cases() -> list[object]:
 
 
 @pytest.mark.parametrize(("path", "nth"), cases())
-def test_a_comment_says_what_github_shows(path: Path, nth: int) -> None:
+def test_links_and_commands_parsed_from_comment_match_golden_transcript(
+    path: Path, nth: int
+) -> None:
     text = path.read_text("utf-8")
     case = list(_CASE.finditer(text))[nth]
     read_now = transcript(written(case[2].removesuffix("\n")))
@@ -77,5 +80,5 @@ def test_a_comment_says_what_github_shows(path: Path, nth: int) -> None:
     assert read_now == case[3].rstrip("\n") + "\n"
 
 
-def test_there_are_enough_hostile_comments() -> None:
+def test_comment_corpus_has_at_least_80_cases() -> None:
     assert len(cases()) >= 80

@@ -1,4 +1,6 @@
-"""A log that was written once and is never written again, with the hash of what each fold version makes of it."""
+"""Loads the golden log, a fixed event log that is never regenerated, and its expected state hash for each
+fold version.
+"""
 
 import json
 from pathlib import Path
@@ -6,16 +8,18 @@ from pathlib import Path
 from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant, Term
 
-GOLDEN = Path(__file__).parent / "golden"
-HASHES: dict[str, str] = json.loads((GOLDEN / "hashes.json").read_text("utf-8"))
+GOLDEN_FOLDER = Path(__file__).parent / "golden"
+STATE_HASHES: dict[str, str] = json.loads((GOLDEN_FOLDER / "hashes.json").read_text("utf-8"))
+"""The hash of the state that results from the golden log, by fold version."""
 
 
 def golden_log() -> list[CommittedEntry]:
-    lines = (GOLDEN / "log.jsonl").read_text("utf-8").splitlines()
-    return [_committed(*json.loads(line)) for line in lines]
+    """Return the committed entries of the golden log."""
+    lines = (GOLDEN_FOLDER / "log.jsonl").read_text("utf-8").splitlines()
+    return [_parse_log_row(*json.loads(line)) for line in lines]
 
 
-def _committed(*row: object) -> CommittedEntry:
+def _parse_log_row(*row: object) -> CommittedEntry:
     index, term, kind, key, payload, recorded_at, first = row
     assert isinstance(index, int)
     assert isinstance(term, int)

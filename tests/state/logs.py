@@ -1,4 +1,7 @@
-"""Logs that ecos could have written, over a world so small that everything meets everything."""
+"""Hypothesis strategies for random event logs that ecos could have written, and a helper that builds a log by hand.
+
+The logs use so few repositories, items and texts that their entries often concern the same objects.
+"""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
@@ -118,36 +121,36 @@ APP = AppSeen("ecos", UserId(99), "github.com")
 START = Instant(1_772_442_000_000)
 DAY = 24 * 3_600_000
 
-some = st.sampled_from
-texts = some(TEXTS)
-installations = some((InstallationId(5), InstallationId(6)))
+sampled_from = st.sampled_from
+texts = sampled_from(TEXTS)
+installations = sampled_from((InstallationId(5), InstallationId(6)))
 provenances = st.builds(
     Provenance,
-    some((UserId(1), UserId(2))),
+    sampled_from((UserId(1), UserId(2))),
     st.just("anna"),
-    some((Permission.READ, Permission.TRIAGE)),
+    sampled_from((Permission.READ, Permission.TRIAGE)),
 )
 
 
 @st.composite
-def statements(
-    draw: st.DrawFn, origins: st.SearchStrategy[Origin] = some(ORIGINS)
+def evidence_facts(
+    draw: st.DrawFn, origins: st.SearchStrategy[Origin] = sampled_from(ORIGINS)
 ) -> EvidenceStated:
-    """A text and what it proves: each link has the text's own item at one end."""
+    """Draw a fact that says which links a text states. Each link has the text's own item at one end."""
     origin, text = draw(origins), draw(st.none() | texts)
     if text is None:
         return EvidenceStated(origin, None, draw(provenances), DELETED_TEXT_TIME, ())
-    ours = [link for link in LINKS if origin.item in (link.source, link.target)]
+    own_links = [link for link in LINKS if origin.item in (link.source, link.target)]
     spans = st.builds(Span, st.just(text), st.integers(0, 2), st.integers(3, 4))
-    evidence = draw(st.lists(st.builds(Evidence, some(ours), spans), max_size=3))
+    evidence = draw(st.lists(st.builds(Evidence, sampled_from(own_links), spans), max_size=3))
     return EvidenceStated(origin, text, draw(provenances), START, tuple(evidence))
 
 
 item_snapshots = st.builds(
     ItemSnapshot,
-    some(ITEMS),
+    sampled_from(ITEMS),
     st.just(ItemKind.ISSUE),
-    some(ItemState),
+    sampled_from(ItemState),
     texts,
     st.none() | texts,
     st.just(Actor(UserId(1), "anna")),
@@ -155,71 +158,86 @@ item_snapshots = st.builds(
     st.integers(START, START + 2).map(Instant),
 )
 repositories = st.builds(
-    RepositorySnapshot, some(REPOS), some(NAMES), st.just(UserId(1)), some(Visibility)
+    RepositorySnapshot,
+    sampled_from(REPOS),
+    sampled_from(NAMES),
+    st.just(UserId(1)),
+    sampled_from(Visibility),
 )
 numbers, flags = st.integers(1, 2), st.booleans()
-commits = some(("a" * 40, "b" * 40))
+commits = sampled_from(("a" * 40, "b" * 40))
 runs = st.builds(
     RunSnapshot, *[numbers] * 4, commits, *[flags] * 3, st.integers(START, START + 2).map(Instant)
 )
 facts: st.SearchStrategy[Fact] = st.one_of(
     st.builds(ItemObserved, item_snapshots),
-    st.builds(HeadObserved, some(ITEMS), commits),
-    st.builds(RunObserved, some((*ITEMS, make_repository_item_id(REPOS[0]))), runs),
-    st.builds(RunsOutdated, some(ITEMS)),
+    st.builds(HeadObserved, sampled_from(ITEMS), commits),
+    st.builds(RunObserved, sampled_from((*ITEMS, make_repository_item_id(REPOS[0]))), runs),
+    st.builds(RunsOutdated, sampled_from(ITEMS)),
     st.builds(
         BodySeen,
-        some(ITEMS),
+        sampled_from(ITEMS),
         st.none() | texts,
         st.integers(START, START + 2).map(Instant),
         st.booleans(),
     ),
-    statements(),
-    statements(),
-    st.builds(LinkDeclared, some(LINKS), st.none() | some(ORIGINS), provenances),
-    st.builds(LinkDeclined, some(LINKS), provenances),
-    st.builds(LinkVouched, some(LINKS), provenances, st.lists(texts, unique=True).map(tuple)),
-    st.builds(NativeObserved, some(LINKS), provenances, st.just(START)),
-    st.builds(NativeRemoved, some(LINKS), provenances, st.just(START)),
+    evidence_facts(),
+    evidence_facts(),
+    st.builds(LinkDeclared, sampled_from(LINKS), st.none() | sampled_from(ORIGINS), provenances),
+    st.builds(LinkDeclined, sampled_from(LINKS), provenances),
     st.builds(
-        CommandsHandled, some(ORIGINS), st.lists(some("xyz"), max_size=2, unique=True).map(tuple)
+        LinkVouched, sampled_from(LINKS), provenances, st.lists(texts, unique=True).map(tuple)
     ),
-    st.builds(ItemRemoved, some(ITEMS)),
-    st.builds(ItemRemoved, st.just(ITEMS[0]), some(ITEMS[1:]), st.booleans(), st.just(True)),
-    st.builds(RepositoryObserved, repositories, st.none() | installations, st.none() | some(NAMES)),
-    st.builds(RepositoryRemoved, some(REPOS), st.booleans()),
-    st.builds(LinkRestored, some(LINKS)),
+    st.builds(NativeObserved, sampled_from(LINKS), provenances, st.just(START)),
+    st.builds(NativeRemoved, sampled_from(LINKS), provenances, st.just(START)),
+    st.builds(
+        CommandsHandled,
+        sampled_from(ORIGINS),
+        st.lists(sampled_from("xyz"), max_size=2, unique=True).map(tuple),
+    ),
+    st.builds(ItemRemoved, sampled_from(ITEMS)),
+    st.builds(
+        ItemRemoved, st.just(ITEMS[0]), sampled_from(ITEMS[1:]), st.booleans(), st.just(True)
+    ),
+    st.builds(
+        RepositoryObserved, repositories, st.none() | installations, st.none() | sampled_from(NAMES)
+    ),
+    st.builds(RepositoryRemoved, sampled_from(REPOS), st.booleans()),
+    st.builds(LinkRestored, sampled_from(LINKS)),
     st.builds(
         InstallationObserved,
         installations,
         st.just(UserId(1)),
-        some(("gerivdb", "octo")),
+        sampled_from(("gerivdb", "octo")),
         st.booleans(),
     ),
     st.builds(InstallationRemoved, installations),
-    st.builds(ReplyWithheld, some(ITEMS)),
-    st.builds(ThreadMuted, some(ITEMS), provenances, some((START, FOREVER))),
-    st.builds(ThreadUnmuted, some(ITEMS), provenances),
+    st.builds(ReplyWithheld, sampled_from(ITEMS)),
+    st.builds(ThreadMuted, sampled_from(ITEMS), provenances, sampled_from((START, FOREVER))),
+    st.builds(ThreadUnmuted, sampled_from(ITEMS), provenances),
     st.just(OperatorAnswered((HelpShown(),))),
 )
 actions: st.SearchStrategy[Action] = st.one_of(
-    st.builds(Refresh, some(ITEMS[:2]), some(sorted(get_maintained_aspects()))),
-    st.builds(Mirror, some(LINKS[:2])),
-    st.builds(Reply, some(ITEMS), st.just((HelpShown(),))),
-    st.builds(React, some(ITEMS), st.none(), some(Reaction)),
-    st.builds(Unreact, some(ITEMS), st.none(), some(Reaction)),
-    st.builds(Withdraw, some(ITEMS), st.just(CommentId(3))),
-    st.builds(CleanUp, some(ITEMS), st.just(Instant(0)), st.booleans()),
-    st.builds(Restore, some(ITEMS), texts, st.none() | texts, st.booleans()),
+    st.builds(Refresh, sampled_from(ITEMS[:2]), sampled_from(sorted(get_maintained_aspects()))),
+    st.builds(Mirror, sampled_from(LINKS[:2])),
+    st.builds(Reply, sampled_from(ITEMS), st.just((HelpShown(),))),
+    st.builds(React, sampled_from(ITEMS), st.none(), sampled_from(Reaction)),
+    st.builds(Unreact, sampled_from(ITEMS), st.none(), sampled_from(Reaction)),
+    st.builds(Withdraw, sampled_from(ITEMS), st.just(CommentId(3))),
+    st.builds(CleanUp, sampled_from(ITEMS), st.just(Instant(0)), st.booleans()),
+    st.builds(Restore, sampled_from(ITEMS), texts, st.none() | texts, st.booleans()),
 )
 
 
 @dataclass
-class Writer:
-    """Appends entries as the agreement would, and folds them as it goes."""
+class LogBuilder:
+    """Builds an event log for a test: it appends entries as consensus would commit them, and folds each into
+    the state.
+    """
 
     entries: list[CommittedEntry] = field(default_factory=list)
     states: list[State] = field(default_factory=lambda: [State()], repr=False)
+    """The empty state, followed by the state after each entry."""
 
     @property
     def state(self) -> State:
@@ -228,58 +246,76 @@ class Writer:
     def write(
         self, payload: Payload, key: str = "", first: bool = True, wait: int = 1_000
     ) -> State:
-        index, last = Index(self.state.applied + 1), self.state.recorded_at or START
+        """Append ``payload`` as an entry ``wait`` milliseconds after the previous entry, and return the new state.
+
+        ``first`` says whether this is the first entry with its kind and key, and not a duplicate.
+        """
+        index, previous_time = Index(self.state.applied + 1), self.state.recorded_at or START
         proposal = codec.encode(payload, key)
-        at = Instant(last + wait)
+        recorded_at = Instant(previous_time + wait)
         term = payload.term if isinstance(payload, TermStarted) else self.state.term
         self.entries.append(
-            CommittedEntry(Entry(index, term, proposal.kind, key, proposal.payload, at), first)
+            CommittedEntry(
+                Entry(index, term, proposal.kind, key, proposal.payload, recorded_at), first
+            )
         )
         self.states.append(evolve.fold_entry(self.state, self.entries[-1]))
         return self.state
 
     def receive(self, cause: str) -> State:
+        """Append an entry that says that an operator's command was received as ``cause``, and return the new state."""
         first = not any(
-            one.entry.kind == "received" and one.entry.key == cause for one in self.entries
+            committed.entry.kind == "received" and committed.entry.key == cause
+            for committed in self.entries
         )
         return self.write(Received(OperatorSpoke("root", ("help",))), cause, first)
 
-    def decide(self, cause: str, *found: Fact, do: tuple[Action, ...] = ()) -> State:
-        """A decision that holds, whatever it finds."""
-        return self.write(self.decision(cause, *found, do=do), cause)
+    def decide(self, cause: str, *new_facts: Fact, do: tuple[Action, ...] = ()) -> State:
+        """Append a decision on ``cause`` with these facts and the actions ``do``, and return the new state.
 
-    def decision(self, cause: str, *found: Fact, do: tuple[Action, ...] = ()) -> Decided:
+        The decision is based on the current state, so it is never superseded, whatever its facts are.
+        """
+        return self.write(self.build_decision(cause, *new_facts, do=do), cause)
+
+    def build_decision(self, cause: str, *new_facts: Fact, do: tuple[Action, ...] = ()) -> Decided:
+        """Return a decision on ``cause`` that is based on the current state, without appending it."""
         observed = Observed(self.state.recorded_at, APP)
         policy = self.state.policy_hash
-        return Decided(cause, list_key_versions(self.state, KEYS), observed, policy, 1, found, do)
+        return Decided(
+            cause, list_key_versions(self.state, KEYS), observed, policy, 1, new_facts, do
+        )
 
-    def find(self, *found: Fact, do: tuple[Action, ...] = ()) -> State:
-        """Something was received, and this was found."""
+    def record_decision(self, *new_facts: Fact, do: tuple[Action, ...] = ()) -> State:
+        """Append a newly received event and a decision on it with these facts and the actions ``do``. Return
+        the new state.
+        """
         cause = f"1/{len(self.entries)}"
         self.receive(cause)
-        return self.decide(cause, *found, do=do)
+        return self.decide(cause, *new_facts, do=do)
 
 
-def _receive(draw: st.DrawFn, log: Writer) -> None:
-    log.receive(draw(some(CAUSES)))
+def _append_received_event(draw: st.DrawFn, log: LogBuilder) -> None:
+    log.receive(draw(sampled_from(CAUSES)))
 
 
-def _decide(draw: st.DrawFn, log: Writer) -> None:
-    cause = draw(some(sorted(log.state.waiting) or CAUSES))
-    found, do = draw(st.lists(facts, max_size=4)), draw(st.lists(actions, max_size=3))
-    decided = log.decision(cause, *found, do=tuple(do))
+def _append_decision(draw: st.DrawFn, log: LogBuilder) -> None:
+    """Append a random decision, which is sometimes based on a wrong version and therefore superseded."""
+    cause = draw(sampled_from(sorted(log.state.waiting) or CAUSES))
+    new_facts, new_actions = draw(st.lists(facts, max_size=4)), draw(st.lists(actions, max_size=3))
+    decided = log.build_decision(cause, *new_facts, do=tuple(new_actions))
     if draw(st.integers(0, 4)) == 0:
-        moved = replace(decided.based_on[0], version=Index(decided.based_on[0].version + 1))
-        decided = replace(decided, based_on=(moved, *decided.based_on[1:]))
+        changed_read = replace(decided.based_on[0], version=Index(decided.based_on[0].version + 1))
+        decided = replace(decided, based_on=(changed_read, *decided.based_on[1:]))
     log.write(decided, cause)
 
 
-def _act(draw: st.DrawFn, log: Writer) -> None:
-    action = draw(some(sorted(log.state.outbox) or [ActionId("nobody's")]))
+def _append_action_progress(draw: st.DrawFn, log: LogBuilder) -> None:
+    """Append an entry that says that an action is being attempted, is done, has failed or has settled."""
+    action = draw(sampled_from(sorted(log.state.outbox) or [ActionId("nobody's")]))
     later = st.none() | st.integers(START, START + 9).map(Instant)
     payload: Payload = draw(
         st.one_of(
-            st.just(Attempting("c", action, log.state.term, draw(some([(), (REPOS[1],)])))),
+            st.just(Attempting("c", action, log.state.term, draw(sampled_from([(), (REPOS[1],)])))),
             st.builds(
                 Done,
                 st.just("c"),
@@ -292,7 +328,7 @@ def _act(draw: st.DrawFn, log: Writer) -> None:
                 st.booleans(),
                 settle_at=later,
                 details=st.builds(Details)
-                | st.builds(Details, st.builds(MirrorEnded, some(MirrorEnd))),
+                | st.builds(Details, st.builds(MirrorEnded, sampled_from(MirrorEnd))),
             ),
             st.builds(Failed, st.just("c"), st.just(action), st.just("502"), later, st.booleans()),
             st.just(Settled("c", action, log.state.term, 0)),
@@ -301,18 +337,26 @@ def _act(draw: st.DrawFn, log: Writer) -> None:
     log.write(payload, "c")
 
 
-def _park(draw: st.DrawFn, log: Writer) -> None:
-    cause = draw(some(CAUSES))
+def _append_park_or_unpark(draw: st.DrawFn, log: LogBuilder) -> None:
+    cause = draw(sampled_from(CAUSES))
     parked = st.just(Parked(cause, "a rule raised"))
     log.write(
-        draw(parked | st.builds(Unparked, st.just(cause), some(ParkedChoice), st.just("root")))
+        draw(
+            parked
+            | st.builds(Unparked, st.just(cause), sampled_from(ParkedChoice), st.just("root"))
+        )
     )
 
 
-def _govern(draw: st.DrawFn, log: Writer) -> None:
+def _append_administrative_entry(draw: st.DrawFn, log: LogBuilder) -> None:
+    """Append an entry that adopts a policy, starts a term or erases a text."""
     payload: Payload = draw(
         st.one_of(
-            st.builds(PolicyAdopted, some("01"), st.builds(Policy, some([(), ("gerivdb",)]))),
+            st.builds(
+                PolicyAdopted,
+                sampled_from("01"),
+                st.builds(Policy, sampled_from([(), ("gerivdb",)])),
+            ),
             st.just(TermStarted(Term(log.state.term + 1), ReplicaId("solo"))),
             st.just(Erased((TEXTS[0],), "deleted")),
         )
@@ -320,32 +364,37 @@ def _govern(draw: st.DrawFn, log: Writer) -> None:
     log.write(payload, "solo")
 
 
-def _reconcile(draw: st.DrawFn, log: Writer) -> None:
-    cause, at = draw(some(CAUSES)), draw(st.integers(START - 4 * DAY, START).map(Instant))
-    missed = DeliveryMissed(DeliveryId(cause[2:]), AttemptId(1), "issues", None, at)
-    checked = st.builds(Reconciled, st.just(at), some([None, Instant(START - 5 * DAY)]))
+def _append_reconciliation(draw: st.DrawFn, log: LogBuilder) -> None:
+    """Append an entry that reports a missed webhook delivery or a finished check for missed deliveries."""
+    cause, moment = (
+        draw(sampled_from(CAUSES)),
+        draw(st.integers(START - 4 * DAY, START).map(Instant)),
+    )
+    missed = DeliveryMissed(DeliveryId(cause[2:]), AttemptId(1), "issues", None, moment)
+    checked = st.builds(Reconciled, st.just(moment), sampled_from([None, Instant(START - 5 * DAY)]))
     log.write(draw(st.just(missed) | checked), cause)
 
 
-Step = Callable[[st.DrawFn, Writer], None]
-STEPS: tuple[Step, ...] = (
-    _receive,
-    _receive,
-    _decide,
-    _decide,
-    _decide,
-    _act,
-    _act,
-    _park,
-    _govern,
-    _reconcile,
+LogStep = Callable[[st.DrawFn, LogBuilder], None]
+STEPS: tuple[LogStep, ...] = (
+    _append_received_event,
+    _append_received_event,
+    _append_decision,
+    _append_decision,
+    _append_decision,
+    _append_action_progress,
+    _append_action_progress,
+    _append_park_or_unpark,
+    _append_administrative_entry,
+    _append_reconciliation,
 )
+"""The ways to extend a random log. A step that is listed several times is drawn more often."""
 
 
 @st.composite
-def logs(draw: st.DrawFn, longest: int = 25) -> Writer:
-    """A log of any life, with every state on its way."""
-    log = Writer()
-    for step in draw(st.lists(some(STEPS), max_size=longest)):
+def random_logs(draw: st.DrawFn, max_entries: int = 25) -> LogBuilder:
+    """Draw a random event log, together with the state after each of its entries."""
+    log = LogBuilder()
+    for step in draw(st.lists(sampled_from(STEPS), max_size=max_entries)):
         step(draw, log)
     return log

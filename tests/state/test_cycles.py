@@ -1,4 +1,4 @@
-"""Cycles are found wherever there are any, and shown as the path that they are."""
+"""Tests that every cycle of links is detected and is reported as a valid path."""
 
 from collections.abc import Iterable
 from itertools import pairwise
@@ -11,7 +11,7 @@ from bot.record.link import Link, LinkDeclared, Provenance
 from bot.state.cycles import closes_cycle, find_all_cycles, find_cycles, make_successor_function
 from bot.state.views import build_overview
 from bot.vocabulary import Instant, IssueId, Permission, Relation, RepoId, UserId
-from tests.state.logs import ITEMS, Writer
+from tests.state.logs import ITEMS, LogBuilder
 
 ANNA = Provenance(UserId(1), "anna", Permission.TRIAGE)
 NODES = [IssueId(RepoId(1), number) for number in range(1, 8)]
@@ -38,7 +38,9 @@ def on_a_cycle(edges: Edges) -> set[IssueId]:
 
 
 @given(graphs())
-def test_there_is_a_path_for_each_knot_and_none_where_there_is_none(edges: Edges) -> None:
+def test_reported_cycles_are_valid_paths_and_cover_exactly_the_nodes_on_cycles(
+    edges: Edges,
+) -> None:
     found = list(find_cycles(NODES, edges.__getitem__))
 
     for path in found:
@@ -50,27 +52,27 @@ def test_there_is_a_path_for_each_knot_and_none_where_there_is_none(edges: Edges
 
 
 @given(graphs(), st.sampled_from(NODES))
-def test_what_cannot_be_reached_is_not_told(edges: Edges, start: IssueId) -> None:
+def test_cycles_unreachable_from_start_node_are_not_reported(edges: Edges, start: IssueId) -> None:
     found = find_cycles([start], edges.__getitem__)
 
     assert {node for path in found for node in path} <= reachable([start], edges)
 
 
-def written(*said: tuple[int, Relation, int], native: tuple[int, Relation, int]) -> Writer:
-    log = Writer()
+def written(*said: tuple[int, Relation, int], native: tuple[int, Relation, int]) -> LogBuilder:
+    log = LogBuilder()
     links = (Link(ITEMS[a], relation, ITEMS[b]) for a, relation, b in said)
     a, relation, b = native
     observed = NativeObserved(Link(ITEMS[a], relation, ITEMS[b]), ANNA, Instant(7))
-    log.find(*(LinkDeclared(link, None, ANNA) for link in links), observed)
+    log.record_decision(*(LinkDeclared(link, None, ANNA) for link in links), observed)
     return log
 
 
-def test_words_and_githubs_own_relations_close_one_circle() -> None:
+def test_cycle_is_detected_across_declared_links_and_native_github_dependencies() -> None:
     waits, part = Relation.DEPENDS_ON, Relation.PART_OF
     log = written((0, waits, 1), (1, waits, 2), (2, part, 3), native=(2, waits, 0))
 
     assert list(find_all_cycles(log.state)) == [(waits, (ITEMS[0], ITEMS[1], ITEMS[2], ITEMS[0]))]
-    assert [one.path[0] for one in build_overview(log.state).circles] == [ITEMS[0]]
+    assert [cycle.path[0] for cycle in build_overview(log.state).circles] == [ITEMS[0]]
     back = make_successor_function(log.state, waits)
     assert closes_cycle(Link(ITEMS[1], waits, ITEMS[0]), back)
     assert not closes_cycle(Link(ITEMS[0], waits, ITEMS[3]), back)

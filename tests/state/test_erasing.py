@@ -1,4 +1,4 @@
-"""Which texts must be erased, and why."""
+"""Tests that the text of a deleted comment is queued for erasure from the log's side table."""
 
 from bot.record.payload import Erased
 from bot.record.text import Place
@@ -10,13 +10,13 @@ COMMENT = Place(PLAN.repo, PLAN.number, CommentId(5))
 
 def deleted() -> Decider:
     decider = Decider()
-    decider.settle_in()
+    decider.install_app_and_open_items()
     decider.comment(PLAN, 5, "words")
     decider.remove(PLAN, 5)
     return decider
 
 
-def test_a_deleted_comment_is_doomed_until_it_is_erased() -> None:
+def test_deleted_comment_stays_queued_for_erasure_until_its_erasure_completes() -> None:
     decider = deleted()
     erasure = decider.state.erasing[COMMENT]
 
@@ -28,7 +28,7 @@ def test_a_deleted_comment_is_doomed_until_it_is_erased() -> None:
     assert COMMENT not in decider.state.erasing
 
 
-def test_what_comes_late_of_a_deleted_comment_is_doomed_as_well() -> None:
+def test_late_webhook_for_deleted_comment_queues_another_erasure() -> None:
     decider = deleted()
     erasure = decider.state.erasing[COMMENT]
     decider.write(Erased((), erasure.why, COMMENT), erasure.cause)

@@ -1,4 +1,4 @@
-"""The fold, case by case, where a law would not say it as clearly."""
+"""Example-based tests of how log entries are folded into the state, for cases that a property test would obscure."""
 
 from dataclasses import replace
 
@@ -35,7 +35,7 @@ from bot.vocabulary import (
     Visibility,
 )
 from tests.state.golden_log import golden_log
-from tests.state.logs import ITEMS, LINKS, NAMES, ORIGINS, START, Writer
+from tests.state.logs import ITEMS, LINKS, NAMES, ORIGINS, START, LogBuilder
 
 SAM = Provenance(UserId(1), "sam", Permission.TRIAGE)
 ROLLED_UP = Refresh(ITEMS[0], ROLL_UP_ASPECT)
@@ -49,16 +49,16 @@ def observed(repo: int, name: RepoName, installation: int | None = 5) -> Reposit
 
 
 @pytest.fixture
-def log() -> Writer:
-    return Writer()
+def log() -> LogBuilder:
+    return LogBuilder()
 
 
-def test_a_gap_in_the_log_stops_the_replica() -> None:
+def test_fold_raises_on_gap_in_log_indexes() -> None:
     with pytest.raises(BrokenInvariant, match="entry 2 after 0"):
         evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()[1:]), Index(9))
 
 
-def test_time_travel_stops_at_the_entry_asked_for() -> None:
+def test_fold_to_stops_at_requested_log_index() -> None:
     assert (
         evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(0)).applied == 0
     )
@@ -67,11 +67,11 @@ def test_time_travel_stops_at_the_entry_asked_for() -> None:
     )
 
 
-def test_a_term_is_known_by_its_number(log: Writer) -> None:
+def test_term_started_entry_sets_term_of_state(log: LogBuilder) -> None:
     assert log.write(TermStarted(Term(3), ReplicaId("solo")), "solo").term == 3
 
 
-def test_a_parked_cause_waits_until_a_person_speaks(log: Writer) -> None:
+def test_parked_event_stays_parked_until_operator_retries_or_drops_it(log: LogBuilder) -> None:
     log.receive("1/p")
     assert log.write(Parked("1/p", "why")).waiting["1/p"].parked == "why"
     assert log.write(Unparked("1/p", ParkedChoice.RETRY, "root")).waiting["1/p"].parked is None
@@ -81,9 +81,9 @@ def test_a_parked_cause_waits_until_a_person_speaks(log: Writer) -> None:
     assert "1/p" not in log.write(Parked("1/p", "nobody waits")).waiting
 
 
-def test_a_renamed_repository_leaves_its_old_name(log: Writer) -> None:
-    log.find(observed(1, NAMES[0]))
-    state = log.find(observed(1, NAMES[2]))
+def test_renamed_repository_is_indexed_under_new_name_only(log: LogBuilder) -> None:
+    log.record_decision(observed(1, NAMES[0]))
+    state = log.record_decision(observed(1, NAMES[2]))
 
     assert state.find_repository_by_name(NAMES[0]) is None
     assert (
@@ -92,79 +92,91 @@ def test_a_renamed_repository_leaves_its_old_name(log: Writer) -> None:
     )
 
 
-def test_a_name_belongs_to_whoever_bears_it_now(log: Writer) -> None:
-    log.find(observed(1, NAMES[0]))
-    log.find(observed(2, NAMES[1]))
-    state = log.find(RepositoryRemoved(RepoId(1)))
+def test_reused_repository_name_survives_removal_of_its_previous_holder(log: LogBuilder) -> None:
+    log.record_decision(observed(1, NAMES[0]))
+    log.record_decision(observed(2, NAMES[1]))
+    state = log.record_decision(RepositoryRemoved(RepoId(1)))
 
     assert state.names[NAMES[0].casefold()] == 2
-    assert log.find(RepositoryRemoved(RepoId(2))).find_repository_by_name(NAMES[0]) is None
+    assert (
+        log.record_decision(RepositoryRemoved(RepoId(2))).find_repository_by_name(NAMES[0]) is None
+    )
 
 
-def test_without_its_installation_a_repository_is_known_and_not_written_to(log: Writer) -> None:
-    log.find(InstallationObserved(InstallationId(5), UserId(7), "gerivdb"), observed(1, NAMES[0]))
-    state = log.find(InstallationRemoved(InstallationId(5)))
+def test_removing_installation_keeps_repository_but_clears_its_installation_id(
+    log: LogBuilder,
+) -> None:
+    log.record_decision(
+        InstallationObserved(InstallationId(5), UserId(7), "gerivdb"), observed(1, NAMES[0])
+    )
+    state = log.record_decision(InstallationRemoved(InstallationId(5)))
 
     assert state.repositories[RepoId(1)].installation is None
     assert not state.installations
     assert state.first_owner == "gerivdb"
 
 
-def test_a_repository_takes_all_that_was_said_in_it_along(log: Writer) -> None:
-    """Even of an item that was never observed."""
-    log.find(observed(1, NAMES[0]), LinkDeclared(LINKS[0], ORIGINS[0], SAM))
-    log.find(CommandsHandled(ORIGINS[0], ("x",)), do=(Reply(ITEMS[1], (HelpShown(),)),))
-    state = log.find(RepositoryRemoved(RepoId(1)))
+def test_removing_repository_drops_its_links_replies_and_origins(log: LogBuilder) -> None:
+    """This holds even for an item that was never observed."""
+    log.record_decision(observed(1, NAMES[0]), LinkDeclared(LINKS[0], ORIGINS[0], SAM))
+    log.record_decision(CommandsHandled(ORIGINS[0], ("x",)), do=(Reply(ITEMS[1], (HelpShown(),)),))
+    state = log.record_decision(RepositoryRemoved(RepoId(1)))
 
     assert not [*state.links, *state.replies, *state.origins_of]
 
 
-def test_a_declared_link_stands_until_somebody_takes_it_back(log: Writer) -> None:
-    declared = log.find(LinkDeclared(LINKS[0], None, SAM)).links[LINKS[0]]
+def test_declared_link_is_confirmed_without_proofs_and_removed_when_declined(
+    log: LogBuilder,
+) -> None:
+    declared = log.record_decision(LinkDeclared(LINKS[0], None, SAM)).links[LINKS[0]]
 
     assert (declared.is_in_effect, declared.is_confirmed, declared.proofs) == (True, True, ())
-    assert LINKS[0] not in log.find(LinkDeclined(LINKS[0], SAM)).links
+    assert LINKS[0] not in log.record_decision(LinkDeclined(LINKS[0], SAM)).links
 
 
-def test_replies_count_for_an_hour(log: Writer) -> None:
+def test_replies_older_than_an_hour_drop_out_of_thread_reply_count(log: LogBuilder) -> None:
     reply = Reply(ITEMS[0], (HelpShown(),))
-    log.find(do=(reply,))
-    assert len(log.find(do=(reply,)).replies[ITEMS[0]]) == 2
+    log.record_decision(do=(reply,))
+    assert len(log.record_decision(do=(reply,)).replies[ITEMS[0]]) == 2
     log.write(TermStarted(Term(1), ReplicaId("solo")), wait=60 * 60 * 1_000)
-    assert len(log.find(do=(reply,)).replies[ITEMS[0]]) == 1
+    assert len(log.record_decision(do=(reply,)).replies[ITEMS[0]]) == 1
 
 
-def test_a_newer_refresh_takes_the_place_of_one_that_waits(log: Writer) -> None:
-    log.find(do=(ROLLED_UP,))
-    log.find(do=(LABEL,))
-    outbox = log.find(do=(ROLLED_UP,)).outbox
+def test_newer_refresh_replaces_pending_refresh_in_outbox(log: LogBuilder) -> None:
+    log.record_decision(do=(ROLLED_UP,))
+    log.record_decision(do=(LABEL,))
+    outbox = log.record_decision(do=(ROLLED_UP,)).outbox
 
     assert sorted(pending.place for pending in outbox.values()) == [(4, 0), (6, 0)]
 
 
-def test_a_newer_refresh_inherits_what_may_already_show(log: Writer) -> None:
-    log.find(do=(ROLLED_UP,))
+def test_newer_refresh_inherits_retry_state_and_uncertainty_of_replaced_refresh(
+    log: LogBuilder,
+) -> None:
+    log.record_decision(do=(ROLLED_UP,))
     older = make_action_id("1/0", 0)
     log.write(Attempting("1/0", older, Term(1)))
     log.write(Failed("1/0", older, "timed out", LATER, uncertain=True))
-    (pending,) = log.find(do=(ROLLED_UP,)).outbox.values()
+    (pending,) = log.record_decision(do=(ROLLED_UP,)).outbox.values()
 
     assert (pending.uncertain, pending.attempts, pending.retry_at) == (True, 1, LATER)
     assert (pending.cause, pending.as_of) == ("1/4", 6)
 
 
-def test_a_refresh_that_fails_while_a_newer_one_waits_makes_way_for_it(log: Writer) -> None:
-    log.find(do=(ROLLED_UP,))
+def test_failed_refresh_is_merged_into_newer_pending_refresh(log: LogBuilder) -> None:
+    log.record_decision(do=(ROLLED_UP,))
     older = make_action_id("1/0", 0)
     log.write(Attempting("1/0", older, Term(1)))
-    assert len(log.find(do=(ROLLED_UP,)).outbox) == 2, "what was begun is finished"
+    assert len(log.record_decision(do=(ROLLED_UP,)).outbox) == 2, "what was begun is finished"
     (pending,) = log.write(Failed("1/0", older, "timed out", LATER, uncertain=True)).outbox.values()
 
     assert (pending.cause, pending.uncertain, pending.attempts) == ("1/3", True, 1)
 
 
-def test_a_second_look_is_taken_again_when_it_fails(log: Writer) -> None:
-    log.find(do=(Reply(ITEMS[0], (HelpShown(),)),))
+def test_failed_follow_up_check_of_posted_reply_is_rescheduled_if_retryable(
+    log: LogBuilder,
+) -> None:
+    log.record_decision(do=(Reply(ITEMS[0], (HelpShown(),)),))
     reply = make_action_id("1/0", 0)
     done = Done("1/0", reply, Term(1), 201, CommentId(3), settle_at=LATER)
     log.write(done)
@@ -178,13 +190,13 @@ def test_a_second_look_is_taken_again_when_it_fails(log: Writer) -> None:
     ("text", "already", "ours"),
     [("blocked", False, True), (None, False, False), (None, True, True)],
 )
-def test_ecos_takes_off_only_the_label_it_put_there(
-    log: Writer, text: str | None, already: bool, ours: bool
+def test_ownership_of_blocked_label_follows_result_of_latest_refresh(
+    log: LogBuilder, text: str | None, already: bool, ours: bool
 ) -> None:
     """A label that a person put on (``already``, nothing of ours) stays a person's."""
-    log.find(do=(LABEL,))
+    log.record_decision(do=(LABEL,))
     log.write(Done("1/0", make_action_id("1/0", 0), Term(1), 200, text="blocked"))
-    log.find(do=(LABEL,))
+    log.record_decision(do=(LABEL,))
     state = log.write(
         Done("1/3", make_action_id("1/3", 0), Term(1), 200, text=text, already=already)
     )
@@ -192,22 +204,22 @@ def test_ecos_takes_off_only_the_label_it_put_there(
     assert ((ITEMS[0], BLOCKED_LABEL) in state.own) is ours
 
 
-def test_nothing_of_ours_is_left_at_an_item_that_is_gone(log: Writer) -> None:
-    log.find(do=(ROLLED_UP,))
+def test_removing_item_drops_record_of_bots_own_comment(log: LogBuilder) -> None:
+    log.record_decision(do=(ROLLED_UP,))
     kept = log.write(
         Done("1/0", make_action_id("1/0", 0), Term(1), 201, CommentId(3), "0f", Index(2))
     )
     assert kept.own[ITEMS[0], ROLL_UP_ASPECT].comment == 3
 
-    assert not log.find(ItemRemoved(ITEMS[0])).own
+    assert not log.record_decision(ItemRemoved(ITEMS[0])).own
 
 
-def test_whom_a_comment_names_is_known_of_every_attempt_and_of_all_it_ever_was(
-    log: Writer,
+def test_repositories_named_by_bot_comment_accumulate_over_attempts_and_edits(
+    log: LogBuilder,
 ) -> None:
     def write(cause: str, comment: int, *attempts: tuple[int, ...]) -> tuple[int, ...]:
         action = make_action_id(cause, 0)
-        log.find(do=(ROLLED_UP,))
+        log.record_decision(do=(ROLLED_UP,))
         for names in attempts:
             log.write(Attempting(cause, action, Term(1), tuple(map(RepoId, names))))
             log.write(Failed(cause, action, "timed out", LATER, uncertain=True))
@@ -219,23 +231,23 @@ def test_whom_a_comment_names_is_known_of_every_attempt_and_of_all_it_ever_was(
     assert write(f"1/{len(log.entries)}", 8, (4,)) == (4,), "another comment has another past"
 
 
-def test_a_reply_that_names_others_is_known_for_ninety_days_or_until_it_is_taken_back(
-    log: Writer,
+def test_reply_naming_other_repositories_is_tracked_for_90_days_or_until_withdrawn(
+    log: LogBuilder,
 ) -> None:
     def reply(comment: int, wait: int = 1_000) -> set[int]:
         cause = f"1/{len(log.entries)}"
-        log.find(do=(Reply(ITEMS[0], (HelpShown(),)),))
+        log.record_decision(do=(Reply(ITEMS[0], (HelpShown(),)),))
         log.write(Attempting(cause, make_action_id(cause, 0), Term(1), (RepoId(2),)), wait=wait)
         log.write(Done(cause, make_action_id(cause, 0), Term(1), 201, CommentId(comment)))
         return known()
 
     def known() -> set[int]:
-        return {one.comment for one in log.state.spoken.get(ITEMS[0], ())}
+        return {tracked_reply.comment for tracked_reply in log.state.spoken.get(ITEMS[0], ())}
 
     assert reply(3) == {3}
     assert reply(4, wait=89 * 24 * 3_600_000) == {3, 4}
     assert reply(5, wait=2 * 24 * 3_600_000) == {4, 5}
     cause = f"1/{len(log.entries)}"
-    log.find(do=(Withdraw(ITEMS[0], CommentId(4)),))
+    log.record_decision(do=(Withdraw(ITEMS[0], CommentId(4)),))
     log.write(Done(cause, make_action_id(cause, 0), Term(1), 204))
     assert known() == {5}

@@ -1,4 +1,8 @@
-"""The closest file decides, lists add up, and no owner decides about the repositories of another one."""
+"""Tests of how the server's policy, an owner's settings file and a repository's settings file are combined.
+
+The most specific file wins, lists are merged, and an owner's file does not affect the repositories of other
+owners.
+"""
 
 import pytest
 
@@ -26,7 +30,7 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
-from tests.state.logs import Writer
+from tests.state.logs import LogBuilder
 
 HOME, WAZAA, FLUENCE, SHOP = (
     RepositorySnapshot(RepoId(number), RepoName(owner, name), UserId(number), Visibility.PUBLIC)
@@ -55,47 +59,54 @@ checks: observe
 
 
 @pytest.fixture
-def log() -> Writer:
-    log = Writer()
+def log() -> LogBuilder:
+    log = LogBuilder()
     policy = parse_policy(parse_document(SERVER, "ecosystem.yml"))
     log.write(PolicyAdopted(compute_policy_hash(policy), policy), "policy")
-    log.find(InstallationObserved(InstallationId(5), UserId(7), "geri"))
-    log.find(*(RepositoryObserved(one, InstallationId(5)) for one in (HOME, WAZAA, FLUENCE, SHOP)))
+    log.record_decision(InstallationObserved(InstallationId(5), UserId(7), "geri"))
+    log.record_decision(
+        *(
+            RepositoryObserved(repository, InstallationId(5))
+            for repository in (HOME, WAZAA, FLUENCE, SHOP)
+        )
+    )
     return log
 
 
-def keep(log: Writer, home: RepositorySnapshot, kind: FileKind, text: str) -> None:
+def keep(log: LogBuilder, home: RepositorySnapshot, kind: FileKind, text: str) -> None:
     read = parse_config_file(text.encode(), kind, home.name)
     assert not read.mistakes
     log.write(FilesRead(((FilePlace(home.id, kind), ConfigFile(read.settings)),)), "files")
 
 
-def meant(log: Writer, alias: str, where: RepositorySnapshot) -> str | None:
+def meant(log: LogBuilder, alias: str, where: RepositorySnapshot) -> str | None:
     found = build_name_resolver(where, log.state).resolve_name(alias)
     return None if found is None else found.name
 
 
-def test_without_files_the_policy_of_the_server_applies(log: Writer) -> None:
+def test_server_policy_applies_without_settings_files(log: LogBuilder) -> None:
     assert get_check_level(log.state, WAZAA.id) is CheckLevel.GATE
     assert get_check_level(log.state, SHOP.id) is CheckLevel.ADVISE
     assert get_check_level(log.state, RepoId(404)) is CheckLevel.OBSERVE
     assert get_blocked_label(log.state, WAZAA.id) == "blocked"
 
 
-def test_the_closest_file_decides(log: Writer) -> None:
+def test_repository_settings_override_owner_settings_which_override_server_policy(
+    log: LogBuilder,
+) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER + "checks: gate")
     keep(log, FLUENCE, FileKind.REPOSITORY, OWN)
 
     assert get_check_level(log.state, FLUENCE.id) is CheckLevel.OBSERVE
     assert get_check_level(log.state, HOME.id) is CheckLevel.GATE
-    assert [get_blocked_label(log.state, one.id) for one in (WAZAA, FLUENCE)] == [
+    assert [get_blocked_label(log.state, repository.id) for repository in (WAZAA, FLUENCE)] == [
         "blocked",
         "waits",
     ]
     assert resolve_settings(log.state, FLUENCE).language is Language.FRENCH
 
 
-def test_master_issues_of_all_files_count(log: Writer) -> None:
+def test_master_issues_from_all_settings_files_are_combined(log: LogBuilder) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER)
     keep(log, FLUENCE, FileKind.REPOSITORY, OWN)
 
@@ -106,7 +117,9 @@ def test_master_issues_of_all_files_count(log: Writer) -> None:
     }
 
 
-def test_a_short_name_means_what_the_server_says_then_the_owner(log: Writer) -> None:
+def test_repository_alias_resolves_by_server_then_owner_then_repository_settings(
+    log: LogBuilder,
+) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER)
     keep(log, FLUENCE, FileKind.REPOSITORY, "repositories: {FLUENCE: [wz, f]}")
 
@@ -118,7 +131,7 @@ def test_a_short_name_means_what_the_server_says_then_the_owner(log: Writer) -> 
     assert meant(log, "thing", WAZAA) is None, "its owner is not of the ecosystem"
 
 
-def test_a_file_changes_nothing_for_other_owners(log: Writer) -> None:
+def test_owner_settings_file_does_not_affect_other_owners(log: LogBuilder) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER + "checks: gate\nblocked_label: waits")
     there = resolve_settings(log.state, SHOP)
 
@@ -127,19 +140,21 @@ def test_a_file_changes_nothing_for_other_owners(log: Writer) -> None:
     assert meant(log, "wz", SHOP) is None
 
 
-def test_a_level_follows_its_repository_to_another_name(log: Writer) -> None:
+def test_check_level_survives_repository_rename(log: LogBuilder) -> None:
     renamed = RepositorySnapshot(
         WAZAA.id, RepoName("geri", "WAZAA-2"), WAZAA.owner, Visibility.PUBLIC
     )
-    log.find(RepositoryObserved(renamed, InstallationId(5)))
+    log.record_decision(RepositoryObserved(renamed, InstallationId(5)))
 
     assert get_check_level(log.state, WAZAA.id) is CheckLevel.GATE
 
 
-def test_a_file_ends_with_the_access_to_it(log: Writer) -> None:
+def test_settings_file_stops_applying_when_app_loses_access_to_its_repository(
+    log: LogBuilder,
+) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER)
-    log.find(RepositoryObserved(HOME, None))
+    log.record_decision(RepositoryObserved(HOME, None))
     assert resolve_settings(log.state, WAZAA).language is Language.ENGLISH
 
-    log.find(RepositoryRemoved(HOME.id))
+    log.record_decision(RepositoryRemoved(HOME.id))
     assert not log.state.files

@@ -1,4 +1,4 @@
-"""A decision sees what it names and nothing else."""
+"""Tests that a slice, the part of the state that a decision may read, holds only the requested keys."""
 
 import pytest
 from hypothesis import given
@@ -29,13 +29,13 @@ from bot.state.fold.facts import apply_fact
 from bot.state.slice import ALWAYS_READ_KEYS, build_slice, list_key_versions
 from bot.state.table import find_changed_keys
 from bot.vocabulary import Index, IssueId, Permission, Relation, UserId
-from tests.state.logs import ITEMS, KEYS, START, TEXTS, Writer, facts, logs
+from tests.state.logs import ITEMS, KEYS, START, TEXTS, LogBuilder, facts, random_logs
 
 SAM = Provenance(UserId(1), "sam", Permission.TRIAGE)
 
 
-@given(logs(), st.sets(st.sampled_from(ITEMS)))
-def test_only_the_items_that_are_wanted_are_there(log: Writer, items: set[object]) -> None:
+@given(random_logs(), st.sets(st.sampled_from(ITEMS)))
+def test_state_slice_contains_only_requested_items(log: LogBuilder, items: set[object]) -> None:
     wanted = [keys.make_item_key(item) for item in ITEMS if item in items]
     part = build_slice(log.state, (*ALWAYS_READ_KEYS, *wanted))
 
@@ -47,19 +47,21 @@ def test_only_the_items_that_are_wanted_are_there(log: Writer, items: set[object
     assert not [*part.waiting, *part.outbox]
 
 
-@given(logs(), st.sets(st.sampled_from(KEYS)))
-def test_the_versions_that_were_read_are_kept(log: Writer, wanted: set[str]) -> None:
+@given(random_logs(), st.sets(st.sampled_from(KEYS)))
+def test_state_slice_keeps_versions_of_requested_keys(log: LogBuilder, wanted: set[str]) -> None:
     read = list_key_versions(log.state, wanted)
 
-    assert [one.key for one in read] == sorted(wanted)
+    assert [key_read.key for key_read in read] == sorted(wanted)
     assert read == list_key_versions(build_slice(log.state, wanted), wanted)
 
 
-@given(logs(), st.sets(st.sampled_from(ITEMS)), st.lists(facts, min_size=1, max_size=4))
-def test_what_is_found_on_a_slice_is_what_will_be_so(
-    log: Writer, items: set[IssueId], found: list[Fact]
+@given(random_logs(), st.sets(st.sampled_from(ITEMS)), st.lists(facts, min_size=1, max_size=4))
+def test_folding_facts_on_slice_matches_folding_on_full_state(
+    log: LogBuilder, items: set[IssueId], found: list[Fact]
 ) -> None:
-    """A rule folds its facts on its slice; the state folds them later. Both must end alike in what was wanted."""
+    """A rule folds its facts on its slice, and the full state folds them later. Both must agree on the
+    requested keys.
+    """
     wanted = [*ALWAYS_READ_KEYS, *map(keys.make_item_key, items)]
     part, whole = build_slice(log.state, wanted), log.state.create_branch()
     for fact in found:
@@ -70,9 +72,9 @@ def test_what_is_found_on_a_slice_is_what_will_be_so(
     assert build_slice(part, wanted) == build_slice(whole, wanted)
 
 
-@given(logs(), st.sets(st.sampled_from(ITEMS)), st.lists(facts, min_size=1, max_size=4))
-def test_a_slice_knows_what_was_changed_on_it(
-    log: Writer, items: set[IssueId], found: list[Fact]
+@given(random_logs(), st.sets(st.sampled_from(ITEMS)), st.lists(facts, min_size=1, max_size=4))
+def test_branch_of_slice_reports_changed_keys_and_leaves_original_unchanged(
+    log: LogBuilder, items: set[IssueId], found: list[Fact]
 ) -> None:
     before = build_slice(log.state, [*ALWAYS_READ_KEYS, *map(keys.make_item_key, items)])
     links, seen = dict(before.links), dict(before.items)
@@ -93,21 +95,21 @@ def test_a_slice_knows_what_was_changed_on_it(
     )
 
 
-def test_what_is_not_seen_cannot_be_deleted() -> None:
+def test_deleting_key_absent_from_slice_raises_key_error() -> None:
     near, far = ITEMS[:2]
-    part = build_slice(Writer().state, [keys.make_item_key(near)])
+    part = build_slice(LogBuilder().state, [keys.make_item_key(near)])
     for table in (part.items, part.since.set(far, START)):
         with pytest.raises(KeyError):
             table.delete(near)
     assert not part.since.set(far, START).delete(far)
 
 
-def test_a_slice_lists_under_a_far_end_what_was_found_and_nothing_else() -> None:
+def test_slice_lists_only_newly_folded_links_for_unrequested_item() -> None:
     near, other, far = ITEMS[:3]
     old, new = (Link(end, Relation.RELATES, far) for end in (near, other))
-    log = Writer()
+    log = LogBuilder()
     part = build_slice(
-        log.find(LinkDeclared(old, None, SAM)), map(keys.make_item_key, (near, other))
+        log.record_decision(LinkDeclared(old, None, SAM)), map(keys.make_item_key, (near, other))
     )
     apply_fact(part, LinkDeclared(new, None, SAM), Index(9), START)
     apply_fact(part, LinkDeclined(old, SAM), Index(9), START)
@@ -115,13 +117,13 @@ def test_a_slice_lists_under_a_far_end_what_was_found_and_nothing_else() -> None
     assert part.links_of[far] == (new,)
 
 
-def test_an_item_that_goes_takes_along_what_a_slice_holds_of_it() -> None:
-    """What proves the link stands at an item that nobody wanted here."""
+def test_removing_item_from_slice_drops_links_stated_in_unrequested_items() -> None:
+    """The text that states the link belongs to an item that the slice does not include."""
     near, _, far = ITEMS[:3]
     link, text = Link(far, Relation.RELATES, near), TEXTS[0]
     evidence = (Evidence(link, Span(text, 0, 4)),)
-    log = Writer()
-    log.find(EvidenceStated(Origin(far), text, SAM, START, evidence))
+    log = LogBuilder()
+    log.record_decision(EvidenceStated(Origin(far), text, SAM, START, evidence))
     part = build_slice(log.state, [keys.make_item_key(near)])
     apply_fact(part, ItemRemoved(near), Index(9), START)
 
@@ -143,6 +145,6 @@ def ends_of(fact: Fact) -> set[IssueId]:
             return set()
 
 
-def test_a_key_names_its_item() -> None:
+def test_item_key_parses_back_to_item_id() -> None:
     assert keys.parse_item_key(keys.make_item_key(ITEMS[3])) == ITEMS[3]
     assert keys.parse_item_key(keys.POLICY) is None

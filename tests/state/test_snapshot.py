@@ -1,4 +1,6 @@
-"""Equal states are equal bytes everywhere, and a fold that changes says so."""
+"""Tests that equal states serialize to equal bytes in every process, and that a change of the fold needs a
+new version.
+"""
 
 import os
 import subprocess
@@ -20,8 +22,8 @@ from bot.state import graph, snapshot
 from bot.state.fold import evolve, facts
 from bot.state.model import STATE_FIELD_NAMES, State
 from bot.vocabulary import Index
-from tests.state.golden_log import HASHES, golden_log
-from tests.state.logs import Writer, logs
+from tests.state.golden_log import STATE_HASHES, golden_log
+from tests.state.logs import LogBuilder, random_logs
 
 LAST = Index(len(golden_log()))
 SAY_HASH = """
@@ -39,19 +41,19 @@ def golden_state() -> State:
     return evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), LAST)
 
 
-def test_a_fold_that_changes_raises_its_version() -> None:
+def test_golden_state_hash_matches_hash_recorded_for_fold_version() -> None:
     """To change the fold: raise FOLD_VERSION and add the new hash; the hashes of older versions stay."""
-    assert HASHES[str(evolve.FOLD_VERSION)] == snapshot.compute_state_hash(golden_state())
+    assert STATE_HASHES[str(evolve.FOLD_VERSION)] == snapshot.compute_state_hash(golden_state())
 
 
-def test_a_changed_fold_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_changing_fold_logic_changes_golden_state_hash(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(graph, "bump_version", lambda branch, key, index: None)
 
-    assert HASHES[str(evolve.FOLD_VERSION)] != snapshot.compute_state_hash(golden_state())
+    assert STATE_HASHES[str(evolve.FOLD_VERSION)] != snapshot.compute_state_hash(golden_state())
 
 
-def test_the_golden_log_holds_every_kind_that_folds() -> None:
-    written = [codec.decode(one.entry) for one in golden_log()]
+def test_golden_log_covers_foldable_payload_types_and_all_core_fact_types() -> None:
+    written = [codec.decode(committed.entry) for committed in golden_log()]
     found = {type(fact) for payload in written for fact in getattr(payload, "facts", ())}
     core = {row.fact for row in facts.FOLDS.core}
     outside = {GroupChanged, TokenChanged, InboxRead}
@@ -60,16 +62,16 @@ def test_the_golden_log_holds_every_kind_that_folds() -> None:
     assert core <= found
 
 
-@given(logs())
-def test_a_snapshot_is_the_state(log: Writer) -> None:
+@given(random_logs())
+def test_state_round_trips_through_snapshot(log: LogBuilder) -> None:
     again = snapshot.deserialize_state(snapshot.serialize_state(log.state))
 
     assert again == log.state
     assert snapshot.serialize_state(again) == snapshot.serialize_state(log.state)
 
 
-@given(logs(), st.randoms(use_true_random=False))
-def test_the_order_in_which_a_state_grew_does_not_show(log: Writer, dice: Random) -> None:
+@given(random_logs(), st.randoms(use_true_random=False))
+def test_snapshot_bytes_do_not_depend_on_insertion_order(log: LogBuilder, dice: Random) -> None:
     def regrown(table: Map[object, object]) -> Map[object, object]:
         pairs = list(table.items())
         dice.shuffle(pairs)
@@ -85,7 +87,7 @@ def test_the_order_in_which_a_state_grew_does_not_show(log: Writer, dice: Random
 
 
 @pytest.mark.parametrize("seed", ["0", "1", "20261123"])
-def test_every_process_names_a_state_the_same(seed: str) -> None:
+def test_state_hash_is_independent_of_hash_seed_time_zone_and_locale(seed: str) -> None:
     alien = {
         **os.environ,
         "PYTHONHASHSEED": seed,
@@ -97,10 +99,10 @@ def test_every_process_names_a_state_the_same(seed: str) -> None:
         [sys.executable, "-c", SAY_HASH], env=alien, capture_output=True, text=True, check=True
     )
 
-    assert said.stdout.strip() == HASHES[str(evolve.FOLD_VERSION)]
+    assert said.stdout.strip() == STATE_HASHES[str(evolve.FOLD_VERSION)]
 
 
-def test_a_snapshot_of_another_fold_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_loading_snapshot_of_another_fold_version_raises(monkeypatch: pytest.MonkeyPatch) -> None:
     saved = snapshot.serialize_state(golden_state())
     monkeypatch.setattr(snapshot, "FOLD_VERSION", evolve.FOLD_VERSION + 1)
 
@@ -109,6 +111,6 @@ def test_a_snapshot_of_another_fold_is_refused(monkeypatch: pytest.MonkeyPatch) 
         snapshot.deserialize_state(saved)
 
 
-def test_what_is_no_snapshot_is_refused() -> None:
+def test_loading_invalid_snapshot_raises() -> None:
     with pytest.raises(BrokenInvariant):
         snapshot.deserialize_state(b'{"fold_version":1,"state":{}}')

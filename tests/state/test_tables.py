@@ -1,4 +1,6 @@
-"""A table that a feature adds has all that the others have, whatever its keys are."""
+"""Tests that a feature's own state table supports branches, slices, snapshots and item removal, with any type
+of key.
+"""
 
 from collections.abc import Iterator
 
@@ -14,7 +16,7 @@ from bot.state.model import State
 from bot.state.slice import build_slice
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import CommentId, Index
-from tests.features.added import added
+from tests.features.added import register_extra_feature
 from tests.state.logs import ITEMS, START
 
 HERE, THERE, FAR = ITEMS[0], ITEMS[1], ITEMS[2]
@@ -30,7 +32,7 @@ MOODS = FeatureTable("moods", str, int, whole=True)
 
 @pytest.fixture(autouse=True)
 def declared() -> Iterator[None]:
-    with added(Feature(tables=(STARS, NOTES, MOODS, FLAGS))):
+    with register_extra_feature(Feature(tables=(STARS, NOTES, MOODS, FLAGS))):
         yield
 
 
@@ -42,7 +44,7 @@ def noted() -> State:
     return state
 
 
-def test_a_branch_leaves_the_old_state_whole() -> None:
+def test_writing_feature_table_on_state_branch_leaves_original_unchanged() -> None:
     before = noted()
     after = before.create_branch()
     STARS.put(after, HERE, 5, Index(9))
@@ -53,7 +55,7 @@ def test_a_branch_leaves_the_old_state_whole() -> None:
     assert [after.get_version(keys.make_item_key(item)) for item in (HERE, THERE, FAR)] == [9, 9, 3]
 
 
-def test_a_run_of_entries_writes_in_place_and_ends_alike() -> None:
+def test_transient_state_mutates_feature_table_in_place_and_can_be_made_persistent() -> None:
     run = State().to_transient()
     STARS.put(run, HERE, 1, Index(1))
     table = STARS.of(run)
@@ -63,7 +65,7 @@ def test_a_run_of_entries_writes_in_place_and_ends_alike() -> None:
     assert run.to_persistent().tables["stars"] == Map({HERE: 1, THERE: 2})
 
 
-def test_a_slice_shows_what_belongs_to_its_items() -> None:
+def test_slice_shows_feature_table_rows_of_requested_items_and_its_own_writes() -> None:
     part = build_slice(noted(), [keys.make_item_key(HERE)])
     STARS.put(part, THERE, 4, Index(9))
 
@@ -71,18 +73,18 @@ def test_a_slice_shows_what_belongs_to_its_items() -> None:
     assert dict(NOTES.of(part)) == {Origin(HERE, CommentId(7)): "note 0"}
 
 
-def test_a_branch_of_a_slice_shares_what_it_does_not_write() -> None:
+def test_branch_of_slice_shares_unmodified_feature_tables() -> None:
     part = build_slice(noted(), [keys.make_item_key(HERE)])
     branch = part.create_branch()
     STARS.put(branch, HERE, 4, Index(9))
 
     assert NOTES.of(branch) is NOTES.of(part)
     assert (STARS.of(part)[HERE], STARS.of(branch)[HERE]) == (0, 4)
-    assert [[*one.find_changed_keys(part, branch)] for one in (STARS, NOTES)] == [[HERE], []]
+    assert [[*table.find_changed_keys(part, branch)] for table in (STARS, NOTES)] == [[HERE], []]
     assert {*branch.tables} == {*noted().tables}
 
 
-def test_a_snapshot_holds_it_and_no_empty_one() -> None:
+def test_snapshot_includes_filled_feature_tables_and_omits_empty_ones() -> None:
     state = noted()
 
     assert snapshot.deserialize_state(snapshot.serialize_state(state)) == state
@@ -93,7 +95,7 @@ def test_a_snapshot_holds_it_and_no_empty_one() -> None:
     assert snapshot.deserialize_state(snapshot.serialize_state(State())) == State()
 
 
-def test_what_belongs_to_no_item_is_in_every_slice_and_stays() -> None:
+def test_global_feature_table_is_in_every_slice_and_survives_item_removal() -> None:
     state = noted()
     MOODS.put(state, "calm", 3, Index(4))
 
@@ -105,7 +107,7 @@ def test_what_belongs_to_no_item_is_in_every_slice_and_stays() -> None:
     assert dict(MOODS.of(state)) == {"calm": 3}
 
 
-def test_what_belongs_to_an_item_goes_with_it() -> None:
+def test_feature_table_rows_are_removed_with_their_item_or_repository() -> None:
     state = noted()
     apply_fact(state, ItemRemoved(HERE), Index(9), START)
     assert {*STARS.of(state)} == {origin.item for origin in NOTES.of(state)} == {THERE, FAR}
@@ -114,7 +116,7 @@ def test_what_belongs_to_an_item_goes_with_it() -> None:
     assert {*STARS.of(state)} == {origin.item for origin in NOTES.of(state)} == {FAR}
 
 
-def test_a_value_may_tell_to_which_item_it_belongs() -> None:
+def test_feature_table_can_derive_owning_item_from_row_value() -> None:
     state = State()
     FLAGS.put(state, "red", HERE, Index(1))
     FLAGS.put(state, "blue", THERE, Index(2))
@@ -128,7 +130,7 @@ def test_a_value_may_tell_to_which_item_it_belongs() -> None:
     assert dict(FLAGS.of(state)) == {"blue": THERE}
 
 
-def test_a_value_follows_an_item_that_moved() -> None:
+def test_feature_table_value_is_updated_when_its_item_is_transferred() -> None:
     state = State()
     FLAGS.put(state, "red", HERE, Index(1))
     FLAGS.put(state, "blue", THERE, Index(2))
@@ -138,6 +140,6 @@ def test_a_value_follows_an_item_that_moved() -> None:
     assert [state.get_version(keys.make_item_key(item)) for item in (THERE, FAR)] == [2, 9]
 
 
-def test_no_two_tables_have_one_name() -> None:
+def test_feature_table_names_are_unique() -> None:
     names = [table.name for table in FEATURE_TABLES.rows]
     assert len(names) == len({*names}) > 1

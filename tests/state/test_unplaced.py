@@ -1,4 +1,6 @@
-"""A section that did not fit: of which text the thread was told."""
+"""Tests of how approving a new draft affects a section that did not fit into the issue's body, or that a
+person edited.
+"""
 
 import pytest
 
@@ -36,7 +38,7 @@ def approve(own: WrittenAspect, *, by_hand: bool) -> WrittenAspect:
 
 
 @pytest.mark.parametrize(("by_hand", "end"), [(True, None), (False, UNPLACED)])
-def test_the_next_text_that_a_person_approves_may_be_told_of_again(
+def test_only_manual_draft_approval_resets_section_does_not_fit_notice(
     by_hand: bool, end: SectionEnded | None
 ) -> None:
     told = WrittenAspect(None, None, Index(0), Instant(0), details=Details(UNPLACED))
@@ -44,7 +46,7 @@ def test_the_next_text_that_a_person_approves_may_be_told_of_again(
     assert approve(told, by_hand=by_hand).details.get(SectionEnded) == end
 
 
-def test_what_a_person_made_of_a_section_is_still_theirs_when_another_is_approved() -> None:
+def test_section_stays_marked_as_human_edited_after_new_draft_is_approved() -> None:
     theirs = WrittenAspect(None, "digest", Index(0), Instant(0), details=Details(THEIRS))
     known = approve(theirs, by_hand=True)
 

@@ -1,4 +1,4 @@
-"""Who may be named where: the whole table."""
+"""Tests of the rule for whether ecos may name an item of one repository in a thread of another."""
 
 import pytest
 
@@ -21,7 +21,9 @@ def repository(
 
 @pytest.mark.parametrize("where", Visibility)
 @pytest.mark.parametrize("named", Visibility)
-def test_whom_one_owner_shows_to_whom(named: Visibility, where: Visibility) -> None:
+def test_repository_of_same_owner_may_be_named_only_where_all_readers_can_see_it(
+    named: Visibility, where: Visibility
+) -> None:
     shown = named is PUBLIC or (named is INTERNAL and where is not PUBLIC)
 
     assert may_name_repository(repository(named, "B"), repository(where), Policy(), {}) is shown
@@ -35,13 +37,15 @@ def test_a_repository_may_always_name_itself(visibility: Visibility) -> None:
 @pytest.mark.parametrize(
     ("theirs", "ours", "shown"), [(8, 8, True), (8, 9, False), (None, None, False)]
 )
-def test_internal_means_one_enterprise(theirs: int | None, ours: int | None, shown: bool) -> None:
+def test_internal_repository_of_another_owner_may_be_named_only_in_same_enterprise(
+    theirs: int | None, ours: int | None, shown: bool
+) -> None:
     named = repository(INTERNAL, "B", owner=2, enterprise=theirs)
 
     assert may_name_repository(named, repository(PRIVATE, enterprise=ours), Policy(), {}) is shown
 
 
-def test_a_trust_group_shows_its_members_to_one_another() -> None:
+def test_private_repository_may_be_named_in_public_one_of_same_trust_group() -> None:
     group = (RepoName("OCTO", "a"), RepoName("octo", "b"))
     named, where = repository(PRIVATE, "B"), repository(PUBLIC)
 

@@ -1,4 +1,4 @@
-"""The checked clock: which jumps count, and what a bot with a wrong clock keeps."""
+"""Tests of the clock that accepts a jump of the system time only if GitHub's ``Date`` header confirms it."""
 
 import asyncio
 from dataclasses import dataclass, field
@@ -30,8 +30,8 @@ class Machine:
             lambda: None if self.logged is None else Instant(self.logged),
         )
         clock.on_correction = lambda: self.corrections.append(clock())
-        for one in dates:
-            clock.observe_date_header(date(one))
+        for github_time in dates:
+            clock.observe_date_header(date(github_time))
         return clock
 
     def run(self, milliseconds: int) -> None:
@@ -44,7 +44,7 @@ def date(at: int) -> str:
 
 
 @pytest.mark.parametrize("jump", [YEAR, 60_000, -YEAR])
-def test_a_jump_that_github_does_not_confirm_is_ignored(jump: int) -> None:
+def test_clock_jump_not_confirmed_by_github_is_ignored(jump: int) -> None:
     clock = (machine := Machine()).start(NOW)
     machine.wall += jump
     machine.run(HOUR)
@@ -55,7 +55,7 @@ def test_a_jump_that_github_does_not_confirm_is_ignored(jump: int) -> None:
     assert (clock(), clock.machine_ahead_ms, machine.corrections) == (NOW + HOUR, 0, [])
 
 
-def test_a_week_of_sleep_counts_when_github_confirms_it() -> None:
+def test_clock_jump_after_suspend_is_accepted_once_github_confirms_it() -> None:
     clock = (machine := Machine()).start(NOW)
     machine.wall += WEEK
     clock.observe_date_header(date(NOW))  # it waited in the socket
@@ -64,7 +64,7 @@ def test_a_week_of_sleep_counts_when_github_confirms_it() -> None:
     assert (clock(), machine.corrections) == (NOW + WEEK, [NOW + WEEK])
 
 
-def test_a_machine_with_a_wrong_clock_that_slept_gets_the_time_of_github() -> None:
+def test_wrong_clock_adopts_github_time_after_suspend() -> None:
     clock = (machine := Machine(NOW + YEAR)).start(NOW)
     machine.wall += WEEK
     clock.observe_date_header(date(NOW + WEEK))
@@ -74,13 +74,13 @@ def test_a_machine_with_a_wrong_clock_that_slept_gets_the_time_of_github() -> No
 @pytest.mark.parametrize(
     "told", [date(NOW + YEAR), date(NOW - YEAR), None, "", "soon", "1 Jan 99999 00:00:00 GMT"]
 )
-def test_a_date_alone_moves_nothing(told: str | None) -> None:
+def test_wrong_or_invalid_date_header_alone_does_not_move_clock(told: str | None) -> None:
     clock = Machine().start(NOW)
     clock.observe_date_header(told)
     assert (clock(), clock.machine_ahead_ms) == (NOW, 0)
 
 
-def test_small_steps_are_followed_but_do_not_add_up_unchecked() -> None:
+def test_small_clock_steps_are_accepted_only_until_their_sum_exceeds_tolerance() -> None:
     clock = (machine := Machine()).start(NOW)
     machine.wall += 20_000
     assert clock() == NOW + 20_000
@@ -99,7 +99,7 @@ def test_small_steps_are_followed_but_do_not_add_up_unchecked() -> None:
         pytest.param(NOW - YEAR, NOW - WEEK, NOW - YEAR, NOW - WEEK, id="clock behind"),
     ],
 )
-def test_the_time_at_a_start_before_and_after_github_answers(
+def test_startup_time_is_earlier_of_system_and_log_time_until_github_answers(
     wall: int, logged: int | None, before: int, after: int
 ) -> None:
     clock = Machine(wall, logged).start()
@@ -110,7 +110,7 @@ def test_the_time_at_a_start_before_and_after_github_answers(
 
 @pytest.mark.anyio
 @pytest.mark.parametrize("logged", [NOW - WEEK, None])
-async def test_without_github_a_member_counts_on_from_what_it_copies_and_keeps_asking(
+async def test_clock_follows_replicated_log_time_and_retries_until_github_answers(
     monkeypatch: pytest.MonkeyPatch, logged: int | None
 ) -> None:
     monkeypatch.setattr(checked, "COMPARISON_INTERVAL_SECONDS", 0)
@@ -134,7 +134,7 @@ async def test_without_github_a_member_counts_on_from_what_it_copies_and_keeps_a
 
 @pytest.mark.anyio
 @pytest.mark.parametrize(("github", "warnings"), [(None, 0), (NOW + DAY, 0), (NOW, 1)])
-async def test_a_jump_ahead_gets_a_warning_only_if_github_disagrees(
+async def test_forward_clock_jump_logs_warning_only_if_github_disagrees(
     monkeypatch: pytest.MonkeyPatch, github: int | None, warnings: int
 ) -> None:
     monkeypatch.setattr(checked, "COMPARISON_INTERVAL_SECONDS", 0)

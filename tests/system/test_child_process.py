@@ -1,4 +1,6 @@
-"""Real processes, on both event loops: none is left, and no pipe stays open."""
+"""Tests of ``ChildProcess`` with real processes on asyncio and uvloop. No process may be left, and no pipe
+may stay open.
+"""
 
 import asyncio
 import os
@@ -62,7 +64,9 @@ async def death_of(grandchild: int) -> None:
         await asyncio.sleep(0.01)
 
 
-async def test_it_gets_arguments_environment_folder_and_input(tmp_path: Path) -> None:
+async def test_child_process_receives_arguments_environment_folder_and_stdin(
+    tmp_path: Path,
+) -> None:
     script = 'read line; echo "$1|$2|$NAME|$HOME|$(pwd -P)|$line"; echo oops >&2; exit 3'
     command = "/bin/sh", "-c", script, "sh", "$NAME; *", 7
     process = await ChildProcess(command, {"NAME": "ada"}, tmp_path, errors=PIPE).start()
@@ -76,7 +80,9 @@ async def test_it_gets_arguments_environment_folder_and_input(tmp_path: Path) ->
     process.write(b"too late")
 
 
-async def test_it_writes_to_files_and_inherits_descriptors(tmp_path: Path) -> None:
+async def test_child_process_writes_output_to_files_and_inherits_descriptors(
+    tmp_path: Path,
+) -> None:
     with (tmp_path / "log").open("wb") as log, (tmp_path / "more").open("wb") as more:
         script = f"echo out; echo err >&2; echo more > /proc/self/fd/{more.fileno()}"
         process = ChildProcess(
@@ -88,12 +94,12 @@ async def test_it_writes_to_files_and_inherits_descriptors(tmp_path: Path) -> No
     assert [(tmp_path / name).read_text() for name in ("log", "more")] == ["out\nerr\n", "more\n"]
 
 
-async def test_a_missing_program_is_an_os_error(tmp_path: Path) -> None:
+async def test_starting_missing_program_raises_file_not_found(tmp_path: Path) -> None:
     with pytest.raises(FileNotFoundError):
         await ChildProcess([tmp_path / "missing"]).start()
 
 
-async def test_it_has_its_own_process_group_in_the_same_session() -> None:
+async def test_child_process_gets_own_process_group_in_same_session() -> None:
     process = await shell("read line")
 
     assert (os.getpgid(process.pid), os.getsid(process.pid)) == (process.pid, os.getsid(0))
@@ -102,7 +108,7 @@ async def test_it_has_its_own_process_group_in_the_same_session() -> None:
     await process.stop()
 
 
-async def test_it_is_asked_before_it_is_killed() -> None:
+async def test_stop_sends_sigterm_and_lets_child_exit_gracefully() -> None:
     process = await shell("trap 'exit 5' TERM; echo ready; while :; do sleep 0.05; done")
     await process.stdout.readline()
 
@@ -112,7 +118,7 @@ async def test_it_is_asked_before_it_is_killed() -> None:
 
 
 @pytest.mark.parametrize("grace", [0, 0.05])
-async def test_what_does_not_end_is_killed_with_its_children(grace: float) -> None:
+async def test_process_that_ignores_sigterm_is_killed_with_its_children(grace: float) -> None:
     process = await shell(DEAF)
     grandchild = int(await process.stdout.readline())
 
@@ -122,7 +128,7 @@ async def test_what_does_not_end_is_killed_with_its_children(grace: float) -> No
     await death_of(grandchild)
 
 
-async def test_its_children_do_not_outlive_it() -> None:
+async def test_grandchildren_are_killed_when_child_process_exits() -> None:
     process = await shell(f"sleep {FOREVER} & echo $!")
 
     await death_of(int(await process.stdout.read()))
@@ -130,7 +136,7 @@ async def test_its_children_do_not_outlive_it() -> None:
     await process.stop()
 
 
-async def test_full_pipes_do_not_delay_the_end() -> None:
+async def test_full_pipes_do_not_block_stopping_child_process() -> None:
     process = await shell("yes")
     process.write(bytes(5_000_000))
     await process.stdout.readline()
@@ -141,7 +147,7 @@ async def test_full_pipes_do_not_delay_the_end() -> None:
     assert len(await process.stdout.read()) < 2_000_000, "it has to wait for its reader"
 
 
-async def test_a_cancelled_stop_kills_and_stays_cancelled() -> None:
+async def test_cancelling_stop_kills_process_and_propagates_cancellation() -> None:
     process = await shell(DEAF)
     grandchild = int(await process.stdout.readline())
     stopping = asyncio.create_task(process.stop(FOREVER))

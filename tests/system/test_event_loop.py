@@ -29,7 +29,7 @@ async def reset_after(turns: int, client: HttpGitHub, server: socket.socket) -> 
     return await calling
 
 
-def test_a_reset_in_any_turn_is_no_answer() -> None:
+def test_github_call_returns_no_answer_on_connection_reset_in_any_loop_iteration() -> None:
     async def calls(server: socket.socket) -> list[Outcome]:
         url, token = f"http://127.0.0.1:{server.getsockname()[1]}", BearerToken("t", Instant(2**60))
         async with HttpGitHub(url, token, timeout=CLIENT_TIMEOUT) as client:
@@ -41,4 +41,4 @@ def test_a_reset_in_any_turn_is_no_answer() -> None:
     ):
         outcomes = runner.run(calls(server))
 
-    assert {type(one) for one in outcomes} == {NoAnswer}
+    assert {type(outcome) for outcome in outcomes} == {NoAnswer}

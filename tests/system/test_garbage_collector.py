@@ -1,4 +1,4 @@
-"""The collector rests while a log is folded, and never longer."""
+"""Tests that the garbage collector is paused only while a log is being folded."""
 
 import gc
 
@@ -14,7 +14,7 @@ def _fold_what_cannot_be_read() -> None:
         raise BrokenInvariant("an entry that cannot be read")
 
 
-def test_a_fold_that_raises_leaves_the_collector_at_work() -> None:
+def test_garbage_collector_is_reenabled_after_fold_raises() -> None:
     with pytest.raises(BrokenInvariant):
         _fold_what_cannot_be_read()
 

@@ -1,4 +1,6 @@
-"""Nobody but its owner reads the ledger: not in a folder that others may read, and not while a file is being made."""
+"""Tests that only their owner can read the ledger's files, even in a readable folder and while they are being
+created.
+"""
 
 import os
 from collections.abc import Iterator
@@ -58,7 +60,7 @@ def test_no_file_of_a_new_ledger_is_ever_readable_by_others(
     assert S_IMODE(tmp_path.stat().st_mode) == 0o755, "the folder is its maker's"
 
 
-def test_files_that_others_may_read_are_made_private_before_they_are_written(
+def test_world_readable_ledger_files_are_made_private_before_writing(
     tmp_path: Path, watching: Watching
 ) -> None:
     Ledger(tmp_path / "ledger").close()
@@ -75,7 +77,7 @@ def test_files_that_others_may_read_are_made_private_before_they_are_written(
     assert set().union(*watching.modes.values()) == {0o600}
 
 
-def test_a_ledger_that_cannot_be_made_private_is_opened_all_the_same(
+def test_ledger_still_opens_when_chmod_fails(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     Ledger(tmp_path / "ledger").close()
@@ -91,7 +93,7 @@ def test_a_ledger_that_cannot_be_made_private_is_opened_all_the_same(
     assert modes(tmp_path)["ledger"] == 0o644, "ecos doctor names it"
 
 
-def test_a_pipe_stays_as_it_is(tmp_path: Path) -> None:
+def test_make_private_leaves_mode_of_named_pipe_unchanged(tmp_path: Path) -> None:
     pipe = tmp_path / "pipe"
     os.mkfifo(pipe)
     pipe.chmod(0o622)

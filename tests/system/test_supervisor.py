@@ -1,4 +1,4 @@
-"""The supervisor alone. ``test_app.py`` shows it in a whole bot."""
+"""Unit tests of the task supervisor. ``test_app.py`` tests it within a whole bot."""
 
 import asyncio
 from dataclasses import dataclass, field
@@ -26,7 +26,7 @@ class Flaky:
         await asyncio.Event().wait()
 
 
-async def test_a_part_is_restarted_ever_later_after_a_bug_and_each_fault_is_logged_once(
+async def test_supervisor_restarts_crashed_task_with_backoff_and_logs_each_fault_once(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     supervisor, sleep, seen = Supervisor(), asyncio.sleep, []
@@ -42,7 +42,7 @@ async def test_a_part_is_restarted_ever_later_after_a_bug_and_each_fault_is_logg
         await part.works.wait()
     bug = "a bug in ecos: KeyError, see its log"
     assert seen == [(1, bug), (2, bug), (4, bug), (1, "Redis is down")]
-    assert [one["event"] for one in logged] == [f"part: {bug}", "part: Redis is down"]
+    assert [record["event"] for record in logged] == [f"part: {bug}", "part: Redis is down"]
     assert supervisor.build_report() == {"tasks": ["part"], "ended": [], "faults": {}}
     await supervisor.stop_parts("part")
     assert supervisor.build_report()["tasks"] == []

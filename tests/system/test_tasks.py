@@ -1,4 +1,4 @@
-"""A cancellation ends the task, in whichever turn of the event loop it comes."""
+"""Tests that cancelling a task ends it, in whichever iteration of the event loop the cancellation arrives."""
 
 import asyncio
 from contextlib import suppress
@@ -29,7 +29,7 @@ async def pass_turns(count: int) -> None:
 
 
 @pytest.mark.parametrize("turns", range(5))
-def test_a_loop_ends_when_it_is_cancelled_just_after_it_was_woken(turns: int) -> None:
+def test_deliveries_loop_ends_when_cancelled_just_after_wakeup(turns: int) -> None:
     async def story() -> None:
         deliveries = DeliveryCache(NoDeliveries(), print, DAY)
         running = asyncio.create_task(deliveries.run(0, DAY))
@@ -43,7 +43,7 @@ def test_a_loop_ends_when_it_is_cancelled_just_after_it_was_woken(turns: int) ->
     asyncio.run(story())
 
 
-def test_no_request_for_a_payload_outlives_the_reader_of_deliveries() -> None:
+def test_cancelling_deliveries_reader_leaves_no_payload_request_running() -> None:
     async def story() -> None:
         deliveries = DeliveryCache(NoDeliveries(), print, DAY)
         attempt = DeliveryAttempt(AttemptId(1), DeliveryId("one"), Instant(0), "issues", None, 202)
@@ -56,7 +56,7 @@ def test_no_request_for_a_payload_outlives_the_reader_of_deliveries() -> None:
     asyncio.run(story())
 
 
-def test_a_task_that_swallows_a_cancellation_gets_another() -> None:
+def test_task_that_swallows_cancellation_is_cancelled_again() -> None:
     async def swallows() -> None:
         with suppress(asyncio.CancelledError):
             await asyncio.Event().wait()

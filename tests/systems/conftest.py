@@ -1,4 +1,7 @@
-"""The installed ``ecos`` as a user runs it. These tests need nothing of the other folders, and run on every system."""
+"""Fixtures that run the installed ``ecos`` program as a user would.
+
+The tests in this folder need nothing from the other test folders, and run on every operating system.
+"""
 
 import os
 import signal
@@ -18,9 +21,9 @@ import httpx
 import pytest
 
 Result = TypeVar("Result")
-PROGRAMS = Path(sysconfig.get_path("scripts"))
-_NOT_INHERITED = ("ECOS_", "GH_", "GITHUB_", "XDG_", "PYTHONUTF8", "PYTHONIOENCODING")
-_LOGS = count()
+SCRIPTS_FOLDER = Path(sysconfig.get_path("scripts"))
+_EXCLUDED_VARIABLE_PREFIXES = ("ECOS_", "GH_", "GITHUB_", "XDG_", "PYTHONUTF8", "PYTHONIOENCODING")
+_LOG_NUMBERS = count()
 
 if sys.platform == "win32":
     import ctypes
@@ -45,6 +48,8 @@ else:
 
 @dataclass
 class Running:
+    """An ``ecos`` command that runs in the background, with its output going to the file ``log``."""
+
     process: "subprocess.Popen[bytes]"
     log: Path
 
@@ -52,19 +57,22 @@ class Running:
     def output(self) -> str:
         return self.log.read_text("utf-8")
 
-    def until(self, result: Callable[[], Result | None]) -> Result:
-        """Waits as long as the process lives."""
-        while not (value := result()):
+    def until(self, condition: Callable[[], Result | None]) -> Result:
+        """Poll ``condition`` until it returns a true value, and return that value. Fail if the process ends first."""
+        while not (value := condition()):
             assert self.process.poll() is None, self.output
             time.sleep(0.2)
         return value
 
-    def said(self, words: str) -> str:
-        """The first word after ``words``, once that line is printed."""
+    def wait_for_word_after(self, words: str) -> str:
+        """Wait until the process has printed a whole line that contains ``words``, and return the first word
+        after them.
+        """
         self.until(lambda: "\n" in self.output.partition(words)[2])
         return next(iter(self.output.partition(words)[2].split()), "")
 
     def stop(self) -> int:
+        """Send Ctrl-C to the process, wait until it ends, and return its exit code."""
         press_ctrl_c(self.process.pid)
         return self.process.wait()
 
@@ -75,27 +83,34 @@ class Running:
 
 @dataclass
 class User:
+    """A user at a terminal, who runs the installed programs in ``folder`` with the variables ``environment``."""
+
     folder: Path
     environment: dict[str, str]
     stack: ExitStack = field(default_factory=ExitStack)
 
     def popen(self, *words: str, name: str = "ecos", **options: Any) -> "subprocess.Popen[bytes]":
+        """Start the installed program ``name`` with the arguments ``words``. It is killed at the end of the test."""
         options.setdefault("stdin", subprocess.DEVNULL)
-        command = [str(PROGRAMS / name), *words]
+        command = [str(SCRIPTS_FOLDER / name), *words]
         process = subprocess.Popen(command, cwd=self.folder, env=self.environment, **options)
         self.stack.enter_context(process)
         self.stack.callback(process.kill)
         return process
 
     def run(self, *words: str, code: int = 0, name: str = "ecos") -> str:
-        """The output; the errors if ``code`` is not 0."""
+        """Run a command to its end, and assert that it exits with ``code``.
+
+        Return its standard output, or its standard error if ``code`` is not 0.
+        """
         process = self.popen(*words, name=name, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         output, errors = (stream.decode().replace("\r\n", "\n") for stream in process.communicate())
         assert process.returncode == code, output + errors
         return errors if code else output
 
     def start(self, *words: str) -> Running:
-        log = self.folder.parent / f"{words[0]}-{next(_LOGS)}.log"
+        """Start an ``ecos`` command in the background, with its output going to a log file."""
+        log = self.folder.parent / f"{words[0]}-{next(_LOG_NUMBERS)}.log"
         with log.open("wb") as file:
             process = self.popen(*words, stdout=file, stderr=file, creationflags=OWN_CONSOLE)
         return Running(process, log)
@@ -103,40 +118,47 @@ class User:
 
 @pytest.fixture
 def user(tmp_path: Path) -> Iterator[User]:
-    """In an empty folder whose name needs quotes, and more than ASCII."""
+    """Yield a user who works in an empty folder whose name needs quoting and has non-ASCII characters."""
     folder = tmp_path / "Zoé's plans 計画"
     folder.mkdir()
-    kept = {name: text for name, text in os.environ.items() if not name.startswith(_NOT_INHERITED)}
-    home = "LOCALAPPDATA" if sys.platform == "win32" else "HOME"
-    user = User(folder, kept | {home: str(tmp_path / "home")})
+    inherited = {
+        name: text
+        for name, text in os.environ.items()
+        if not name.startswith(_EXCLUDED_VARIABLE_PREFIXES)
+    }
+    home_variable = "LOCALAPPDATA" if sys.platform == "win32" else "HOME"
+    user = User(folder, inherited | {home_variable: str(tmp_path / "home")})
     with user.stack:
         yield user
 
 
 @dataclass
 class GitHub:
-    """``ecos sandbox`` with the story ``first``, as its user marie. ``data`` has the settings of its App."""
+    """A client of the simulated GitHub that ``ecos sandbox`` serves with the story ``first``, signed in as marie."""
 
     api: httpx.Client
     data: Path
+    """The data folder that holds the settings of the sandbox's GitHub App."""
     token: str
 
     def post(self, path: str, **fields: str) -> Any:
         return self.api.post(f"repos/gerivdb/{path}", json=fields).raise_for_status().json()
 
     def comments(self, issue: str, words: str) -> list[str]:
+        """Return the bodies of the issue's comments that contain ``words``."""
         comments = self.api.get(f"repos/gerivdb/{issue}/comments").raise_for_status().json()
         return [comment["body"] for comment in comments if words in comment["body"]]
 
 
-def sandbox(user: User, *options: str) -> GitHub:
+def start_sandbox(user: User, *options: str) -> GitHub:
+    """Start ``ecos sandbox`` in the background, and return a client of its simulated GitHub."""
     running = user.start("sandbox", "--port", "0", "--story", "first", "--data", "app", *options)
-    url, data = running.said("API "), user.folder / "app"
+    url, data = running.wait_for_word_after("API "), user.folder / "app"
     token = (data / "marie.token").read_text("utf-8")
     api = httpx.Client(base_url=url, headers={"Authorization": f"Bearer {token}"}, trust_env=False)
     return GitHub(user.stack.enter_context(api), data, token)
 
 
-def free_port() -> int:
+def find_free_port() -> int:
     with socket.create_server(("127.0.0.1", 0)) as probe:
         return int(probe.getsockname()[1])

@@ -61,7 +61,7 @@ def wait_until_closed(line: socket.socket) -> None:
         assert line.recv(1) == b""
 
 
-def test_an_agent_gets_the_prompt_and_its_arguments_as_they_are(tmp_path: Path) -> None:
+def test_agent_receives_prompt_and_arguments_verbatim(tmp_path: Path) -> None:
     script = "import json, sys; open('seen', 'w').write(json.dumps([sys.stdin.buffer.read().decode(), sys.argv[1:]]))"
     words = ["a b", '"', "&", "%PATH%", "$HOME", "", "end\\"]
     job = job_of(tmp_path, sys.executable, "-c", script, *words, "{workspace}")
@@ -73,7 +73,7 @@ def test_an_agent_gets_the_prompt_and_its_arguments_as_they_are(tmp_path: Path) 
 
 
 @pytest.mark.parametrize("how", ["stopped", "exits"])
-def test_a_daemon_ends_with_its_agent(tmp_path: Path, how: str) -> None:
+def test_daemon_spawned_by_agent_is_killed_when_agent_ends(tmp_path: Path, how: str) -> None:
     async def connection(server: socket.socket) -> socket.socket:
         job = job_of(tmp_path, sys.executable, "-c", STARTS_A_DAEMON, str(server.getsockname()[1]))
         task = asyncio.create_task(run_agent(job, "", ProgramProgress()))
@@ -90,7 +90,7 @@ def test_a_daemon_ends_with_its_agent(tmp_path: Path, how: str) -> None:
         wait_until_closed(run(connection(server)))
 
 
-def test_a_daemon_ends_with_a_killed_runner(tmp_path: Path) -> None:
+def test_daemon_spawned_by_agent_ends_when_runner_is_killed(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         agent = sys.executable, "-c", STARTS_A_DAEMON, str(server.getsockname()[1])
         command = sys.executable, "-c", RUNNER, *agent
@@ -101,13 +101,15 @@ def test_a_daemon_ends_with_a_killed_runner(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_a_turn_over_acp_ends_the_agent(tmp_path: Path) -> None:
+def test_acp_agent_exits_after_finishing_its_turn(tmp_path: Path) -> None:
     job = job_of(tmp_path, sys.executable, "-c", SPEAKS_ACP, acp=True)
 
     assert run(run_agent(job, PROMPT, ProgramProgress())).kind == "exited"
 
 
-def test_a_script_on_the_path_is_found_and_one_in_the_workspace_is_not(tmp_path: Path) -> None:
+def test_agent_command_resolves_to_script_on_path_and_not_to_script_in_workspace(
+    tmp_path: Path,
+) -> None:
     """On Windows, npm installs each program as a batch file."""
     (tools := tmp_path / "my tools").mkdir()
     job = job_of(tmp_path, "agent", "two words", PATH=os.pathsep.join((".", str(tools))))
@@ -120,7 +122,9 @@ def test_a_script_on_the_path_is_found_and_one_in_the_workspace_is_not(tmp_path:
     assert run(run_agent(job, "", ProgramProgress())).output.endswith("\ninstalled two words")
 
 
-def test_no_argument_is_left_to_cmd_exe(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_batch_file_agent_with_shell_metacharacter_argument_is_refused_on_windows(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("bot.system.places.WINDOWS", True)
     (tmp_path / "agent.cmd").touch(0o755)
 
@@ -128,7 +132,7 @@ def test_no_argument_is_left_to_cmd_exe(tmp_path: Path, monkeypatch: pytest.Monk
         job_of(tmp_path, "agent", "a&b", PATH=str(tmp_path)).check_can_start()
 
 
-def test_profiles_are_in_the_users_configuration_folder(tmp_path: Path) -> None:
+def test_agent_profiles_are_loaded_from_user_configuration_folder(tmp_path: Path) -> None:
     (folder := tmp_path / ("ecos" if WINDOWS else ".config/ecos")).mkdir(parents=True)
     (folder / "profiles.yml").write_text(r"claude: {test: [C:\tools\test.exe]}", "utf-16")
 

@@ -46,7 +46,9 @@ async def check_attempt(folder: Path, settings: Path) -> None:
 
 
 @pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")
-def test_an_attempt_publishes_one_commit_with_the_users_name_and_line_ends(tmp_path: Path) -> None:
+def test_ecos_run_pushes_one_commit_using_git_user_name_and_autocrlf_setting(
+    tmp_path: Path,
+) -> None:
     register_features()
     settings = tmp_path / "gitconfig"
     settings.write_text(SETTINGS, "utf-8")

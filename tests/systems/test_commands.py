@@ -1,4 +1,4 @@
-"""What a user of one machine does, with the installed programs."""
+"""End-to-end tests of the installed command-line programs, as a user runs them on one machine."""
 
 import json
 import re
@@ -14,7 +14,7 @@ from bot.config.crews import find_crew_python
 from tests.crews.provider import Provider
 from tests.data_folders import require_outside_data
 from tests.recorded_github import serve_recording
-from tests.systems.conftest import GitHub, Running, User, free_port, sandbox
+from tests.systems.conftest import GitHub, Running, User, find_free_port, start_sandbox
 
 pytestmark = pytest.mark.long
 PLAN = "Déployer → 本番"
@@ -22,7 +22,7 @@ ROLL_UP, REPLY = "Progress of", "Linked:"
 TASKS = "## Plan\n\n- [ ] Network protocols: gerivdb/FLUENCE#20\n- [ ] Write the manual\n"
 
 
-def test_the_second_name_is_the_same_program_and_names_itself(user: User) -> None:
+def test_ecos_bot_alias_runs_same_program_and_uses_its_own_name_in_messages(user: User) -> None:
     assert user.run("version", name="ecos-bot") == user.run("version")
     assert "ecos-bot status 'api#12'" in user.run("--help", name="ecos-bot")
     assert "ecos unlink" not in user.run("unlink", "--help", name="ecos-bot")
@@ -30,7 +30,7 @@ def test_the_second_name_is_the_same_program_and_names_itself(user: User) -> Non
     assert "`ecos scan OWNER`" in user.run("status", code=2)
 
 
-def test_a_scan_of_recorded_repositories(user: User) -> None:
+def test_scan_of_recorded_repositories_reports_expected_items_and_plan_progress(user: User) -> None:
     data = require_outside_data("real/bitcoin-core.json.gz")
     github = user.stack.enter_context(serve_recording(data))
     user.environment |= {
@@ -45,8 +45,8 @@ def test_a_scan_of_recorded_repositories(user: User) -> None:
     assert (plans["1235"], plans["1392"], plans["1065"]) == ((12, 14), (13, 17), (4, 5))
 
 
-def test_a_scan_is_read_later_and_no_character_is_lost_in_a_pipe(user: User) -> None:
-    github = sandbox(user)
+def test_status_and_backup_work_after_scan_and_piped_output_keeps_unicode(user: User) -> None:
+    github = start_sandbox(user)
     number = github.post("WAZAA/issues", title=PLAN, body=TASKS)["number"]
     user.environment |= {"ECOS_GITHUB_API_URL": str(github.api.base_url), "GH_TOKEN": github.token}
 
@@ -56,14 +56,14 @@ def test_a_scan_is_read_later_and_no_character_is_lost_in_a_pipe(user: User) -> 
     assert "all intact" in user.run("backup", "copy.sqlite")
 
 
-def test_polling_goes_on_after_a_kill_and_answers_each_command_once(user: User) -> None:
-    github, issue = sandbox(user, "--no-app"), "WAZAA/issues/1"
+def test_polling_bot_resumes_after_kill_and_answers_each_command_once(user: User) -> None:
+    github, issue = start_sandbox(user, "--no-app"), "WAZAA/issues/1"
     github.post("WAZAA/issues", title=PLAN, body=TASKS)
     user.environment |= {
         "ECOS_GITHUB_API_URL": str(github.api.base_url),
         "GH_TOKEN": github.token,
-        "ECOS_PORT": str(free_port()),
-        "ECOS_DASHBOARD_PORT": str(free_port()),
+        "ECOS_PORT": str(find_free_port()),
+        "ECOS_DASHBOARD_PORT": str(find_free_port()),
     }
     user.run("init", "--owner", "gerivdb", "--master", "WAZAA#1", "--adopt", "--yes")
     policy = user.folder / "ecosystem.yml"
@@ -82,8 +82,10 @@ def test_polling_goes_on_after_a_kill_and_answers_each_command_once(user: User) 
     second.until(lambda: answers("Extension"))
 
     with httpx.Client(follow_redirects=True, trust_env=False, timeout=None) as browser:
-        assert browser.get(first.said("Dashboard:")).status_code == 401, "its key has ended"
-        page = browser.get(second.said("Dashboard:"))
+        assert browser.get(first.wait_for_word_after("Dashboard:")).status_code == 401, (
+            "its key has ended"
+        )
+        page = browser.get(second.wait_for_word_after("Dashboard:"))
         assert (page.url.query, PLAN in page.text) == (b"", True)
         form = {
             "csrf": re.findall('name="csrf" value="(.*?)"', page.text)[0],
@@ -96,20 +98,23 @@ def test_polling_goes_on_after_a_kill_and_answers_each_command_once(user: User) 
     assert "all intact" in user.run("log", "verify")
 
 
-def test_up_sets_up_runs_stops_and_goes_on_after_a_kill(user: User) -> None:
-    github = sandbox(user, "--no-app")
+def test_ecos_up_sets_up_bot_resumes_after_kill_and_stops_cleanly(user: User) -> None:
+    github = start_sandbox(user, "--no-app")
     github.post("WAZAA/issues", title=PLAN, body=TASKS)
     user.environment |= {"ECOS_GITHUB_API_URL": str(github.api.base_url), "GH_TOKEN": github.token}
     answers = ("--owner", "gerivdb", "--master", "WAZAA#1", "--adopt", "--yes")
 
     first = user.start("up", "--no-browser", *answers)
     first.until(lambda: github.comments("WAZAA/issues/1", ROLL_UP))
-    assert first.said("Dashboard:") in user.run("up", "--no-browser")
+    assert first.wait_for_word_after("Dashboard:") in user.run("up", "--no-browser")
     first.kill()
     second = user.start("up", "--no-browser")
 
     page = httpx.get(
-        second.said("Dashboard:"), follow_redirects=True, trust_env=False, timeout=None
+        second.wait_for_word_after("Dashboard:"),
+        follow_redirects=True,
+        trust_env=False,
+        timeout=None,
     )
     assert PLAN in page.text
     assert PLAN in user.run("status")
@@ -120,10 +125,10 @@ def test_up_sets_up_runs_stops_and_goes_on_after_a_kill(user: User) -> None:
 @pytest.fixture
 def served(user: User) -> tuple[GitHub, Running]:
     """A bot with an App and webhooks, the plan WAZAA#1, and the issue WAZAA#2."""
-    github = sandbox(user, "--webhook", f"http://127.0.0.1:{free_port()}/webhooks")
+    github = start_sandbox(user, "--webhook", f"http://127.0.0.1:{find_free_port()}/webhooks")
     user.environment["ECOS_DATA_DIR"] = str(github.data)
     bot = user.start("serve")
-    bot.said("Dashboard:")
+    bot.wait_for_word_after("Dashboard:")
     github.post("WAZAA/issues", title=PLAN, body=TASKS)
     github.post("WAZAA/issues", title="Write the manual")
     github.post("WAZAA/issues/1/comments", body="/ecos track")
@@ -131,14 +136,14 @@ def served(user: User) -> tuple[GitHub, Running]:
     return github, bot
 
 
-def test_a_bot_has_its_ledger_alone_shows_its_dashboard_and_stops_cleanly(
+def test_serve_locks_ledger_requires_dashboard_sign_in_and_stops_cleanly(
     user: User, served: tuple[GitHub, Running]
 ) -> None:
     github, bot = served
     user.environment |= {"ECOS_PORT": "0", "ECOS_DASHBOARD_PORT": "0"}
 
     assert "another ecos is writing this ledger" in user.run("serve", code=2)
-    page = httpx.get(bot.said("Dashboard:"), follow_redirects=True, trust_env=False)
+    page = httpx.get(bot.wait_for_word_after("Dashboard:"), follow_redirects=True, trust_env=False)
     assert (page.status_code, "Sign in" in page.text) == (401, True)
     findings = json.loads(user.run("doctor", "--json"))["findings"]
     assert [row["level"] for row in findings if row["check"] == "files"] == ["ok"]
@@ -148,7 +153,7 @@ def test_a_bot_has_its_ledger_alone_shows_its_dashboard_and_stops_cleanly(
 
 
 @pytest.mark.usefixtures("served")
-def test_an_agent_claims_an_issue_over_stdio(user: User) -> None:
+def test_agent_claims_issue_through_mcp_over_stdio(user: User) -> None:
     token = json.loads(user.run("agent", "add", "ada", "--repositories", "WAZAA", "--json"))[
         "token"
     ]
@@ -179,7 +184,9 @@ def test_an_agent_claims_an_issue_over_stdio(user: User) -> None:
     assert server.wait() == 0
 
 
-def test_a_crew_makes_a_draft(user: User, request: pytest.FixtureRequest) -> None:
+def test_docs_command_generates_draft_with_crewai_model(
+    user: User, request: pytest.FixtureRequest
+) -> None:
     if not find_crew_python().exists():
         pytest.skip("CrewAI is not installed")
     user.environment |= user.stack.enter_context(Provider()).environment
@@ -198,16 +205,16 @@ def test_the_demo_passes_its_audit_and_leaves_no_file(user: User, tmp_path: Path
     assert [*temporary.iterdir(), *user.folder.iterdir()] == []
 
 
-def test_another_terminal_finds_the_demo_until_it_is_stopped(user: User) -> None:
+def test_status_command_finds_running_demo_until_demo_is_stopped(user: User) -> None:
     demo = user.start("demo", "--port", "0")
-    demo.said("Ready.")
+    demo.wait_for_word_after("Ready.")
 
     assert "WAZAA#29" in user.run("status")
     assert demo.stop() == 0
     assert "has no data" in user.run("status", code=2)
 
 
-def test_a_reader_may_close_the_pipe(user: User) -> None:
+def test_command_exits_silently_when_stdout_pipe_is_closed(user: User) -> None:
     process = user.popen("version", stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     assert process.stdout is not None
     assert process.stderr is not None
@@ -219,7 +226,9 @@ def test_a_reader_may_close_the_pipe(user: User) -> None:
 if sys.platform == "win32":
 
     @pytest.mark.parametrize("words", ["orchestrate --agents a,b,c", "demo --replicas 3"])
-    def test_what_windows_cannot_run_says_so_in_one_line(user: User, words: str) -> None:
+    def test_command_unsupported_on_windows_fails_with_one_line_message(
+        user: User, words: str
+    ) -> None:
         (line,) = user.run(*words.split(), code=2).splitlines()
 
         assert "Linux or macOS" in line

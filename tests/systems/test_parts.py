@@ -1,4 +1,4 @@
-"""What ``bot/system/`` promises on every system. ``tests/system/`` has the details for Linux."""
+"""Tests of ``bot/system/`` that run on every operating system. ``tests/system/`` has the detailed tests for Linux."""
 
 import asyncio
 import gc
@@ -37,7 +37,7 @@ sys.stdin.read()
 
 
 @pytest.mark.parametrize("how", ["killed", "asked", "exits"])
-def test_no_grandchild_outlives_a_child(how: str) -> None:
+def test_grandchild_process_ends_when_child_process_ends(how: str) -> None:
     """The pipe ends only when the grandchild, which holds it too, is gone."""
 
     async def rest_of_output() -> bytes:
@@ -58,7 +58,7 @@ def test_no_grandchild_outlives_a_child(how: str) -> None:
 
 
 @pytest.mark.filterwarnings("ignore:unclosed <socket")  # asyncio on Windows, if it cannot accept
-def test_a_server_goes_on_after_clients_that_reset_their_connections() -> None:
+def test_server_keeps_accepting_after_clients_reset_connections() -> None:
     async def answer(_: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with suppress(OSError), closing(writer):
             writer.write(b"here")
@@ -79,7 +79,7 @@ def test_a_server_goes_on_after_clients_that_reset_their_connections() -> None:
     gc.collect()
 
 
-def test_a_lock_has_one_holder_until_it_is_closed(tmp_path: Path) -> None:
+def test_file_lock_is_exclusive_until_closed(tmp_path: Path) -> None:
     with closing(FileLock(tmp_path / "lock")), pytest.raises(BlockingIOError):
         FileLock(tmp_path / "lock")
     FileLock(tmp_path / "lock").close()
@@ -100,7 +100,7 @@ else:
     def expose(path: Path) -> None:
         path.chmod(0o644)
 
-    def test_a_lock_excludes_that_of_earlier_versions(tmp_path: Path) -> None:
+    def test_file_lock_conflicts_with_flock_used_by_earlier_versions(tmp_path: Path) -> None:
         with (tmp_path / "lock").open("wb") as earlier:
             with closing(FileLock(tmp_path / "lock")), pytest.raises(BlockingIOError):
                 fcntl.flock(earlier, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -109,7 +109,7 @@ else:
                 FileLock(tmp_path / "lock")
 
 
-def test_settings_that_others_may_read_are_refused(tmp_path: Path) -> None:
+def test_settings_file_readable_by_others_is_refused(tmp_path: Path) -> None:
     write_private_file(path := get_settings_path(tmp_path), "A=1\n")
     assert (has_trusted_owner(path), is_exposed(path), path.read_bytes()) == (True, False, b"A=1\n")
 
@@ -121,7 +121,7 @@ def test_settings_that_others_may_read_are_refused(tmp_path: Path) -> None:
     assert read_settings_file(tmp_path) == {"A": "1"}
 
 
-def test_settings_from_an_archive_are_refused(tmp_path: Path) -> None:
+def test_settings_file_extracted_from_zip_archive_is_refused(tmp_path: Path) -> None:
     """On Windows they have the access list of the private ``tmp_path``."""
     with ZipFile(tmp_path / "download.zip", "w") as archive:
         archive.writestr(".ecos/ecos.env", "A=1\n")
@@ -147,7 +147,7 @@ def test_settings_from_powershell_keep_their_backslashes(
     ]
 
 
-def test_a_file_is_replaced_though_somebody_is_reading_it(tmp_path: Path) -> None:
+def test_replace_file_succeeds_while_target_is_open_for_reading(tmp_path: Path) -> None:
     old, new = tmp_path / "old", tmp_path / "new"
     old.write_bytes(b"old")
     new.write_bytes(b"new")
@@ -158,7 +158,7 @@ def test_a_file_is_replaced_though_somebody_is_reading_it(tmp_path: Path) -> Non
     assert old.read_bytes() == b"new"
 
 
-def test_a_program_in_the_current_folder_hides_none_on_the_path(
+def test_find_program_ignores_current_folder_on_path(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     name = "git.exe" if terminal.WINDOWS else "git"
@@ -180,7 +180,7 @@ def test_a_program_in_the_current_folder_hides_none_on_the_path(
         (True, "$env:ECOS_DATA_DIR='Zoé''s $x'; & '{}' serve"),
     ],
 )
-def test_a_printed_command_starts_this_program_whatever_the_path_has(
+def test_printed_command_line_uses_full_program_path_and_platform_quoting(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, windows: bool, line: str
 ) -> None:
     monkeypatch.setattr(terminal, "WINDOWS", windows)

@@ -1,4 +1,6 @@
-"""``python -m tests.text.judge FILE…``: how many links of labelled texts are found, and how many found are right."""
+"""Measures the precision and recall of link parsing on hand-labelled texts. Usage: ``python -m
+tests.text.judge FILE…``.
+"""
 
 import re
 import sys
@@ -16,63 +18,75 @@ from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar
 from bot.vocabulary import Relation
 
-FOLDER = Path(__file__).parent / "labelled"
-_HOME = "home"
-"""Stands for the repository that a text is written in."""
+LABELLED_FOLDER = Path(__file__).parent / "labelled"
+_OWN_REPOSITORY = "home"
+"""The placeholder name for the repository in which a text is written."""
 GRAMMAR = build_grammar(aliases=("LOCK", "WAZAA", "lockkeeper", "ferry", "signals", "tidepool"))
 
 
 @dataclass(frozen=True)
-class Labelled:
-    """``links``: as in ``labelled/README.md``, each name without its owner and in lower case."""
+class LabelledText:
+    """A text, together with the links that human readers say that it states."""
 
     group: str
+    """The name under which the text's score is reported, such as its language."""
     where: str
+    """The kind of text: ``comment``, ``issue`` or ``pull``."""
     text: str
     links: frozenset[str]
+    """The expected links in the notation of ``labelled/README.md``, with repository names in lower case and
+    without owner.
+    """
 
-    def found(self) -> frozenset[str]:
+    def parse_links(self) -> frozenset[str]:
+        """Return the links that ecos parses from the text, in the same notation as ``links``."""
         claims = read_links(
             parse_markdown(self.text), GRAMMAR, description=self.where != "comment"
         ).claims
         if self.where == "pull":
             claims = apply_closing_keywords(claims)
-        return frozenset(map(_spelt, claims))
+        return frozenset(map(_format_as_label, claims))
 
 
-def typed(links: frozenset[str]) -> frozenset[str]:
+def keep_typed_links(links: frozenset[str]) -> frozenset[str]:
+    """Return the links that state a relation, leaving out plain mentions and guesses."""
     return frozenset(link for link in links if not link.startswith(("mentions", "maybe")))
 
 
-def labelled(path: Path) -> Iterator[Labelled]:
-    """The texts of a file on which readers agree. Raises OSError, NotText, and others if its form is wrong."""
+def load_labelled_texts(path: Path) -> Iterator[LabelledText]:
+    """Yield the labelled texts of a YAML file, except those whose labels are marked as debatable.
+
+    Raises ``OSError``, ``NotText``, or other errors if the file has the wrong structure.
+    """
     text = read_text(path)
     try:
         table = yaml.load(text, yaml.CSafeLoader)
     except yaml.YAMLError as error:
         raise NotTextError("line {}: {}".format(*explain_yaml_error(error, text))) from None
     if isinstance(table, dict):
-        yield from _of_story(table)
+        yield from _read_story_texts(table)
         return
     for row in table:
         if "debatable" not in row:
-            links = frozenset(_folded(link) for link in row["links"])
-            yield Labelled(row.get("lang", path.stem), row["where"], row["text"], links)
+            links = frozenset(_normalize_label(link) for link in row["links"])
+            yield LabelledText(row.get("lang", path.stem), row["where"], row["text"], links)
 
 
-def score(texts: list[Labelled]) -> tuple[int, int, int]:
-    """Of typed links: those that are found and right, those that are found, those that are labelled."""
-    pairs = [(typed(one.found()), typed(one.links)) for one in texts]
+def count_typed_links(texts: list[LabelledText]) -> tuple[int, int, int]:
+    """Return three counts of typed links: those that were parsed correctly, all that were parsed, and all
+    that are labelled.
+    """
+    pairs = [(keep_typed_links(text.parse_links()), keep_typed_links(text.links)) for text in texts]
     return (
-        sum(len(ours & theirs) for ours, theirs in pairs),
-        sum(len(ours) for ours, _ in pairs),
-        sum(len(theirs) for _, theirs in pairs),
+        sum(len(parsed & expected) for parsed, expected in pairs),
+        sum(len(parsed) for parsed, _ in pairs),
+        sum(len(expected) for _, expected in pairs),
     )
 
 
-def _spelt(claim: LinkStatement) -> str:
+def _format_as_label(claim: LinkStatement) -> str:
     mention = claim.mention
-    name = _name(f"{mention.repo or ''}#{mention.number}")
+    name = _normalize_reference(f"{mention.repo or ''}#{mention.number}")
     word = claim.guess or claim
     if word.relation is Relation.RELATES:
         return f"mentions {name}"
@@ -81,30 +95,35 @@ def _spelt(claim: LinkStatement) -> str:
     return f"maybe {link}" if claim.guess else link
 
 
-def _folded(link: str) -> str:
-    return " ".join(_name(word) if "#" in word else word for word in link.split())
+def _normalize_label(link: str) -> str:
+    return " ".join(_normalize_reference(word) if "#" in word else word for word in link.split())
 
 
-def _name(name: str) -> str:
+def _normalize_reference(name: str) -> str:
+    """Return a reference as ``repository#number``, in lower case, without its owner and with its alias resolved."""
     repo, _, number = name.rpartition("/")[2].lower().partition("#")
-    return f"{ {'': _HOME, 'lockkeeper': 'lock'}.get(repo, repo) }#{number}"
+    return f"{ {'': _OWN_REPOSITORY, 'lockkeeper': 'lock'}.get(repo, repo) }#{number}"
 
 
-def _of_story(story: dict[str, Any]) -> Iterator[Labelled]:
-    """Each act that writes a text, with the links that ``expect`` names of its item; its language begins its ``as``."""
+def _read_story_texts(story: dict[str, Any]) -> Iterator[LabelledText]:
+    """Yield a labelled text for each act of a story that writes a text.
+
+    The labels are the links that the story's ``expect`` list has for the act's item. The text's language is
+    the first word of the act's ``as``.
+    """
     expected: dict[str, set[str]] = {}
     for row in story["expect"]:
         if row["kind"] == "link":
-            one, other, relation = row["from"], row["to"], row["relation"]
-            plain = relation == Relation.RELATES
-            expected.setdefault(one, set()).add(
-                f"mentions {other}" if plain else f"this {relation} {other}"
+            source, target, relation = row["from"], row["to"], row["relation"]
+            is_mention = relation == Relation.RELATES
+            expected.setdefault(source, set()).add(
+                f"mentions {target}" if is_mention else f"this {relation} {target}"
             )
-            expected.setdefault(other, set()).add(
-                f"mentions {one}" if plain else f"{one} {relation} this"
+            expected.setdefault(target, set()).add(
+                f"mentions {source}" if is_mention else f"{source} {relation} this"
             )
     for act in story["acts"]:
-        where = next((kind for key, kind in _ACTS.items() if key in act), None)
+        where = next((kind for key, kind in _TEXT_KIND_BY_ACT.items() if key in act), None)
         name = str(act.get("as", ""))
         if where is None or "body" not in act or "debatable" in name:
             continue
@@ -113,43 +132,57 @@ def _of_story(story: dict[str, Any]) -> Iterator[Labelled]:
             if where == "comment"
             else f"{act.get('open') or act['open-pull']}#{act['number']}"
         )
-        home = item.partition("#")[0]
-        links = frozenset(_folded(link.replace(f"{home}#", "#")) for link in expected.get(item, ()))
-        text = act["body"].replace("{web}", "https://github.com").replace(f"/{home}/", f"/{_HOME}/")
-        yield Labelled(re.split(r"\W", name)[0] or "all", where, text, links)
+        repository = item.partition("#")[0]
+        links = frozenset(
+            _normalize_label(link.replace(f"{repository}#", "#")) for link in expected.get(item, ())
+        )
+        text = (
+            act["body"]
+            .replace("{web}", "https://github.com")
+            .replace(f"/{repository}/", f"/{_OWN_REPOSITORY}/")
+        )
+        yield LabelledText(re.split(r"\W", name)[0] or "all", where, text, links)
 
 
-_ACTS = {"comment": "comment", "open-pull": "pull", "open": "issue"}
+_TEXT_KIND_BY_ACT = {"comment": "comment", "open-pull": "pull", "open": "issue"}
 
 
-def _tell(one: Labelled) -> None:
-    """Print the text if other typed links are found in it than are labelled."""
-    found, wanted = typed(one.found()), typed(one.links)
-    if found != wanted:
-        print(f"--- {one.where}\n{one.text.rstrip()}")
-        print(f"    wrong: {', '.join(sorted(found - wanted)) or 'none'}")
-        print(f"    lost: {', '.join(sorted(wanted - found)) or 'none'}")
+def _print_mismatch(labelled_text: LabelledText) -> None:
+    """Print the text with its wrong and its missed links, if the parsed typed links differ from the labelled ones."""
+    parsed, expected = (
+        keep_typed_links(labelled_text.parse_links()),
+        keep_typed_links(labelled_text.links),
+    )
+    if parsed != expected:
+        print(f"--- {labelled_text.where}\n{labelled_text.text.rstrip()}")
+        print(f"    wrong: {', '.join(sorted(parsed - expected)) or 'none'}")
+        print(f"    lost: {', '.join(sorted(expected - parsed)) or 'none'}")
 
 
 def main(paths: list[str]) -> None:
-    files = [Path(path) for path in paths] or sorted(FOLDER.glob("*.yaml"))
-    groups: dict[str, list[Labelled]] = {}
+    """Print the precision and recall of each group of texts. If files are named, also print each text that is
+    misread.
+    """
+    files = [Path(path) for path in paths] or sorted(LABELLED_FOLDER.glob("*.yaml"))
+    groups: dict[str, list[LabelledText]] = {}
     for path in files:
         try:
-            for one in labelled(path):
-                groups.setdefault(one.group, []).append(one)
+            for text in load_labelled_texts(path):
+                groups.setdefault(text.group, []).append(text)
         except NotTextError as error:
             sys.exit(f"{path}: {error}")
         except (OSError, AttributeError, KeyError, TypeError) as error:
-            sys.exit(f"{path} cannot be read ({error!r}): see {FOLDER / 'README.md'} for its form")
-    for one in (one for texts in groups.values() for one in texts if paths):
-        _tell(one)
-    groups["all"] = [one for texts in groups.values() for one in texts]
+            sys.exit(
+                f"{path} cannot be read ({error!r}): see {LABELLED_FOLDER / 'README.md'} for its form"
+            )
+    for text in (text for texts in groups.values() for text in texts if paths):
+        _print_mismatch(text)
+    groups["all"] = [text for texts in groups.values() for text in texts]
     for group, texts in groups.items():
-        right, found, wanted = score(texts)
+        correct_count, parsed_count, labelled_count = count_typed_links(texts)
         print(
-            f"{group:12} {len(texts):5} texts   precision {right / max(1, found):.3f} ({found - right} wrong)   "
-            f"recall {right / max(1, wanted):.3f} ({wanted - right} of {wanted} lost)"
+            f"{group:12} {len(texts):5} texts   precision {correct_count / max(1, parsed_count):.3f} ({parsed_count - correct_count} wrong)   "
+            f"recall {correct_count / max(1, labelled_count):.3f} ({labelled_count - correct_count} of {labelled_count} lost)"
         )
 
 

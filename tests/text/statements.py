@@ -1,4 +1,4 @@
-"""The statements of a text, for tests that need nothing else of it."""
+"""A shortcut for tests that need only the link statements of a text."""
 
 from bot.text.entries import Outline
 from bot.text.links import LinkStatement, read_links

@@ -1,4 +1,4 @@
-"""Dependencies that are alternatives, that name no item, or that follow a label: none is passed over."""
+"""Tests that the parser overlooks no dependency that is an alternative, names no known item, or follows a label."""
 
 import pytest
 from hypothesis import given
@@ -8,7 +8,7 @@ from bot.commands.parser import parse_commands
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.sentences.lookalikes import may_contain_reference
-from tests.text.spelt import GRAMMAR, said
+from tests.text.spelt import GRAMMAR, summarize_links
 
 ONE_OF_TWO = "depends-on #1/a, depends-on #2/a"
 BOTH = "depends-on #1, depends-on #2"
@@ -147,31 +147,37 @@ NONE = ("none", "None.", "N/A", "-", "—", "nothing", "no", "aucune", "rien", "
 
 
 @pytest.mark.parametrize("texts", [CHOICES, SHAPED, VALUES], ids=["choices", "shaped", "values"])
-def test_what_a_text_waits_for(texts: dict[str, str]) -> None:
-    assert {text: said(text) for text in texts} == texts
+def test_alternative_unresolved_and_free_text_dependencies_are_parsed_as_expected(
+    texts: dict[str, str],
+) -> None:
+    assert {text: summarize_links(text) for text in texts} == texts
 
 
-def test_what_waits_for_the_item_and_names_none_is_unread_after_a_colon() -> None:
-    assert {text: said(text) for text in WAITING} == WAITING
+def test_unknown_reference_after_blocks_label_is_reported_as_unresolved() -> None:
+    assert {text: summarize_links(text) for text in WAITING} == WAITING
 
 
-def test_a_dependency_may_be_wrapped_across_two_lines() -> None:
-    assert {text: said(text) for text in WRAPPED} == WRAPPED
+def test_dependency_phrase_wrapped_across_lines_is_parsed() -> None:
+    assert {text: summarize_links(text) for text in WRAPPED} == WRAPPED
 
 
-def test_a_label_may_say_that_there_is_nothing() -> None:
+def test_depends_on_label_with_value_like_none_yields_no_dependency() -> None:
     values = (*NONE, "sans objet", "<!-- a number -->", "~~#5~~")
 
-    assert [one for one in values if said(f"Depends-On: {one}")] == []
+    assert [value for value in values if summarize_links(f"Depends-On: {value}")] == []
 
 
-def test_the_authors_own_note_counts_in_a_description_only() -> None:
+def test_dependency_in_leading_blockquote_or_alert_counts_only_in_description() -> None:
     first, alert = "> Needs #1\n\nWhy.", "Why.\n\n> [!NOTE]\n> Needs #1\n> > Needs #2"
 
-    assert said(first, description=True) == said(alert, description=True) == "depends-on #1"
-    assert said(first) == said(alert) == ""
-    assert said("Ada says:\n\n> Needs #1", description=True) == ""
-    assert said("> Needs #1\n\n_Originally posted by @ada_", description=True) == ""
+    assert (
+        summarize_links(first, description=True)
+        == summarize_links(alert, description=True)
+        == "depends-on #1"
+    )
+    assert summarize_links(first) == summarize_links(alert) == ""
+    assert summarize_links("Ada says:\n\n> Needs #1", description=True) == ""
+    assert summarize_links("> Needs #1\n\n_Originally posted by @ada_", description=True) == ""
     assert parse_commands(parse_markdown("> [!NOTE]\n> /ecos status"), GRAMMAR) == ()
 
 
@@ -179,16 +185,16 @@ PIECES = ("#", "1", "0", "!", "AB", "-", "gear", "PR", " ", "*", "_", "`", "/", 
 
 
 @given(st.lists(st.sampled_from(PIECES), max_size=6).map("".join))
-def test_a_text_that_may_not_refer_has_nothing_shaped(value: str) -> None:
+def test_reference_prefilter_never_rejects_text_that_contains_a_reference(value: str) -> None:
     text = f"Depends-On: {value}"
     found = read_links(parse_markdown(text), GRAMMAR)
 
     assert may_contain_reference(text, GRAMMAR) or not (
-        found.claims or any(one.shaped for one in found.unread)
+        found.claims or any(unread.shaped for unread in found.unread)
     )
 
 
-def test_most_texts_do_not_refer() -> None:
+def test_reference_prefilter_rejects_plain_prose_and_accepts_reference_lookalikes() -> None:
     assert not may_contain_reference("## Plan\nIt needs 2 reviews, and Python 3!", GRAMMAR)
     assert [
         text for text in SHAPED if SHAPED[text] and not may_contain_reference(text, GRAMMAR)

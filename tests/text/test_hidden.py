@@ -1,4 +1,4 @@
-"""What agents get of a text: all that people see, and nothing else."""
+"""Tests that the text which agents get contains everything that people see on GitHub, and nothing that is hidden."""
 
 import pytest
 
@@ -30,7 +30,7 @@ SCOTLAND = "\U0001f3f4\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e00
     ],
     ids=lambda text: ascii(text[:30]),
 )
-def test_what_people_do_not_see_is_removed(source: str, visible: str) -> None:
+def test_html_comments_and_invisible_characters_are_stripped(source: str, visible: str) -> None:
     assert strip_hidden_text(source) == visible
 
 
@@ -46,7 +46,7 @@ def test_what_people_do_not_see_is_removed(source: str, visible: str) -> None:
     ],
     ids=range(6),
 )
-def test_code_emoji_and_other_languages_stay(source: str) -> None:
+def test_stripping_hidden_text_preserves_code_emoji_and_non_latin_scripts(source: str) -> None:
     assert strip_hidden_text(source) == source
 
 
@@ -60,5 +60,5 @@ def test_code_emoji_and_other_languages_stay(source: str) -> None:
         ("```\n> a\n```\nb > c", "```\n> a\n```\nb > c"),
     ],
 )
-def test_quotes_are_marked(source: str, marked: str) -> None:
+def test_blockquotes_get_a_quotation_marker(source: str, marked: str) -> None:
     assert mark_block_quotes(source) == marked.replace("M", QUOTE_MARK)

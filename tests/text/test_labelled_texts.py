@@ -1,4 +1,4 @@
-"""What texts state, held to labels; and that it does not depend on what stands around a text."""
+"""Tests of link parsing against hand-labelled texts, also when other Markdown surrounds them."""
 
 from collections.abc import Callable
 
@@ -6,17 +6,25 @@ import pytest
 
 from tests.conftest import LONG
 from tests.data_folders import OWN_DATA
-from tests.text.judge import FOLDER, GRAMMAR, Labelled, labelled, score
+from tests.text.judge import (
+    GRAMMAR,
+    LABELLED_FOLDER,
+    LabelledText,
+    count_typed_links,
+    load_labelled_texts,
+)
 from tests.text.statements import find_links
 
 STORY = OWN_DATA / "labelled-texts.yml"
-TEXTS = [one for path in sorted(FOLDER.glob("*.yaml")) for one in labelled(path)]
+TEXTS = [
+    text for path in sorted(LABELLED_FOLDER.glob("*.yaml")) for text in load_labelled_texts(path)
+]
 
 
-def test_typed_links_are_right_and_few_are_lost(
+def test_link_parser_meets_precision_and_recall_targets_on_labelled_texts(
     record_property: Callable[[str, object], None],
 ) -> None:
-    right, found, wanted = score(TEXTS)
+    right, found, wanted = count_typed_links(TEXTS)
     record_property(
         "labelled texts: typed links",
         f"precision {right / found:.3f}, recall {right / wanted:.3f}, {wanted} labels",
@@ -26,15 +34,17 @@ def test_typed_links_are_right_and_few_are_lost(
     assert right / wanted >= 0.94
 
 
-def test_labelled_guesses_are_offered() -> None:
-    guesses = [(one, link) for one in TEXTS for link in one.links if link.startswith("maybe")]
+def test_links_labelled_as_uncertain_are_parsed_as_guesses() -> None:
+    guesses = [
+        (sample, link) for sample in TEXTS for link in sample.links if link.startswith("maybe")
+    ]
 
     assert guesses
-    assert [one.text for one, link in guesses if link not in one.found()] == []
+    assert [sample.text for sample, link in guesses if link not in sample.parse_links()] == []
 
 
-def test_texts_of_a_story_are_judged_as_well() -> None:
-    right, found, wanted = score([*labelled(STORY)])
+def test_link_parser_meets_precision_and_recall_targets_on_conformance_story() -> None:
+    right, found, wanted = count_typed_links([*load_labelled_texts(STORY)])
 
     assert right / found >= 0.98
     assert right / wanted >= 0.95
@@ -58,22 +68,24 @@ GOES = {
 
 
 @pytest.mark.parametrize("around", STAYS)
-def test_what_stands_around_a_text_changes_nothing(around: str) -> None:
-    for one in TEXTS[:: 4 if LONG else 16]:
-        assert found_in(one, STAYS[around].format(one.text)) == one.found(), one.text
+def test_surrounding_markdown_does_not_change_parsed_links(around: str) -> None:
+    for sample in TEXTS[:: 4 if LONG else 16]:
+        assert found_in(sample, STAYS[around].format(sample.text)) == sample.parse_links(), (
+            sample.text
+        )
 
 
 @pytest.mark.parametrize("around", GOES)
-def test_what_is_no_words_of_the_writer_states_nothing(around: str) -> None:
-    for one in TEXTS[::4]:
-        if "-->" not in one.text and "<pre" not in one.text:
-            assert not find_links(GOES[around].format(one.text), GRAMMAR), one.text
+def test_text_in_code_block_or_html_comment_yields_no_links(around: str) -> None:
+    for sample in TEXTS[::4]:
+        if "-->" not in sample.text and "<pre" not in sample.text:
+            assert not find_links(GOES[around].format(sample.text), GRAMMAR), sample.text
 
 
-def test_a_quotation_states_nothing() -> None:
-    for one in TEXTS[::4]:
-        assert not find_links(quoted(one.text), GRAMMAR), one.text
+def test_text_in_blockquote_yields_no_links() -> None:
+    for sample in TEXTS[::4]:
+        assert not find_links(quoted(sample.text), GRAMMAR), sample.text
 
 
-def found_in(one: Labelled, text: str) -> frozenset[str]:
-    return Labelled(one.group, one.where, text, one.links).found()
+def found_in(sample: LabelledText, text: str) -> frozenset[str]:
+    return LabelledText(sample.group, sample.where, text, sample.links).parse_links()

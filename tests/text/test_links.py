@@ -1,4 +1,6 @@
-"""What the real master issue says, and how much of it is kept as evidence."""
+"""Tests of the links that are parsed from the real master issue and from small examples, and of their
+evidence spans.
+"""
 
 from pathlib import Path
 
@@ -42,7 +44,9 @@ def test_the_master_issue_states_four_typed_links_and_no_command(ecosystem: Path
     assert parse_commands(document, GRAMMAR) == ()
 
 
-def test_an_encoding_broken_twice_loses_one_relation_and_no_link(ecosystem: Path) -> None:
+def test_garbled_encoding_of_master_issue_loses_one_relation_type_but_no_link(
+    ecosystem: Path,
+) -> None:
     document = parse_markdown((ecosystem / "wazaa-29-as-received.txt").read_text("utf-8"))
 
     assert others(find_links(document, GRAMMAR)) == [
@@ -54,7 +58,7 @@ def test_an_encoding_broken_twice_loses_one_relation_and_no_link(ecosystem: Path
     assert parse_commands(document, GRAMMAR) == ()
 
 
-def test_evidence_is_the_label_and_the_item_or_the_item_alone_or_its_beginning() -> None:
+def test_link_evidence_span_shrinks_to_fit_length_limit() -> None:
     source = f"Uses #1 ({'x' * 110}), #2 [{'y' * 130}](https://github.com/octo/docs/issues/3)"
 
     first, second, third = find_links(source, GRAMMAR)
@@ -65,13 +69,13 @@ def test_evidence_is_the_label_and_the_item_or_the_item_alone_or_its_beginning()
     assert {first.relation, second.relation, third.relation} == {Relation.USES}
 
 
-def test_a_long_remark_ends_the_list_of_items() -> None:
+def test_relation_does_not_extend_to_reference_after_long_parenthetical() -> None:
     first, second = find_links(f"Uses #1 ({'x' * 250}), #2", GRAMMAR)
 
     assert (first.relation, second.relation) == (Relation.USES, Relation.RELATES)
 
 
-def test_mentions_are_equal_if_they_name_alike_wherever_they_stand() -> None:
+def test_mention_equality_ignores_position_in_text() -> None:
     first = parse_reference("#3", 0, GRAMMAR)
     second = parse_reference("#3", 3, GRAMMAR)
 
@@ -79,7 +83,7 @@ def test_mentions_are_equal_if_they_name_alike_wherever_they_stand() -> None:
     assert (first and first.start, second and second.start) == (0, 3)
 
 
-def test_a_short_name_may_have_accents() -> None:
+def test_repository_alias_with_accents_is_recognized() -> None:
     own = build_grammar(aliases=("café",))
 
     assert others(find_links("Blocked by Café#1, voilà #2, octo/é#3", own)) == [
@@ -88,7 +92,7 @@ def test_a_short_name_may_have_accents() -> None:
     ]
 
 
-def test_a_host_of_ones_own_replaces_github_com() -> None:
+def test_only_urls_of_configured_github_host_are_parsed_as_links() -> None:
     own = build_grammar(hosts=("git.example:8443",))
     source = "https://git.example:8443/o/r/issues/1 https://github.com/o/r/issues/2"
 
@@ -104,15 +108,16 @@ def test_a_host_of_ones_own_replaces_github_com() -> None:
         "Fixes #5, a duplicate of #6",
     ],
 )
-def test_what_is_said_of_another_item_is_not_said_of_this_one(text: str) -> None:
-    (last,) = [one for one in find_links(text, GRAMMAR) if one.mention.number == 6]
+def test_relation_in_clause_about_another_issue_is_parsed_as_plain_mention(text: str) -> None:
+    (last,) = [claim for claim in find_links(text, GRAMMAR) if claim.mention.number == 6]
 
     assert last.relation is Relation.RELATES
 
 
-def test_a_comma_alone_adds_another_relation_of_this_item() -> None:
+def test_comma_separated_relations_both_apply_to_current_issue() -> None:
     found = {
-        one.mention.number: one.relation for one in find_links("Part of #5, blocked by #6", GRAMMAR)
+        claim.mention.number: claim.relation
+        for claim in find_links("Part of #5, blocked by #6", GRAMMAR)
     }
 
     assert found == {5: Relation.PART_OF, 6: Relation.DEPENDS_ON}

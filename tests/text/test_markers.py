@@ -1,4 +1,4 @@
-"""No character of a text is taken for one of the markers that the readers use."""
+"""Tests that no character of a text can be mistaken for one of the parser's internal sentinel characters."""
 
 import sys
 import unicodedata
@@ -29,11 +29,13 @@ def links(text: str) -> list[tuple[Relation, int]]:
         ("| a | b |\n|---|---|\n| Blocked by | #3 §4 |", [(Relation.DEPENDS_ON, 3)]),
     ],
 )
-def test_a_section_sign_is_no_item(text: str, expected: list[tuple[Relation, int]]) -> None:
+def test_section_sign_is_not_parsed_as_issue_reference(
+    text: str, expected: list[tuple[Relation, int]]
+) -> None:
     assert links(text) == expected
 
 
-def test_no_character_is_or_is_folded_into_a_marker_among_the_words() -> None:
+def test_tokenizer_never_turns_input_characters_into_internal_sentinels() -> None:
     markers = {ITEM, NEW_LINE}
     changed = "".join(filter(unicodedata.decomposition, map(chr, range(sys.maxunicode + 1))))
 
@@ -45,7 +47,9 @@ def test_no_character_is_or_is_folded_into_a_marker_among_the_words() -> None:
 
 @pytest.mark.parametrize("sign", ["\x00", "\x01", "\x02"])
 @pytest.mark.parametrize("form", ["a{}b", "# a{}b", "| a{}b |\n|---|", "<div>a{}b", "*a*{}b"])
-def test_a_control_character_is_no_marker_in_a_line(sign: str, form: str) -> None:
+def test_control_characters_used_as_parser_sentinels_are_replaced_in_input(
+    sign: str, form: str
+) -> None:
     (line,) = parse_markdown(form.format(sign)).lines
 
     assert sign in PIECE_PLACEHOLDERS.values()

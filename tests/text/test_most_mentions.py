@@ -24,11 +24,11 @@ ADDRESSES = ("https://github.com/a/b/", "issues", "pull", "[x](", ")", '<a href=
         "[x](https://github.com/a/b/issues/&#x31;)",
     ],
 )
-def test_each_way_to_name_an_item_counts(text: str) -> None:
+def test_mention_upper_bound_counts_every_reference_syntax(text: str) -> None:
     assert len(find_links(text, GRAMMAR)) == 1 <= count_possible_mentions(text)
 
 
-def test_headings_colours_and_other_addresses_do_not() -> None:
+def test_mention_upper_bound_ignores_headings_colours_and_unrelated_urls() -> None:
     assert (
         count_possible_mentions(
             "# Plan\n#fff, #0, a-1, https://example.org/v/1, @anna & /ecos help"
@@ -39,5 +39,7 @@ def test_headings_colours_and_other_addresses_do_not() -> None:
 
 @settings(max_examples=10 * settings().max_examples)
 @given(st.lists(st.sampled_from(PIECES + ADDRESSES), max_size=10).map("".join))
-def test_no_text_names_more(text: str) -> None:
-    assert len({one.mention for one in find_links(text, GRAMMAR)}) <= count_possible_mentions(text)
+def test_parsed_mentions_never_exceed_mention_upper_bound(text: str) -> None:
+    assert len({claim.mention for claim in find_links(text, GRAMMAR)}) <= count_possible_mentions(
+        text
+    )

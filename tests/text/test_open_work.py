@@ -30,7 +30,7 @@ from bot.text.relations import build_grammar
         ("The kettle that we sell heats its water in two steps:\n- a slow one,\n- a fast one.", []),
     ],
 )
-def test_open_work(plan, expected):
+def test_only_unfinished_steps_and_unticked_tasks_of_plan_are_open_work(plan, expected):
     entries = read_outline(parse_markdown(plan), build_grammar()).entries
     unfinished = (entry for entry in entries if not entry.finished)
 

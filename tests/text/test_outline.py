@@ -1,4 +1,6 @@
-"""What of a plan is planned: its words, ticks, places and names, in English and French."""
+"""Tests of the outline that is parsed from a plan in English or French: its entries' text, ticks, nesting and
+references.
+"""
 
 import pytest
 
@@ -65,7 +67,7 @@ Plus tard
 """
 
 
-def test_a_plan_in_english() -> None:
+def test_english_plan_is_parsed_into_headings_tasks_and_references() -> None:
     assert rows(ENGLISH) == [
         ("heading", "Storage", None, [], None),
         ("reference", "Why we do it. See also FLUENCE#3.", None, [3], 0),
@@ -78,7 +80,7 @@ def test_a_plan_in_english() -> None:
     ]
 
 
-def test_a_plan_in_french_is_read_alike() -> None:
+def test_french_plan_has_same_outline_as_english_plan() -> None:
     shape = [(kind, ticked, numbers, under) for kind, _, ticked, numbers, under in rows(FRENCH)]
 
     assert shape == [
@@ -87,14 +89,14 @@ def test_a_plan_in_french_is_read_alike() -> None:
     assert entries(FRENCH)[3].words == "Écrire le journal (FLUENCE#12)"
 
 
-def test_a_task_stands_in_the_task_around_it() -> None:
+def test_nested_task_has_enclosing_task_as_parent() -> None:
     source = "# Plan\n- [ ] Agreement\n  - [x] Leases\n  - [ ] Votes\n- [ ] Storage"
 
     assert [each.under for each in entries(source)] == [None, 0, 1, 1, 0]
 
 
 @pytest.mark.parametrize("source", ["Blocked by FLUENCE#1", "Part of WAZAA#1", "Dépend de #4"])
-def test_a_line_that_tells_what_the_whole_plan_waits_for_plans_nothing(source: str) -> None:
+def test_blocked_by_or_part_of_line_yields_no_outline_entry(source: str) -> None:
     assert entries(source) == ()
 
 
@@ -108,7 +110,7 @@ def test_a_line_that_tells_what_the_whole_plan_waits_for_plans_nothing(source: s
         ("- [ ] " + "long " * 40, "long " * 15 + "long…"),
     ],
 )
-def test_words_are_what_is_seen(source: str, words: str) -> None:
+def test_outline_entry_text_is_stripped_of_markup_and_truncated(source: str, words: str) -> None:
     assert [each.words for each in entries(source)] == [words]
 
 
@@ -126,7 +128,7 @@ def test_words_are_what_is_seen(source: str, words: str) -> None:
         "| a | b |\n|-|-|\n| c | d |",
     ],
 )
-def test_what_plans_nothing(source: str) -> None:
+def test_code_quotes_commands_and_plain_text_yield_no_outline_entries(source: str) -> None:
     assert entries(source) == ()
 
 
@@ -143,13 +145,15 @@ def test_what_plans_nothing(source: str) -> None:
         ("unblocks FLUENCE#1", [1]),
     ],
 )
-def test_what_a_task_waits_for_is_not_its_work(words: str, numbers: list[int]) -> None:
+def test_blockers_named_in_task_are_not_counted_as_its_issues(
+    words: str, numbers: list[int]
+) -> None:
     ((_, _, _, found, _),) = rows(f"- [ ] {words}")
 
     assert found == numbers
 
 
-def test_lines_go_on_the_innermost_task_that_they_stand_in() -> None:
+def test_nested_references_attach_to_innermost_enclosing_task() -> None:
     source = "- [ ] a\n  - [ ] b\n    - #1\n  - #2\n\n  #3\n- #4\n\n#5"
 
     assert [(words, numbers) for _, words, _, numbers, _ in rows(source)] == [
@@ -160,7 +164,7 @@ def test_lines_go_on_the_innermost_task_that_they_stand_in() -> None:
     ]
 
 
-def test_a_heading_stands_under_the_next_higher_one() -> None:
+def test_heading_has_nearest_higher_level_heading_as_parent() -> None:
     source = "One\n===\n### deep\n## two\nTwo\n---\n# other\n- [ ] task"
 
     assert [(words, under) for _, words, _, _, under in rows(source)] == [
@@ -173,7 +177,7 @@ def test_a_heading_stands_under_the_next_higher_one() -> None:
     ]
 
 
-def test_an_entry_stands_where_it_was_written() -> None:
+def test_outline_entry_offsets_point_into_source_text() -> None:
     source = "# A\r\n\r\n- [ ] *b* #1\r\n"
 
     assert [source[each.start : each.end] for each in entries(source)] == ["A", "*b* #1"]

@@ -1,9 +1,9 @@
-"""Plain ways to name a parent or a blocker are statements, and words that only look like them are not."""
+"""Tests that ordinary sentences which name a parent or a blocker are parsed as links, and that lookalikes are not."""
 
 import pytest
 
 from bot.orchestrator.inputs.text_parsing import parse_content
-from tests.text.spelt import GRAMMAR, said
+from tests.text.spelt import GRAMMAR, summarize_links
 
 ADDRESS = "https://github.com/o/gear/issues/1"
 
@@ -43,20 +43,20 @@ ADDRESS = "https://github.com/o/gear/issues/1"
         "Lié à #1 (ticket parent)",
     ],
 )
-def test_sentence_that_names_the_parent_states_part_of(text: str) -> None:
-    assert said(text) == "part-of #1"
+def test_sentence_naming_parent_issue_is_parsed_as_part_of_link(text: str) -> None:
+    assert summarize_links(text) == "part-of #1"
 
 
 @pytest.mark.parametrize(
     "text",
     ["Parent of #1, #2.", "This is the parent issue for #1 and #2", "Ticket parent de #1 et #2."],
 )
-def test_sentence_that_names_the_children_states_parts(text: str) -> None:
-    assert said(text) == "#1 part-of, #2 part-of"
+def test_parent_of_sentence_makes_named_issues_parts(text: str) -> None:
+    assert summarize_links(text) == "#1 part-of, #2 part-of"
 
 
-def test_parent_mark_in_a_list_of_items_counts_only_for_its_item() -> None:
-    assert said("Related: #2, #1 (parent), #3 (the form)") == "#2, part-of #1, #3"
+def test_parent_annotation_in_reference_list_applies_only_to_its_own_reference() -> None:
+    assert summarize_links("Related: #2, #1 (parent), #3 (the form)") == "#2, part-of #1, #3"
 
 
 @pytest.mark.parametrize(
@@ -90,7 +90,7 @@ def test_parent_mark_in_a_list_of_items_counts_only_for_its_item() -> None:
         f"Uses [a trick]({ADDRESS}#issuecomment-5)",
     ],
 )
-def test_words_that_only_cite_an_item_state_nothing(text: str) -> None:
+def test_sentence_that_merely_cites_an_issue_is_parsed_as_plain_mention(text: str) -> None:
     assert {claim.relation for claim in parse_content(text, GRAMMAR, plan=False).claims} == {
         "relates"
     }
@@ -115,7 +115,9 @@ def test_words_that_only_cite_an_item_state_nothing(text: str) -> None:
         "On ne peut pas commencer sans ces tâches :",
     ],
 )
-def test_list_under_blocked_by_counts_after_any_sentence(label: str, sentence: str) -> None:
+def test_list_under_blocked_by_heading_yields_blockers_despite_intro_sentence(
+    label: str, sentence: str
+) -> None:
     reading = parse_content(f"{label}\n\n{sentence}\n\n- #1\n- [ ] #2 Rates", GRAMMAR, plan=True)
 
     assert [claim.mention.number for claim in reading.claims if claim.is_dependency] == [1, 2]
@@ -138,8 +140,10 @@ def test_list_under_blocked_by_counts_after_any_sentence(label: str, sentence: s
         ("Any one of them will do:\n- #2", "depends-on #2/a, depends-on #1/a"),
     ],
 )
-def test_label_or_denial_under_blocked_by_decides_its_list(lines: str, expected: str) -> None:
-    assert said(f"## Blocked by\n{lines}\n- #1") == expected
+def test_label_or_negation_under_blocked_by_heading_overrides_relation_of_list(
+    lines: str, expected: str
+) -> None:
+    assert summarize_links(f"## Blocked by\n{lines}\n- #1") == expected
 
 
 @pytest.mark.parametrize("heading", ["Dependencies", "Blocked by", "Dépendances"])
@@ -157,31 +161,37 @@ def test_label_or_denial_under_blocked_by_decides_its_list(lines: str, expected:
         ("Payments: #1", "depends-on #1"),
     ],
 )
-def test_own_label_of_an_entry_beats_its_heading(heading: str, entry: str, expected: str) -> None:
-    assert said(f"## {heading}\n- {entry}") == expected
+def test_relation_label_of_list_entry_overrides_its_heading(
+    heading: str, entry: str, expected: str
+) -> None:
+    assert summarize_links(f"## {heading}\n- {entry}") == expected
 
 
-def test_remark_after_a_sub_issue_leaves_it_a_part() -> None:
-    assert said("## Sub-issues\n- #1: implements this") == "#1 part-of"
+def test_listed_sub_issue_with_trailing_remark_is_still_parsed_as_part() -> None:
+    assert summarize_links("## Sub-issues\n- #1: implements this") == "#1 part-of"
 
 
-def test_unknown_relation_under_dependencies_is_only_a_guess() -> None:
-    assert said("## Dependencies\n- Shared with: #1") == "depends-on? #1"
+def test_unknown_relation_under_dependencies_heading_is_only_a_guessed_dependency() -> None:
+    assert summarize_links("## Dependencies\n- Shared with: #1") == "depends-on? #1"
 
 
 @pytest.mark.parametrize(
     "phrase", ["Uses", "Uses:", "Utilise", "Implemented by", "Fixed in", "Includes", "Wait for"]
 )
-def test_link_with_other_words_states_the_same_as_a_number(phrase: str) -> None:
-    assert said(f"{phrase} [the schema]({ADDRESS})") == said(f"{phrase} gear#1") != "gear#1"
+def test_markdown_link_to_issue_yields_same_relation_as_issue_number(phrase: str) -> None:
+    assert (
+        summarize_links(f"{phrase} [the schema]({ADDRESS})")
+        == summarize_links(f"{phrase} gear#1")
+        != "gear#1"
+    )
 
 
 @pytest.mark.parametrize(
     "text",
     ["Do this after #1.", "Start it after #1.", "Add a cache. Please do this once #1 is merged."],
 )
-def test_instruction_to_do_this_after_an_item_is_a_dependency(text):
-    assert said(text) == said("Depends on #1.")
+def test_do_this_after_issue_instruction_is_parsed_as_dependency(text):
+    assert summarize_links(text) == summarize_links("Depends on #1.")
 
 
 @pytest.mark.parametrize(
@@ -193,5 +203,5 @@ def test_instruction_to_do_this_after_an_item_is_a_dependency(text):
         "It crashes if you do this after #1.",
     ],
 )
-def test_report_of_what_happens_after_an_item_is_no_dependency(text):
-    assert said(text) != said("Depends on #1.")
+def test_description_of_what_happens_after_an_issue_is_not_parsed_as_dependency(text):
+    assert summarize_links(text) != summarize_links("Depends on #1.")

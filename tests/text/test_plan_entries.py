@@ -1,4 +1,6 @@
-"""Which lines of a description are work, which items they stand for, and what they wait for."""
+"""Tests of which lines of a description are parsed as plan entries, and of the issues and prerequisites of
+each entry.
+"""
 
 import pytest
 
@@ -11,8 +13,11 @@ def work(source: str) -> str:
     """Each entry as its numbers, then ``<`` and those that it requires; ``?`` if it counts in master issues only."""
     outline = parse_content(source, build_grammar(), plan=True).outline
     return " ".join(
-        ("+".join(str(one.number) for one in entry.stands) or ("goal" if entry.goal else "box"))
-        + "".join(f"<{one.number}" for one in entry.requires)
+        (
+            "+".join(str(mention.number) for mention in entry.stands)
+            or ("goal" if entry.goal else "box")
+        )
+        + "".join(f"<{mention.number}" for mention in entry.requires)
         + "?" * (entry.counts is CountsAsWork.IN_MASTERS)
         for entry in (outline.entries if outline else ())
     )
@@ -20,7 +25,11 @@ def work(source: str) -> str:
 
 def typed(source: str) -> list[str]:
     claims = parse_content(source, build_grammar(), plan=True).claims
-    return [f"{one.relation} {one.mention.number}" for one in claims if one.relation != "relates"]
+    return [
+        f"{claim.relation} {claim.mention.number}"
+        for claim in claims
+        if claim.relation != "relates"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -63,7 +72,9 @@ def typed(source: str) -> list[str]:
         ("I have read the pinned issue #1", ""),
     ],
 )
-def test_an_entry_of_a_checklist(entry: str, found: str) -> None:
+def test_checklist_entry_is_parsed_into_its_issues_and_prerequisites(
+    entry: str, found: str
+) -> None:
     assert work(f"- [ ] {entry}") == found
 
 
@@ -118,7 +129,9 @@ def test_an_entry_of_a_checklist(entry: str, found: str) -> None:
         ("## Related\n| Issue | Why |\n|-|-|\n| #1 | x |", ""),
     ],
 )
-def test_lists_and_tables(source: str, found: str) -> None:
+def test_lists_and_tables_become_plan_entries_depending_on_their_heading(
+    source: str, found: str
+) -> None:
     assert work(source) == found
 
 
@@ -139,7 +152,7 @@ def test_lists_and_tables(source: str, found: str) -> None:
         ("| # | Cut | Remarks |\n|-|-|-|\n| 2 | a | |\n| 3 | b | depends on #2 |", []),
     ],
 )
-def test_what_an_entry_says_of_its_work_is_no_link_of_the_plan(
+def test_relation_stated_inside_plan_entry_is_not_a_link_of_the_plan_issue(
     source: str, links: list[str]
 ) -> None:
     assert typed(source) == links
@@ -166,7 +179,7 @@ def test_what_an_entry_says_of_its_work_is_no_link_of_the_plan(
         "## Quality gates",
     ],
 )
-def test_boxes_under_a_heading_of_criteria_are_no_work(heading):
+def test_checkboxes_under_acceptance_criteria_heading_are_criteria_not_tasks(heading):
     source = f"{heading}\n- [x] #1 It is fast\n- [ ] #2 It fits\n## Input validation\n- [ ] #7"
     reading = parse_content(source, build_grammar(), plan=True)
     assert [criterion.ticked for criterion in reading.outline.criteria] == [True, False]
@@ -195,12 +208,12 @@ def test_boxes_under_a_heading_of_criteria_are_no_work(heading):
         ("## Birds\n| Finding | Caught |\n|-|-|\n| #1 | no |", False),
     ],
 )
-def test_list_that_only_cites_items_is_no_sign_of_a_plan(source, is_plan):
+def test_list_that_merely_cites_issues_does_not_mark_text_as_plan(source, is_plan):
     (entry,) = parse_content(source, build_grammar(), plan=True).outline.entries
     assert entry.citing is not is_plan
 
 
-def test_box_that_lists_an_issue_is_work_also_under_validation():
+def test_checkbox_listing_an_issue_counts_as_task_even_under_validation_heading():
     assert work("## Validation\n- [ ] #7\n- [ ] #8 Load test\n- [ ] #9 is closed") == "7 8"
 
 
@@ -212,10 +225,10 @@ def test_box_that_lists_an_issue_is_work_also_under_validation():
         "## Blocked by\nThe review.\n\nRelated issues, for context only:\n- #7",
     ],
 )
-def test_line_about_other_items_states_no_link(source):
+def test_line_about_other_issues_yields_no_typed_link_for_current_issue(source):
     assert typed(source) == []
 
 
-def test_scope_has_goals_only_beside_items():
+def test_plain_bullets_under_scope_heading_are_goals_only_if_list_also_names_issues():
     assert work("## Scope\n- Mail (#1)\n- SMS") == "1? goal?"
     assert work("## Scope\n- Tracking only\n## Tasks\n- #1") == "1"

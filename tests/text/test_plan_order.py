@@ -109,7 +109,7 @@ def read_pairs(source):
         ("```mermaid\ngraph LR\n A[Store cards] --> B[Sell cards]\n```", "11>12"),
     ],
 )
-def test_arrows_and_words_order_the_entries(words, pairs, newline):
+def test_arrows_phrases_and_diagrams_define_order_of_plan_entries(words, pairs, newline):
     assert read_pairs((PLAN + words).replace("\n", newline)) == pairs
 
 
@@ -140,7 +140,7 @@ def test_arrows_and_words_order_the_entries(words, pairs, newline):
         "```mermaid\nsequenceDiagram\n G1-->G2: hello\n```",
     ],
 )
-def test_other_words_about_entries_state_no_order(words):
+def test_negated_ambiguous_or_quoted_text_defines_no_order_of_plan_entries(words):
     assert read_pairs(PLAN + words) == ""
 
 
@@ -201,5 +201,5 @@ def test_phase_that_states_an_order_waits_for_the_whole_earlier_phase(above, bes
         ("### D'abord\n- [ ] #11\n- [ ] #12\n### Ensuite\n- [ ] #13", "11>13 12>13"),
     ],
 )
-def test_list_has_an_order_only_if_it_says_so(source, pairs):
+def test_task_list_is_ordered_only_if_text_states_an_order(source, pairs):
     assert read_pairs(source) == pairs

@@ -1,4 +1,4 @@
-"""Which paths are taken for plans."""
+"""Tests of which file paths in a repository are recognized as plan documents."""
 
 from bot.text.plan.paths import is_plan_path
 
@@ -53,9 +53,9 @@ PRD/clear\x1b[2J.md
 """
 
 
-def test_plans_are_found():
+def test_prd_roadmap_and_task_file_paths_are_recognized_as_plans():
     assert [path for path in PLANS.strip().splitlines() if not is_plan_path(path)] == []
 
 
-def test_templates_archives_indexes_and_decisions_are_left_out():
+def test_template_archive_index_and_adr_paths_are_not_recognized_as_plans():
     assert [path for path in OTHERS.strip().splitlines() if is_plan_path(path)] == []

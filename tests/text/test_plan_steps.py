@@ -1,4 +1,4 @@
-"""Work without checkboxes, and what a plan says of itself."""
+"""Tests of parsing plan documents: steps without checkboxes, acceptance criteria, and dependencies on other plans."""
 
 import pytest
 
@@ -62,11 +62,13 @@ def count(source):
     ],
 )
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
-def test_work_and_criteria(source, counts, newline):
+def test_done_steps_total_steps_and_criteria_are_counted_in_each_plan_format(
+    source, counts, newline
+):
     assert count(source.replace("\n", newline)) == counts
 
 
-def test_numbers_of_own_sections_are_no_items():
+def test_numbers_of_plans_own_headings_are_not_parsed_as_issue_references():
     source = (
         "## Issue #1: Saw\n- [ ] Issue #1 is sawn\n## Issue #2: Sand\n- [ ] Sand (after Issue #1)"
     )
@@ -93,7 +95,7 @@ def test_numbers_of_own_sections_are_no_items():
         ("| EPIC | Dépendances |\n|-|-|\n| EPIC-01 | |\n| EPIC-02 | EPIC-01 |", []),
     ],
 )
-def test_plans_that_a_text_waits_for(source, plans):
+def test_dependencies_on_other_plan_documents_are_extracted(source, plans):
     assert find_awaited_plans(source) == plans
 
 
@@ -108,5 +110,5 @@ def test_plans_that_a_text_waits_for(source, plans):
         ("", False),
     ],
 )
-def test_what_is_a_plan(source, expected):
+def test_checklists_and_prds_are_plans_but_readmes_templates_and_adrs_are_not(source, expected):
     assert is_plan(source) is expected

@@ -1,4 +1,4 @@
-"""The issues that titles and branch names of pull requests claim."""
+"""Tests of finding the issue that a pull request works on from its title or its branch name."""
 
 import pytest
 
@@ -34,7 +34,7 @@ def claimed_by(title: str) -> list[int]:
         "Arrondir les totaux (ticket #3)",
     ],
 )
-def test_title_that_names_an_issue_claims_it(title: str) -> None:
+def test_pull_request_title_naming_an_issue_counts_as_work_on_that_issue(title: str) -> None:
     assert claimed_by(title) == [3]
 
 
@@ -58,7 +58,7 @@ def test_title_that_names_an_issue_claims_it(title: str) -> None:
         "Use the colour `#333`",
     ],
 )
-def test_title_that_only_cites_an_issue_claims_nothing(title: str) -> None:
+def test_pull_request_title_merely_citing_an_issue_does_not_count_as_work_on_it(title: str) -> None:
     assert claimed_by(title) == []
 
 
@@ -80,5 +80,7 @@ def test_title_that_only_cites_an_issue_claims_nothing(title: str) -> None:
         ("12-fix-404", 12),
     ],
 )
-def test_branch_name_gives_its_first_number_that_may_be_an_issue(branch: str, number: int) -> None:
+def test_first_plausible_issue_number_is_extracted_from_branch_name(
+    branch: str, number: int
+) -> None:
     assert find_issue_number_in_branch(branch) == number

@@ -1,4 +1,4 @@
-"""Offsets, bounds and places of the lines that a text offers."""
+"""Tests of the Markdown reader: the offsets, block types and nesting of its lines, and its size limits."""
 
 import pytest
 
@@ -25,11 +25,11 @@ def words(source: str) -> list[str]:
         ("a\n===\nb \\\n c", ["a", "b \\", "c"]),
     ],
 )
-def test_a_line_stands_where_it_was_written(source: str, lines: list[str]) -> None:
+def test_parsed_line_offsets_point_into_source_text(source: str, lines: list[str]) -> None:
     assert words(source) == lines
 
 
-def test_a_line_knows_its_block_and_depth() -> None:
+def test_parsed_line_records_its_block_type_and_nesting_depth() -> None:
     source = (
         "# a\n\nb\n\n- c\n\n  - d\n\n[^1]: e\n\n| f |\n|---|\n\n<details>\n\ng\n\n</details>\n\nh"
     )
@@ -46,7 +46,7 @@ def test_a_line_knows_its_block_and_depth() -> None:
     ]
 
 
-def test_what_is_read_and_what_only_stands_there() -> None:
+def test_inline_code_tags_escapes_and_images_become_placeholders_in_line_text() -> None:
     (line,) = parse_markdown("a **b** `c` \\# &nbsp;<i>d</i> ![e](f) [g](h)").lines
 
     assert line.text == "a b \x01 \x00  \x02d\x02 \x00 g"
@@ -60,14 +60,14 @@ def test_what_is_read_and_what_only_stands_there() -> None:
     ]
 
 
-def test_a_text_as_long_as_github_allows_is_read_whole() -> None:
+def test_text_of_github_maximum_length_is_parsed_completely() -> None:
     source = "words of some length, fifty of them in each line..\n" * 1285
 
     assert len(source) == 65_535
     assert parse_markdown(source).read_to == len(source)
 
 
-def test_a_longer_text_is_read_to_its_last_whole_line() -> None:
+def test_overlong_text_is_parsed_up_to_last_complete_line_within_limit() -> None:
     source = "x" * 60_000 + "\n" + "y" * 5_000 + "\n" + "z" * 5_000
 
     document = parse_markdown(source)
@@ -87,20 +87,20 @@ def test_a_longer_text_is_read_to_its_last_whole_line() -> None:
         ("[" * 60_000, 0),
     ],
 )
-def test_what_lies_beyond_a_bound_is_not_read(source: str, lines: int) -> None:
+def test_markdown_reader_stops_at_its_line_and_complexity_limits(source: str, lines: int) -> None:
     document = parse_markdown(source)
 
     assert len(document.lines) == lines
     assert document.read_to < len(source)
 
 
-def test_a_table_beyond_its_bound_is_read_as_lines() -> None:
+def test_oversized_table_is_parsed_as_paragraph_lines() -> None:
     wide = "|" * 0 + "a|" * 70 + "\n" + "-|" * 70 + "\n" + "b|c\n" * 60
 
     assert {line.block for line in parse_markdown(wide).lines} == {Block.PARAGRAPH}
 
 
-def test_a_reader_keeps_nothing_of_one_text_for_the_next() -> None:
+def test_markdown_reader_leaks_no_state_between_texts() -> None:
     parse_markdown("[x]: https://github.com/octo/docs/issues/3\n\n<details>\n\n> a")
 
     (line,) = parse_markdown("[x]").lines

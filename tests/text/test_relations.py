@@ -1,4 +1,4 @@
-"""The one table of relation words."""
+"""Tests of the table that maps keywords, such as "depends on", to relations."""
 
 import pytest
 
@@ -15,7 +15,7 @@ from bot.vocabulary import Relation
 from tests.text.statements import find_links
 
 
-def test_every_relation_has_words_and_each_word_means_one_thing() -> None:
+def test_every_relation_has_keywords_and_no_keyword_is_duplicated() -> None:
     said = [normalize_words(word) for _, _, words in RELATION_WORDS for word in words.split(",")]
 
     assert {relation for relation, _, _ in RELATION_WORDS} == set(Relation)
@@ -24,22 +24,22 @@ def test_every_relation_has_words_and_each_word_means_one_thing() -> None:
 
 
 @pytest.mark.parametrize("word", ["DÉPEND-DE", "de\u0301pend  de", "dépend\u00a0de", "Depend‑de"])
-def test_case_accents_and_hyphens_do_not_matter(word: str) -> None:
+def test_relation_keyword_normalization_ignores_case_accents_and_hyphens(word: str) -> None:
     assert normalize_words(word) == "depend de"
 
 
-def test_the_canonical_word_reads_back() -> None:
+def test_canonical_keyword_parses_back_to_its_relation_and_direction() -> None:
     for relation, inverse, _ in RELATION_WORDS:
         word = get_default_relation_words()[normalize_words(get_canonical_word(relation, inverse))]
         assert (word.relation, word.inverse) == (relation, inverse)
 
 
-def test_the_canonical_word_is_the_relations_own_name() -> None:
+def test_canonical_keyword_equals_relation_name() -> None:
     assert {get_canonical_word(relation, False) for relation in Relation} == set(Relation)
     assert get_canonical_word(Relation.RELATES, True) == "relates"
 
 
-def test_a_policy_adds_words_and_may_give_one_another_meaning() -> None:
+def test_policy_can_add_and_redefine_relation_keywords() -> None:
     extended = build_grammar(
         {"Hängt ab von": RelationWord(Relation.DEPENDS_ON), "uses": RelationWord(Relation.FEEDS)}
     )

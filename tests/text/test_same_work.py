@@ -30,5 +30,5 @@ from bot.text.same_work import measure_similarity, prepare_title
         ("T1 — Parser", "T2 — Parser errors", False),
     ],
 )
-def test_line_and_title_match_only_if_they_name_the_same_work(line, title, is_same):
+def test_plan_line_matches_issue_title_only_if_both_describe_same_task(line, title, is_same):
     assert bool(measure_similarity(prepare_title(line), prepare_title(title))) is is_same

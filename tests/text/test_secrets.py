@@ -58,7 +58,7 @@ def test_a_secret_in_a_variable_is_found_and_masked(name: str, value: str, secre
         "AWS_ACCESS_KEY_ID=AKIA" + "IOSFODNN7EXAMPLE",
     ],
 )
-def test_an_ordinary_setting_is_no_secret(setting: str) -> None:
+def test_ordinary_environment_variable_is_not_treated_as_secret(setting: str) -> None:
     name, _, value = setting.partition("=")
     assert SecretScanner(extract_secrets({name: value})).find(setting) == set()
 
@@ -73,22 +73,22 @@ def test_an_ordinary_setting_is_no_secret(setting: str) -> None:
     ],
     ids=lambda key: key[:6],
 )
-def test_an_unknown_key_of_a_well_known_form_is_masked(key: str) -> None:
+def test_unregistered_key_in_well_known_format_is_detected_and_masked(key: str) -> None:
     assert SecretScanner().find(f'a="{key}"') == {key}
     assert SecretScanner().find_given_values(key) == set()
     assert SecretScanner().mask(f"a\\n{key} b") == "a\\n*** b"
 
 
-def test_code_about_keys_has_no_secret() -> None:
+def test_key_prefixes_and_placeholders_in_source_code_are_not_flagged_as_secrets() -> None:
     code = f"startswith('{BEGIN}') {END} task-{NOISE} sk-fading-circle ghp_{'x' * 36}"
     assert SecretScanner([PEM.replace("q", "p")]).find(code) == set()
 
 
-def test_secrets_that_overlap_leave_no_rest() -> None:
+def test_overlapping_secrets_are_masked_completely() -> None:
     assert SecretScanner(["madeup4471", "4471902356q"]).mask(f"{VALUE}, {VALUE}") == "***, ***"
 
 
-def test_fingerprints_recognize_only_values_that_are_too_long_to_guess() -> None:
+def test_only_secrets_too_long_to_guess_are_fingerprinted_and_recognized() -> None:
     fingerprints = SecretScanner([VALUE, VALUE[:15]]).compute_fingerprints()
     assert len(fingerprints) == 1
     assert VALUE[-8:] not in str(fingerprints)

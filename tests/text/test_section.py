@@ -1,4 +1,7 @@
-"""A section comes and goes, and what people wrote around it stays as it was, byte for byte."""
+"""Tests of adding, replacing and removing the section that ecos maintains in an issue's body.
+
+The text that people wrote around the section must stay the same, byte for byte.
+"""
 
 import re
 from functools import reduce
@@ -52,7 +55,7 @@ def marked(content: str) -> str:
 
 
 @given(bodies, contents)
-def test_what_people_wrote_is_the_same_with_and_without(body: str, content: str) -> None:
+def test_adding_and_removing_section_preserves_user_text(body: str, content: str) -> None:
     assume(strip_sections(body) == body)  # two lone markers may come together
     both = set_section(body, NAME, content)
 
@@ -62,7 +65,9 @@ def test_what_people_wrote_is_the_same_with_and_without(body: str, content: str)
 
 
 @given(bodies, contents, contents, bodies)
-def test_it_is_replaced_where_it_stands(body: str, old: str, new: str, rest: str) -> None:
+def test_replacing_section_preserves_user_text_and_is_idempotent(
+    body: str, old: str, new: str, rest: str
+) -> None:
     before = set_section(body, NAME, old)
     if before.startswith(body):
         before += "\n" + rest
@@ -79,20 +84,20 @@ def test_it_is_replaced_where_it_stands(body: str, old: str, new: str, rest: str
 
 
 @given(bodies, contents)
-def test_it_shows_as_markdown_whatever_stands_before(body: str, content: str) -> None:
+def test_section_renders_as_markdown_in_any_issue_body(body: str, content: str) -> None:
     both = set_section(body, NAME, f"**shown** {content}")
 
     assert "<strong>shown</strong>" in shown(both)
 
 
 @pytest.mark.parametrize("body", [None, ""])
-def test_a_body_of_nothing_becomes_the_section_alone(body: str | None) -> None:
+def test_adding_section_to_empty_body_yields_only_the_section(body: str | None) -> None:
     assert set_section(body, NAME, "x") == marked("x")
     assert strip_sections(body) == ""
     assert find_section(body, NAME) is None
 
 
-def test_the_markers_tell_what_stands_between_them_and_no_more() -> None:
+def test_section_markers_hold_name_line_count_and_content_digest() -> None:
     first, *between, last = marked(OURS).splitlines()
 
     assert "\n".join(between) == OURS
@@ -101,17 +106,17 @@ def test_the_markers_tell_what_stands_between_them_and_no_more() -> None:
 
 
 @pytest.mark.parametrize("body", ["```\ncode", "Plan\n\n<!-- hidden", "<script>\nx", "~~~\n\n"])
-def test_where_the_end_is_in_a_block_of_its_own_the_section_comes_first(body: str) -> None:
+def test_section_is_prepended_when_body_ends_in_unclosed_block(body: str) -> None:
     assert set_section(body, NAME, "x") == f"{marked('x')}\n\n{body}"
 
 
 @pytest.mark.parametrize("content", ["```\ncode", "<!-- hidden", OTHER, "<pre>"])
-def test_a_content_that_would_swallow_what_follows_is_refused(content: str) -> None:
+def test_section_content_with_unclosed_block_or_marker_is_refused(content: str) -> None:
     with pytest.raises(SectionPlacementError):
         set_section("Plan", NAME, content)
 
 
-def test_two_sections_stand_beside_one_another() -> None:
+def test_two_sections_in_one_body_are_read_and_removed_independently() -> None:
     both = set_section(set_section("Plan", NAME, "one"), "other", "two")
 
     assert find_section(both, NAME) == SectionContent("one", intact=True)
@@ -120,14 +125,14 @@ def test_two_sections_stand_beside_one_another() -> None:
     assert strip_sections(both) == "Plan"
 
 
-def test_what_a_web_form_does_to_line_ends_changes_nothing() -> None:
+def test_section_stays_intact_after_conversion_to_crlf() -> None:
     both = set_section("Plan\nmore", NAME, OURS).replace("\n", "\r\n") + "\r\n\r\nEnd"
 
     assert find_section(both, NAME) == SectionContent(OURS, intact=True)
     assert strip_sections(both) == "Plan\r\nmore\r\n\r\nEnd"
 
 
-def test_a_section_that_somebody_edited_is_known_and_not_intact() -> None:
+def test_edited_section_is_found_and_reported_as_not_intact() -> None:
     edited = set_section("Plan", NAME, OURS).replace("- open", "- closed")
 
     assert find_section(edited, NAME) == SectionContent(
@@ -139,7 +144,7 @@ def test_a_section_that_somebody_edited_is_known_and_not_intact() -> None:
 
 @pytest.mark.parametrize("lost", [0, -1], ids=["the first", "the last"])
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
-def test_one_marker_is_enough_to_find_it(lost: int, newline: str) -> None:
+def test_section_is_found_when_one_of_its_markers_is_missing(lost: int, newline: str) -> None:
     rows = marked(OURS).splitlines()
     del rows[lost]
     body = newline.join(["Above", "", *rows, "Below"])
@@ -151,7 +156,7 @@ def test_one_marker_is_enough_to_find_it(lost: int, newline: str) -> None:
     assert "open" not in after
 
 
-def test_words_put_between_the_markers_are_the_persons() -> None:
+def test_user_line_inserted_between_section_markers_survives_update() -> None:
     first, *between, last = marked(OURS).splitlines()
     for rows in ([first, *between, "Mine!", last], [first, "Mine!", *between, last]):
         body = "\n".join(["Plan", "", *rows])
@@ -162,7 +167,7 @@ def test_words_put_between_the_markers_are_the_persons() -> None:
         assert (after.count("new"), after.count("open")) == (1, 0)
 
 
-def test_half_of_a_marked_text_is_a_persons_and_stays() -> None:
+def test_partial_section_with_one_marker_is_preserved_as_user_text() -> None:
     first, *between, _ = marked(OURS).splitlines()
     body = "\n".join(["Plan", first, *between[1:], "Mine!"])
     after = set_section(body, NAME, "new")
@@ -172,7 +177,7 @@ def test_half_of_a_marked_text_is_a_persons_and_stays() -> None:
     assert set_section(after, NAME, "newer") == f"{body}\n\n{marked('newer')}"
 
 
-def test_copies_go_but_those_that_a_person_made_their_own() -> None:
+def test_update_removes_duplicate_sections_but_keeps_edited_copies() -> None:
     edited = marked(OURS).replace("open", "mine")
     body = "\n\n".join(["Plan", marked(OURS), "Middle", marked(OURS), edited, "End"])
     after = set_section(body, NAME, "new")
@@ -181,7 +186,7 @@ def test_copies_go_but_those_that_a_person_made_their_own() -> None:
     assert strip_sections(after) == strip_sections(body) == "Plan\n\nMiddle\n\nEnd"
 
 
-def test_one_within_another_is_the_inner_one() -> None:
+def test_only_inner_of_two_nested_sections_is_read_and_updated() -> None:
     first, *between, last = marked("outer\nlast").splitlines()
     body = "\n".join([first, between[0], marked(OURS), between[1], last])
     after = set_section(body, NAME, "new")
@@ -190,7 +195,7 @@ def test_one_within_another_is_the_inner_one() -> None:
     assert after == "\n".join([first, between[0], marked("new"), between[1], last])
 
 
-def test_what_looks_like_a_section_in_somebodys_code_is_code() -> None:
+def test_section_inside_code_fence_is_ignored() -> None:
     edited = marked(OURS).replace("open", "an example")
     body = f"As here:\n\n```\n{edited}\n```"
 
@@ -199,7 +204,7 @@ def test_what_looks_like_a_section_in_somebodys_code_is_code() -> None:
     assert set_section(body, NAME, "new") == f"{body}\n\n{marked('new')}"
 
 
-def test_what_somebodys_fence_took_in_is_theirs_until_they_end_it() -> None:
+def test_section_after_unclosed_code_fence_is_ignored_until_fence_is_removed() -> None:
     body = f"Plan\n```\n{marked(OURS)}\nEnd"
 
     assert find_section(body, NAME) is None
@@ -207,7 +212,7 @@ def test_what_somebodys_fence_took_in_is_theirs_until_they_end_it() -> None:
     assert find_section(body.replace("```\n", ""), NAME) == SectionContent(OURS, intact=True)
 
 
-def test_a_body_full_of_markers_or_lines_is_left_alone() -> None:
+def test_section_is_not_written_to_body_with_too_many_markers_or_lines() -> None:
     for body in (f"{OTHER}\n" * (sections.MAX_MARKERS - 1), "a\n" * (MAX_PARSED_LINES + 1)):
         assert strip_sections(body) == body
         with pytest.raises(SectionPlacementError):
@@ -215,7 +220,7 @@ def test_a_body_full_of_markers_or_lines_is_left_alone() -> None:
 
 
 @given(bodies, contents, st.data())
-def test_whatever_a_person_does_to_the_lines_no_word_of_theirs_is_lost(
+def test_section_update_loses_no_user_text_after_random_line_edits(
     body: str, content: str, data: st.DataObject
 ) -> None:
     """Lines are put in, taken out and doubled anywhere; what is not within two markers as they were stays."""

@@ -1,4 +1,6 @@
-"""Who quotes a section of ecos in code or in a comment keeps the quotation; what is shown is found and replaced."""
+"""Tests that a section which somebody quotes in code or in an HTML comment is preserved, while a visible one
+is replaced.
+"""
 
 from collections.abc import Callable
 
@@ -58,7 +60,7 @@ CUT: dict[str, Callable[[str], str]] = {
 @pytest.mark.parametrize("quoted", [OWN, OTHERS], ids=["our own", "another's"])
 @pytest.mark.parametrize("cut", CUT)
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
-def test_a_quotation_in_code_is_a_persons_wherever_it_stands(
+def test_section_quoted_in_code_or_html_is_preserved_while_real_section_is_updated(
     wrapped: str, quoted: str, cut: str, newline: str
 ) -> None:
     quotation = WRAPPED[wrapped].format(CUT[cut](quoted))
@@ -68,7 +70,7 @@ def test_a_quotation_in_code_is_a_persons_wherever_it_stands(
 
     assert find_section(quotation, NAME) is None
     assert set_section(quotation, NAME, None) == strip_sections(quotation) == quotation
-    for order in (one.replace("\n", newline) for one in orders):
+    for order in (template.replace("\n", newline) for template in orders):
         body = order.format(OWN.replace("\n", newline))
         assert find_section(body, NAME) == SectionContent("one\n- open", intact=True)
         assert set_section(body, NAME, "one\n- open") == body
@@ -76,19 +78,19 @@ def test_a_quotation_in_code_is_a_persons_wherever_it_stands(
         assert strip_sections(body) == order.replace(f"{newline * 2}{{}}", "")
 
 
-def test_a_first_section_goes_before_a_quotation_that_nobody_ended() -> None:
+def test_new_section_is_placed_before_section_quoted_in_unclosed_fence() -> None:
     body = f"As ecos said:\n\n```\n{OTHERS}"
 
     assert set_section(body, NAME, "new") == f"{marked('new')}\n\n{body}"
 
 
-def test_a_first_section_goes_before_a_lone_marker_that_would_take_the_gap_in() -> None:
+def test_new_section_is_prepended_when_body_ends_with_lone_start_marker() -> None:
     body = f"Plan\n{marked('').splitlines()[0]}"
 
     assert set_section(body, NAME, "new") == f"{marked('new')}\n\n{body}"
 
 
-def test_what_ecos_wrote_elsewhere_stays_where_a_person_put_it() -> None:
+def test_section_pasted_from_another_issue_survives_update_and_removal() -> None:
     body = f"Plan\n\n{OWN}\n\nThere it says:\n\n{OTHERS}\n\nI object."
 
     assert set_section(body, NAME, "new") == body.replace(OWN, marked("new"))
@@ -96,7 +98,7 @@ def test_what_ecos_wrote_elsewhere_stays_where_a_person_put_it() -> None:
     assert "another" not in strip_sections(body), "nobody's words are read from it"
 
 
-def test_a_copy_of_what_is_to_be_written_goes() -> None:
+def test_update_removes_extra_section_identical_to_new_content() -> None:
     body = f"Plan\n\n{OWN}\n\n{marked('new')}\n\nEnd"
 
     assert set_section(body, NAME, "new") == f"Plan\n\n{marked('new')}\n\nEnd"
@@ -106,11 +108,11 @@ def test_a_copy_of_what_is_to_be_written_goes() -> None:
     "html", ["<details>", "<div><!-->", "<div>\n<!-- b -->", "<p><pre>a</pre>", "<p><code>a</p>\n"]
 )
 @pytest.mark.parametrize("below", ["", "\n\n<code>b</code>"])
-def test_html_that_shows_what_stands_in_it_is_no_code(html: str, below: str) -> None:
+def test_section_inside_visible_html_element_is_found(html: str, below: str) -> None:
     assert find_section(f"{html}\n{OWN}{below}", NAME) == SectionContent("one\n- open", intact=True)
 
 
-def test_what_html_would_swallow_stays_in_place_after_a_gap() -> None:
+def test_updating_section_inside_html_block_inserts_blank_lines_before_it() -> None:
     body = f"<div>\n{OWN}\n</div>"
     after = set_section(body, NAME, "new")
 
@@ -118,7 +120,7 @@ def test_what_html_would_swallow_stays_in_place_after_a_gap() -> None:
     assert strip_sections(after) == strip_sections(body)
 
 
-def test_the_markers_around_an_inner_section_do_not_come_together() -> None:
+def test_stray_markers_around_a_section_are_not_paired_into_another_section() -> None:
     first, last = OTHERS.split("\n")[0], OTHERS.split("\n")[-1]
     body = f"{first}\n</pre>\n{OWN}\n{last}"
     after = set_section(body, NAME, "new")
@@ -127,7 +129,7 @@ def test_the_markers_around_an_inner_section_do_not_come_together() -> None:
     assert strip_sections(after) == strip_sections(body) == f"{first}\n</pre>\n\n{last}"
 
 
-def test_a_marker_in_a_persons_code_ends_no_section() -> None:
+def test_end_marker_inside_code_fence_does_not_close_section() -> None:
     edited = rows(OWN.replace("open", "mine"), 0, -1)
     body = f"{edited}\n\n```\n{OWN.split(chr(10))[-1]}\n```"
 
@@ -136,14 +138,14 @@ def test_a_marker_in_a_persons_code_ends_no_section() -> None:
 
 
 @pytest.mark.parametrize("mine", ["```\nmy code", "<!-- my note", "<pre>\nmy code"])
-def test_code_that_somebody_began_in_a_section_and_did_not_end_is_an_edit_of_it(mine: str) -> None:
+def test_unclosed_code_block_inside_section_counts_as_edit_of_section(mine: str) -> None:
     body = OWN.replace("- open", mine)
 
     assert find_section(body, NAME) == SectionContent(f"one\n{mine}", intact=False)
     assert set_section(body, NAME, "new") == marked("new")
 
 
-def test_nothing_is_written_that_would_show_a_persons_quotation_as_a_section() -> None:
+def test_update_is_refused_if_it_would_turn_quoted_section_into_real_one() -> None:
     body = f"{OWN.replace('- open', '```')}\n\nAs ecos said:\n\n{OTHERS}"
 
     assert "another" in strip_sections(body)
@@ -151,7 +153,7 @@ def test_nothing_is_written_that_would_show_a_persons_quotation_as_a_section() -
         set_section(body, NAME, "new")
 
 
-def test_what_goes_is_emptied_where_lone_markers_would_come_together_without_it() -> None:
+def test_section_is_emptied_not_removed_if_removal_would_pair_stray_markers() -> None:
     first, last = OTHERS.split("\n")[0], OTHERS.split("\n")[-1]
     body = f"{first}\nmine\n{OWN}\n{last}"
     after = set_section(body, NAME, None)
@@ -160,7 +162,7 @@ def test_what_goes_is_emptied_where_lone_markers_would_come_together_without_it(
     assert strip_sections(after) == strip_sections(body)
 
 
-def test_a_copy_stays_where_a_gap_would_come_together_without_it() -> None:
+def test_duplicate_section_is_kept_if_removal_would_change_blank_lines_of_user_text() -> None:
     draft = set_section(None, "draft", "D")
     body = f"Plan\n\n{OWN}\nmine\n{OWN}\n{draft}"
     after = set_section(body, NAME, "new")
@@ -169,7 +171,7 @@ def test_a_copy_stays_where_a_gap_would_come_together_without_it() -> None:
     assert strip_sections(after) == strip_sections(body) == "Plan\nmine\n\n"
 
 
-def test_a_persons_words_stand_alone_where_a_section_would_not_be_known_beside_them() -> None:
+def test_section_is_not_carried_over_to_body_in_which_it_would_be_unrecognizable() -> None:
     edited = OWN.replace("- open", "```\nmine")
     words = "Words\n\n```\ncode"
 
@@ -177,7 +179,7 @@ def test_a_persons_words_stand_alone_where_a_section_would_not_be_known_beside_t
     assert copy_sections(edited, words) == words
 
 
-def test_in_a_body_of_very_many_lines_the_first_ones_are_looked_at() -> None:
+def test_quoted_section_is_recognized_as_quotation_only_within_line_limit() -> None:
     quotation = f"```\n{OTHERS}\n```\n"
     many = "\n" * MAX_PARSED_LINES
 

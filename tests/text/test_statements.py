@@ -1,9 +1,9 @@
-"""Which words are a statement about this item, which a guess, and which only name an item."""
+"""Tests of which phrases are parsed as a definite link of the current item, as a guess, or as a plain mention."""
 
 import pytest
 
 from bot.text.links import apply_closing_keywords
-from tests.text.spelt import GRAMMAR, said
+from tests.text.spelt import GRAMMAR, summarize_links
 from tests.text.statements import find_links
 
 NEEDS, MAYBE = "depends-on #1", "depends-on? #1"
@@ -114,8 +114,10 @@ STACKS = {
     [STATEMENTS, GUESSES, MENTIONS, LISTS, STACKS],
     ids=["statements", "guesses", "mentions", "lists", "stacks"],
 )
-def test_what_a_text_says(texts: dict[str, str]) -> None:
-    assert {text: said(text) for text in texts} == texts
+def test_phrases_are_parsed_as_definite_links_guesses_or_plain_mentions(
+    texts: dict[str, str],
+) -> None:
+    assert {text: summarize_links(text) for text in texts} == texts
 
 
 CLOSED: dict[str, list[int]] = {
@@ -149,14 +151,16 @@ CLOSED: dict[str, list[int]] = {
 }
 
 
-def test_a_keyword_overrides_its_sentence_only_where_github_closes() -> None:
+def test_negated_or_deferred_closing_keyword_counts_only_where_github_would_close() -> None:
     claims = {text: find_links(text, GRAMMAR) for text in CLOSED}
     closed = {
-        text: [one.mention.number for one in apply_closing_keywords(found) if one.is_closing]
+        text: [claim.mention.number for claim in apply_closing_keywords(found) if claim.is_closing]
         for text, found in claims.items()
     }
 
     assert closed == CLOSED
     assert [
-        text for text in CLOSED if not CLOSED[text] and any(one.is_closing for one in claims[text])
+        text
+        for text in CLOSED
+        if not CLOSED[text] and any(claim.is_closing for claim in claims[text])
     ] == []

@@ -15,14 +15,14 @@ def found(query: str, *titles: str) -> list[tuple[str, float]]:
     )
 
 
-def test_rare_words_weigh_more_and_equal_scores_keep_their_order() -> None:
+def test_search_ranks_rare_words_higher_and_keeps_order_of_ties() -> None:
     titles, scores = zip(*found("Parsing of a comment"), strict=True)
 
     assert titles == ("Parse comments", "Parse dates", "Render comments", "Delete comments")
     assert scores[0] == 1 > scores[1] > scores[2] == scores[3] > 0
 
 
-def test_a_title_counts_more_than_a_body() -> None:
+def test_search_ranks_title_match_above_body_match() -> None:
     index = TfidfIndex(
         [("body", count_terms("Cache", "ledger")), ("title", count_terms("Ledger", "cache"))]
     )
@@ -31,7 +31,7 @@ def test_a_title_counts_more_than_a_body() -> None:
 
 
 @pytest.mark.parametrize("query", ["", "the", "#12 @comments https://dark.example/theme", "Zebra"])
-def test_without_a_shared_word_nothing_is_found(query: str) -> None:
+def test_search_without_shared_word_returns_nothing(query: str) -> None:
     assert found(query) == found(query, "") == []
 
 
@@ -39,5 +39,5 @@ def test_without_a_shared_word_nothing_is_found(query: str) -> None:
     ("query", "title"),
     [(unicodedata.normalize("NFD", "Répliques"), "REPLIQUE"), ("登录失败", "修复登录时的失败")],
 )
-def test_other_spellings_and_scripts(query: str, title: str) -> None:
-    assert [one for one, _ in found(query, title, *TITLES)] == [title]
+def test_search_ignores_accents_and_case_and_matches_chinese_text(query: str, title: str) -> None:
+    assert [matched_title for matched_title, _ in found(query, title, *TITLES)] == [title]

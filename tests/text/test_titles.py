@@ -1,4 +1,4 @@
-"""Titles that mark an issue as no work, and titles that only have the same words."""
+"""Tests of recognizing from its title that an issue is a discussion or a permanent list, and not a task."""
 
 import pytest
 
@@ -18,7 +18,7 @@ from bot.text.sentences.titles import is_dashboard_title, is_discussion_title
         ("fix(discussion): sort the replies", False),
     ],
 )
-def test_only_a_tag_announces_a_discussion(title, is_discussion):
+def test_title_marks_discussion_only_if_rfc_or_discussion_is_used_as_tag(title, is_discussion):
     assert is_discussion_title(title) is is_discussion
 
 
@@ -33,5 +33,5 @@ def test_only_a_tag_announces_a_discussion(title, is_discussion):
         ("Crash report", False),
     ],
 )
-def test_only_the_name_of_a_list_makes_a_standing_list(title, is_list):
+def test_dashboard_and_periodic_report_titles_are_told_apart_from_bug_titles(title, is_list):
     assert is_dashboard_title(title) is is_list

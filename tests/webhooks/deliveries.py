@@ -1,4 +1,4 @@
-"""Deliveries as GitHub would send them, small enough to read."""
+"""Small sample payloads and headers of webhook deliveries, as GitHub would send them."""
 
 import hmac
 import json
@@ -38,11 +38,15 @@ COMMENT = {
     "updated_at": "2026-01-02T03:04:08Z",
 }
 INSTALLATION = {"id": 9, "account": {"id": 1, "login": "Stephane", "type": "User"}}
-LISTED = {"id": 100, "name": "WAZAA", "full_name": "Stephane/WAZAA", "private": False}
+LISTED_REPOSITORY = {"id": 100, "name": "WAZAA", "full_name": "Stephane/WAZAA", "private": False}
+"""The short form of a repository, as installation events list it."""
 
 
-def payload(action: str, **parts: Any) -> dict[str, Any]:
-    """A payload within a repository; a part given as ``None`` is there as ``null``."""
+def build_payload(action: str, **parts: Any) -> dict[str, Any]:
+    """Return a webhook payload for ``action`` in the sample repository, with ``parts`` added or replaced.
+
+    A part that is given as None appears as ``null``.
+    """
     return {
         "action": action,
         "sender": MAYA,
@@ -51,15 +55,18 @@ def payload(action: str, **parts: Any) -> dict[str, Any]:
     } | parts
 
 
-def comment_created() -> bytes:
-    return json.dumps(payload("created", issue=ISSUE, comment=COMMENT)).encode()
+def build_comment_created_body() -> bytes:
+    return json.dumps(build_payload("created", issue=ISSUE, comment=COMMENT)).encode()
 
 
 def sign(body: bytes, secret: bytes = SECRET) -> str:
+    """Return the value of the ``X-Hub-Signature-256`` header for ``body``."""
     return "sha256=" + hmac.new(secret, body, "sha256").hexdigest()
 
 
-def headers(body: bytes, event: str = "issue_comment", secret: bytes = SECRET) -> dict[str, str]:
+def build_signed_headers(
+    body: bytes, event: str = "issue_comment", secret: bytes = SECRET
+) -> dict[str, str]:
     return {
         "content-type": "application/json",
         "x-github-event": event,

@@ -1,4 +1,4 @@
-"""A router with all its endpoints, joined to lists and callables that a test can look into."""
+"""A harness that connects the HTTP router and all its endpoints to fakes that a test can inspect."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
@@ -26,18 +26,23 @@ from bot.webhooks.translate import Texts, Translated
 from tests.webhooks.deliveries import OLD_SECRET, SECRET
 
 TOKEN = "a token nobody may see"
+"""The operator's token, which must not appear in any response or log."""
 
 
 @dataclass
 class EndpointHarness:
-    """``fail`` is raised by whatever is proposed or spoken; ``hang`` lets a proposal wait for ever."""
+    """Builds the HTTP endpoints on fakes that record the proposed log entries and the operator's commands."""
 
     committed: list[Proposal] = field(default_factory=list)
     spoken: list[Mapping[str, Any]] = field(default_factory=list)
+    """The operator's commands that were received."""
     checks: dict[str, Callable[[], Check]] = field(default_factory=dict)
     fail: Exception | None = None
+    """If it is set, every proposal and every operator's command raises this error."""
     hang: bool = False
+    """Whether a proposal waits forever instead of being committed."""
     listed: bool = True
+    """Whether the policy lists the owner, so that webhooks are accepted."""
     body_limit: int = MAX_BODY_BYTES
     body_timeout: Duration = DAY
     commit_timeout: Duration = DAY
@@ -53,6 +58,7 @@ class EndpointHarness:
         self.committed.append(proposal)
 
     async def speak(self, act: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Record an operator's command, or raise ``fail``."""
         if self.fail:
             raise self.fail
         self.spoken.append(act)
@@ -61,6 +67,7 @@ class EndpointHarness:
     def endpoint(
         self, propose: Callable[[Proposal], Awaitable[object]] | None = None
     ) -> WebhookEndpoint:
+        """Return a webhook endpoint with the harness's limits. It commits through ``propose`` if that is given."""
         hook = WebhookSettings(
             42,
             (SECRET, OLD_SECRET),
@@ -82,7 +89,8 @@ class EndpointHarness:
     def admits(self, webhook: Translated) -> bool:
         return self.listed
 
-    def front(self) -> WebhookRouter:
+    def build_router(self) -> WebhookRouter:
+        """Return the ASGI application with the webhook, health and operator endpoints."""
         health, operator = (
             HealthEndpoints(self.checks, self.registry),
             OperatorEndpoint(TOKEN, self.speak),
@@ -91,6 +99,9 @@ class EndpointHarness:
             self.endpoint(), Starlette(routes=build_operator_routes(health, operator))
         )
 
-    def counted(self, event: str, outcome: str) -> float | None:
+    def read_webhook_counter(self, event: str, outcome: str) -> float | None:
+        """Return the value of ``ecos_webhooks_total`` for this event and outcome, or None if there is no such
+        sample.
+        """
         labels = {"event": event, "outcome": outcome}
         return self.registry.get_sample_value("ecos_webhooks_total", labels)

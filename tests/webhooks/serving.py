@@ -1,4 +1,4 @@
-"""A real server on a free port of this machine, for as long as a ``with`` block lasts."""
+"""Runs a real HTTP server on a free local port for the duration of a ``with`` block."""
 
 import threading
 from collections.abc import Callable, Iterator
@@ -11,12 +11,15 @@ from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 
 
 @contextmanager
-def serving(
+def serve_app(
     app: ASGIApp,
     count: Callable[[str], None] = lambda reason: None,
     limits: ConnectionLimits | None = None,
 ) -> Iterator[str]:
-    """The base URL of ``app``. The socket listens before the server runs, so nobody has to wait for it."""
+    """Serve ``app`` in a thread during the block, and yield its base URL.
+
+    The socket listens before the server starts, so a client need not wait for the server.
+    """
     with open_listening_socket("127.0.0.1", 0) as listener:
         server = HttpServer(app, count, limits)
         thread = threading.Thread(target=server.run, kwargs={"sockets": [listener]})

@@ -1,3 +1,5 @@
+"""Tests of the HTTP endpoint for webhooks: signatures, limits, status codes and what is committed to the log."""
+
 import asyncio
 import json
 import socket
@@ -18,18 +20,18 @@ from tests.webhooks.deliveries import (
     GUID,
     INSTALLATION,
     ISSUE,
-    LISTED,
+    LISTED_REPOSITORY,
     OLD_SECRET,
     SECRET,
-    comment_created,
-    headers,
-    payload,
+    build_comment_created_body,
+    build_payload,
+    build_signed_headers,
     sign,
 )
 from tests.webhooks.endpoints import EndpointHarness
-from tests.webhooks.serving import serving
+from tests.webhooks.serving import serve_app
 
-BODY = comment_created()
+BODY = build_comment_created_body()
 HEAD = b"POST /webhooks HTTP/1.1\r\nhost: x\r\nx-hub-signature-256: " + sign(b"").encode() + b"\r\n"
 
 
@@ -40,16 +42,16 @@ def house() -> EndpointHarness:
 
 @pytest.fixture
 def client(house: EndpointHarness) -> Iterator[httpx.Client]:
-    with serving(house.front()) as url, httpx.Client(base_url=url) as client:
+    with serve_app(house.build_router()) as url, httpx.Client(base_url=url) as client:
         yield client
 
 
 def deliver(client: httpx.Client, body: bytes = BODY, **changed: Any) -> httpx.Response:
     named = {name.replace("_", "-"): value for name, value in changed.items()}
-    return client.post("/webhooks", content=body, headers=headers(body) | named)
+    return client.post("/webhooks", content=body, headers=build_signed_headers(body) | named)
 
 
-def test_a_signed_delivery_is_committed_under_app_and_guid(
+def test_signed_delivery_is_committed_with_app_id_and_guid_as_key(
     client: httpx.Client, house: EndpointHarness
 ) -> None:
     answer = deliver(client)
@@ -65,7 +67,7 @@ def test_a_signed_delivery_is_committed_under_app_and_guid(
     assert proposal.texts[-1].content == "/ecos help"
 
 
-def test_no_word_of_a_person_stands_in_the_entry(
+def test_log_entry_of_webhook_contains_no_user_text(
     client: httpx.Client, house: EndpointHarness
 ) -> None:
     deliver(client)
@@ -74,7 +76,7 @@ def test_no_word_of_a_person_stands_in_the_entry(
     assert b"Depends-On" not in house.committed[0].payload
 
 
-def test_nothing_is_answered_before_the_commit(house: EndpointHarness) -> None:
+def test_webhook_response_is_sent_only_after_log_commit(house: EndpointHarness) -> None:
     sent: list[Any] = []
 
     async def send(message: Any) -> None:
@@ -88,26 +90,28 @@ def test_nothing_is_answered_before_the_commit(house: EndpointHarness) -> None:
         assert sent == []
         house.committed.append(proposal)
 
-    raw = [(name.encode(), value.encode()) for name, value in headers(BODY).items()]
+    raw = [(name.encode(), value.encode()) for name, value in build_signed_headers(BODY).items()]
     scope = {"type": "http", "method": "POST", "headers": raw}
     asyncio.run(house.endpoint(propose)(scope, receive, send))
 
     assert [len(house.committed), sent[0]["status"]] == [1, 202]
 
 
-def test_the_old_secret_of_a_rotation_still_opens(client: httpx.Client) -> None:
+def test_delivery_signed_with_previous_secret_is_accepted_during_rotation(
+    client: httpx.Client,
+) -> None:
     assert deliver(client, x_hub_signature_256=sign(BODY, OLD_SECRET)).status_code == 202
 
 
 @pytest.mark.parametrize("signature", ["", "sha256=", "sha256=" + "0" * 64, sign(BODY + b" ")])
-def test_a_wrong_signature_is_turned_away(
+def test_wrong_signature_returns_401(
     client: httpx.Client, house: EndpointHarness, signature: str
 ) -> None:
     assert deliver(client, x_hub_signature_256=signature).status_code == 401
     assert house.committed == []
 
 
-def test_a_missing_signature_is_turned_away(client: httpx.Client) -> None:
+def test_missing_signature_returns_401(client: httpx.Client) -> None:
     assert client.post("/webhooks", content=BODY).status_code == 401
 
 
@@ -121,7 +125,7 @@ def test_a_missing_signature_is_turned_away(client: httpx.Client) -> None:
         {"x_github_event": "<script>"},
     ],
 )
-def test_odd_headers_are_malformed(
+def test_invalid_delivery_id_or_event_header_returns_400(
     client: httpx.Client, house: EndpointHarness, odd: dict[str, Any]
 ) -> None:
     assert deliver(client, **odd).status_code == 400
@@ -129,46 +133,48 @@ def test_odd_headers_are_malformed(
 
 
 @pytest.mark.parametrize("body", [b"", b"{", b'{"action":"created"}', b"\xff"])
-def test_a_signed_body_that_github_would_not_send_is_malformed(
+def test_signed_but_malformed_body_returns_400(
     client: httpx.Client, house: EndpointHarness, body: bytes
 ) -> None:
     assert deliver(client, body).status_code == 400
-    assert house.counted("issue_comment", "malformed") == 1
+    assert house.read_webhook_counter("issue_comment", "malformed") == 1
 
 
-def test_kinds_nobody_handles_get_no_content(client: httpx.Client, house: EndpointHarness) -> None:
+def test_unhandled_event_type_returns_204(client: httpx.Client, house: EndpointHarness) -> None:
     assert (
         deliver(client, b'{"zen":"Speak like a human."}', x_github_event="ping").status_code == 204
     )
     assert house.committed == []
-    assert house.counted("other", "ignored") == 1
+    assert house.read_webhook_counter("other", "ignored") == 1
 
 
-def test_an_owner_that_policy_does_not_list_gets_no_content(
+def test_delivery_for_owner_not_in_policy_returns_204(
     client: httpx.Client, house: EndpointHarness
 ) -> None:
     house.listed = False
 
     assert deliver(client).status_code == 204
     assert house.committed == []
-    assert house.counted("issue_comment", "not-listed") == 1
+    assert house.read_webhook_counter("issue_comment", "not-listed") == 1
 
 
-def test_an_outage_asks_to_deliver_again(client: httpx.Client, house: EndpointHarness) -> None:
+def test_log_outage_returns_503_with_retry_after(
+    client: httpx.Client, house: EndpointHarness
+) -> None:
     house.fail = Outage("no quorum")
     answer = deliver(client)
 
     assert (answer.status_code, answer.headers["retry-after"]) == (503, "10")
-    assert house.counted("issue_comment", "unavailable") == 1
+    assert house.read_webhook_counter("issue_comment", "unavailable") == 1
 
 
-def test_what_is_not_committed_in_time_is_not_claimed() -> None:
+def test_log_commit_timeout_returns_503() -> None:
     house = EndpointHarness(hang=True, commit_timeout=Duration(1))
-    with serving(house.front()) as url, httpx.Client(base_url=url) as client:
+    with serve_app(house.build_router()) as url, httpx.Client(base_url=url) as client:
         assert deliver(client).status_code == 503
 
 
-def test_who_ends_a_request_is_not_taken_for_a_slow_disk() -> None:
+def test_request_cancellation_propagates_and_is_not_treated_as_commit_timeout() -> None:
     async def ended() -> None:
         request = asyncio.create_task(in_process(EndpointHarness(hang=True), BODY))
         await asyncio.sleep(0)
@@ -179,33 +185,33 @@ def test_who_ends_a_request_is_not_taken_for_a_slow_disk() -> None:
         asyncio.run(ended())
 
 
-def test_a_broken_invariant_is_loud(house: EndpointHarness) -> None:
+def test_broken_invariant_error_propagates_from_webhook_endpoint(house: EndpointHarness) -> None:
     house.fail = BrokenInvariant("the chain is broken")
 
     with pytest.raises(BrokenInvariant):
         asyncio.run(in_process(house, BODY))
 
 
-def test_other_methods_are_refused(client: httpx.Client) -> None:
+def test_get_request_to_webhook_endpoint_returns_405(client: httpx.Client) -> None:
     answer = client.get("/webhooks")
 
     assert (answer.status_code, answer.headers["allow"]) == (405, "POST")
 
 
-def test_a_body_that_announces_too_much_is_not_read(house: EndpointHarness) -> None:
+def test_oversized_content_length_returns_413_without_reading_body(house: EndpointHarness) -> None:
     head = HEAD + b"content-length: 25000001\r\n\r\n"
 
     assert b" 413 " in exchange(house, head)
 
 
-def test_a_body_that_grows_too_large_is_cut_off() -> None:
+def test_chunked_body_over_size_limit_returns_413() -> None:
     house = EndpointHarness(body_limit=1_000)
     head = HEAD + b"transfer-encoding: chunked\r\n\r\n"
 
     assert b" 413 " in exchange(house, head + b"3e9\r\n" + b"x" * 1_001 + b"\r\n")
 
 
-def test_a_body_that_drips_is_cut_off() -> None:
+def test_slow_request_body_returns_408() -> None:
     house = EndpointHarness(body_timeout=Duration(20))
     head = HEAD + b"content-length: 100\r\n\r\n"
 
@@ -213,13 +219,13 @@ def test_a_body_that_drips_is_cut_off() -> None:
 
 
 @pytest.mark.parametrize("length", [b"-1", b"1e3", b"", b"9" * 5_000])
-def test_an_odd_content_length_is_refused(house: EndpointHarness, length: bytes) -> None:
+def test_invalid_content_length_is_rejected(house: EndpointHarness, length: bytes) -> None:
     answers = asyncio.run(in_process(house, BODY, (b"content-length", length)))
 
     assert answers[0]["status"] in {400, 413}
 
 
-def test_a_sender_that_hangs_up_gets_no_answer(house: EndpointHarness) -> None:
+def test_disconnected_client_gets_no_response(house: EndpointHarness) -> None:
     async def hang_up() -> list[Any]:
         sent: list[Any] = []
 
@@ -236,8 +242,11 @@ def test_a_sender_that_hangs_up_gets_no_answer(house: EndpointHarness) -> None:
     assert asyncio.run(hang_up()) == []
 
 
-def test_a_delivery_larger_than_an_entry_is_refused_and_logged(house: EndpointHarness) -> None:
-    listed = [LISTED | {"id": n, "full_name": f"Stephane/{'x' * 90}{n}"} for n in range(1, 2_000)]
+def test_delivery_too_large_for_log_entry_returns_413_and_is_logged(house: EndpointHarness) -> None:
+    listed = [
+        LISTED_REPOSITORY | {"id": n, "full_name": f"Stephane/{'x' * 90}{n}"}
+        for n in range(1, 2_000)
+    ]
     document = {"action": "created", "installation": INSTALLATION, "repositories": listed}
     body = json.dumps(document).encode()
     with capture_logs() as lines:
@@ -247,11 +256,11 @@ def test_a_delivery_larger_than_an_entry_is_refused_and_logged(house: EndpointHa
     assert [line["event"] for line in lines] == ["delivery exceeds an entry"]
 
 
-def test_no_answer_and_no_log_line_repeats_a_secret_or_a_strangers_words(
+def test_responses_logs_and_metrics_never_echo_secrets_or_untrusted_input(
     client: httpx.Client, house: EndpointHarness
 ) -> None:
     stranger = "SENT-BY-A-STRANGER"
-    body = json.dumps(payload("opened", issue=ISSUE | {"number": stranger})).encode()
+    body = json.dumps(build_payload("opened", issue=ISSUE | {"number": stranger})).encode()
     with capture_logs() as lines:
         answers = [
             deliver(client, body, x_github_event="issues"),
@@ -271,7 +280,7 @@ def test_no_answer_and_no_log_line_repeats_a_secret_or_a_strangers_words(
         assert hidden not in shown
 
 
-def test_a_hook_does_not_show_its_secrets() -> None:
+def test_webhook_endpoint_repr_hides_secrets() -> None:
     assert SECRET.decode() not in repr(EndpointHarness().endpoint())
 
 
@@ -290,7 +299,9 @@ async def in_process(
     async def send(message: Any) -> None:
         sent.append(message)
 
-    raw = [(name.encode(), value.encode()) for name, value in headers(body, event).items()]
+    raw = [
+        (name.encode(), value.encode()) for name, value in build_signed_headers(body, event).items()
+    ]
     scope = {"type": "http", "method": "POST", "headers": raw + ([extra] if extra else [])}
     await house.endpoint()(scope, receive, send)
     return sent
@@ -298,7 +309,7 @@ async def in_process(
 
 def exchange(house: EndpointHarness, request: bytes) -> bytes:
     """The raw answer to a raw request, until the server hangs up."""
-    with serving(house.front()) as url:
+    with serve_app(house.build_router()) as url:
         address = httpx.URL(url)
         with socket.create_connection((address.host, address.port or 0)) as connection:
             connection.sendall(request)

@@ -1,3 +1,5 @@
+"""Tests of translating GitHub's webhook payloads into the inbound events of ecos."""
+
 import json
 from calendar import timegm
 from dataclasses import replace
@@ -51,10 +53,10 @@ from tests.webhooks.deliveries import (
     HELPER_BOT,
     INSTALLATION,
     ISSUE,
-    LISTED,
+    LISTED_REPOSITORY,
     PULL_REQUEST,
     REPOSITORY,
-    payload,
+    build_payload,
 )
 
 MAYA = Actor(UserId(7), "maya")
@@ -62,14 +64,18 @@ WAZAA = RepositorySnapshot(RepoId(100), RepoName("Stephane", "WAZAA"), UserId(1)
 SOURCE = Source(DeliveryId(GUID), InstallationId(9), WAZAA, MAYA)
 
 
-def meaning(event: str, document: Any) -> Translated | Ignored:
-    dice = count()
+def translate_webhook(event: str, document: Any) -> Translated | Ignored:
+    """Translate a payload, given as JSON data or as bytes, with the predictable salts 0, 1, 2 and so on for
+    its texts.
+    """
+    salts = count()
     body = document if isinstance(document, bytes) else json.dumps(document).encode()
-    return translate(event, DeliveryId(GUID), body, Texts(lambda: next(dice).to_bytes(16)))
+    return translate(event, DeliveryId(GUID), body, Texts(lambda: next(salts).to_bytes(16)))
 
 
-def inbound(event: str, document: Any) -> Any:
-    translated = meaning(event, document)
+def translate_to_inbound(event: str, document: Any) -> Any:
+    """Translate a payload, assert that it is not ignored, and return the inbound event."""
+    translated = translate_webhook(event, document)
     assert isinstance(translated, Translated)
     return translated.inbound
 
@@ -94,8 +100,12 @@ def plan(**changed: Any) -> ItemSnapshot:
 
 
 @pytest.mark.parametrize(("action", "edited"), [("created", False), ("edited", True)])
-def test_a_comment_is_written_and_its_texts_leave_beside_it(action: str, edited: bool) -> None:
-    translated = meaning("issue_comment", payload(action, issue=ISSUE, comment=COMMENT))
+def test_comment_webhook_yields_event_with_text_ids_and_separate_texts(
+    action: str, edited: bool
+) -> None:
+    translated = translate_webhook(
+        "issue_comment", build_payload(action, issue=ISSUE, comment=COMMENT)
+    )
 
     assert isinstance(translated, Translated)
     assert translated.inbound == CommentWritten(
@@ -117,10 +127,12 @@ def test_a_comment_is_written_and_its_texts_leave_beside_it(action: str, edited:
     ]
 
 
-def test_of_a_deleted_comment_only_the_number_remains() -> None:
-    document = payload("deleted", issue=ISSUE, comment=COMMENT)
+def test_deleted_comment_event_carries_comment_id_without_text() -> None:
+    document = build_payload("deleted", issue=ISSUE, comment=COMMENT)
 
-    assert inbound("issue_comment", document) == CommentDeleted(SOURCE, plan(), CommentId(555))
+    assert translate_to_inbound("issue_comment", document) == CommentDeleted(
+        SOURCE, plan(), CommentId(555)
+    )
 
 
 REVIEW = {
@@ -131,16 +143,16 @@ REVIEW = {
 }
 
 
-def test_a_review_and_a_comment_at_a_line_are_comments_of_their_own() -> None:
+def test_reviews_and_review_comments_become_comments_with_kind_specific_ids() -> None:
     parts = {"pull_request": PULL_REQUEST, "comment": COMMENT, "review": REVIEW}
     told = {
-        kind: inbound(event, payload(action, **parts))
+        kind: translate_to_inbound(event, build_payload(action, **parts))
         for kind, event, action in (
             (CommentKind.REVIEW, "pull_request_review", "submitted"),
             (CommentKind.REVIEW_COMMENT, "pull_request_review_comment", "created"),
         )
     }
-    gone = inbound("pull_request_review_comment", payload("deleted", **parts))
+    gone = translate_to_inbound("pull_request_review_comment", build_payload("deleted", **parts))
 
     item = plan(id=IssueId(RepoId(100), 30), kind=ItemKind.PULL_REQUEST)
     for kind, written in told.items():
@@ -150,31 +162,31 @@ def test_a_review_and_a_comment_at_a_line_are_comments_of_their_own() -> None:
     assert gone == CommentDeleted(SOURCE, item, make_comment_id(CommentKind.REVIEW_COMMENT, 555))
 
 
-def test_an_edit_of_a_review_tells_what_it_replaced_and_when() -> None:
-    document = payload(
+def test_edited_review_event_carries_previous_text_and_update_time() -> None:
+    document = build_payload(
         "edited", pull_request=PULL_REQUEST, review=REVIEW, changes={"body": {"from": "Fine"}}
     )
-    edited = inbound("pull_request_review", document)
+    edited = translate_to_inbound("pull_request_review", document)
     assert (edited.edited, edited.replaced) == (True, nth(3, "Fine"))
     assert edited.comment.updated_at == edited.item.updated_at, "GitHub told no other time"
 
     document["review"] = REVIEW | {"updated_at": COMMENT["updated_at"]}
-    told = inbound("pull_request_review", document).comment
+    told = translate_to_inbound("pull_request_review", document).comment
     assert told.updated_at == Instant(1767323048000)
 
 
 @pytest.mark.parametrize(("action", "body"), [("submitted", None), ("submitted", "")])
-def test_a_review_that_says_nothing_new_is_ignored(action: str, body: str | None) -> None:
-    document = payload(action, pull_request=PULL_REQUEST, review=REVIEW | {"body": body})
+def test_submitted_review_with_empty_body_is_ignored(action: str, body: str | None) -> None:
+    document = build_payload(action, pull_request=PULL_REQUEST, review=REVIEW | {"body": body})
 
-    assert isinstance(meaning("pull_request_review", document), Ignored)
+    assert isinstance(translate_webhook("pull_request_review", document), Ignored)
 
 
-def test_a_dismissal_brings_no_text() -> None:
+def test_dismissed_review_becomes_dismissal_event_instead_of_comment() -> None:
     review = REVIEW | {"body": "/ecos help"}
-    document = payload("dismissed", pull_request=PULL_REQUEST, review=review)
+    document = build_payload("dismissed", pull_request=PULL_REQUEST, review=review)
 
-    assert type(inbound("pull_request_review", document)).__name__ == "ReviewDismissed"
+    assert type(translate_to_inbound("pull_request_review", document)).__name__ == "ReviewDismissed"
 
 
 @pytest.mark.parametrize(
@@ -188,15 +200,17 @@ def test_a_dismissal_brings_no_text() -> None:
         ("an action of tomorrow", ItemChange.OTHER),
     ],
 )
-def test_every_action_on_an_item_shows_how_it_is_now(action: str, change: ItemChange) -> None:
+def test_known_and_unknown_issue_and_pull_request_actions_yield_current_snapshot(
+    action: str, change: ItemChange
+) -> None:
     pull_request = plan(id=IssueId(RepoId(100), 30), kind=ItemKind.PULL_REQUEST)
 
-    assert inbound("issues", payload(action, issue=ISSUE)) == ItemWritten(
+    assert translate_to_inbound("issues", build_payload(action, issue=ISSUE)) == ItemWritten(
         SOURCE, plan(), change, rewritten=False
     )
-    assert inbound("pull_request", payload(action, pull_request=PULL_REQUEST)) == ItemWritten(
-        SOURCE, pull_request, change, rewritten=False
-    )
+    assert translate_to_inbound(
+        "pull_request", build_payload(action, pull_request=PULL_REQUEST)
+    ) == ItemWritten(SOURCE, pull_request, change, rewritten=False)
 
 
 @pytest.mark.parametrize(
@@ -207,38 +221,38 @@ def test_every_action_on_an_item_shows_how_it_is_now(action: str, change: ItemCh
         ({"title": {"from": "Plan"}, "body": {"from": "Old"}}, True),
     ],
 )
-def test_an_edit_tells_whether_the_body_was_rewritten(
-    changes: dict[str, Any], rewritten: bool
-) -> None:
-    issue = payload("edited", issue=ISSUE, changes=changes)
-    pull_request = payload("edited", pull_request=PULL_REQUEST, changes=changes)
+def test_edit_event_reports_whether_body_changed(changes: dict[str, Any], rewritten: bool) -> None:
+    issue = build_payload("edited", issue=ISSUE, changes=changes)
+    pull_request = build_payload("edited", pull_request=PULL_REQUEST, changes=changes)
 
-    assert inbound("issues", issue).rewritten is rewritten
-    assert inbound("pull_request", pull_request).rewritten is rewritten
+    assert translate_to_inbound("issues", issue).rewritten is rewritten
+    assert translate_to_inbound("pull_request", pull_request).rewritten is rewritten
 
 
 SECTIONED = set_section("Old words", "link-theory", "Depends on WAZAA#1")
 
 
-def test_a_section_of_ours_is_nobodys_words() -> None:
-    issue = payload("opened", issue=ISSUE | {"body": SECTIONED})
-    told = meaning("issues", issue)
+def test_bot_maintained_section_is_stripped_from_issue_body() -> None:
+    issue = build_payload("opened", issue=ISSUE | {"body": SECTIONED})
+    told = translate_webhook("issues", issue)
 
     assert isinstance(told, Translated)
     assert "Old words" in [text.content for text in told.texts]
     assert not [text for text in told.texts if "WAZAA#1" in text.content]
-    alone = payload("opened", issue=ISSUE | {"body": set_section(None, "link-theory", "x")})
-    assert inbound("issues", alone).item.body is None
+    alone = build_payload("opened", issue=ISSUE | {"body": set_section(None, "link-theory", "x")})
+    assert translate_to_inbound("issues", alone).item.body is None
 
 
 @pytest.mark.parametrize(
     ("before", "kept"), [(SECTIONED, "Old words"), ("", ""), (None, ""), ("a\r\n", "a\r\n")]
 )
 @pytest.mark.parametrize("sender", ["Bot", "User"])
-def test_what_a_bots_edit_replaced_is_kept(before: str | None, kept: str, sender: str) -> None:
-    changed = payload("edited", issue=ISSUE, changes={"body": {"from": before}})
+def test_previous_issue_body_is_stored_only_for_edits_by_bots(
+    before: str | None, kept: str, sender: str
+) -> None:
+    changed = build_payload("edited", issue=ISSUE, changes={"body": {"from": before}})
     changed["sender"] = changed["sender"] | {"type": sender}
-    told = meaning("issues", changed)
+    told = translate_webhook("issues", changed)
 
     assert isinstance(told, Translated)
     assert isinstance(told.inbound, ItemWritten)
@@ -256,50 +270,56 @@ def test_what_a_bots_edit_replaced_is_kept(before: str | None, kept: str, sender
         ({"state": "closed", "merged_at": "2026-01-02T03:04:05Z"}, ItemState.MERGED),
     ],
 )
-def test_a_state_is_open_closed_or_merged(fields: dict[str, Any], state: ItemState) -> None:
-    document = payload("closed", pull_request=PULL_REQUEST | fields)
+def test_pull_request_payload_maps_to_open_closed_or_merged_state(
+    fields: dict[str, Any], state: ItemState
+) -> None:
+    document = build_payload("closed", pull_request=PULL_REQUEST | fields)
 
-    assert inbound("pull_request", document).item.state is state
+    assert translate_to_inbound("pull_request", document).item.state is state
 
 
-def test_a_pull_request_shown_as_an_issue_is_known_as_such() -> None:
+def test_issue_payload_with_pull_request_key_is_recognized_as_pull_request() -> None:
     issue = ISSUE | {"state": "closed", "pull_request": {"merged_at": "2026-01-02T03:04:05Z"}}
-    item = inbound("issue_comment", payload("created", issue=issue, comment=COMMENT)).item
+    item = translate_to_inbound(
+        "issue_comment", build_payload("created", issue=issue, comment=COMMENT)
+    ).item
 
     assert (item.kind, item.state) == (ItemKind.PULL_REQUEST, ItemState.MERGED)
 
 
 @pytest.mark.parametrize("body", [None, ""])
-def test_an_empty_body_is_none(body: str | None) -> None:
+def test_empty_issue_or_comment_body_becomes_none(body: str | None) -> None:
     empty = {"body": body}
-    written = inbound(
-        "issue_comment", payload("created", issue=ISSUE | empty, comment=COMMENT | empty)
+    written = translate_to_inbound(
+        "issue_comment", build_payload("created", issue=ISSUE | empty, comment=COMMENT | empty)
     )
 
     assert (written.item.body, written.comment.body) == (None, None)
 
 
-def test_a_deleted_issue_leaves_no_text() -> None:
-    translated = meaning("issues", payload("deleted", issue=ISSUE))
+def test_deleted_issue_event_carries_no_texts() -> None:
+    translated = translate_webhook("issues", build_payload("deleted", issue=ISSUE))
 
     assert isinstance(translated, Translated)
     assert translated.inbound == ItemDeleted(SOURCE, IssueId(RepoId(100), 29))
     assert translated.texts == ()
 
 
-def test_a_transferred_issue_is_followed_to_its_new_home() -> None:
+def test_transferred_issue_event_carries_new_issue_and_repository() -> None:
     changes = {"new_issue": ISSUE | {"number": 3}, "new_repository": REPOSITORY | {"id": 200}}
     there = RepositorySnapshot(RepoId(200), WAZAA.name, WAZAA.owner, WAZAA.visibility)
 
-    assert inbound("issues", payload("transferred", issue=ISSUE, changes=changes)) == (
+    assert translate_to_inbound(
+        "issues", build_payload("transferred", issue=ISSUE, changes=changes)
+    ) == (
         ItemTransferred(SOURCE, IssueId(RepoId(100), 29), plan(id=IssueId(RepoId(200), 3)), there)
     )
 
 
-def test_a_transfer_to_nowhere_known_is_still_a_departure() -> None:
-    assert inbound("issues", payload("transferred", issue=ISSUE)) == ItemTransferred(
-        SOURCE, IssueId(RepoId(100), 29), None, None
-    )
+def test_transfer_without_destination_still_yields_transfer_event() -> None:
+    assert translate_to_inbound(
+        "issues", build_payload("transferred", issue=ISSUE)
+    ) == ItemTransferred(SOURCE, IssueId(RepoId(100), 29), None, None)
 
 
 @pytest.mark.parametrize(
@@ -316,8 +336,12 @@ def test_a_transfer_to_nowhere_known_is_still_a_departure() -> None:
         ),
     ],
 )
-def test_a_changed_repository_is_shown_as_it_is_now(action: str, change: RepositoryChange) -> None:
-    assert inbound("repository", payload(action)) == RepositoryChanged(SOURCE, change)
+def test_repository_actions_map_to_created_deleted_or_changed(
+    action: str, change: RepositoryChange
+) -> None:
+    assert translate_to_inbound("repository", build_payload(action)) == RepositoryChanged(
+        SOURCE, change
+    )
 
 
 @pytest.mark.parametrize(
@@ -336,33 +360,35 @@ def test_a_changed_repository_is_shown_as_it_is_now(action: str, change: Reposit
         (None, None, Visibility.PRIVATE),
     ],
 )
-def test_a_repository_is_never_shown_as_more_public_than_it_is(
+def test_conflicting_or_unknown_repository_visibility_resolves_to_non_public(
     visibility: str | None, private: bool | None, seen: Visibility
 ) -> None:
     repository = REPOSITORY | {"visibility": visibility, "private": private}
-    source = inbound("repository", payload("edited", repository=repository)).source
+    source = translate_to_inbound(
+        "repository", build_payload("edited", repository=repository)
+    ).source
 
     assert source.repository.visibility is seen
 
 
-def test_the_envelope_names_enterprise_archive_and_bot() -> None:
-    document = payload(
+def test_event_source_records_enterprise_archived_flag_and_bot_sender() -> None:
+    document = build_payload(
         "edited",
         repository=REPOSITORY | {"archived": True},
         enterprise={"id": 77},
         sender=HELPER_BOT,
         installation=None,
     )
-    source = inbound("repository", document).source
+    source = translate_to_inbound("repository", document).source
 
     assert (source.repository.enterprise, source.repository.archived) == (77, True)
     assert source.sender == Actor(UserId(8), "helper[bot]", bot=True)
     assert source.installation is None
 
 
-def test_what_a_deleted_account_left_belongs_to_nobody() -> None:
-    document = payload("opened", issue=ISSUE | {"user": None}, sender=None)
-    written = inbound("issues", document)
+def test_null_author_and_sender_become_empty_placeholder_user() -> None:
+    document = build_payload("opened", issue=ISSUE | {"user": None}, sender=None)
+    written = translate_to_inbound("issues", document)
 
     assert written.item.author == written.source.sender == Actor(UserId(0), "")
 
@@ -394,10 +420,14 @@ def installation_changed(change: InstallationChange, **lists: Any) -> Installati
         ("new_permissions_accepted", InstallationChange.CHANGED),
     ],
 )
-def test_an_installation_brings_its_repositories(action: str, change: InstallationChange) -> None:
-    document = installation(action, repositories=[LISTED])
+def test_installation_event_lists_its_repositories_as_added(
+    action: str, change: InstallationChange
+) -> None:
+    document = installation(action, repositories=[LISTED_REPOSITORY])
 
-    assert inbound("installation", document) == installation_changed(change, added=(WAZAA,))
+    assert translate_to_inbound("installation", document) == installation_changed(
+        change, added=(WAZAA,)
+    )
 
 
 @pytest.mark.parametrize(
@@ -408,13 +438,13 @@ def test_an_installation_brings_its_repositories(action: str, change: Installati
         ("suspend", 1_619_663_570, 1_619_663_570),
     ],
 )
-def test_an_installation_says_whether_it_is_suspended_and_since_when_that_is_so(
+def test_installation_event_carries_suspension_flag_and_update_time(
     action: str, at: object, suspended_at: object
 ) -> None:
     document = installation(action)
     times = {"updated_at": at, "suspended_at": suspended_at}
     document["installation"] = document["installation"] | times
-    found = inbound("installation", document)
+    found = translate_to_inbound("installation", document)
 
     assert found == replace(
         installation_changed(InstallationChange.CHANGED),
@@ -423,30 +453,32 @@ def test_an_installation_says_whether_it_is_suspended_and_since_when_that_is_so(
     )
 
 
-def test_an_installation_takes_its_repositories_away() -> None:
-    document = installation("deleted", repositories=[LISTED])
+def test_deleted_installation_event_lists_its_repositories_as_removed() -> None:
+    document = installation("deleted", repositories=[LISTED_REPOSITORY])
 
-    assert inbound("installation", document) == installation_changed(
+    assert translate_to_inbound("installation", document) == installation_changed(
         InstallationChange.DELETED, removed=(RepoId(100),)
     )
 
 
 @pytest.mark.parametrize("action", ["added", "removed"])
-def test_repositories_come_and_go(action: str) -> None:
+def test_installation_repositories_event_lists_added_and_removed_repositories(action: str) -> None:
     document = installation(
-        action, repositories_added=[LISTED], repositories_removed=[LISTED | {"id": 200}]
+        action,
+        repositories_added=[LISTED_REPOSITORY],
+        repositories_removed=[LISTED_REPOSITORY | {"id": 200}],
     )
 
-    assert inbound("installation_repositories", document) == installation_changed(
+    assert translate_to_inbound("installation_repositories", document) == installation_changed(
         InstallationChange.REPOSITORIES, added=(WAZAA,), removed=(RepoId(200),)
     )
 
 
 @pytest.mark.parametrize("private", [True, None])
-def test_a_listed_repository_is_private_unless_said_otherwise(private: bool | None) -> None:
-    document = installation("created", repositories=[LISTED | {"private": private}])
+def test_repository_in_installation_event_defaults_to_private(private: bool | None) -> None:
+    document = installation("created", repositories=[LISTED_REPOSITORY | {"private": private}])
 
-    assert inbound("installation", document).added[0].visibility is Visibility.PRIVATE
+    assert translate_to_inbound("installation", document).added[0].visibility is Visibility.PRIVATE
 
 
 @pytest.mark.parametrize(
@@ -460,10 +492,15 @@ def test_a_listed_repository_is_private_unless_said_otherwise(private: bool | No
         ("installation", "an action of tomorrow"),
     ],
 )
-def test_what_has_no_row_is_ignored_whatever_its_shape(event: str, action: str | None) -> None:
-    assert isinstance(meaning(event, {"action": action, "issue": 5}), Ignored)
+def test_unsupported_event_or_action_is_ignored_regardless_of_payload(
+    event: str, action: str | None
+) -> None:
+    assert isinstance(translate_webhook(event, {"action": action, "issue": 5}), Ignored)
     assert isinstance(
-        meaning(event, payload(action or "", issue=ISSUE, comment=COMMENT) | INSTALLATION), Ignored
+        translate_webhook(
+            event, build_payload(action or "", issue=ISSUE, comment=COMMENT) | INSTALLATION
+        ),
+        Ignored,
     )
 
 
@@ -483,9 +520,11 @@ def test_what_has_no_row_is_ignored_whatever_its_shape(event: str, action: str |
         b'{"x":' + b"[" * 100_000,
     ],
 )
-def test_what_is_no_json_is_malformed(event: str, body: bytes) -> None:
+def test_body_that_is_not_a_valid_json_payload_is_rejected_as_malformed(
+    event: str, body: bytes
+) -> None:
     with pytest.raises(Malformed):
-        meaning(event, body)
+        translate_webhook(event, body)
 
 
 @pytest.mark.parametrize(
@@ -505,33 +544,37 @@ def test_what_is_no_json_is_malformed(event: str, body: bytes) -> None:
         ISSUE | {"user": "maya"},
     ],
 )
-def test_what_github_does_not_document_is_malformed(issue: Any) -> None:
+def test_issue_with_missing_or_invalid_fields_is_rejected_as_malformed(issue: Any) -> None:
     with pytest.raises(Malformed):
-        meaning("issues", payload("opened", issue=issue))
+        translate_webhook("issues", build_payload("opened", issue=issue))
 
 
 @pytest.mark.parametrize("full_name", ["", "WAZAA", "/WAZAA", "Stephane/"])
-def test_a_listed_repository_needs_an_owner_and_a_name(full_name: str) -> None:
+def test_repository_full_name_without_owner_or_name_is_rejected_as_malformed(
+    full_name: str,
+) -> None:
     with pytest.raises(Malformed):
-        meaning(
+        translate_webhook(
             "installation",
-            installation("created", repositories=[LISTED | {"full_name": full_name}]),
+            installation("created", repositories=[LISTED_REPOSITORY | {"full_name": full_name}]),
         )
 
 
-def test_a_refusal_repeats_nothing_of_what_was_sent() -> None:
+def test_malformed_payload_error_names_field_without_echoing_its_value() -> None:
     with pytest.raises(Malformed) as refusal:
-        meaning("issues", payload("opened", issue=ISSUE | {"number": "SENT BY A STRANGER"}))
+        translate_webhook(
+            "issues", build_payload("opened", issue=ISSUE | {"number": "SENT BY A STRANGER"})
+        )
 
     assert "STRANGER" not in str(refusal.value)
     assert "issue.number" in str(refusal.value)
 
 
 @given(st.datetimes(timezones=st.timezones()))
-def test_a_time_is_counted_in_whole_milliseconds(moment: Any) -> None:
+def test_timestamps_are_converted_to_whole_epoch_milliseconds(moment: Any) -> None:
     issue = ISSUE | {"updated_at": moment.isoformat()}
     try:
-        item = inbound("issues", payload("edited", issue=issue)).item
+        item = translate_to_inbound("issues", build_payload("edited", issue=issue)).item
     except Malformed:
         return  # offsets of seconds, as clocks had before 1900, are no RFC 3339
 
@@ -540,8 +583,8 @@ def test_a_time_is_counted_in_whole_milliseconds(moment: Any) -> None:
 
 
 @pytest.mark.parametrize("at", ["0001-01-01T00:00:00+14:00", "9999-12-31T23:59:59-14:00"])
-def test_the_ends_of_the_calendar_are_times_too(at: str) -> None:
-    assert inbound("issues", payload("edited", issue=ISSUE | {"updated_at": at}))
+def test_timestamps_in_years_1_and_9999_are_accepted(at: str) -> None:
+    assert translate_to_inbound("issues", build_payload("edited", issue=ISSUE | {"updated_at": at}))
 
 
 ELSEWHERE = REPOSITORY | {"id": 200, "name": "FLUENCE"}
@@ -557,10 +600,12 @@ RELATIONS = {
 
 @pytest.mark.parametrize("verb", ["added", "removed"])
 @pytest.mark.parametrize(("event", "stem"), RELATIONS)
-def test_both_ends_of_a_relation_tell_the_same(event: str, stem: str, verb: str) -> None:
+def test_sub_issue_and_dependency_webhooks_from_either_end_yield_correctly_directed_link(
+    event: str, stem: str, verb: str
+) -> None:
     here, there, inverse = RELATIONS[event, stem]
     ends = {here: ISSUE, there: BUG, f"{there}_repo": ELSEWHERE}
-    told = inbound(event, payload(f"{stem}_{verb}", **ends))
+    told = translate_to_inbound(event, build_payload(f"{stem}_{verb}", **ends))
 
     home, away = IssueId(RepoId(100), 29), IssueId(RepoId(200), 20)
     source, target = (away, home) if inverse else (home, away)
@@ -574,14 +619,20 @@ def test_both_ends_of_a_relation_tell_the_same(event: str, stem: str, verb: str)
 
 
 @pytest.mark.parametrize(("event", "stem"), RELATIONS)
-def test_a_relation_whose_other_end_is_left_out_is_ignored(event: str, stem: str) -> None:
+def test_sub_issue_or_dependency_webhook_without_other_issue_is_ignored(
+    event: str, stem: str
+) -> None:
     here, _, _ = RELATIONS[event, stem]
 
-    assert isinstance(meaning(event, payload(f"{stem}_added", **{here: ISSUE})), Ignored)
+    assert isinstance(
+        translate_webhook(event, build_payload(f"{stem}_added", **{here: ISSUE})), Ignored
+    )
 
 
-def test_a_relation_within_one_repository_names_none_beside_it() -> None:
-    told = inbound("sub_issues", payload("sub_issue_added", parent_issue=ISSUE, sub_issue=BUG))
+def test_sub_issue_webhook_without_second_repository_defaults_to_same_repository() -> None:
+    told = translate_to_inbound(
+        "sub_issues", build_payload("sub_issue_added", parent_issue=ISSUE, sub_issue=BUG)
+    )
 
     assert told.other == WAZAA
     assert told.link.source == IssueId(RepoId(100), 20)

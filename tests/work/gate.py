@@ -1,4 +1,6 @@
-"""The harness with gates, and with repositories of an owner who has no ecos."""
+"""A harness whose dependency check blocks merges, and whose GitHub has an owner, ``far``, who has not
+installed ecos.
+"""
 
 from dataclasses import replace
 from typing import Any
@@ -7,7 +9,7 @@ from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from tests.features.claims.harness import AGENTS, AgentHarness
-from tests.replica.harness import ECOSYSTEM, policy, seeded_store
+from tests.replica.harness import ECOSYSTEM, build_seeded_store, build_test_policy
 
 STORY = ECOSYSTEM.replace(
     "    partner: {}\n", "    partner: {}\n    far: {installed: false}\n"
@@ -28,30 +30,38 @@ acts:
 )
 
 
-class Gate(AgentHarness):
-    def __init__(self, **keys: Any) -> None:
-        settings = replace(policy(checks="gate", **keys), agents=AGENTS[:1])
-        super().__init__(settings, store=seeded_store(STORY))
+class GateHarness(AgentHarness):
+    """An agent harness with the policy ``checks: gate``, with shortcuts for pull requests and their
+    dependency check.
+    """
 
-    def pull(self, body: str = "", by: str = "anna", repo: str = "WAZAA", **more: Any) -> str:
-        opened = self.act(acts.OpenPull(by, RepoName("gerivdb", repo), "A change", body, **more))
+    def __init__(self, **keys: Any) -> None:
+        settings = replace(build_test_policy(checks="gate", **keys), agents=AGENTS[:1])
+        super().__init__(settings, store=build_seeded_store(STORY))
+
+    def pull(self, body: str = "", by: str = "anna", repo: str = "WAZAA", **options: Any) -> str:
+        """Open a pull request, let ecos handle it, and return its reference, such as ``WAZAA#32``."""
+        opened = self.act(acts.OpenPull(by, RepoName("gerivdb", repo), "A change", body, **options))
         self.settle()
         return f"{repo}#{opened.number}"
 
     def merge(self, pull: str, by: str = "anna") -> None:
         self.does(acts.MergePull, by, pull)
 
-    def again(self, pull: str) -> None:
+    def press_check_again(self, pull: str) -> None:
+        """Press the button "Check again" on the pull request's dependency check."""
         self.does(acts.PressButton, "anna", pull, DEPENDENCIES_CHECK_NAME, "Check again")
 
-    def _check(self, pull: str) -> Any:
+    def _find_latest_check_run(self, pull: str) -> Any:
         store = self.world.store
         branch = store.issues[self.id(pull)].branch
         assert branch is not None
         return max(store.checks_of(branch.head), key=lambda run: run.id)
 
     def passes(self, pull: str) -> bool:
-        return bool(self._check(pull).conclusion == "success")
+        """Return whether the latest check run on the pull request's head commit has succeeded."""
+        return bool(self._find_latest_check_run(pull).conclusion == "success")
 
     def summary(self, pull: str) -> str:
-        return str(self._check(pull).output.summary)
+        """Return the summary text of the latest check run on the pull request's head commit."""
+        return str(self._find_latest_check_run(pull).output.summary)

@@ -1,10 +1,10 @@
-"""A harness with a plan and three issues, for tests of what a plan's text means."""
+"""A harness with one plan and three issues, for tests of how ecos interprets a plan's text."""
 
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.work.texts import serialize_status
-from tests.replica.harness import place
-from tests.work.gate import Gate
+from tests.replica.harness import parse_issue_name
+from tests.work.gate import GateHarness
 
 PLAN = "WAZAA#29"
 STORE = "WAZAA#32"
@@ -12,14 +12,18 @@ SELL = "WAZAA#33"
 REDEEM = "WAZAA#34"
 
 
-class PlanHarness(Gate):
+class PlanHarness(GateHarness):
+    """A harness in which ``PLAN`` has the given text and sub-issues, and ``STORE``, ``SELL`` and ``REDEEM``
+    are open issues.
+    """
+
     def __init__(self, text, *, sub_issues=()):
         super().__init__()
         for title in ("Store gift cards", "Sell gift cards", "Redeem gift cards"):
             self.open("anna", "WAZAA", title)
         self.rewrite("anna", PLAN, text)
         for issue in sub_issues:
-            self.does(acts.AddSubIssue, "anna", issue, place(PLAN))
+            self.does(acts.AddSubIssue, "anna", issue, parse_issue_name(PLAN))
         self.settle()
 
     def close(self, *issues):
@@ -35,5 +39,6 @@ class PlanHarness(Gate):
         return "; ".join((data["status"], *data["reasons"]))
 
     def read_rollup(self):
+        """Let ecos finish its work, and return the text of the plan's roll-up comment."""
         self.settle()
-        return self.shown(PLAN)[0]
+        return self.list_roll_up_texts(PLAN)[0]

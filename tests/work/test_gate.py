@@ -1,4 +1,6 @@
-"""A gate opens only when all that the texts state is resolved and done."""
+"""Tests that a pull request's dependency check, the gate, passes only when all stated dependencies are
+resolved and done.
+"""
 
 import json
 import random
@@ -14,8 +16,8 @@ from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from tests.conftest import LONG
 from tests.lab.sandbox.client import Client
-from tests.replica.harness import place
-from tests.work.gate import Gate
+from tests.replica.harness import parse_issue_name
+from tests.work.gate import GateHarness
 
 DONE = ("#31", "FLUENCE#20", "https://github.com/gerivdb/FLUENCE/issues/20", "far/lib#1")
 OPEN = ("#30", "DevTools#162", "eco#236", "partner/Shop#5", "far/lib#2")
@@ -81,10 +83,10 @@ def description(dice: random.Random) -> tuple[str, bool]:
 
 
 @pytest.mark.parametrize("seed", range(60 if LONG else 1))
-def test_whatever_a_description_says_a_gate_passes_only_if_all_is_resolved_and_done(
+def test_gate_passes_for_random_description_only_if_dependencies_are_resolved_and_done(
     seed: int,
 ) -> None:
-    dice, gate = random.Random(seed), Gate()
+    dice, gate = random.Random(seed), GateHarness()
     for item in ("WAZAA#31", "FLUENCE#20"):
         gate.does(acts.CloseIssue, "anna", item)
     for item in ("Extension#1", "far/lib#3"):
@@ -102,7 +104,7 @@ def test_whatever_a_description_says_a_gate_passes_only_if_all_is_resolved_and_d
     assert seen == {True, False}
 
 
-def verdict_of_ecos_check(gate: Gate, pull: str) -> bool:
+def verdict_of_ecos_check(gate: GateHarness, pull: str) -> bool:
     """With a token, and without the App's state."""
     client = Client(gate.world, gate.now).signed_in()
 
@@ -112,29 +114,31 @@ def verdict_of_ecos_check(gate: Gate, pull: str) -> bool:
 
     settings = replace(read_settings({}, complete=False), policy=gate.state.policy)
     (run,), _ = check._compute_check_runs(
-        place(pull), None, settings, check._with_cache_and_retries(ask)
+        parse_issue_name(pull), None, settings, check._with_cache_and_retries(ask)
     )
     return run.conclusion is Conclusion.SUCCESS
 
 
-def test_ecos_check_reads_what_says_that_it_blocks_the_pull_request() -> None:
-    gate = Gate()
+def test_ecos_check_command_fails_when_another_issue_says_it_blocks_pull_request() -> None:
+    gate = GateHarness()
     pull = gate.pull()
     gate.says("anna", "FLUENCE#20", f"Blocks gerivdb/{pull}")
     assert not gate.passes(pull)
     assert not verdict_of_ecos_check(gate, pull)
 
 
-def test_a_hidden_repository_and_a_missing_one_get_the_same_words() -> None:
-    gate = Gate()
+def test_check_summary_is_same_for_private_and_nonexistent_repository() -> None:
+    gate = GateHarness()
     for hidden, missing in (("gerivdb/Vault", "gerivdb/Vxyzw"), ("far/secret", "far/absent")):
-        first, second = (gate.summary(gate.pull(f"Needs {one}#7")) for one in (hidden, missing))
+        first, second = (
+            gate.summary(gate.pull(f"Needs {repository}#7")) for repository in (hidden, missing)
+        )
         assert "name nothing" in first
         assert first.replace(hidden, missing) == second
 
 
-def test_a_comment_of_the_author_holds_it_and_one_of_another_outsider_does_not() -> None:
-    gate = Gate()
+def test_dependency_comment_by_pull_request_author_fails_gate_but_other_outsiders_do_not() -> None:
+    gate = GateHarness()
     pull = gate.pull(by="stranger", fork=True)
     gate.says("rita", pull, "Depends on #31 and gaer#1")
     assert gate.passes(pull)
@@ -146,20 +150,20 @@ def test_a_comment_of_the_author_holds_it_and_one_of_another_outsider_does_not()
     assert not gate.passes(pull)
 
 
-def test_a_statement_beyond_what_is_read_holds_it() -> None:
-    gate, log = Gate(), "a line\n" * 2_100
+def test_dependency_beyond_parse_limit_is_reported_in_check_summary() -> None:
+    gate, log = GateHarness(), "a line\n" * 2_100
     assert gate.passes(gate.pull(log))
     assert "too long to be read" in gate.summary(gate.pull(f"{log}\nDepends-On: #31"))
 
 
-def test_a_guess_is_offered_and_counts_once_it_is_confirmed() -> None:
-    gate = Gate()
+def test_guessed_dependency_is_suggested_and_fails_gate_only_after_confirmation() -> None:
+    gate = GateHarness()
     pull = gate.pull("This needs the new format from #31.")
     assert gate.passes(pull)
     assert "`/ecos confirm WAZAA#31 as depends-on`" in gate.summary(pull)
     gate.says("anna", pull, "/ecos status")
     command = f"/ecos confirm WAZAA#31 as depends-on from {pull}"
-    assert f"`{command}`" in gate.said(pull)[-1]
+    assert f"`{command}`" in gate.list_reply_texts(pull)[-1]
 
     gate.says("tom", pull, command)
 
@@ -167,28 +171,28 @@ def test_a_guess_is_offered_and_counts_once_it_is_confirmed() -> None:
     assert "confirm" not in gate.summary(pull)
 
 
-def test_an_issue_needs_one_alternative_and_github_gets_none() -> None:
-    gate = Gate()
+def test_either_or_dependency_needs_one_closed_blocker_and_is_not_mirrored_to_github() -> None:
+    gate = GateHarness()
     issue = gate.open("anna", "WAZAA", "Strap", "Blocked by #31 or FLUENCE#20")
     gate.settle()
     assert gate.labels(issue) == ["blocked"]
-    assert not any(one.native.is_made_by_ecos for one in gate.state.links.values())
+    assert not any(record.native.is_made_by_ecos for record in gate.state.links.values())
     gate.does(acts.CloseIssue, "anna", "WAZAA#31")
     assert issue in gate.ready()
     gate.says("anna", issue, "Depends on FLUENCE#20")
     assert gate.labels(issue) == ["blocked"]
 
 
-def test_a_comment_links_what_is_opened_later() -> None:
-    gate = Gate()
+def test_reference_in_comment_becomes_link_when_target_issue_is_opened_later() -> None:
+    gate = GateHarness()
     gate.says("anna", "WAZAA#31", "Blocked by FLUENCE#21")
     gate.act(acts.OpenIssue("anna", RepoName("gerivdb", "FLUENCE"), "Later", number=21))
     gate.settle()
     assert ("WAZAA#31", "depends-on", "FLUENCE#21") in gate.links()
 
 
-def test_it_waits_for_an_issue_that_it_closes_only_if_somebody_else_says_so() -> None:
-    gate = Gate()
+def test_gate_ignores_dependency_on_issue_the_merge_closes_unless_linked_by_command() -> None:
+    gate = GateHarness()
     gate.pull(head="lower")
     pull = gate.pull("Closes #31\n\nDepends on #31", by="tom", fork=True)
     gate.rewrite("anna", pull, "Closes #31.\n\nDepends on #31.")
@@ -200,8 +204,8 @@ def test_it_waits_for_an_issue_that_it_closes_only_if_somebody_else_says_so() ->
     assert not gate.passes(pull)
 
 
-def test_release_notes_in_the_description_of_a_bot_state_nothing() -> None:
-    gate = Gate(close_issues=True)
+def test_release_notes_in_bot_pull_request_neither_fail_gate_nor_close_issues() -> None:
+    gate = GateHarness(close_issues=True)
     notes = "<details><summary>left-pad</summary>\n\n- Fixes FLUENCE#20\n- Depends on #20 and #4711\n\n</details>\n\n"
     assert not gate.passes(gate.pull(f"{notes}Depends-On: #20", "renobot", "FLUENCE", fork=True))
     pull = gate.pull(notes, "renobot", "FLUENCE", fork=True)
@@ -210,15 +214,15 @@ def test_release_notes_in_the_description_of_a_bot_state_nothing() -> None:
     assert gate.is_open("FLUENCE#20")
 
 
-def test_status_says_that_a_blocker_is_not_found() -> None:
-    gate = Gate()
+def test_status_command_reports_line_of_unresolved_blocker() -> None:
+    gate = GateHarness()
     issue = gate.open("anna", "WAZAA", "Strap", "Blocked by FLUENSE#20")
     gate.says("anna", issue, "/ecos status")
-    assert "The blocker is named in line 1" in gate.said(issue)[-1]
+    assert "The blocker is named in line 1" in gate.list_reply_texts(issue)[-1]
 
 
-def test_what_an_entry_requires_can_be_unlinked_where_no_gate_waits_for_it() -> None:
-    gate = Gate()
+def test_prerequisite_from_plan_entry_can_be_unlinked_when_no_gate_depends_on_it() -> None:
+    gate = GateHarness()
     gate.rewrite("anna", "WAZAA#29", "- [ ] #31 (requires FLUENCE#20)")
     gate.settle()
     gate.says("tom", "WAZAA#29", "/ecos unlink FLUENCE#20")

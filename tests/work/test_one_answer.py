@@ -1,4 +1,7 @@
-"""Random plans with all statuses: every surface gives one viewer the same answer, also after each change."""
+"""Tests on random plans that the roll-up, labels, replies, tools, dashboard and events all report the same status.
+
+They must agree for one viewer, also after each change. The random plans cover all statuses.
+"""
 
 import random
 import re
@@ -24,8 +27,8 @@ from bot.work.status import Work, build_work_for_readers
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
-from tests.messaging.heard import as_user, heard
-from tests.replica.harness import place, policy
+from tests.messaging.heard import make_user_grant, read_event_lines
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"
 PUBLIC = ("WAZAA", "FLUENCE", "DevTools", "Extension", "ECOYSTEM")
@@ -39,7 +42,7 @@ class Play:
 
     def __init__(self, seed: int) -> None:
         self.dice = dice = random.Random(seed)
-        self.harness = AgentHarness(replace(policy(checks="gate"), agents=(AGENT,)))
+        self.harness = AgentHarness(replace(build_test_policy(checks="gate"), agents=(AGENT,)))
         homes = dice.choices(("WAZAA", "FLUENCE", "Vault"), (5, 3, 1), k=ITEMS)
         self.items = [
             self.harness.open("anna", home, f"Work {nth}") for nth, home in enumerate(homes)
@@ -49,7 +52,7 @@ class Play:
         self.harness.settle()
         self.list_in(PLAN, 5)
 
-    def one(self) -> str:
+    def pick_random_item(self) -> str:
         return "gerivdb/" + self.dice.choice(self.items + self.pulls[:1])
 
     def list_in(self, plan: str, count: int) -> None:
@@ -62,22 +65,32 @@ class Play:
         )
         chosen = self.dice.choices(forms, (5, 2, 2, 1, 1), k=count)
         self.harness.rewrite(
-            "anna", plan, "\n".join(one.format(self.one(), self.one()) for one in chosen)
+            "anna",
+            plan,
+            "\n".join(
+                form.format(self.pick_random_item(), self.pick_random_item()) for form in chosen
+            ),
         )
 
     def step(self) -> None:
         harness, dice, item = self.harness, self.dice, self.dice.choice(self.items)
-        at = place(item).repo, place(item).number
+        at = parse_issue_name(item).repo, parse_issue_name(item).number
         match dice.choice("PPPDDDUILCCXXOHHRKFFM"):
             case "P":
-                harness.say("anna", item, f"Part of {dice.choice((self.one(), 'gerivdb/' + PLAN))}")
+                harness.say(
+                    "anna",
+                    item,
+                    f"Part of {dice.choice((self.pick_random_item(), 'gerivdb/' + PLAN))}",
+                )
             case "D":
-                harness.say("anna", item, f"Depends on {self.one()}")
+                harness.say("anna", item, f"Depends on {self.pick_random_item()}")
             case "U":
-                harness.say("anna", item, f"Duplicate of {self.one()}")
+                harness.say("anna", item, f"Duplicate of {self.pick_random_item()}")
             case "I":
                 harness.say(
-                    "anna", item, f"{dice.choice(('Implements', 'Coordinates'))} {self.one()}"
+                    "anna",
+                    item,
+                    f"{dice.choice(('Implements', 'Coordinates'))} {self.pick_random_item()}",
                 )
             case "L":
                 self.list_in(dice.choice((item, item, PLAN)), dice.randrange(4))
@@ -90,11 +103,11 @@ class Play:
             case "K":
                 harness.say("anna", item, "/ecos claim")
             case "F":
-                by, home = dice.choice(("anna", "stranger")), place(PLAN).repo
+                by, home = dice.choice(("anna", "stranger")), parse_issue_name(PLAN).repo
                 opened = acts.OpenPull(by, home, "Fix", f"Fixes gerivdb/{item}", fork=True)
                 self.pulls.append(f"WAZAA#{harness.act(opened).number}")
             case _:
-                for pull in map(place, self.pulls[-1:]):
+                for pull in map(parse_issue_name, self.pulls[-1:]):
                     harness.act(acts.MergePull("anna", pull.repo, pull.number))
 
     def work(self) -> Work:
@@ -103,7 +116,7 @@ class Play:
         )
 
     def named(self, items: Any) -> list[str]:
-        return [self.harness.written(one) for one in items]
+        return [self.harness.format_issue_name(item) for item in items]
 
 
 def in_text(text: str, head: str, row: str) -> list[str]:
@@ -112,68 +125,83 @@ def in_text(text: str, head: str, row: str) -> list[str]:
 
 
 def numbers(line: str, *words: str) -> list[int]:
-    return [int(found[1]) if (found := re.search(rf"(\d+) {one}", line)) else 0 for one in words]
+    return [int(found[1]) if (found := re.search(rf"(\d+) {word}", line)) else 0 for word in words]
 
 
 def check_what_is_kept(play: Play) -> None:
     """The roll-up and the labels on GitHub, and the agents' board, against a model that is computed anew."""
     harness, work = play.harness, play.work()
     found = group_by_status(find_open_items(work, harness.id(PLAN)), work)
-    (text,) = harness.shown(PLAN) or ("",)
-    assert in_text(text, "**Ready**", "-") == play.named(one.item for one in found.ready), "roll-up"
+    (text,) = harness.list_roll_up_texts(PLAN) or ("",)
+    assert in_text(text, "**Ready**", "-") == play.named(
+        candidate.item for candidate in found.ready
+    ), "roll-up"
     shown = numbers(text.partition("\n")[0], "in progress", "waiting", "on hold")
     assert shown == [
-        found.count_by_status().get(one, 0) for one in ("taken", "blocked", "on_hold")
+        found.count_by_status().get(count_key, 0) for count_key in ("taken", "blocked", "on_hold")
     ], "roll-up"
     every = group_by_status(
-        (one for one in find_open_items(work) if "Shop" not in harness.written(one)), work
+        (
+            item_id
+            for item_id in find_open_items(work)
+            if "Shop" not in harness.format_issue_name(item_id)
+        ),
+        work,
     )
     answer = harness.call("ada", tools.Ready(limit=100))
-    assert harness.ready(limit=100) == play.named(one.item for one in every.ready), "board"
+    assert harness.ready(limit=100) == play.named(candidate.item for candidate in every.ready), (
+        "board"
+    )
     assert answer["counts"] == every.count_by_status(), "board"
-    for name in (one for one in play.items + play.pulls if not one.startswith("Vault")):
+    for name in (
+        reference for reference in play.items + play.pulls if not reference.startswith("Vault")
+    ):
         play.statuses.add(work.get_status(harness.id(name)))
         assert ("blocked" in harness.labels(name)) == bool(work.find_blockers(harness.id(name))), (
             "label"
         )
-    for item in (one for one in harness.state.items.values() if work.sees(one.id.repo)):
+    for item in (
+        snapshot for snapshot in harness.state.items.values() if work.sees(snapshot.id.repo)
+    ):
         assert [*prefilter_by_status(work.get_status(item.id), [item], work)], "search"
 
 
 def check_what_is_asked(play: Play) -> None:
     harness, plan = play.harness, f"gerivdb/{PLAN}"
-    (text,) = harness.shown(PLAN) or ("",)
+    (text,) = harness.list_roll_up_texts(PLAN) or ("",)
     head, ready = text.partition("\n")[0], in_text(text, "**Ready**", "-")
     counts = numbers(head, "ready", "in progress", "waiting", "on hold")
     progress = numbers(head, "of", "done")
 
     harness.says("anna", "ECOYSTEM#236", f"/ecos ready {plan}")
-    reply = harness.said("ECOYSTEM#236")[-1]
+    reply = harness.list_reply_texts("ECOYSTEM#236")[-1]
     assert numbers(reply.partition("\n")[0], "ready", "taken", "blocked", "on hold") == counts, (
         "reply"
     )
     assert in_text(reply, "\n", r"\d+\.") == ready, "reply"
 
     told = harness.call("ada", tools.Ready(plan))["counts"]
-    assert [told.get(one, 0) for one in ("ready", "taken", "blocked", "on_hold")] == counts, "tool"
+    assert [told.get(key, 0) for key in ("ready", "taken", "blocked", "on_hold")] == counts, "tool"
     assert harness.ready(plan=plan) == ready, "tool"
 
     page = Visitor(harness).json(PAGE)
     keys = ("ready", "in_progress", "waiting", "on_hold", "done", "total")
-    assert [page["summary"][one] for one in keys] == counts + progress, "dashboard"
-    assert [one["item"]["name"] for one in page["ready"]["rows"]] == ready, "dashboard"
+    assert [page["summary"][key] for key in keys] == counts + progress, "dashboard"
+    assert [row["item"]["name"] for row in page["ready"]["rows"]] == ready, "dashboard"
     assert [*page["summary"]["trend"][-1].values()] == progress, "forecast"
 
     harness.says("anna", "ECOYSTEM#236", f"/ecos status {plan}")
-    said = harness.said("ECOYSTEM#236")[-1].partition("\n")[0].partition("Its work")[2]
+    said = harness.list_reply_texts("ECOYSTEM#236")[-1].partition("\n")[0].partition("Its work")[2]
     assert numbers(said, "of", "done") == progress, "status"
 
-    events = heard(harness, as_user(harness, "rita"), "type=plan.progressed") or ["done=0 total=0"]
+    events = read_event_lines(
+        harness, make_user_grant(harness, "rita"), "type=plan.progressed"
+    ) or ["done=0 total=0"]
     assert events[-1].endswith("done={} total={}".format(*progress)), "event"
 
     anywhere = harness.ready(limit=100)
-    assert [one for one in anywhere if one in ready] == ready, "order"
-    for name in (one for one in play.items if not one.startswith("Vault")):
+    assert [reference for reference in anywhere if reference in ready] == ready, "order"
+    for name in (reference for reference in play.items if not reference.startswith("Vault")):
         claimed = harness.call("ada", tools.Claim(f"gerivdb/{name}"))
         assert claimed["ok"] == (name in anywhere), "claim"
 
@@ -190,7 +218,7 @@ def compare(seed: int) -> Play:
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_all_surfaces_agree(seed: int) -> None:
+def test_rollup_labels_replies_tools_and_dashboard_agree_on_random_plans(seed: int) -> None:
     statuses = compare(seed).statuses
 
     assert seed != 1 or statuses == {*Status}, "the quick seeds meet every status"
@@ -210,9 +238,15 @@ BUGS: dict[str, tuple[object, str, object, str]] = {
 
 
 @pytest.mark.parametrize(
-    "bug", [pytest.param(one, marks=[pytest.mark.long] * bool(nth)) for nth, one in enumerate(BUGS)]
+    "bug",
+    [
+        pytest.param(bug_name, marks=[pytest.mark.long] * bool(nth))
+        for nth, bug_name in enumerate(BUGS)
+    ],
 )
-def test_a_difference_in_one_surface_shows(bug: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_consistency_check_detects_bug_injected_into_one_status_view(
+    bug: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     *planted, surface = BUGS[bug]
     monkeypatch.setattr(*planted)  # type: ignore[call-overload]
 

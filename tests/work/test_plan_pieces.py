@@ -1,4 +1,4 @@
-"""What counts as a piece of a plan, when the plan can be closed, and which issues are no work."""
+"""Tests of what counts towards a plan's progress, when the plan can be closed, and which issues are not tasks."""
 
 import pytest
 
@@ -8,11 +8,11 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import render_reply
 from bot.record.message import StatusShown
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 from tests.work.plans import PLAN, REDEEM, SELL, STORE, PlanHarness
 
 
-def test_box_and_sub_issue_with_its_words_are_one_piece_until_the_title_changes():
+def test_checkbox_and_sub_issue_with_matching_title_count_once_until_title_changes():
     text = "- [ ] Store the gift cards\n- [ ] Sell gift cards"
     harness = PlanHarness(text, sub_issues=(STORE, SELL))
     harness.close(STORE)
@@ -25,7 +25,7 @@ def test_box_and_sub_issue_with_its_words_are_one_piece_until_the_title_changes(
     assert "2 of 4 done · 0 waiting · 1 ready · 1 without an issue" in harness.read_rollup()
 
 
-def test_hidden_part_with_the_words_of_a_box_changes_nothing():
+def test_private_issue_matching_a_checkbox_does_not_change_public_rollup():
     harness = PlanHarness("- [ ] Secret keys")
     before = harness.read_rollup()
     harness.says("anna", "Vault#7", f"Part of {PLAN}")
@@ -33,13 +33,13 @@ def test_hidden_part_with_the_words_of_a_box_changes_nothing():
     assert harness.read_rollup() == before
 
 
-def test_listed_issue_and_its_listed_pull_request_are_one_piece():
+def test_listed_issue_and_its_listed_pull_request_count_once_in_rollup():
     harness = PlanHarness("- [ ] #32\n- [ ] #30")
     harness.rewrite("anna", "WAZAA#30", "Closes #32")
     assert "0 of 1 done" in harness.read_rollup()
 
 
-def test_pull_request_that_delivers_several_issues_is_no_further_piece():
+def test_pull_request_for_several_listed_issues_does_not_add_to_rollup_total():
     harness = PlanHarness("- [ ] #32\n- [ ] #33")
     harness.rewrite("anna", "WAZAA#30", "Part of #29")
     assert "0 of 3 done" in harness.read_rollup()
@@ -48,12 +48,12 @@ def test_pull_request_that_delivers_several_issues_is_no_further_piece():
     assert "0 of 2 done" in harness.read_rollup()
 
 
-def test_advice_to_coordinate_with_an_issue_makes_no_work():
+def test_coordinate_with_remark_does_not_add_issue_to_rollup_total():
     harness = PlanHarness("- [ ] #32\n\nCoordinate with #33: both change the till.")
     assert "0 of 1 done" in harness.read_rollup()
 
 
-def test_criteria_are_counted_apart_and_keep_the_plan_open():
+def test_acceptance_criteria_are_counted_separately_and_keep_plan_open():
     text = "## 3. Critères d’acceptation\n- [x] Rapide\n### Mobile\n- [ ] Lisible, comme #33"
     harness = PlanHarness(text, sub_issues=(STORE,))
     harness.close(STORE)
@@ -65,7 +65,7 @@ def test_criteria_are_counted_apart_and_keep_the_plan_open():
     assert "can be closed" in harness.read_rollup()
 
 
-def test_goal_without_work_keeps_the_plan_open():
+def test_listed_goal_without_an_issue_keeps_plan_open():
     text = "**Planned:**\n1. Store gift cards\n2. Vouchers"
     harness = PlanHarness(text, sub_issues=(STORE,))
     harness.close(STORE)
@@ -78,7 +78,7 @@ def test_goal_without_work_keeps_the_plan_open():
 @pytest.mark.parametrize(
     "name", ["#999", "WAZA#33", "Vault#7", "gerivdb/Vault#7", "gerivdb/None#7"]
 )
-def test_missing_or_hidden_entry_stays_open_and_blocks_what_requires_it(name):
+def test_plan_entry_for_missing_or_private_issue_stays_open_and_blocks_dependents(name):
     harness = PlanHarness(f"## Tasks\n- #32\n- {name} Sign\n- #33 (requires {name})")
     harness.close(STORE, "Vault#7")
     assert "1 of 3 done · 1 waiting · 0 ready · 1 without an issue" in harness.read_rollup()
@@ -86,7 +86,7 @@ def test_missing_or_hidden_entry_stays_open_and_blocks_what_requires_it(name):
     assert "This issue waits" not in harness.read_rollup()
 
 
-def test_boxes_of_an_inner_plan_count_but_not_those_of_an_ordinary_issue():
+def test_rollup_counts_checkboxes_of_nested_plan_but_not_of_ordinary_issue():
     harness = PlanHarness("- [ ] #32")
     harness.rewrite("anna", STORE, "- [ ] #33\n- [ ] Take pictures")
     harness.rewrite("anna", SELL, "- [ ] Add a column")
@@ -100,7 +100,7 @@ def test_boxes_of_an_inner_plan_count_but_not_those_of_an_ordinary_issue():
         "## Tasks\n| Issue | Blocked by |\n|-|-|\n| #34 | #32 ou #33 |",
     ],
 )
-def test_entry_with_alternatives_needs_only_one(text):
+def test_plan_entry_with_either_or_prerequisites_is_ready_when_one_is_closed(text):
     harness = PlanHarness(text)
     assert harness.explain(REDEEM).startswith("blocked")
     harness.close(SELL)
@@ -108,25 +108,25 @@ def test_entry_with_alternatives_needs_only_one(text):
 
 
 @pytest.mark.parametrize("text", ["## Scope\n- #32 later", "- [ ] Make room for the cards (#32)"])
-def test_inferred_part_still_waits_for_the_issue_that_it_depends_on(text):
+def test_issue_inferred_to_be_part_of_plan_is_still_blocked_by_dependency_on_plan(text):
     harness = PlanHarness(text)
     harness.rewrite("anna", STORE, "Depends-On: #29")
     assert harness.explain(STORE) == f"blocked; waits for {PLAN}"
 
 
-def test_blocker_that_the_scope_cites_is_no_part_and_holds_the_parts():
+def test_plan_blocker_cited_under_scope_blocks_sub_issues_and_is_not_counted_as_part():
     harness = PlanHarness("Depends-On: #32\n\n## Scope\n- #32 has the tables", sub_issues=(SELL,))
     assert harness.explain(SELL).startswith(f"blocked; waits for {STORE}")
     assert "0 of 1 done" in harness.read_rollup()
 
 
-def test_status_calls_a_listed_issue_a_part():
+def test_status_command_shows_listed_issue_as_part_of_plan():
     harness = PlanHarness("For March.\n\n- [ ] #32")
     harness.says("anna", STORE, "/ecos status")
-    assert "part of" in harness.said(STORE)[-1]
+    assert "part of" in harness.list_reply_texts(STORE)[-1]
 
 
-def test_epic_whose_parts_are_done_is_work_only_with_a_box_of_its_own():
+def test_epic_with_all_parts_done_is_ready_only_if_it_has_own_open_checkbox():
     harness = PlanHarness("")
     harness.rewrite("anna", STORE, "- [ ] #33\n- [ ] #34")
     harness.close(SELL, REDEEM)
@@ -136,7 +136,7 @@ def test_epic_whose_parts_are_done_is_work_only_with_a_box_of_its_own():
     assert harness.explain(STORE) == "ready"
 
 
-def test_discussions_and_lists_are_no_work():
+def test_discussions_bot_checklists_and_lists_of_issues_are_not_ready_tasks():
     harness = PlanHarness("")
     harness.does(acts.AddLabel, "anna", STORE, "Type: Discussion")
     updates = harness.open("renobot", "WAZAA", "Updates", " - [ ] <!-- branch=pad -->left-pad 2")
@@ -157,13 +157,13 @@ def test_plan_with_an_unresolved_blocker_has_no_forecast():
     assert forecast_completion(harness.id(PLAN), audience).obstacle == "waits for an unknown item"
 
 
-def test_done_alternative_does_not_settle_another_unresolved_blocker():
+def test_closing_either_or_prerequisite_does_not_clear_separate_unresolved_blocker():
     harness = PlanHarness("- [ ] #34 (requires #32 or #33) (blocked by #999)")
     harness.close(STORE)
     assert harness.explain(REDEEM).startswith("blocked")
 
 
-def test_number_in_a_table_belongs_to_the_repository_of_its_row():
+def test_issue_number_in_table_resolves_against_repository_column_of_its_row():
     harness = PlanHarness(
         "## Tasks\r\n| Repo | Issue |\r\n|-|-|\r\n| `FLUENCE` | #20 |\r\n| gerivdb/DevTools | #32 |\r\n| typo | #33 |"
     )
@@ -171,17 +171,17 @@ def test_number_in_a_table_belongs_to_the_repository_of_its_row():
     assert harness.links() == {("FLUENCE#20", "part-of", PLAN)}
 
 
-def test_title_makes_a_discussion_until_it_changes():
+def test_issue_with_rfc_title_is_a_discussion_until_retitled():
     harness = PlanHarness("")
     issue = harness.open("anna", "WAZAA", "RFC: gift cards")
     assert "a discussion" in harness.explain(issue)
 
-    home = place(issue)
+    home = parse_issue_name(issue)
     harness.act(acts.EditIssue("anna", home.repo, home.number, title="Gift cards"))
     assert harness.explain(issue) == "ready"
 
 
-def test_dashboard_without_boxes_is_no_work_only_if_a_bot_keeps_it():
+def test_issue_titled_dashboard_is_excluded_from_ready_tasks_only_if_opened_by_bot():
     harness = PlanHarness("")
     of_bot = harness.open("renobot", "WAZAA", "Dependency Dashboard", "Nothing is pending.")
     of_person = harness.open("anna", "WAZAA", "Sales dashboard", "Build it.")
@@ -189,11 +189,11 @@ def test_dashboard_without_boxes_is_no_work_only_if_a_bot_keeps_it():
     assert harness.explain(of_person) == "ready"
 
 
-def test_status_of_a_plan_lists_the_entries_that_name_nothing():
+def test_plan_status_lists_unresolved_entries_and_quotes_them_only_in_terminal():
     harness = PlanHarness("- [ ] #32\n- [ ] #244 Coupons")
     harness.says("anna", PLAN, "/ecos status")
-    assert "- line 2" in harness.said(PLAN)[-1]
-    assert "Coupons" not in harness.said(PLAN)[-1]  # The thread is public.
+    assert "- line 2" in harness.list_reply_texts(PLAN)[-1]
+    assert "Coupons" not in harness.list_reply_texts(PLAN)[-1]  # The thread is public.
 
     terminal = Audience(harness.state, harness.history.get_text, "", now=harness.now)
     assert "- line 2: `#244 Coupons`" in render_reply((StatusShown(harness.id(PLAN)),), terminal)
@@ -203,17 +203,20 @@ def test_status_does_not_say_that_an_unmerged_pull_request_closed_the_issue():
     harness = PlanHarness("")
     pull = harness.pull("Closes #32")
     harness.says("anna", STORE, "/ecos status")
-    assert "- would be closed by" in harness.said(STORE)[-1]
+    assert "- would be closed by" in harness.list_reply_texts(STORE)[-1]
 
     harness.close(pull)
     harness.says("anna", STORE, "/ecos status")
-    assert "- was to be closed by" in harness.said(STORE)[-1]
-    assert "· closed without merging" in harness.said(STORE)[-1]
+    assert "- was to be closed by" in harness.list_reply_texts(STORE)[-1]
+    assert "· closed without merging" in harness.list_reply_texts(STORE)[-1]
 
 
-def test_advice_on_an_unresolved_blocker_allows_for_a_hidden_repository():
+def test_unresolved_blocker_hint_mentions_that_repository_may_be_private():
     harness = PlanHarness("")
     harness.rewrite("anna", STORE, "Blocked by vault#7")
     harness.says("anna", STORE, "/ecos status")
-    assert "a repository that may not be named here (`ecos doctor`" in harness.said(STORE)[-1]
-    assert "remove" not in harness.said(STORE)[-1]
+    assert (
+        "a repository that may not be named here (`ecos doctor`"
+        in harness.list_reply_texts(STORE)[-1]
+    )
+    assert "remove" not in harness.list_reply_texts(STORE)[-1]

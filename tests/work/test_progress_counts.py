@@ -1,4 +1,6 @@
-"""The event of a plan's progress counts once for all readers only where that gives the same numbers."""
+"""Tests that the shortcut which counts a plan's progress once for all readers gives the same numbers as
+counting for each.
+"""
 
 import pytest
 
@@ -6,13 +8,13 @@ from bot.features.rollup import events
 from bot.lab.sandbox import acts
 from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import AgentHarness
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 PULL = "Part of gerivdb/WAZAA#29\n\nCloses gerivdb/Vault#7"
 
 
 @pytest.mark.parametrize("listed", [False, True])
-def test_one_count_equals_those_for_each_hidden_repository(
+def test_shared_progress_count_matches_counting_per_private_repository(
     listed: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     harness = AgentHarness()
@@ -34,5 +36,5 @@ def test_one_count_equals_those_for_each_hidden_repository(
     for part in ("WAZAA#31", "Vault#7"):
         harness.says("anna", part, "Part of gerivdb/WAZAA#29")
     check()
-    harness.act(acts.OpenPull("anna", place("WAZAA#29").repo, "Fix", PULL))
+    harness.act(acts.OpenPull("anna", parse_issue_name("WAZAA#29").repo, "Fix", PULL))
     check()

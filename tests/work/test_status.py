@@ -11,14 +11,14 @@ from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, RepoName, Visibility
 from bot.work.texts import serialize_status
 from tests.features.claims.harness import AGENTS, AgentHarness
-from tests.messaging.heard import as_user, heard
-from tests.replica.harness import place, policy
+from tests.messaging.heard import make_user_grant, read_event_lines
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 PLAN, CHORE, PULL, FLUENCE, TOOLS = "WAZAA#29", "WAZAA#31", "WAZAA#30", "FLUENCE#20", "DevTools#162"
 
 
 def harness_with(**settings: object) -> AgentHarness:
-    return AgentHarness(replace(policy(**settings), agents=AGENTS))
+    return AgentHarness(replace(build_test_policy(**settings), agents=AGENTS))
 
 
 def standing(harness: AgentHarness, where: str) -> str:
@@ -32,10 +32,10 @@ def standing(harness: AgentHarness, where: str) -> str:
 
 def brief(harness: AgentHarness) -> str:
     audience = Audience(harness.state, harness.history.get_text, "", now=harness.now)
-    return "\n".join(render_signal(one, audience) for one in list_signals(audience))
+    return "\n".join(render_signal(signal, audience) for signal in list_signals(audience))
 
 
-def test_a_dropped_dependency_blocks_and_the_brief_asks_until_it_is_unlinked() -> None:
+def test_dependency_closed_as_not_planned_blocks_until_unlinked_and_appears_in_brief() -> None:
     harness = AgentHarness()
     harness.says("anna", CHORE, f"Part of #29\n\nDepends on {FLUENCE}")
     harness.does(acts.CloseIssue, "anna", FLUENCE, False)
@@ -48,10 +48,10 @@ def test_a_dropped_dependency_blocks_and_the_brief_asks_until_it_is_unlinked() -
     assert standing(harness, CHORE) == "ready"
 
 
-def test_the_webhook_of_a_closing_comment_does_not_open_a_gate() -> None:
+def test_comment_webhook_arriving_before_close_event_keeps_not_planned_status() -> None:
     harness = harness_with(checks="gate")
     harness.says("anna", PULL, "Depends on #31")
-    harness.act(acts.CloseIssue("anna", place(CHORE).repo, 31, False))
+    harness.act(acts.CloseIssue("anna", parse_issue_name(CHORE).repo, 31, False))
     harness.say("anna", CHORE, "We will not do this.")
     *_, comment = harness.world.due_webhooks(harness.now)
     harness.receive(comment)
@@ -59,22 +59,22 @@ def test_the_webhook_of_a_closing_comment_does_not_open_a_gate() -> None:
     assert standing(harness, CHORE) == "dropped; not planned"
 
 
-def test_a_duplicate_passes_its_role_to_its_original_in_a_plan_too() -> None:
+def test_original_issue_replaces_closed_duplicate_as_blocker_and_as_plan_part() -> None:
     harness = AgentHarness()
     harness.says("anna", CHORE, f"Part of #29\n\nDuplicate of {FLUENCE}")
     assert standing(harness, CHORE) == f"on hold; duplicate of {FLUENCE}"
     harness.says("anna", TOOLS, f"Depends on {CHORE}")
     harness.does(acts.CloseIssue, "anna", CHORE, False)
     assert standing(harness, TOOLS) == f"blocked; waits for {FLUENCE}"
-    assert "0 of 1 done · 0 waiting · 1 ready · changed" in harness.shown(PLAN)[0]
+    assert "0 of 1 done · 0 waiting · 1 ready · changed" in harness.list_roll_up_texts(PLAN)[0]
 
     harness.does(acts.CloseIssue, "anna", FLUENCE)
     assert (standing(harness, TOOLS), harness.labels(TOOLS)) == ("ready", [])
-    assert "can be closed" in harness.shown(PLAN)[0]
+    assert "can be closed" in harness.list_roll_up_texts(PLAN)[0]
     assert "can be closed: 1 of 1 done" in brief(harness)
 
 
-def test_parts_wait_with_their_parent_but_not_for_its_other_parts() -> None:
+def test_parts_inherit_parents_blockers_except_sibling_parts() -> None:
     harness = harness_with(checks="gate")
     first, second = (harness.open("anna", "WAZAA", "A part", "Part of #31") for _ in range(2))
     harness.rewrite("anna", PULL, f"Closes {second}")
@@ -86,17 +86,17 @@ def test_parts_wait_with_their_parent_but_not_for_its_other_parts() -> None:
     assert harness.labels(second) == ["blocked"]
     assert f"Waits for {FLUENCE}" in repr([*harness.world.store.checks.values()])
     harness.says("tom", second, f"/ecos unlink {CHORE}")
-    assert "takes write rights" in harness.said(second)[-1]
+    assert "takes write rights" in harness.list_reply_texts(second)[-1]
 
     harness.does(acts.CloseIssue, "anna", CHORE, False)
     assert standing(harness, first) == f"on hold; part of {CHORE}, which was dropped"
 
 
-def test_only_a_persons_label_is_a_hold() -> None:
+def test_hold_label_puts_issue_on_hold_only_if_added_by_a_person() -> None:
     harness = harness_with(hold_labels=["Parked"])
     harness.does(acts.AddLabel, "anna", CHORE, "question")
     harness.says("anna", CHORE, f"Depends on {FLUENCE}")
-    harness.act(acts.CloseIssue("anna", place(FLUENCE).repo, 20))
+    harness.act(acts.CloseIssue("anna", parse_issue_name(FLUENCE).repo, 20))
     while "blocked" in harness.labels(CHORE) or harness.state.outbox:
         harness.step()
         work = Audience(harness.state, harness.history.get_text, "").work
@@ -109,19 +109,21 @@ def test_only_a_persons_label_is_a_hold() -> None:
     assert harness.call("ada", tools.Claim(TOOLS))["message"].endswith("has the label `Parked`.")
 
 
-def test_an_outsiders_pull_request_counts_for_two_weeks() -> None:
+def test_outsider_pull_request_keeps_issue_in_review_for_two_weeks() -> None:
     harness = AgentHarness()
     harness.says("anna", CHORE, "Part of #29")
-    harness.act(acts.OpenPull("stranger", place(CHORE).repo, "Fix", "Fixes #31", fork=True))
+    harness.act(
+        acts.OpenPull("stranger", parse_issue_name(CHORE).repo, "Fix", "Fixes #31", fork=True)
+    )
     assert standing(harness, CHORE) == "in review; WAZAA#32 would close it"
 
     harness.now = Instant(harness.now + 14 * DAY)
     harness.says("anna", TOOLS, "Another day.")
     assert standing(harness, CHORE) == "ready"
-    assert "· 1 ready" in harness.shown(PLAN)[0]
+    assert "· 1 ready" in harness.list_roll_up_texts(PLAN)[0]
 
 
-def test_the_issue_for_digests_is_no_work() -> None:
+def test_issue_that_receives_digests_is_not_ready_and_cannot_be_claimed() -> None:
     harness = AgentHarness()
     harness.says("anna", CHORE, "/ecos digest")
 
@@ -129,7 +131,7 @@ def test_the_issue_for_digests_is_no_work() -> None:
     assert harness.call("ada", tools.Claim(CHORE))["reason"] == "not-ready"
 
 
-def test_an_outsiders_checklist_makes_no_parts() -> None:
+def test_outsider_checklist_does_not_affect_status_of_listed_issue() -> None:
     harness = AgentHarness()
     theirs = harness.open("stranger", "WAZAA", "Mine", f"- [ ] #31 (requires: {FLUENCE})")
     harness.says("anna", CHORE, f"See {theirs}")
@@ -137,24 +139,24 @@ def test_an_outsiders_checklist_makes_no_parts() -> None:
     assert standing(harness, CHORE) == "ready"
 
 
-def test_siblings_with_the_same_list_are_no_parts_of_each_other() -> None:
+def test_issues_sharing_same_checklist_do_not_become_parts_of_each_other() -> None:
     harness = AgentHarness()
-    for one in (CHORE, FLUENCE):
-        harness.rewrite("anna", one, f"Series:\n\n- [ ] {CHORE}\n- [ ] {FLUENCE}")
+    for issue in (CHORE, FLUENCE):
+        harness.rewrite("anna", issue, f"Series:\n\n- [ ] {CHORE}\n- [ ] {FLUENCE}")
 
-    assert [standing(harness, one) for one in (CHORE, FLUENCE)] == ["ready", "ready"]
+    assert [standing(harness, issue) for issue in (CHORE, FLUENCE)] == ["ready", "ready"]
 
 
-def test_an_entry_that_was_written_before_its_issue_counts_once() -> None:
+def test_plan_entry_written_before_its_issue_exists_counts_once_in_rollup() -> None:
     harness = AgentHarness()
     harness.rewrite("anna", PLAN, "- [ ] The first agent (FLUENCE#21)")
     harness.settle()
     harness.says("anna", harness.open("anna", "FLUENCE", "Agent"), f"Part of {PLAN}")
 
-    assert "0 of 1 done · 0 waiting · 1 ready · changed" in harness.shown(PLAN)[0]
+    assert "0 of 1 done · 0 waiting · 1 ready · changed" in harness.list_roll_up_texts(PLAN)[0]
 
 
-def test_nobody_opens_a_gate_by_calling_the_pull_request_a_part() -> None:
+def test_declaring_pull_request_part_of_its_blocker_does_not_unblock_it() -> None:
     harness = harness_with(checks="gate")
     harness.says("anna", PULL, "Depends on #31")
     harness.says("tom", PULL, "Part of #31")
@@ -162,33 +164,35 @@ def test_nobody_opens_a_gate_by_calling_the_pull_request_a_part() -> None:
     assert standing(harness, PULL).startswith(f"blocked; waits for {CHORE}")
 
 
-def test_a_dependency_in_an_entry_names_its_plan() -> None:
+def test_blocked_reason_names_plan_whose_entry_states_the_dependency() -> None:
     harness = AgentHarness()
     harness.rewrite("anna", PLAN, f"- [ ] #31 (requires {FLUENCE})")
 
     assert standing(harness, CHORE) == f"blocked; waits for {FLUENCE}, by an entry of {PLAN}"
 
 
-def test_a_private_list_frees_nothing_for_other_readers() -> None:
+def test_checklist_in_private_issue_emits_no_unblocked_event_to_outsiders() -> None:
     harness = AgentHarness()
     harness.says("anna", CHORE, f"Depends on {FLUENCE}")
     harness.rewrite("anna", "Vault#7", f"Part of {FLUENCE}\n\n- [ ] {CHORE}")
     harness.settle()
 
-    assert not heard(harness, as_user(harness, "stranger"), "type=free")
+    assert not read_event_lines(harness, make_user_grant(harness, "stranger"), "type=free")
 
 
-def test_a_blocker_that_is_hidden_is_not_reported_as_gone() -> None:
+def test_blocker_repository_turning_private_posts_no_unblocked_notice() -> None:
     harness = harness_with(notify_when_free=True)
     harness.says("anna", CHORE, f"Depends on {FLUENCE}")
-    harness.act(acts.ChangeVisibility("anna", place(FLUENCE).repo, Visibility.PRIVATE))
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name(FLUENCE).repo, Visibility.PRIVATE))
     harness.settle()
 
-    assert not harness.said(CHORE)
+    assert not harness.list_reply_texts(CHORE)
 
 
 @pytest.mark.parametrize("hidden", [False, True])
-def test_a_hidden_path_to_a_blocker_does_not_hide_the_events_of_a_visible_one(hidden: bool) -> None:
+def test_blocker_inherited_from_private_issue_does_not_change_events_for_outsiders(
+    hidden: bool,
+) -> None:
     harness = AgentHarness()
     harness.call("ada", tools.Claim(CHORE))
     if hidden:
@@ -199,26 +203,28 @@ def test_a_hidden_path_to_a_blocker_does_not_hide_the_events_of_a_visible_one(hi
     harness.settle()
 
     def types(user: str) -> list[str]:
-        events = heard(harness, as_user(harness, user), "type=blocked,free,claim.blocker")
+        events = read_event_lines(
+            harness, make_user_grant(harness, user), "type=blocked,free,claim.blocker"
+        )
         return [line.split()[0] for line in events if CHORE in line.split()[1]]
 
     assert types("stranger") == ["blocked", "claim.blocker", "free", "claim.blocker"]
     assert types("anna") == (["blocked", "claim.blocker"] if hidden else types("stranger"))
 
 
-def test_labels_choose_among_ready_issues() -> None:
+def test_ready_issues_can_be_filtered_by_required_and_excluded_labels() -> None:
     harness = AgentHarness()
     for where, label in ((CHORE, "Good first issue"), (CHORE, "docs"), (TOOLS, "good first issue")):
         harness.does(acts.AddLabel, "anna", where, label)
     harness.says("anna", PLAN, '/ecos ready --label "good first issue" --without-label docs')
 
     assert harness.ready(label=("docs", "good first issue")) == [CHORE]
-    assert "**1 ready**" in harness.said(PLAN)[-1]
+    assert "**1 ready**" in harness.list_reply_texts(PLAN)[-1]
     taken = harness.call("ada", tools.Next(label=("good first issue",), without_label=("docs",)))
     assert taken["item"] == f"gerivdb/{TOOLS}"
 
 
-def test_done_does_not_close_an_issue_with_open_parts() -> None:
+def test_done_tool_refuses_to_close_issue_with_open_parts() -> None:
     harness = AgentHarness()
     token = harness.call("ada", tools.Claim(CHORE))["token"]
     harness.says("anna", FLUENCE, f"Part of {CHORE}")
@@ -238,37 +244,40 @@ def test_a_transferred_issue_keeps_its_claim_its_notes_and_its_place_in_a_plan()
     harness.does(acts.TransferIssue, "anna", CHORE, RepoName("gerivdb", "FLUENCE"))
     told = harness.call("ada", tools.Context("FLUENCE#21"))
 
-    assert (told["holder"], [one["text"] for one in told["notes"]]) == ("ada", ["Half done"])
-    assert "0 of 1 done · 0 waiting · 1 in progress" in harness.shown(PLAN)[0]
+    assert (told["holder"], [note["text"] for note in told["notes"]]) == ("ada", ["Half done"])
+    assert "0 of 1 done · 0 waiting · 1 in progress" in harness.list_roll_up_texts(PLAN)[0]
     assert harness.call("ada", tools.Release(CHORE, token))["ok"]
 
 
-def test_track_and_untrack() -> None:
+def test_track_command_adds_rollup_and_untrack_removes_it_unless_set_in_policy() -> None:
     harness = AgentHarness()
     harness.rewrite("anna", CHORE, f"- {FLUENCE}\n- {TOOLS}")
     harness.says("rita", CHORE, "/ecos track")
-    assert harness.shown(CHORE) == []
+    assert harness.list_roll_up_texts(CHORE) == []
 
     harness.says("tom", CHORE, "/ecos track")
-    assert "0 of 2 done" in harness.shown(CHORE)[0]
+    assert "0 of 2 done" in harness.list_roll_up_texts(CHORE)[0]
     harness.says("tom", CHORE, "/ecos untrack")
     harness.says("tom", PLAN, "/ecos untrack")
-    assert harness.shown(CHORE) == []
-    assert "remove it from `master_issues`" in harness.said(PLAN)[-1]
+    assert harness.list_roll_up_texts(CHORE) == []
+    assert "remove it from `master_issues`" in harness.list_reply_texts(PLAN)[-1]
 
 
 @pytest.mark.parametrize("notify", [True, False])
-def test_people_hear_once_that_nothing_blocks_their_item(notify: bool) -> None:
+def test_unblocked_notice_is_posted_once_across_restarts_if_enabled(notify: bool) -> None:
     harness = harness_with(notify_when_free=notify)
     harness.does(acts.Assign, "anna", CHORE, "anna")
     harness.rewrite("tom", PULL, "Closes #31")
     harness.says("anna", CHORE, f"Depends on {FLUENCE} and {TOOLS}")
     harness.does(acts.CloseIssue, "anna", FLUENCE)
-    assert harness.said(CHORE) == []
+    assert harness.list_reply_texts(CHORE) == []
 
     harness.die()
     harness.does(acts.CloseIssue, "anna", TOOLS)
     harness.die()
     harness.settle()
-    assert harness.said(CHORE) == ["@anna Nothing blocks this issue any more."] * notify
-    assert harness.said(PULL) == ["@tom Nothing blocks this pull request any more."] * notify
+    assert harness.list_reply_texts(CHORE) == ["@anna Nothing blocks this issue any more."] * notify
+    assert (
+        harness.list_reply_texts(PULL)
+        == ["@tom Nothing blocks this pull request any more."] * notify
+    )

@@ -1,4 +1,6 @@
-"""A reference to a blocker that leads to no visible item keeps work from being ready, wherever ecos answers."""
+"""Tests that a blocker reference which resolves to no visible item blocks the work, in every place where ecos
+shows status.
+"""
 
 import pytest
 
@@ -10,9 +12,9 @@ from bot.vocabulary import HOUR
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import AgentHarness
-from tests.messaging.heard import as_user, heard
-from tests.replica.harness import ECOSYSTEM, ReplicaHarness, place, seeded_store
-from tests.work.gate import Gate
+from tests.messaging.heard import make_user_grant, read_event_lines
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, parse_issue_name
+from tests.work.gate import GateHarness
 
 PLAN = "WAZAA#29"
 CHORE = "WAZAA#31"
@@ -45,16 +47,18 @@ def read_status(harness: AgentHarness, where: str) -> Status:
         ("## Tasks\n\n- [ ] DevTools#162 (depends on typo#1)", Status.IN_PROGRESS),
     ],
 )
-def test_an_issue_is_blocked_only_by_a_reference_that_it_needs(text: str, status: Status) -> None:
-    gate = Gate()
+def test_unresolved_reference_blocks_issue_only_if_it_is_a_required_dependency(
+    text: str, status: Status
+) -> None:
+    gate = GateHarness()
     gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
     gate.rewrite("anna", CHORE, text)
 
     assert read_status(gate, CHORE) is status
 
 
-def test_a_typo_blocks_the_parts_and_their_pull_requests_until_it_is_corrected() -> None:
-    gate = Gate(notify_when_free=True)
+def test_misspelled_blocker_blocks_parts_and_their_pull_requests_until_corrected() -> None:
+    gate = GateHarness(notify_when_free=True)
     gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
     part = gate.open("anna", "WAZAA", "A part", "Part of #31")
     reviewed = gate.open("anna", "WAZAA", "Another part", "Part of #31")
@@ -65,11 +69,11 @@ def test_a_typo_blocks_the_parts_and_their_pull_requests_until_it_is_corrected()
     comment = gate.say("tom", CHORE, "Depends on FLUENSE#20")
     gate.settle()
     gate.says("anna", part, "/ecos status")
-    assert "line 1 of a comment by `tom`" in gate.said(part)[-1]
+    assert "line 1 of a comment by `tom`" in gate.list_reply_texts(part)[-1]
     assert part not in gate.ready()
     assert "cannot find" in str(gate.call("ada", tools.Claim(part)))
     assert gate.labels(CHORE) == gate.labels(part) == ["blocked"]
-    assert "3 waiting" in gate.shown(PLAN)[0]
+    assert "3 waiting" in gate.list_roll_up_texts(PLAN)[0]
     assert not gate.passes(pull)
     assert "Did you mean `FLUENCE#20`?" in gate.summary(pull)
 
@@ -78,20 +82,20 @@ def test_a_typo_blocks_the_parts_and_their_pull_requests_until_it_is_corrected()
     assert part in gate.ready()
     assert gate.labels(part) == []
     assert gate.passes(pull)
-    assert "Nothing blocks" in gate.said(part)[-1]
+    assert "Nothing blocks" in gate.list_reply_texts(part)[-1]
 
 
-def test_an_issue_is_not_announced_as_free_while_a_reference_is_unresolved() -> None:
-    gate = Gate(notify_when_free=True)
+def test_no_unblocked_notice_is_sent_while_a_blocker_reference_is_unresolved() -> None:
+    gate = GateHarness(notify_when_free=True)
     gate.says("anna", CHORE, "Depends on FLUENCE#20 and #9000")
     gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
 
-    assert not gate.said(CHORE)
-    assert not heard(gate, query="type=free")
+    assert not gate.list_reply_texts(CHORE)
+    assert not read_event_lines(gate, query="type=free")
 
 
-def test_a_blocker_that_is_filed_later_takes_the_place_of_its_reference() -> None:
-    gate = Gate()
+def test_unresolved_blocker_resolves_when_referenced_issue_is_opened_later() -> None:
+    gate = GateHarness()
     gate.says("anna", CHORE, "Depends on #32")
     assert gate.labels(CHORE) == ["blocked"]
     blocker = gate.open("anna", "WAZAA", "The blocker")
@@ -101,22 +105,22 @@ def test_a_blocker_that_is_filed_later_takes_the_place_of_its_reference() -> Non
     assert gate.labels(CHORE) == []
 
 
-def test_a_reference_by_a_writer_without_triage_rights_blocks_nothing() -> None:
-    gate = Gate()
+def test_unresolved_blocker_from_user_without_triage_rights_is_ignored() -> None:
+    gate = GateHarness()
     gate.says("rita", CHORE, "Depends on #9000")
 
     assert read_status(gate, CHORE) is Status.READY
 
 
-def test_an_import_finds_a_blocker_in_a_text_without_mentions() -> None:
+def test_import_detects_unresolved_blocker_in_text_without_issue_references() -> None:
     issue = "        - {number: 28, by: anna, title: Old, body: Blocked by ABC-123}\n"
     story = ECOSYSTEM.replace("      issues:\n", f"      issues:\n{issue}", 1)
 
-    assert read_status(AgentHarness(store=seeded_store(story)), "WAZAA#28") is Status.BLOCKED
+    assert read_status(AgentHarness(store=build_seeded_store(story)), "WAZAA#28") is Status.BLOCKED
 
 
-def test_a_waiver_covers_an_inherited_reference_until_its_text_changes() -> None:
-    gate = Gate()
+def test_waiver_covers_unresolved_blocker_of_linked_issue_until_reference_changes() -> None:
+    gate = GateHarness()
     gate.rewrite("anna", CHORE, "Depends on #9000")
     pull = gate.pull("Closes #31")
     gate.says("anna", pull, "/ecos waive")
@@ -127,17 +131,17 @@ def test_a_waiver_covers_an_inherited_reference_until_its_text_changes() -> None
     assert not gate.passes(pull)
 
 
-def test_a_hidden_blocker_that_is_done_looks_like_a_missing_one() -> None:
+def test_closed_private_blocker_is_indistinguishable_from_missing_one_for_outsiders() -> None:
     def observe(blocker: str) -> tuple[str, bool]:
-        gate = Gate()
+        gate = GateHarness()
         issue = gate.open("anna", "WAZAA", "Work", f"Part of #29\n\nDepends on {blocker}")
         gate.settle()
         gate.does(acts.CloseIssue, "anna", "Vault#7")
         gate.says("anna", issue, "/ecos status")
-        shown = (gate.said(issue), gate.labels(issue), gate.shown(PLAN))
-        is_free_for_owner = bool(heard(gate, as_user(gate, "anna"), "type=free"))
+        shown = (gate.list_reply_texts(issue), gate.labels(issue), gate.list_roll_up_texts(PLAN))
+        is_free_for_owner = bool(read_event_lines(gate, make_user_grant(gate, "anna"), "type=free"))
         gate.rewrite("anna", issue, "Part of #29")
-        events = heard(gate, as_user(gate, "stranger"))
+        events = read_event_lines(gate, make_user_grant(gate, "stranger"))
         assert f"ready {issue}" in events
         return str((shown, events)).replace(blocker, ""), is_free_for_owner
 
@@ -149,7 +153,7 @@ def test_a_hidden_blocker_that_is_done_looks_like_a_missing_one() -> None:
 
 @pytest.mark.parametrize("blocker", ["FLUENCE#20", "#9000"])
 def test_the_parts_of_a_duplicate_wait_for_the_blockers_of_its_original(blocker: str) -> None:
-    gate = Gate()
+    gate = GateHarness()
     duplicate = gate.open("anna", "WAZAA", "Again", "Duplicate of #31")
     part = gate.open("anna", "WAZAA", "A part", f"Part of {duplicate}")
     gate.does(acts.CloseIssue, "anna", duplicate, False)
@@ -167,11 +171,11 @@ def test_the_parts_of_a_duplicate_wait_for_the_blockers_of_its_original(blocker:
     assert gate.labels(part) == []
 
 
-def test_status_quotes_the_reference_in_a_private_thread() -> None:
-    gate = Gate()
+def test_status_command_quotes_unresolved_blocker_in_private_repository() -> None:
+    gate = GateHarness()
     gate.says("anna", "Vault#7", "Depends on FLUENSE#20\n\n/ecos status")
 
-    assert "waits for `FLUENSE#20`" in gate.said("Vault#7")[-1]
+    assert "waits for `FLUENSE#20`" in gate.list_reply_texts("Vault#7")[-1]
 
 
 @pytest.mark.parametrize("blocker", ["#9000", "typo#1"])
@@ -184,10 +188,10 @@ def test_status_quotes_the_reference_in_a_private_thread() -> None:
         "\n| Issue | Blocked by |\n|---|---|\n| #31 | {} |",
     ],
 )
-def test_an_unresolved_requirement_of_an_entry_blocks_only_its_item(
+def test_unresolved_prerequisite_of_plan_entry_blocks_only_that_entrys_issue(
     entry: str, blocker: str
 ) -> None:
-    gate = Gate()
+    gate = GateHarness()
     gate.rewrite("anna", PLAN, f"## Phase 1\n\n- [ ] FLUENCE#20\n{entry.format(blocker)}")
 
     assert read_status(gate, CHORE) is Status.BLOCKED
@@ -202,15 +206,17 @@ def test_an_upgrade_labels_only_the_issue_with_an_unresolved_blocker(
         earlier.setattr(decision_worker, "RULES_VERSION", 8)
         earlier.setattr(link, "list_stated_blockers", lambda *_: ())
         harness = ReplicaHarness()
-        harness.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
+        harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#20").repo, 20))
         harness.say("anna", CHORE, "Depends on FLUENSE#20")
         harness.say("anna", "DevTools#162", "Depends on FLUENCE#20")
-        harness.flow()
+        harness.run_until_idle()
         harness.wait(HOUR)
-    before = len([*harness.deeds()])
+    before = len([*harness.iter_app_writes()])
 
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
     harness.wait(HOUR)
 
-    assert [(deed.kind, deed.number) for deed in harness.deeds()][before:] == [("label-added", 31)]
+    assert [(deed.kind, deed.number) for deed in harness.iter_app_writes()][before:] == [
+        ("label-added", 31)
+    ]

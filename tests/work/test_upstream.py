@@ -5,37 +5,45 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import upstream
 from bot.vocabulary import HOUR, RepoName, Visibility
-from tests.work.gate import Gate
+from tests.work.gate import GateHarness
 
 
-def asked(gate: Gate) -> list[Requested]:
-    return [one for one in gate.world.journal if isinstance(one, Requested) and "/far/" in one.path]
+def asked(gate: GateHarness) -> list[Requested]:
+    return [
+        record
+        for record in gate.world.journal
+        if isinstance(record, Requested) and "/far/" in record.path
+    ]
 
 
-def test_it_is_asked_for_every_hour_and_nothing_is_written_there() -> None:
-    gate = Gate()
+def test_upstream_blocker_is_polled_hourly_with_get_requests_only() -> None:
+    gate = GateHarness()
     gate.says("anna", "WAZAA#31", "This is blocked on far/lib#2")
     assert gate.labels("WAZAA#31") == ["blocked"]
     context = gate.call("ada", tools.Context("WAZAA#31"))
-    assert [(one["item"], one["title"]) for one in context["blockers"]] == [("far/lib#2", None)]
+    assert [(blocker["item"], blocker["title"]) for blocker in context["blockers"]] == [
+        ("far/lib#2", None)
+    ]
 
     applied = gate.state.applied
     gate.wait(HOUR)
-    assert not any(one.entry.key.startswith("look") for one in gate.history.read(applied))
+    assert not any(
+        committed.entry.key.startswith("look") for committed in gate.history.read(applied)
+    )
     gate.does(acts.CloseIssue, "anna", "far/lib#2")
     assert gate.labels("WAZAA#31") == ["blocked"]
     gate.wait(HOUR)
 
     assert gate.labels("WAZAA#31") == []
-    assert {one.method for one in asked(gate)} == {"GET"}
+    assert {request.method for request in asked(gate)} == {"GET"}
     gate.does(acts.CloseIssue, "anna", "WAZAA#31")
     count = len(asked(gate))
     gate.wait(HOUR)
     assert len(asked(gate)) == count
 
 
-def test_only_dependencies_of_open_items_are_read() -> None:
-    gate = Gate()
+def test_upstream_issue_is_fetched_only_if_an_open_issue_depends_on_it() -> None:
+    gate = GateHarness()
     gate.says("anna", "WAZAA#31", "See far/lib#2. Part of far/lib#3. Blocks far/lib#4.")
     gate.does(acts.CloseIssue, "anna", "WAZAA#31")
     gate.says("anna", "WAZAA#31", "Blocked by far/lib#5")
@@ -46,8 +54,8 @@ def test_only_dependencies_of_open_items_are_read() -> None:
     assert gate.links() == {("WAZAA#31", "depends-on", "lib#5")}
 
 
-def test_an_outsider_adds_few() -> None:
-    gate = Gate()
+def test_upstream_dependencies_per_text_are_capped_with_separate_limit_for_outsiders() -> None:
+    gate = GateHarness()
     text = "Depends-On: " + ", ".join(f"far/lib#{number}" for number in range(2, 31))
     pull = gate.pull(text, by="stranger", fork=True)
     assert len([*upstream.list_followed_items(gate.state)]) == upstream.MAX_ITEMS_PER_OUTSIDER_TEXT
@@ -59,8 +67,8 @@ def test_an_outsider_adds_few() -> None:
     )
 
 
-def test_a_repository_that_turns_private_is_not_shown_and_opens_no_gate() -> None:
-    gate = Gate()
+def test_upstream_repository_turning_private_hides_title_and_keeps_gate_failing() -> None:
+    gate = GateHarness()
     by_text, by_command = gate.pull("Needs far/lib#1"), gate.pull()
     gate.says("anna", "WAZAA#31", "Blocked by far/lib#1")
     closing = gate.pull("Closes #31")

@@ -1,4 +1,4 @@
-"""``ecos log backup``: it replaces nothing, leaves nothing half written, and checks what it wrote."""
+"""``ecos log backup`` overwrites no backup, leaves no partial file, and verifies what it wrote."""
 
 from contextlib import closing
 from pathlib import Path
@@ -14,7 +14,7 @@ from bot.system.private_files import write_private_file
 from tests.cli.conftest import Ecos
 
 
-def test_a_file_that_exists_stays(ecos: Ecos, tmp_path: Path) -> None:
+def test_backup_refuses_to_overwrite_existing_file(ecos: Ecos, tmp_path: Path) -> None:
     (tmp_path / "old").write_text("precious")
     refused = ecos("log", "backup", str(tmp_path / "old"))
 
@@ -23,7 +23,7 @@ def test_a_file_that_exists_stays(ecos: Ecos, tmp_path: Path) -> None:
     assert (tmp_path / "old").read_text() == "precious"
 
 
-def test_a_folder_that_is_missing_is_made_private(ecos: Ecos, tmp_path: Path) -> None:
+def test_backup_creates_missing_folder_with_private_permissions(ecos: Ecos, tmp_path: Path) -> None:
     assert ecos("backup", str(tmp_path / "new/backup")).code == 0
     assert (tmp_path / "new").stat().st_mode & 0o077 == 0
 
@@ -32,7 +32,7 @@ def test_a_folder_that_is_missing_is_made_private(ecos: Ecos, tmp_path: Path) ->
     assert refused.err.endswith("Name another folder\n")
 
 
-def test_a_script_may_move_the_file_and_use_its_name_again(
+def test_backup_name_can_be_reused_after_moving_the_main_backup_file(
     ecos: Ecos, folder: Path, tmp_path: Path
 ) -> None:
     backup = tmp_path / "backup"
@@ -44,7 +44,9 @@ def test_a_script_may_move_the_file_and_use_its_name_again(
     assert (tmp_path / "backup.app.pem").read_text() == "new"
 
 
-def test_a_damaged_ledger_is_copied_and_told(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
+def test_backup_copies_damaged_ledger_and_reports_the_damage(
+    ecos: Ecos, folder: Path, tmp_path: Path
+) -> None:
     db = apsw.Connection(str(folder / "ledger.sqlite"))
     db.execute("UPDATE entries SET payload = x'00' WHERE idx = 3")
     db.close()
@@ -55,7 +57,9 @@ def test_a_damaged_ledger_is_copied_and_told(ecos: Ecos, folder: Path, tmp_path:
     assert [file.name for file in tmp_path.glob("backup*")] == ["backup"]
 
 
-def test_sessions_go_into_a_group_and_its_backup(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
+def test_sessions_survive_move_into_group_backup_and_restore(
+    ecos: Ecos, folder: Path, tmp_path: Path
+) -> None:
     with closing(EditStore(get_sessions_path(folder))) as store:
         store.append_edits("0a", "a", [b"words"])
     create_group(folder, ["a"], None)
@@ -74,7 +78,9 @@ def test_sessions_go_into_a_group_and_its_backup(ecos: Ecos, folder: Path, tmp_p
         assert store.read_edits("0a", "a", 0, 100) == [b"words"]
 
 
-def test_damaged_sessions_do_not_cost_the_ledger(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
+def test_backup_saves_ledger_even_if_sessions_database_is_damaged(
+    ecos: Ecos, folder: Path, tmp_path: Path
+) -> None:
     get_sessions_path(folder).write_text("no database")
     told = ecos("backup", str(tmp_path / "backup"))
 
@@ -83,7 +89,7 @@ def test_damaged_sessions_do_not_cost_the_ledger(ecos: Ecos, folder: Path, tmp_p
     assert [file.name for file in tmp_path.glob("backup*")] == ["backup"]
 
 
-def test_all_that_a_restore_needs_is_saved_privately(
+def test_backup_saves_settings_key_and_policy_with_private_permissions(
     ecos: Ecos, folder: Path, tmp_path: Path
 ) -> None:
     with closing(Database(get_own_writes_path(folder), SCHEMA)) as database:
@@ -103,7 +109,7 @@ def test_all_that_a_restore_needs_is_saved_privately(
         assert Journal(database.execute, b"another").key == b"the key"
 
 
-def test_a_mistake_in_the_settings_is_told_and_does_not_cost_the_ledger(
+def test_backup_warns_about_invalid_settings_and_still_saves_ledger(
     ecos: Ecos, folder: Path, tmp_path: Path
 ) -> None:
     write_private_file(folder / "ecos.env", "ECOS_ECOSYSTEM=a.yml\nECOS_ECOSYSTEM=b.yml\n")

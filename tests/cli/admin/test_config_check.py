@@ -8,7 +8,7 @@ import pytest
 from bot.cli.main import main
 from bot.config.repository_file import parse_config_file
 from bot.record.policy import FileKind
-from tests.config.variants import REFUSED, SAME, Save
+from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder
 
 OWN = """\
 # Réglages
@@ -25,7 +25,9 @@ def file(tmp_path: Path) -> Path:
     return tmp_path / ".github" / "ecos.yml"
 
 
-def test_every_mistake_is_named_at_once(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_config_check_reports_all_errors_with_line_numbers(
+    file: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     file.write_text(
         "owners: [gerivdb]\nlanguages: fr\nmaster_issues:\n- '#1'\n- twelve\n- other/Repo#3\n"
         "checks: {default: gate}\nblocked_label: no\n"
@@ -42,7 +44,7 @@ def test_every_mistake_is_named_at_once(file: Path, capsys: pytest.CaptureFixtur
     assert "write one level, for this repository, such as checks: gate" in said[4]
 
 
-def test_name_and_folder_say_which_kind_of_file_it_is(
+def test_config_check_infers_file_kind_from_name_and_folder(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (tmp_path / ".github").mkdir()
@@ -62,16 +64,18 @@ def test_name_and_folder_say_which_kind_of_file_it_is(
     assert "add --kind server, owner or repository" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize("save", SAME.values(), ids=SAME)
-def test_a_file_is_read_however_it_was_saved(file: Path, save: Save) -> None:
+@pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
+def test_config_check_accepts_common_encodings_and_line_endings(
+    file: Path, save: TextEncoder
+) -> None:
     file.write_bytes(save(OWN))
 
     assert main(["config", "check", str(file), "--repository", "gerivdb/WAZAA"], {}) == 0
 
 
-@pytest.mark.parametrize(("save", "cause"), REFUSED.values(), ids=REFUSED)
-def test_a_file_that_would_be_a_guess_is_refused(
-    file: Path, save: Save, cause: str, capsys: pytest.CaptureFixture[str]
+@pytest.mark.parametrize(("save", "cause"), REJECTED_ENCODINGS.values(), ids=REJECTED_ENCODINGS)
+def test_config_check_rejects_file_with_invalid_encoding(
+    file: Path, save: TextEncoder, cause: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     file.write_bytes(save(OWN))
 
@@ -96,7 +100,7 @@ def test_a_file_that_would_be_a_guess_is_refused(
         ),
     ],
 )
-def test_what_could_harm_or_is_no_mapping_is_refused(
+def test_config_check_rejects_unsafe_oversized_or_malformed_yaml(
     file: Path, text: str, told: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     file.write_text(text)
@@ -115,7 +119,7 @@ def test_what_could_harm_or_is_no_mapping_is_refused(
         ("language: fr\nrepositories: {WAZAA: [#wz]}\n", 2, "#wz"),
     ],
 )
-def test_a_name_that_yaml_takes_for_a_comment_needs_quotes(
+def test_config_check_reports_unquoted_hash_that_yaml_reads_as_comment(
     file: Path, text: str, line: int, name: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     file.write_text(text)
@@ -126,7 +130,7 @@ def test_a_name_that_yaml_takes_for_a_comment_needs_quotes(
     assert f"in YAML # begins a comment here, so {name} is not read: quote" in told
 
 
-def test_a_character_may_be_escaped_as_in_json() -> None:
+def test_config_file_accepts_json_style_surrogate_pair_escape() -> None:
     read = parse_config_file(rb'blocked_label: "\ud83d\ude00"', FileKind.REPOSITORY)
 
     assert (read.mistakes, read.settings.blocked_label) == ((), "\U0001f600")

@@ -1,4 +1,4 @@
-"""The table of settings in docs/reference/configuration.md is the one that the settings are read by."""
+"""The table in docs/reference/configuration.md matches the environment variables that the code reads."""
 
 import runpy
 import sys
@@ -7,13 +7,18 @@ from pathlib import Path
 import pytest
 
 from bot.config.variables import VARIABLES
-from tests.cli.admin.environment_page import END, START, environment_markdown, with_table
+from tests.cli.admin.environment_page import (
+    END,
+    START,
+    render_environment_table,
+    replace_environment_table,
+)
 
 PAGE = Path(__file__).parents[3] / "docs/reference/configuration.md"
 
 
-def test_every_variable_has_a_row() -> None:
-    table = environment_markdown()
+def test_docs_table_has_a_row_for_every_environment_variable() -> None:
+    table = render_environment_table()
 
     assert [line.split("`")[1] for line in table.splitlines()[2:]] == [
         row.name for row in VARIABLES
@@ -21,7 +26,9 @@ def test_every_variable_has_a_row() -> None:
     assert "| `ECOS_APP_ID` |  |" in table
 
 
-def test_the_table_in_the_manual_is_fresh(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_environment_variable_table_in_docs_is_up_to_date(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     page = PAGE.read_text("utf-8")
     copy = tmp_path / PAGE.name
     copy.write_text(page, "utf-8")
@@ -34,10 +41,10 @@ def test_the_table_in_the_manual_is_fresh(tmp_path: Path, monkeypatch: pytest.Mo
     )
 
 
-def test_only_what_stands_between_the_marks_changes() -> None:
-    page = with_table(f"before\n{START}\nold\n{END}\nafter\n")
+def test_regenerating_docs_table_changes_only_text_between_markers() -> None:
+    page = replace_environment_table(f"before\n{START}\nold\n{END}\nafter\n")
 
-    assert page == f"before\n{START}\n{environment_markdown()}{END}\nafter\n"
-    assert with_table(page) == page
+    assert page == f"before\n{START}\n{render_environment_table()}{END}\nafter\n"
+    assert replace_environment_table(page) == page
     with pytest.raises(ValueError, match="lacks the marks"):
-        with_table("no marks")
+        replace_environment_table("no marks")

@@ -1,4 +1,4 @@
-"""The commands of operators with a PBFT group that does not run: what they make, and what they refuse."""
+"""Operator commands on a PBFT group that is not running: the files that they create, and the input that they reject."""
 
 import json
 import shutil
@@ -27,9 +27,9 @@ from bot.log.history import Change, Slot
 from bot.log.port import TERM_STARTED
 from bot.log.reader import LedgerReader
 from bot.vocabulary import Index, Instant, Term
-from tests.cli.living import environment
-from tests.cluster.group.bots import free_address
-from tests.end_to_end.admin.test_orchestrate import refused
+from tests.cli.living import build_bot_environment
+from tests.cluster.group.bots import find_free_address
+from tests.end_to_end.admin.test_orchestrate import get_refusal_line
 
 Captured = pytest.CaptureFixture[str]
 PBFT = "--consensus-algorithm pbft"
@@ -46,7 +46,7 @@ def ecos(words: str, data: str = ".ecos", **more: str) -> int:
     return main(words.split(), {"ECOS_DATA_DIR": data, **more})
 
 
-def member(path: Path | str) -> PbftFile:
+def read_pbft_member_file(path: Path | str) -> PbftFile:
     file = read_member_file(Path(path))
     assert isinstance(file, PbftFile)
     return file
@@ -75,15 +75,17 @@ def append(data: Path, *, commit: bool) -> None:
         ("e=e:1 f=f:1 g=g:1", "Of 7 replicas, 2 may lie or fail."),
     ],
 )
-def test_init_says_how_to_go_on(more: str, sentence: str, capsys: Captured) -> None:
+def test_pbft_group_init_writes_private_files_and_prints_next_steps(
+    more: str, sentence: str, capsys: Captured
+) -> None:
     assert ecos(f"group init {GROUP} {more}") == 0
     said = capsys.readouterr().out
     for words in (sentence, "executor --group ecos-group/executor.yml", "--group d.yml", "trusted"):
         assert words in said
     assert "ledger.sqlite" not in said
-    assert {one.stat().st_mode & 0o777 for one in Path("ecos-group").iterdir()} == {0o600}
-    start(member("ecos-group/executor.yml"), Path(".ecos"))
-    start(member("ecos-group/d.yml"), Path("d"))
+    assert {file.stat().st_mode & 0o777 for file in Path("ecos-group").iterdir()} == {0o600}
+    start(read_pbft_member_file("ecos-group/executor.yml"), Path(".ecos"))
+    start(read_pbft_member_file("ecos-group/d.yml"), Path("d"))
 
 
 @pytest.mark.parametrize(
@@ -100,19 +102,21 @@ def test_init_says_how_to_go_on(more: str, sentence: str, capsys: Captured) -> N
         (f"--consensus-algorithm paxos {FOUR}", "raft or pbft"),
     ],
 )
-def test_a_wrong_init_changes_nothing(words: str, sentence: str, capsys: Captured) -> None:
+def test_pbft_group_init_with_invalid_arguments_creates_no_files(
+    words: str, sentence: str, capsys: Captured
+) -> None:
     assert ecos(f"group init {words}") in (1, 2)
     assert sentence in capsys.readouterr().err
     assert not [*Path().iterdir()]
 
 
-def test_a_log_goes_from_raft_to_pbft_to_other_replicas_and_back(capsys: Captured) -> None:
+def test_log_migrates_by_backup_from_raft_to_pbft_to_new_group_and_back(capsys: Captured) -> None:
     assert ecos(f"group init {FOUR} --folder raft", "one") == 0
     append(Path("one"), commit=False)
     assert ecos("backup first", "one") == 0
     assert ecos(f"group init {GROUP} --from first", "two") == 0
     assert "a copy of ecos-group/ledger.sqlite" in capsys.readouterr().out
-    file = member("ecos-group/b.yml")
+    file = read_pbft_member_file("ecos-group/b.yml")
     assert file.founded == 3
     with pytest.raises(Misconfigured, match="began with a log of 3 entries"):
         start(file, Path("b"))
@@ -122,14 +126,14 @@ def test_a_log_goes_from_raft_to_pbft_to_other_replicas_and_back(capsys: Capture
     assert "group add" not in capsys.readouterr().err
     assert (ecos("backup second", "b"), ecos("backup third", "two")) == (0, 0)
     assert ecos(f"group init {GROUP} --from second --folder new", "three") == 0
-    assert member("new/b.yml").founded_hash == file.founded_hash
-    assert member("new/b.yml").group != file.group
+    assert read_pbft_member_file("new/b.yml").founded_hash == file.founded_hash
+    assert read_pbft_member_file("new/b.yml").group != file.group
     assert ecos(f"group init {FOUR} --from third --folder back", "four") == 0
 
 
-def test_commands_say_what_a_member_cannot_do(capsys: Captured) -> None:
+def test_commands_unavailable_on_pbft_member_fail_with_explanation(capsys: Captured) -> None:
     ecos(f"group init {GROUP}")
-    start(member("ecos-group/a.yml"), Path("a"))
+    start(read_pbft_member_file("ecos-group/a.yml"), Path("a"))
     for data, words, sentence in (
         (".ecos", "group add e=e:1", "fixed members"),
         ("a", "group remove b", "fixed members"),
@@ -143,7 +147,9 @@ def test_commands_say_what_a_member_cannot_do(capsys: Captured) -> None:
         assert sentence in capsys.readouterr().err
 
 
-def test_doctor_wants_no_key_at_a_replica(capsys: Captured) -> None:
+def test_doctor_on_pbft_replica_checks_member_files_and_flags_app_private_key(
+    capsys: Captured,
+) -> None:
     ecos(f"group init {GROUP}")
     ecos("doctor --all --group ecos-group/a.yml", "a")
     said = capsys.readouterr().out
@@ -152,7 +158,7 @@ def test_doctor_wants_no_key_at_a_replica(capsys: Captured) -> None:
     Path("ecos-group/c.pem").replace("ecos-group/d.pem")
     ecos("doctor --group ecos-group/d.yml", "d")
     assert "wrong  group: ecos-group/d.pem is not that of d" in capsys.readouterr().out
-    start(member("ecos-group/a.yml"), Path("a"))
+    start(read_pbft_member_file("ecos-group/a.yml"), Path("a"))
     ecos("doctor", "a", ECOS_PRIVATE_KEY_PATH="app.pem")
     said = capsys.readouterr().out
     assert "wrong  ECOS_PRIVATE_KEY_PATH: only the executor" in said
@@ -168,42 +174,52 @@ def test_doctor_wants_no_key_at_a_replica(capsys: Captured) -> None:
         ("a.invalid", "", "shared-machine:executor"),
     ],
 )
-def test_wazaa_knows_pbft(executor: str, options: str, expected: str, capsys: Captured) -> None:
+def test_architecture_validation_reports_pbft_fault_tolerance_and_risks(
+    executor: str, options: str, expected: str, capsys: Captured
+) -> None:
     ecos(f"group init {PBFT} --executor {executor}:2 {FOUR}")
     capsys.readouterr()
     ecos(f"wazaa --validate-architecture --json {options}")
     found = json.loads(capsys.readouterr().out)["findings"]
-    assert [one["id"] for one in found if one["level"] in ("warn", "wrong")] == expected.split()
-    assert any("1 of 4 replicas may fail, and 1 may lie" in one["reason"] for one in found)
+    assert [
+        finding["id"] for finding in found if finding["level"] in ("warn", "wrong")
+    ] == expected.split()
+    assert any("1 of 4 replicas may fail, and 1 may lie" in finding["reason"] for finding in found)
 
 
-def test_orchestrate_gives_the_ledger_to_all_and_the_rest_to_the_executor() -> None:
+def test_local_pbft_group_copies_ledger_to_all_members_and_sessions_only_to_executor() -> None:
     data, local = Path("data"), LocalGroup(get_local_group_path(Path("data")))
     append(data, commit=True)
     get_sessions_path(data).touch()
     assert folder.create_group(data, [*"abcd"], None, pbft=True) == 1
     assert [*data.rglob("sessions.db")] == [get_sessions_path(local.get_member_folder("executor"))]
     assert (
-        sorted(one.parent.name for one in data.rglob("ledger.sqlite")) == local.list_member_names()
+        sorted(path.parent.name for path in data.rglob("ledger.sqlite"))
+        == local.list_member_names()
     )
     with LedgerReader(find_ledger_to_read(data)) as ledger:
         assert str(ledger.get_meta("group")).startswith("executor of ")
     for name in local.list_member_names():
-        start(member(local.group_folder.get_config_path(name)), local.get_member_folder(name))
+        start(
+            read_pbft_member_file(local.group_folder.get_config_path(name)),
+            local.get_member_folder(name),
+        )
 
 
-def test_replicas_get_only_the_settings_that_they_need() -> None:
+def test_pbft_replicas_get_only_the_environment_variables_they_need() -> None:
     names = (*(row.name for row in VARIABLES), "OPENAI_API_KEY", "GITHUB_TOKEN", "PATH")
     expected = "ECOS_APP_ID ECOS_WEBHOOK_SECRET ECOS_GITHUB_API_URL ECOS_DATA_DIR PATH"
     assert [*filter_replica_environment(dict.fromkeys(names, "x"))] == expected.split()
 
 
-def test_mistakes_of_orchestrate_get_one_sentence(tmp_path: Path, capsys: Captured) -> None:
-    data, url = tmp_path / "data", f"http://{free_address()}"
-    given = environment(data, url)
+def test_orchestrate_rejects_invalid_pbft_options_with_short_message(
+    tmp_path: Path, capsys: Captured
+) -> None:
+    data, url = tmp_path / "data", f"http://{find_free_address()}"
+    given = build_bot_environment(data, url)
 
     def said(words: str) -> str:
-        return refused(capsys, given, f"orchestrate {words}")
+        return get_refusal_line(capsys, given, f"orchestrate {words}")
 
     assert "not 3" in said(f"{PBFT} --agents a,b,c")
     assert "is reserved" in said(f"{PBFT} --agents a,b,c,executor")
@@ -216,7 +232,7 @@ def test_mistakes_of_orchestrate_get_one_sentence(tmp_path: Path, capsys: Captur
     assert "fixed members" in said("--add e")
     assert "options for etcd" in said(f"--etcd {url}")
     assert "has --consensus-algorithm pbft" in said("--consensus-algorithm raft")
-    with socket.create_server(member(data / "local-group/files/c.yml").listen):
+    with socket.create_server(read_pbft_member_file(data / "local-group/files/c.yml").listen):
         assert "reach c, is taken: free it, or change it" in said("--agents d,c,b,a")
     shutil.rmtree(get_local_group_path(data))
     folder.create_group(data, ["executor"], None)

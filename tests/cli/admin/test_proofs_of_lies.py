@@ -1,4 +1,4 @@
-"""What the terminal and the dashboard show of a lie is enough for anybody to verify it."""
+"""The CLI and the dashboard show enough of a PBFT member's conflicting votes for anybody to verify them."""
 
 import asyncio
 import json
@@ -24,19 +24,19 @@ from bot.consensus.pbft.messages import Phase, Proof, encode, hash_bytes
 from bot.consensus.pbft.storage import RecordKind
 from bot.log.history import Change
 from bot.running import run_replica
-from tests.cli.admin.test_pbft_group import member
-from tests.cli.living import LONG_TIMEOUTS, sandbox
-from tests.cluster.group.bots import free_address
+from tests.cli.admin.test_pbft_group import read_pbft_member_file
+from tests.cli.living import LONG_TIMEOUTS, open_live_sandbox
+from tests.cluster.group.bots import find_free_address
 
 pytestmark = pytest.mark.anyio
 
 
-def store_lie(data: Path, liar: Path) -> None:
+def store_conflicting_votes(data: Path, liar: Path) -> None:
     """Put two contradicting votes of the member whose file is ``liar`` into the ledger in ``data``."""
-    file = member(liar)
+    file = read_pbft_member_file(liar)
     own = Committee(file.group, len(file.members) - 1, file.me, Ed25519Keys(file.key, {}))
     proof = Proof(
-        *(own.sign_vote(Phase.PREPARE, 0, 7, hash_bytes(one)) for one in (b"one", b"other"))
+        *(own.sign_vote(Phase.PREPARE, 0, 7, hash_bytes(batch)) for batch in (b"one", b"other"))
     )
     with closing(open_ledger(get_ledger_path(data))) as ledger:
         ledger.write(Change(records=[(RecordKind.PROOF.value, file.me, encode(proof))]))
@@ -52,17 +52,17 @@ def verify(shown: str, public_key: bytes) -> None:
     assert votes[1].replace(votes[0], votes[3]) == votes[4]
 
 
-async def test_each_place_has_the_whole_proof(
+async def test_dashboard_doctor_and_group_status_show_verifiable_proof_of_conflicting_votes(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     files, data = GroupFolder(tmp_path / "files"), tmp_path / "data"
     init_pbft_group(
-        data, files, [parse_seat(f"{name}={free_address()}") for name in ("executor", *"abcd")]
+        data, files, [parse_seat(f"{name}={find_free_address()}") for name in ("executor", *"abcd")]
     )
-    store_lie(data, files.get_config_path("b"))
-    file = member(files.get_config_path("executor"))
+    store_conflicting_votes(data, files.get_config_path("b"))
+    file = read_pbft_member_file(files.get_config_path("executor"))
     key = file.members[2].public_key
-    async with sandbox(tmp_path) as life:
+    async with open_live_sandbox(tmp_path) as life:
         given = life.environment | {"ECOS_DASHBOARD_PORT": "0", "ECOS_DASHBOARD_OPEN": "everything"}
         given["ECOS_CREW_PYTHON"] = "missing"
 

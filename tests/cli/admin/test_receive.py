@@ -6,14 +6,14 @@ from pathlib import Path
 import pytest
 
 from tests.cli.conftest import Ecos
-from tests.cli.living import Life
-from tests.config.variants import REFUSED, SAME, Save
+from tests.cli.living import LiveSandbox
+from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder
 
 GUID = "72d3162e-cc78-11e3-81ab-4c9367dc0958"
 
 
 @pytest.fixture
-def payload(life: Life) -> str:
+def payload(life: LiveSandbox) -> str:
     """A comment that the bot has not heard of: ``/ecos link FLUENCE#21 as part-of`` by anna."""
     return str(life.box.journal_path and life.box.journal_path.parent / "next.json")
 
@@ -22,7 +22,9 @@ def files(folder: Path) -> dict[str, bytes]:
     return {path.name: path.read_bytes() for path in folder.iterdir() if "-" not in path.name}
 
 
-def test_an_offline_dry_run_says_what_was_not_asked(ecos: Ecos, payload: str, folder: Path) -> None:
+def test_offline_dry_run_lists_skipped_github_requests_and_writes_nothing(
+    ecos: Ecos, payload: str, folder: Path
+) -> None:
     before = files(folder)
 
     told = ecos(
@@ -38,7 +40,7 @@ def test_an_offline_dry_run_says_what_was_not_asked(ecos: Ecos, payload: str, fo
     assert files(folder) == before
 
 
-def test_without_a_ledger_nothing_is_known_and_none_is_made(
+def test_dry_run_works_without_ledger_and_does_not_create_it(
     ecos: Ecos, payload: str, tmp_path: Path
 ) -> None:
     words = ("receive", "--event", "issue_comment", "--payload", payload, "--dry-run")
@@ -50,19 +52,19 @@ def test_without_a_ledger_nothing_is_known_and_none_is_made(
     assert not (tmp_path / "none").exists()
 
 
-def test_as_json_it_is_the_decision_as_the_log_would_spell_it(ecos: Ecos, payload: str) -> None:
+def test_dry_run_json_prints_decision_in_log_format(ecos: Ecos, payload: str) -> None:
     words = ("--event", "issue_comment", "--payload", payload, "--delivery", GUID, "--dry-run")
 
     told = json.loads(ecos("receive", *words, "--json", ECOS_ECOSYSTEM="").out)
 
     assert told["decided"]["cause"] == f"0:{GUID}"
-    assert [one["kind"] for one in told["decided"]["actions"]] == ["react", "reply", "react"]
+    assert [action["kind"] for action in told["decided"]["actions"]] == ["react", "reply", "react"]
     assert len(told["says"]) == 1
     assert told["not_asked"]
     assert told["notes"] == []
 
 
-def test_a_dry_run_tells_what_the_door_would_not_admit(
+def test_dry_run_reports_204_for_owner_outside_the_policy(
     ecos: Ecos, payload: str, tmp_path: Path
 ) -> None:
     policy = tmp_path / "ecosystem.yml"
@@ -72,14 +74,14 @@ def test_a_dry_run_tells_what_the_door_would_not_admit(
     assert "ecos would answer 204" in ecos(*words, ECOS_ECOSYSTEM=str(policy)).out
 
 
-def test_what_nobody_handles_leads_to_nothing(ecos: Ecos, payload: str) -> None:
+def test_dry_run_reports_204_for_unhandled_event_type(ecos: Ecos, payload: str) -> None:
     told = ecos("receive", "--event", "star", "--payload", payload, "--dry-run")
 
     assert told.code == 0
     assert "204" in told.out
 
 
-def test_what_is_no_payload_is_exit_1(ecos: Ecos, tmp_path: Path) -> None:
+def test_dry_run_with_invalid_json_payload_exits_1(ecos: Ecos, tmp_path: Path) -> None:
     broken = tmp_path / "broken.json"
     broken.write_bytes(b'{"action": "created"')
     words = ("receive", "--event", "issue_comment", "--payload", str(broken), "--dry-run")
@@ -90,9 +92,9 @@ def test_what_is_no_payload_is_exit_1(ecos: Ecos, tmp_path: Path) -> None:
     assert "ecos would answer 400: the body is not JSON in UTF-8 (line 1: Expecting ','" in told.err
 
 
-@pytest.mark.parametrize("save", SAME.values(), ids=SAME)
-def test_a_payload_is_the_same_however_it_was_saved(
-    ecos: Ecos, payload: str, tmp_path: Path, save: Save
+@pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
+def test_dry_run_output_is_independent_of_payload_encoding_and_line_endings(
+    ecos: Ecos, payload: str, tmp_path: Path, save: TextEncoder
 ) -> None:
     words = ("receive", "--event", "Issue_Comment", "--dry-run", "--delivery", GUID, "--payload")
     saved = tmp_path / "saved.json"
@@ -105,9 +107,9 @@ def test_a_payload_is_the_same_however_it_was_saved(
     assert told.out == ecos(*words, payload).out
 
 
-@pytest.mark.parametrize(("save", "cause"), REFUSED.values(), ids=REFUSED)
-def test_a_payload_that_would_be_a_guess_is_refused(
-    ecos: Ecos, tmp_path: Path, save: Save, cause: str
+@pytest.mark.parametrize(("save", "cause"), REJECTED_ENCODINGS.values(), ids=REJECTED_ENCODINGS)
+def test_dry_run_rejects_payload_with_invalid_encoding(
+    ecos: Ecos, tmp_path: Path, save: TextEncoder, cause: str
 ) -> None:
     saved = tmp_path / "saved.json"
     saved.write_bytes(save('{"action": "créé"}'))
@@ -127,7 +129,7 @@ def test_a_payload_that_would_be_a_guess_is_refused(
         (("--payload", "PAYLOAD"), "ECOS_WEBHOOK_SECRET is not set"),
     ],
 )
-def test_what_it_cannot_work_with_is_named(
+def test_receive_exits_2_naming_the_invalid_option_or_missing_secret(
     ecos: Ecos, payload: str, words: tuple[str, ...], sentence: str
 ) -> None:
     given = [payload if word == "PAYLOAD" else word for word in words]
@@ -138,7 +140,7 @@ def test_what_it_cannot_work_with_is_named(
     assert sentence in told.err
 
 
-def test_without_a_bot_a_payload_goes_nowhere(ecos: Ecos, payload: str) -> None:
+def test_receive_without_dry_run_fails_when_no_bot_is_running(ecos: Ecos, payload: str) -> None:
     words = ("receive", "--event", "issue_comment", "--payload", payload)
 
     told = ecos(*words, ECOS_WEBHOOK_SECRET="a secret")
@@ -150,9 +152,7 @@ def test_without_a_bot_a_payload_goes_nowhere(ecos: Ecos, payload: str) -> None:
 @pytest.mark.parametrize(
     ("name", "wrong"), [("ECOS_GITHUB_API_URL", "http://[x"), ("ECOS_APP_ID", "9" * 5_000)]
 )
-def test_a_dry_run_is_no_way_around_the_settings(
-    ecos: Ecos, payload: str, name: str, wrong: str
-) -> None:
+def test_dry_run_rejects_invalid_settings(ecos: Ecos, payload: str, name: str, wrong: str) -> None:
     words = ("receive", "--event", "issue_comment", "--payload", payload, "--dry-run", "--offline")
 
     told = ecos(*words, **{name: wrong})

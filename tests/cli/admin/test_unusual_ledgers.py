@@ -14,7 +14,7 @@ from bot.log.ledger import Ledger
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.state.fold.evolve import FOLD_VERSION
 from tests.cli.conftest import Ecos
-from tests.cli.living import environment
+from tests.cli.living import build_bot_environment
 
 LOCK = "ledger.sqlite.lock"
 NOBODY = 65_534
@@ -50,18 +50,16 @@ def read_only(folder: Path) -> Iterator[Path]:
             Path(kept).chmod(0o755)
 
 
-def test_commands_that_read_need_no_disk_that_can_be_written(ecos: Ecos, folder: Path) -> None:
+def test_reading_commands_work_on_read_only_data_folder(ecos: Ecos, folder: Path) -> None:
     assert {file.name for file in folder.glob("ledger.sqlite*")} <= {"ledger.sqlite", LOCK}
     with read_only(folder) as copy:
         found = [ecos(*words, ECOS_DATA_DIR=str(copy)) for words in READING]
 
     assert found == [ecos(*words) for words in READING]
-    assert {one.code for one in found} == {0}
+    assert {output.code for output in found} == {0}
 
 
-def test_a_log_that_was_not_merged_is_not_left_out_on_a_read_only_disk(
-    ecos: Ecos, folder: Path
-) -> None:
+def test_status_refuses_read_only_folder_with_unmerged_sqlite_wal(ecos: Ecos, folder: Path) -> None:
     (folder / "ledger.sqlite-wal").write_bytes(b"what was committed last")
 
     with read_only(folder) as copy:
@@ -140,7 +138,7 @@ SPOILT: dict[str, tuple[Callable[[Path], None], str]] = {
 
 
 @pytest.mark.parametrize(("spoil", "cause"), SPOILT.values(), ids=SPOILT)
-def test_what_cannot_be_read_is_refused_in_one_sentence(
+def test_status_rejects_damaged_foreign_or_newer_ledger_with_single_line_error(
     ecos: Ecos, folder: Path, spoil: Callable[[Path], None], cause: str
 ) -> None:
     spoil(folder / "ledger.sqlite")
@@ -155,18 +153,20 @@ def test_what_cannot_be_read_is_refused_in_one_sentence(
 
 
 @pytest.mark.parametrize("name", SPOILT)
-def test_a_bot_does_not_start_on_it_either(ecos: Ecos, folder: Path, name: str) -> None:
+def test_serve_refuses_to_start_on_damaged_foreign_or_newer_ledger(
+    ecos: Ecos, folder: Path, name: str
+) -> None:
     spoil, cause = SPOILT[name]
     spoil(folder / "ledger.sqlite")
 
-    told = ecos("serve", **environment(folder, "http://127.0.0.1:1/api"))
+    told = ecos("serve", **build_bot_environment(folder, "http://127.0.0.1:1/api"))
 
     assert (told.code, told.out) == (2, "")
     assert cause.replace("not a ledger: restore it", "and ecos has run here: restore") in told.err
     assert "Traceback" not in told.err
 
 
-def test_an_empty_file_is_where_a_new_ledger_begins(tmp_path: Path) -> None:
+def test_empty_file_can_be_opened_as_new_ledger(tmp_path: Path) -> None:
     """A crash may leave it before the first transaction."""
     (tmp_path / "ledger.sqlite").touch()
 

@@ -34,7 +34,7 @@ def files() -> dict[Path, bytes]:
     return {path: path.read_bytes() for path in Path().rglob("*") if path.is_file()}
 
 
-def test_each_client_gets_its_format_once_and_no_token() -> None:
+def test_agent_setup_writes_each_clients_config_idempotently_without_the_token() -> None:
     def server(reference: str, **more: str) -> object:
         return {"ecos": {"url": URL, "headers": {"Authorization": f"Bearer {reference}"}, **more}}
 
@@ -56,7 +56,7 @@ def test_each_client_gets_its_format_once_and_no_token() -> None:
     assert files() == written
 
 
-def test_clients_that_start_the_server_get_no_token_either() -> None:
+def test_agent_setup_writes_stdio_client_config_without_the_token() -> None:
     clients, address = ("gemini", "kilo", "opencode"), {"ECOS_URL": "https://ecos.example.org"}
     assert {run(client) for client in clients} == {0}
     written = files()
@@ -93,7 +93,7 @@ def test_clients_that_start_the_server_get_no_token_either() -> None:
         ("opencode", "opencode.json", '{"mcp": {"servers": {}}, "servers": 1}', ["mcp", "servers"]),
     ],
 )
-def test_the_file_and_the_form_that_a_project_has_are_used(
+def test_agent_setup_reuses_existing_config_file_and_its_layout(
     client: str, name: str, text: str, keys: list[str]
 ) -> None:
     Path(name).write_text(text)
@@ -107,7 +107,9 @@ def test_the_file_and_the_form_that_a_project_has_are_used(
     assert Path(name).read_text().count("ecos-bot") == 1
 
 
-def test_the_settings_of_cline_are_printed(capfd: pytest.CaptureFixture[str]) -> None:
+def test_agent_setup_prints_cline_settings_instead_of_writing_them(
+    capfd: pytest.CaptureFixture[str],
+) -> None:
     assert (run("cline"), [*files()]) == (0, [AGENTS])
     said = capfd.readouterr().out
     server = json.loads(said[said.index("{") :])["mcpServers"]["ecos"]
@@ -123,7 +125,9 @@ def test_the_settings_of_cline_are_printed(capfd: pytest.CaptureFixture[str]) ->
         ("codex", '# mine\r\n[mcp_servers.a]\r\ncommand = "a"'),
     ],
 )
-def test_all_else_in_a_file_stays(client: str, text: str) -> None:
+def test_agent_setup_preserves_existing_content_line_endings_and_file_mode(
+    client: str, text: str
+) -> None:
     file = FILES[client]
     file.write_bytes(text.encode())
     file.chmod(0o600)
@@ -148,7 +152,7 @@ def test_all_else_in_a_file_stays(client: str, text: str) -> None:
         ("codex", b"mcp_servers = {}", "TOML"),
     ],
 )
-def test_a_refusal_says_what_to_add(
+def test_agent_setup_leaves_unusable_config_unchanged_and_prints_text_to_add(
     client: str, data: bytes, why: str, capfd: pytest.CaptureFixture[str]
 ) -> None:
     FILES[client].write_bytes(data)
@@ -161,7 +165,9 @@ def test_a_refusal_says_what_to_add(
     assert before.items() <= files().items()
 
 
-def test_links_stay_and_are_followed_only_within_the_folder(tmp_path: Path) -> None:
+def test_agent_setup_keeps_symlinks_and_follows_them_only_inside_the_project(
+    tmp_path: Path,
+) -> None:
     CLAUDE.write_text(f"before\n{SECTION_START}\nold\n{SECTION_END}\nafter")
     AGENTS.symlink_to(CLAUDE)
     FILES["cursor"].symlink_to(tmp_path / "other")
@@ -172,6 +178,6 @@ def test_links_stay_and_are_followed_only_within_the_folder(tmp_path: Path) -> N
     assert not (tmp_path / "other").exists()
 
 
-def test_it_needs_an_address(capfd: pytest.CaptureFixture[str]) -> None:
+def test_agent_setup_fails_without_ecos_url(capfd: pytest.CaptureFixture[str]) -> None:
     assert (run("claude", ""), files()) == (2, {})
     assert "ECOS_URL is not set" in capfd.readouterr().err

@@ -27,7 +27,9 @@ def drafting(tmp_path: Path) -> Path:
     return tmp_path / "ledger"
 
 
-def test_the_table(drafting: Path, capfd: Capture) -> None:
+def test_performance_report_prints_selected_metrics_as_tables(
+    drafting: Path, capfd: Capture
+) -> None:
     assert monitored(drafting, capfd, "--metrics", "crews, unblocked").splitlines()[2:8] == [
         "Work    unblocked",
         "in all          -",
@@ -46,7 +48,9 @@ def test_the_table(drafting: Path, capfd: Capture) -> None:
         ("8268549-ecosystem", {"drafts": 5, "runs": 5, "tokens": 0, "approved": 1, "rejected": 1}),
     ],
 )
-def test_a_ledger_from_before_claims(data: Path, capfd: Capture, known: dict[str, int]) -> None:
+def test_performance_report_reads_old_ledger_without_claims(
+    data: Path, capfd: Capture, known: dict[str, int]
+) -> None:
     found = json.loads(monitored(data, capfd, "--metrics", "coordination-efficiency", "--json"))
 
     assert found["all"] == dict.fromkeys(found["metrics"]) | {"claims": 0} | known
@@ -64,5 +68,7 @@ def test_a_ledger_from_before_claims(data: Path, capfd: Capture, known: dict[str
         ("--issue", "WAZAA#999", "does not know WAZAA#999"),
     ],
 )
-def test_options(drafting: Path, capfd: Capture, option: str, value: str, said: str) -> None:
+def test_performance_report_explains_invalid_options_and_empty_results(
+    drafting: Path, capfd: Capture, option: str, value: str, said: str
+) -> None:
     assert said in monitored(drafting, capfd, option, value)

@@ -15,7 +15,7 @@ from bot.cli.agents.session import render_session
 from bot.cli.main import main
 from bot.running import Running
 from tests.cli.conftest import Output
-from tests.cli.living import STORY, lived_in, sandbox, settled
+from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
 pytestmark = pytest.mark.anyio
 Typed = Callable[..., Awaitable[Output]]
@@ -35,12 +35,15 @@ def typed(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> Typed:
     return run
 
 
-async def test_from_creating_to_restoring(
+async def test_session_can_be_created_joined_edited_closed_and_restored_from_cli(
     typed: Typed, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     story = STORY.replace("visibility: public", "visibility: private")
-    async with sandbox(tmp_path, story=story) as life, lived_in(life) as replica:
-        await settled(life, replica)
+    async with (
+        open_live_sandbox(tmp_path, story=story) as life,
+        run_bot_in_sandbox(life) as replica,
+    ):
+        await wait_until_bot_idle(life, replica)
         token = (await typed("agent add ada --repositories WAZAA")).out.strip()
         ada = {"ECOS_URL": replica.url, "ECOS_TOKEN": token, "ECOS_DATA_DIR": str(tmp_path)}
         assert "no session" in json.loads((await typed("session --join --json", 1)).out)["message"]
@@ -73,9 +76,11 @@ async def test_from_creating_to_restoring(
         assert (f"copy of {name}" in out, "It leaks" in out, "Mend" in out) == (True, True, False)
 
 
-async def test_actions_as_words_and_the_first_master_issue(typed: Typed, tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life, lived_in(life) as replica:
-        await settled(life, replica)
+async def test_session_accepts_subcommand_syntax_and_defaults_to_first_master_issue(
+    typed: Typed, tmp_path: Path
+) -> None:
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         assert "add --issue" in (await typed("session create", 2)).err
         await typed("track WAZAA#29")
         assert "add --issue" in (await typed("session create", 2, **await afar(typed, replica))).err
@@ -104,12 +109,14 @@ async def afar(typed: Typed, replica: Running) -> dict[str, str]:
 
 
 @pytest.mark.long
-async def test_notes_are_backed_up_and_erased_with_their_item(typed: Typed, tmp_path: Path) -> None:
+async def test_session_notes_are_backed_up_and_are_erased_with_their_issue(
+    typed: Typed, tmp_path: Path
+) -> None:
     new = tmp_path / "new"
     new.mkdir()
-    async with sandbox(tmp_path) as life:
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
             for number in (20, 21):
                 await typed(f"session FLUENCE#{number} --create-distributed")
                 await typed(f"session FLUENCE#{number} --note secret{number}")
@@ -122,12 +129,14 @@ async def test_notes_are_backed_up_and_erased_with_their_item(typed: Typed, tmp_
 
         shutil.move(new / "ledger.sqlite.sessions", new / "sessions.db")
         there = {"ECOS_DATA_DIR": str(new)}
-        async with lived_in(replace(life, environment=life.environment | there)) as replica:
-            await settled(life, replica)
+        async with run_bot_in_sandbox(
+            replace(life, environment=life.environment | there)
+        ) as replica:
+            await wait_until_bot_idle(life, replica)
             assert "> secret20" in (await typed("session FLUENCE#20", **there)).out
 
 
-async def test_an_incomplete_line_is_told_what_to_type(typed: Typed) -> None:
+async def test_invalid_session_command_prints_usage_hint(typed: Typed) -> None:
     for line, advice in {
         "lsit": "Did you mean list?",
         "note": "session note [SESSION] 'TEXT'",
@@ -147,7 +156,7 @@ async def test_an_incomplete_line_is_told_what_to_type(typed: Typed) -> None:
     assert "--create-distributed --sync-strategy strong --issue" in explained.out
 
 
-def test_it_shows_who_is_ahead_and_no_text_passes_for_a_line() -> None:
+def test_session_output_shows_replica_lag_and_quotes_multiline_user_text() -> None:
     replica = {"name": "b", "health": "alive", "ahead": 0, "behind": 0, "heard_ms": 61_000}
     away = replica | {"name": "c", "health": "dead", "ahead": 1, "behind": 12}
     result = {

@@ -1,4 +1,4 @@
-"""What the doctor makes of GitHub's answers and of a policy, told by hand."""
+"""The findings of ``ecos doctor`` for hand-written GitHub responses, settings and policies."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -57,11 +57,11 @@ def looked_at(
     return list(registration.check_app_registration(ask, owners, lambda: NOW))
 
 
-def test_where_all_is_well_every_line_is_ok() -> None:
+def test_doctor_passes_all_checks_for_correctly_configured_app() -> None:
     found = looked_at(bodies(), owners=frozenset({"gerivdb"}))
 
-    assert {one.verdict for one in found} == {Status.OK}
-    about = [one.about for one in found]
+    assert {finding.verdict for finding in found} == {Status.OK}
+    about = [finding.about for finding in found]
     assert {f"permission {name}" for name in PERMISSIONS} <= set(about)
     assert {f"event {name}" for name in EVENTS} <= set(about)
 
@@ -91,19 +91,19 @@ Spoil = Callable[[Bodies], object]
         (lambda g: g.update({RATE_LIMIT_PATH: 404}), "warn   rate limit of gerivdb: cannot be checked"),
     ],
 )  # fmt: skip
-def test_what_is_wrong_is_said_with_how_to_mend_it(spoil: Spoil, line: str) -> None:
+def test_doctor_reports_each_app_webhook_and_installation_problem(spoil: Spoil, line: str) -> None:
     told = bodies()
     spoil(told)
-    found = [str(one) for one in looked_at(told, owners=frozenset({"gerivdb"}))]
+    found = [str(finding) for finding in looked_at(told, owners=frozenset({"gerivdb"}))]
 
-    assert [one for one in found if one.startswith(line)], found
+    assert [text for text in found if text.startswith(line)], found
 
 
-def test_what_an_installation_has_not_accepted_is_named_with_what_does_not_work() -> None:
+def test_doctor_lists_unaccepted_permissions_and_events_with_their_consequences() -> None:
     told, few = bodies(), {**PERMISSIONS, "pull_requests": "read"}
     del few["statuses"]
     told[INSTALLATIONS_PATH][0] |= {"permissions": few, "events": [*EVENTS[:1], *EVENTS[2:-1]]}
-    found = [one for one in looked_at(told) if one.about == "installation gerivdb"]
+    found = [finding for finding in looked_at(told) if finding.about == "installation gerivdb"]
 
     lacks = {
         "permission pull_requests: write": "wrong",
@@ -111,13 +111,13 @@ def test_what_an_installation_has_not_accepted_is_named_with_what_does_not_work(
         "event issue_comment": "wrong",
         "event status": "warn",
     }
-    for one, (name, verdict) in zip(found, lacks.items(), strict=True):
+    for finding, (name, verdict) in zip(found, lacks.items(), strict=True):
         without = EFFECT_IF_MISSING[name.partition(" ")[2]]
-        assert one.verdict == verdict
-        assert one.words.startswith(f"has not accepted the {name}, so {without}: its owner")
+        assert finding.verdict == verdict
+        assert finding.words.startswith(f"has not accepted the {name}, so {without}: its owner")
 
 
-def test_what_does_not_work_is_known_of_every_permission_and_event() -> None:
+def test_doctor_has_a_consequence_text_for_every_missing_permission_and_event() -> None:
     assert set(EFFECT_IF_MISSING) == {
         f"{name}: {level}" for name, level in PERMISSIONS.items()
     } | set(EVENTS)
@@ -126,13 +126,15 @@ def test_what_does_not_work_is_known_of_every_permission_and_event() -> None:
 @pytest.mark.parametrize(
     ("skew", "verdict"), [(0, "ok"), (20_000, "ok"), (-40_000, "warn"), (90_000, "wrong")]
 )
-def test_a_clock_that_is_off_is_noticed_before_github_refuses_it(skew: int, verdict: str) -> None:
-    (clock,) = [one for one in looked_at(bodies(), skew=skew) if one.about == "clock"]
+def test_doctor_grades_clock_skew_against_github_as_ok_warn_or_wrong(
+    skew: int, verdict: str
+) -> None:
+    (clock,) = [finding for finding in looked_at(bodies(), skew=skew) if finding.about == "clock"]
 
     assert clock.verdict == verdict
 
 
-def test_without_a_policy_nobody_is_unlisted() -> None:
+def test_doctor_accepts_any_installation_when_there_is_no_policy() -> None:
     told = bodies()
     told[INSTALLATIONS_PATH][0]["account"]["login"] = "octo"
 
@@ -159,32 +161,32 @@ def test_without_a_policy_nobody_is_unlisted() -> None:
         ("ECOS_PRIVATE_KEY_PATH", __file__, "is no private key in PEM: give the .pem file"),
     ],
 )
-def test_a_setting_that_is_wrong_is_named_once_with_the_mend(
+def test_doctor_reports_invalid_setting_once_with_its_fix(
     name: str, given: str, words: str
 ) -> None:
-    found = [str(one) for one in check_settings({name: given}, running=False)]
-    (line,) = [one for one in found if one.startswith(f"wrong  {name}: ")]
+    found = [str(finding) for finding in check_settings({name: given}, running=False)]
+    (line,) = [text for text in found if text.startswith(f"wrong  {name}: ")]
 
     assert line.startswith(f"wrong  {name}: {words}")
     assert line.count(f"{name}:") == 1
 
 
-def test_both_ways_to_the_key_are_one_too_many() -> None:
+def test_doctor_rejects_setting_both_private_key_and_key_path() -> None:
     both = {"ECOS_PRIVATE_KEY": "a", "ECOS_PRIVATE_KEY_PATH": "b"}
 
     assert "wrong  ECOS_PRIVATE_KEY: is set, and so is ECOS_PRIVATE_KEY_PATH: keep one" in [
-        str(one) for one in check_settings(both, running=False)
+        str(finding) for finding in check_settings(both, running=False)
     ]
 
 
-def test_a_folder_that_is_none_does_not_end_the_doctor() -> None:
+def test_doctor_reports_data_dir_that_is_a_file_without_crashing() -> None:
     (found,) = check_replica({"ECOS_DATA_DIR": __file__})
 
     assert str(found).startswith("wrong  replica: ECOS_DATA_DIR: ")
     assert "name the bot's folder; so GitHub was not asked" in str(found)
 
 
-def test_deliveries_that_have_not_come_are_named_the_oldest_first() -> None:
+def test_doctor_lists_missed_deliveries_oldest_first() -> None:
     missed = {
         f"29:{nth}": DeliveryMissed(
             DeliveryId(str(nth)), AttemptId(nth), "issues", "opened", Instant(NOW - nth)
@@ -202,7 +204,7 @@ def test_deliveries_that_have_not_come_are_named_the_oldest_first() -> None:
     assert "and 2 more; check that GitHub can reach this server" in found
 
 
-def test_what_the_policy_names_and_nobody_knows_is_listed() -> None:
+def test_doctor_warns_about_unknown_owner_repository_and_master_issue_in_policy() -> None:
     said = parse_policy(
         Entry(
             {
@@ -214,12 +216,14 @@ def test_what_the_policy_names_and_nobody_knows_is_listed() -> None:
         )
     )
     new = replace(State(), policy=said)
-    found = [str(one) for one in check_policy(replace(new, applied=Index(1)), "", running=False)]
+    found = [
+        str(finding) for finding in check_policy(replace(new, applied=Index(1)), "", running=False)
+    ]
 
     assert [line.split(":")[0] for line in found] == [
         "warn   owner gerivdb",
         "warn   repository gerivdb/Nowhere",
         "warn   master gerivdb/Nowhere#1",
     ]
-    assert [one.verdict for one in check_policy(State(), "", running=False)] == [Status.OK]
-    assert [one.verdict for one in check_policy(new, "", running=False)] == [Status.SKIP]
+    assert [finding.verdict for finding in check_policy(State(), "", running=False)] == [Status.OK]
+    assert [finding.verdict for finding in check_policy(new, "", running=False)] == [Status.SKIP]

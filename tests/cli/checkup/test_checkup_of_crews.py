@@ -1,4 +1,4 @@
-"""What the doctor says of crews: what is there, what is not, and how to mend it; never a key."""
+"""What ``ecos doctor`` reports about crews: what is installed, what is missing, and the fix. It never prints a key."""
 
 import os
 import re
@@ -26,8 +26,13 @@ def told(state: State | None = None, **variables: str) -> dict[str, str]:
     given = {"ECOS_CREW_PYTHON": "/nowhere/python"} | variables
     found = list(check_crews(given, state or State(), NOW))
     assert SECRET not in repr(found)
-    assert all(one.verdict is not Status.WRONG for one in found), "the template drafts all the same"
-    return {one.about.removeprefix("crews, "): f"{one.verdict} {one.words}" for one in found}
+    assert all(finding.verdict is not Status.WRONG for finding in found), (
+        "the template drafts all the same"
+    )
+    return {
+        finding.about.removeprefix("crews, "): f"{finding.verdict} {finding.words}"
+        for finding in found
+    }
 
 
 def interpreter(folder: Path, prints: str) -> str:
@@ -38,7 +43,7 @@ def interpreter(folder: Path, prints: str) -> str:
     return str(file)
 
 
-def test_where_no_interpreter_is_it_says_how_to_get_one() -> None:
+def test_doctor_warns_with_fix_when_crew_interpreter_is_missing() -> None:
     line = told(ECOS_LLM=MODEL)["interpreter"]
 
     assert line.startswith(
@@ -57,35 +62,37 @@ def test_where_no_interpreter_is_it_says_how_to_get_one() -> None:
         ("exit 1", "warn .* has no CrewAI, so drafts are made without a model"),
     ],
 )
-def test_the_version_must_be_one_that_crews_know(tmp_path: Path, prints: str, line: str) -> None:
+def test_doctor_warns_unless_crewai_version_is_in_supported_range(
+    tmp_path: Path, prints: str, line: str
+) -> None:
     python = interpreter(tmp_path, prints)
     assert re.match(line, told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=python)["interpreter"])
 
 
-def test_what_cannot_be_run_is_told(tmp_path: Path) -> None:
+def test_doctor_reports_crew_interpreter_that_cannot_be_executed(tmp_path: Path) -> None:
     file = tmp_path / "python"
     file.write_text("no program")
     assert "does not answer" in told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=str(file))["interpreter"]
 
 
-def test_an_interpreter_without_crewai_is_told() -> None:
+def test_doctor_reports_whether_real_interpreter_has_crewai() -> None:
     line = told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=sys.executable)["interpreter"]
     assert "has no CrewAI" in line or "has CrewAI" in line
 
 
-def test_the_bound_is_that_of_the_package() -> None:
+def test_supported_crewai_version_range_matches_pyproject() -> None:
     package = tomllib.loads((Path(__file__).parents[3] / "pyproject.toml").read_text("utf-8"))
     spelled = f"crewai>={'.'.join(map(str, MIN_CREWAI_VERSION))},<{'.'.join(map(str, FIRST_UNSUPPORTED_CREWAI_VERSION))}"
     assert spelled in package["project"]["optional-dependencies"]["crew"]
 
 
-def test_the_model_at_hand_needs_nothing() -> None:
+def test_doctor_requires_no_key_or_interpreter_for_built_in_model() -> None:
     assert told()["model"].startswith("ok extractive")
     assert "key" not in told()
     assert told()["interpreter"] == "skip not needed without a model"
 
 
-def test_of_a_key_only_that_it_is_there() -> None:
+def test_doctor_reports_only_whether_model_key_is_set() -> None:
     assert told(ECOS_LLM=MODEL, OPENAI_API_KEY=SECRET)["key"] == "ok set"
     lacking = told(ECOS_LLM=MODEL)["key"]
     assert lacking == "warn not set: name its file in ECOS_LLM_KEY_FILE, or set OPENAI_API_KEY"
@@ -93,13 +100,13 @@ def test_of_a_key_only_that_it_is_there() -> None:
     assert own == "skip not set; a server of your own may not need one"
 
 
-def test_what_is_wrong_with_the_settings_is_told_once() -> None:
+def test_doctor_skips_crew_checks_with_single_warning_for_invalid_model_setting() -> None:
     assert told(ECOS_LLM="gibberish") == {
         "crews": "warn not checked: ECOS_LLM is 'gibberish': give extractive, or provider/model"
     }
 
 
-def test_what_is_left_of_the_day_is_told() -> None:
+def test_doctor_reports_remaining_daily_model_budget() -> None:
     today = State(
         recorded_at=NOW, spent=(NOW // DAY, ModelUsage(calls=30, tokens=1_000, millis=2_000))
     )
@@ -119,7 +126,7 @@ def test_what_is_left_of_the_day_is_told() -> None:
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can become another user")
-def test_an_interpreter_in_a_closed_folder_does_not_end_the_doctor(tmp_path: Path) -> None:
+def test_doctor_reports_interpreter_in_inaccessible_folder_as_not_found(tmp_path: Path) -> None:
     os.seteuid(4242)
     try:
         said = told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=str(tmp_path / "python"))

@@ -1,4 +1,4 @@
-"""The doctor names a file that other users may read, and the command that it gives ends that."""
+"""``ecos doctor`` warns about files that other users can read, and the command that it suggests fixes that."""
 
 import os
 import subprocess
@@ -21,7 +21,7 @@ def mended(line: str) -> None:
 
 
 @pytest.mark.parametrize("variable", ["", "ECOS_PRIVATE_KEY_PATH", "ECOS_LLM_KEY_FILE"])
-def test_a_file_that_others_may_read_is_named_with_the_command_that_mends_it(
+def test_doctor_warns_about_world_readable_key_or_ledger_with_working_fix_command(
     ecos: Ecos, folder: Path, tmp_path: Path, variable: str
 ) -> None:
     key = tmp_path / "it's a key"
@@ -43,7 +43,7 @@ def test_a_file_that_others_may_read_is_named_with_the_command_that_mends_it(
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root gives files away")
-def test_a_key_that_the_bot_reads_through_its_group_is_left_alone(
+def test_doctor_accepts_group_readable_key_owned_by_another_user(
     ecos: Ecos, tmp_path: Path
 ) -> None:
     key = tmp_path / "key"

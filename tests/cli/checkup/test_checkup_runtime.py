@@ -14,22 +14,22 @@ from bot.log.history import Change
 from bot.log.ledger import Ledger
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Index, Instant
-from tests.cli.living import sandbox
+from tests.cli.living import open_live_sandbox
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_wrong_clock import YEAR, Clock, bot
-from tests.log.test_ledger import fill, slots
+from tests.log.test_ledger import commit_entries, make_slots
 
 
 def lines(folder: Path) -> list[str]:
-    return [str(one) for one in check_runtime({"ECOS_DATA_DIR": str(folder)})]
+    return [str(finding) for finding in check_runtime({"ECOS_DATA_DIR": str(folder)})]
 
 
-def test_a_log_in_the_future_is_named_with_its_first_such_entry(tmp_path: Path) -> None:
+def test_doctor_names_first_log_entry_dated_in_the_future(tmp_path: Path) -> None:
     assert lines(tmp_path) == []
     with closing(Ledger(get_ledger_path(tmp_path))) as ledger:
-        fill(ledger, 1, 3)
+        commit_entries(ledger, 1, 3)
         assert lines(tmp_path) == []
-        ahead = [replace(one, stamped_at=Instant(wall_clock() + DAY)) for one in slots(4, 5)]
+        ahead = [replace(slot, stamped_at=Instant(wall_clock() + DAY)) for slot in make_slots(4, 5)]
         ledger.write(Change(slots=ahead, commit_to=Index(5)))
     (line,) = lines(tmp_path)
     assert line.startswith("warn   log: from entry 4 on it is dated in the future")
@@ -39,7 +39,7 @@ def test_a_log_in_the_future_is_named_with_its_first_such_entry(tmp_path: Path) 
 @pytest.mark.long
 @pytest.mark.anyio
 @pytest.mark.parametrize("command", ["doctor", "status"])
-async def test_a_ledger_that_was_deleted_under_the_bot_is_named(
+async def test_doctor_and_status_point_to_rescued_copy_of_deleted_ledger(
     command: str, tmp_path: Path
 ) -> None:
     with closing(Ledger(get_ledger_path(tmp_path))) as ledger:
@@ -50,16 +50,16 @@ async def test_a_ledger_that_was_deleted_under_the_bot_is_named(
     assert "no ledger in" not in out + err
 
 
-def test_a_clock_that_github_has_not_confirmed_is_a_warning() -> None:
+def test_doctor_warns_about_clock_jump_that_github_has_not_confirmed() -> None:
     (found,) = check_clock_jump({"clock": {"now": 0, "ahead": DAY, "refuted": False}})
     assert str(found).startswith("warn   time: the machine's clock says 1970-01-02 00:00")
     assert "goes by 1970-01-01 00:00" in found.words
 
 
-def test_a_fault_of_messaging_is_not_named_twice() -> None:
+def test_doctor_does_not_repeat_messaging_fault_as_background_task_fault() -> None:
     down = {"events": "Redis is down"}
     told = {"background": {"faults": down | {"snapshots": "full"}}, "messaging": {"faults": down}}
-    assert [one.about for one in check_background_tasks(told)] == ["task snapshots"]
+    assert [finding.about for finding in check_background_tasks(told)] == ["task snapshots"]
 
 
 @pytest.mark.long
@@ -68,7 +68,7 @@ async def test_doctor_names_the_wrong_clock_and_the_failing_task_of_a_running_bo
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(snapshots, "CHECK_INTERVAL_SECONDS", None)  # a bug
-    async with sandbox(tmp_path) as life, bot(life, Clock(YEAR)) as run:
+    async with open_live_sandbox(tmp_path) as life, bot(life, Clock(YEAR)) as run:
         while not run.bot.supervisor.faults:
             assert not run.has_ended
             await asyncio.sleep(0.01)

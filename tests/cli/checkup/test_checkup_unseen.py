@@ -1,4 +1,4 @@
-"""What the doctor says where it cannot see something, or sees something else than the log has."""
+"""What ``ecos doctor`` reports when it cannot check something, or when its observations differ from the log."""
 
 import os
 import re
@@ -34,7 +34,7 @@ def passed(out: str) -> set[str]:
     return {*re.findall(r"(?m)^ok +([^:]+):", out)}
 
 
-def test_problems_come_first_and_what_passed_is_one_line(ecos: Ecos) -> None:
+def test_doctor_lists_problems_first_and_summarizes_passed_checks(ecos: Ecos) -> None:
     short, whole = (ecos("doctor", *more, **NO_CREW) for more in ((), ("--all",)))
     *problems, last = short.out.splitlines()
     words = [line.split()[0] for line in whole.out.splitlines()]
@@ -45,7 +45,7 @@ def test_problems_come_first_and_what_passed_is_one_line(ecos: Ecos) -> None:
     assert short.code == whole.code == 1
 
 
-def test_without_a_bot_nothing_about_github_passes(ecos: Ecos, tmp_path: Path) -> None:
+def test_doctor_does_not_pass_github_checks_without_running_bot(ecos: Ecos, tmp_path: Path) -> None:
     (policy := tmp_path / "ecosystem.yml").write_text("owners: [gerivdb]")
     found = passed(ecos("doctor", "--all", ECOS_ECOSYSTEM=str(policy), **NO_CREW).out)
 
@@ -54,7 +54,7 @@ def test_without_a_bot_nothing_about_github_passes(ecos: Ecos, tmp_path: Path) -
 
 
 @pytest.mark.parametrize("place", [get_ledger_path, get_settings_path])
-def test_what_depends_on_a_file_that_cannot_be_read_does_not_pass(
+def test_doctor_does_not_pass_checks_that_need_unreadable_ledger_or_settings(
     ecos: Ecos, folder: Path, place: Any
 ) -> None:
     place(folder).write_text("neither a ledger nor settings " * 200)
@@ -63,7 +63,7 @@ def test_what_depends_on_a_file_that_cannot_be_read_does_not_pass(
 
 
 @pytest.mark.parametrize(("free", "verdict"), [(9, "wrong"), (499, "warn"), (500, "ok")])
-def test_free_space_is_checked_even_before_the_folder_is_made(
+def test_doctor_checks_free_disk_space_before_data_folder_exists(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, free: int, verdict: str
 ) -> None:
     given = {"ECOS_DATA_DIR": str(tmp_path / "not/yet")}
@@ -75,7 +75,7 @@ def test_free_space_is_checked_even_before_the_folder_is_made(
     assert machine.check_disk(given).verdict == verdict
 
 
-def test_too_little_space_for_a_backup_is_a_warning(
+def test_doctor_warns_when_disk_has_no_room_for_backup(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     get_ledger_path(tmp_path).touch()
@@ -88,7 +88,7 @@ def test_too_little_space_for_a_backup_is_a_warning(
 
 
 @pytest.mark.parametrize("body", [b"<html>", b"{}", b'{"checks": {}}'])
-def test_another_program_at_the_bots_address_is_no_running_bot(tmp_path: Path, body: bytes) -> None:
+def test_doctor_detects_non_ecos_server_at_the_bots_address(tmp_path: Path, body: bytes) -> None:
     class Other(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             self.send_response_only(200)
@@ -121,7 +121,7 @@ def history(folder: Path) -> Iterator[LedgerReader]:
     ],
     ids=["lost", "at another server", "on its way", "ignored", "not handled", "before the log"],
 )
-def test_githubs_list_is_compared_with_the_log(
+def test_doctor_finds_missing_webhooks_by_comparing_github_deliveries_with_log(
     history: LedgerReader, changes: Mapping[str, Any], line: str
 ) -> None:
     state = recover_state(history)
@@ -144,7 +144,7 @@ def test_githubs_list_is_compared_with_the_log(
         ({"delays": {"deliveries": {"why": "502"}}}, "warn   deliveries: the bot cannot look"),
     ],
 )
-def test_what_the_bot_has_not_seen_either_does_not_pass(
+def test_doctor_does_not_pass_checks_for_which_the_bot_reports_no_data(
     history: LedgerReader, report: Mapping[str, Any], line: str
 ) -> None:
     (found,) = doctor._check_bot_report(State(), history, report, running=True)
@@ -152,7 +152,7 @@ def test_what_the_bot_has_not_seen_either_does_not_pass(
     assert str(found).startswith(line)
 
 
-def test_work_that_stays_in_progress_is_a_warning() -> None:
+def test_doctor_warns_about_work_stalled_in_progress() -> None:
     wait = Wait(BacklogKind.UPDATES, 1, Instant(0), IN_PROGRESS_REASON)
 
     assert doctor._check_waiting_work(wait, doctor.STALLED_AFTER_MS).verdict == "ok"
@@ -175,7 +175,9 @@ def required_from(app: int) -> Mapping[str, Any]:
         ({"status": 403, "body": {"message": "Too fast"}}, r"warn cannot be .* 403 \(Too fast\)"),
     ],
 )
-def test_a_gate_passes_only_if_its_check_must_come_from_ecos(rules: Any, words: str) -> None:
+def test_doctor_passes_merge_gate_only_if_branch_rule_requires_check_from_ecos_app(
+    rules: Any, words: str
+) -> None:
     def ask(path: str, installation: int | None) -> Any:
         return rules if "/rules/" in path else {"status": 200, "body": {"default_branch": "main"}}
 
@@ -185,7 +187,9 @@ def test_a_gate_passes_only_if_its_check_must_come_from_ecos(rules: Any, words: 
 
 
 @pytest.mark.parametrize("answer", [{"status": 502}, {"status": 404}, {"reason": "timeout"}])
-def test_a_list_that_cannot_be_read_is_a_warning(history: LedgerReader, answer: Any) -> None:
+def test_doctor_warns_when_github_delivery_list_cannot_be_fetched(
+    history: LedgerReader, answer: Any
+) -> None:
     (found,) = deliveries.compare_deliveries_with_log(lambda *_: answer, APP_ID, history, State())
 
     assert str(found).startswith("warn   deliveries: cannot be checked, so some may be missing")

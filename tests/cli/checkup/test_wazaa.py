@@ -1,4 +1,4 @@
-"""``ecos wazaa`` with files alone, as in CI."""
+"""The architecture validation of ``ecos wazaa`` with configuration files only and no bot, as in CI."""
 
 import json
 import re
@@ -30,7 +30,7 @@ def write_group(words: str) -> None:
     """The hosts of the members; behind a slash, those of etcd. Nothing connects to them."""
     hosts, _, nodes = words.partition("/")
     seats = [parse_seat(f"m{n}={host}:{7000 + n}") for n, host in enumerate(hosts.split())]
-    etcd = EtcdAddress(tuple(f"https://{one}.invalid" for one in nodes.split()), "")
+    etcd = EtcdAddress(tuple(f"https://{node}.invalid" for node in nodes.split()), "")
     (folder := Path("ecos-group")).mkdir()
     GroupFolder(folder).write_group_files(seats, ReplicaId("replica-1"), 2, etcd if nodes else None)
     for key in folder.glob("*.pem"):
@@ -76,20 +76,22 @@ def write_group(words: str) -> None:
         ("", "", "ECOS_LOCAL_QUEUES=none", ""),
     ],
 )
-def test_findings(hosts: str, policy: str, given: str, expected: str, capfd: Capture) -> None:
+def test_architecture_validation_reports_expected_findings_for_each_configuration(
+    hosts: str, policy: str, given: str, expected: str, capfd: Capture
+) -> None:
     if hosts:
         write_group(hosts)
     Path("ecosystem.yml").write_text(policy)
     variables = {
-        name: one.replace("+", " ") for name, one in re.findall(r"(ECOS_\w+)=(\S+)", given)
+        name: value.replace("+", " ") for name, value in re.findall(r"(ECOS_\w+)=(\S+)", given)
     }
     options = ["--json", *re.findall(r"--\S+", given)]
     code = main([*LINE, *options], {"ECOS_ECOSYSTEM": "ecosystem.yml", **variables})
     rows = json.loads(capfd.readouterr().out)["findings"]
-    assert [one["id"] for one in rows if one["level"] in ("warn", "wrong")] == expected.split()
+    assert [row["id"] for row in rows if row["level"] in ("warn", "wrong")] == expected.split()
     assert code == (expected == "distrust:parties")
-    assert all(one["source"] and one["mend"] for one in rows if one["level"] != "ok")
-    assert {one["id"] for one in rows if one["level"] == "ok"} <= {
+    assert all(row["source"] and row["mend"] for row in rows if row["level"] != "ok")
+    assert {row["id"] for row in rows if row["level"] == "ok"} <= {
         "tolerance",
         "trust",
         "deadlines",
@@ -110,14 +112,18 @@ def test_findings(hosts: str, policy: str, given: str, expected: str, capfd: Cap
         ("--group .", 2, "no file of a member"),
     ],
 )
-def test_exit_status(options: str, code: int, said: str, capfd: Capture) -> None:
+def test_architecture_validation_exit_code_follows_strict_and_accept_options(
+    options: str, code: int, said: str, capfd: Capture
+) -> None:
     write_group("a a b c d")
     assert main([*LINE, *options.split()], {}) == code
     assert said in "".join(capfd.readouterr())
 
 
 @pytest.mark.parametrize("options", [(), ("--accept", "unchecked")])
-def test_it_does_not_pass_what_it_has_not_seen(options: tuple[str, ...], capfd: Capture) -> None:
+def test_architecture_validation_fails_when_nothing_was_checked(
+    options: tuple[str, ...], capfd: Capture
+) -> None:
     assert main([*LINE, *options], {"ECOS_PORT": "8001"}) == 1
     out = capfd.readouterr().out
     assert "Nothing was checked" in out
@@ -126,7 +132,7 @@ def test_it_does_not_pass_what_it_has_not_seen(options: tuple[str, ...], capfd: 
     assert re.search(r"Passed: .*\nChecked: 1 replica\.\n\nThe theory", capfd.readouterr().out)
 
 
-def test_rules_are_documented() -> None:
+def test_every_architecture_validation_rule_is_documented() -> None:
     assert APPEND_RETRY_SECONDS == CATCH_UP_TIMEOUT_SECONDS
     for rule in SOURCE_BY_RULE:
         assert f"`{rule}`" in (ROOT / "docs/reference/configuration.md").read_text()

@@ -16,8 +16,8 @@ from bot.messaging.bus.port import Message
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, RepoName
-from tests.cli.living import STORY, lived_in, sandbox, settled
-from tests.cluster.group.bots import bots
+from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from tests.cluster.group.bots import open_bot_group
 
 pytestmark = pytest.mark.anyio
 Capture = pytest.CaptureFixture[str]
@@ -38,25 +38,27 @@ class Shell:
 
     async def found(self, **variables: str) -> set[str]:
         rows = json.loads(await self.run("wazaa --validate-architecture --json", **variables))
-        return {one["id"] for one in rows["findings"] if one["level"] != "ok"}
+        return {finding["id"] for finding in rows["findings"] if finding["level"] != "ok"}
 
     async def rules(self) -> set[str]:
-        return {one.partition(":")[0] for one in await self.found()}
+        return {finding_id.partition(":")[0] for finding_id in await self.found()}
 
 
-async def test_circles(tmp_path: Path, capfd: Capture) -> None:
+async def test_architecture_validation_reports_dependency_cycle_between_master_issues(
+    tmp_path: Path, capfd: Capture
+) -> None:
     policy = tmp_path / "ecosystem.yml"
     policy.write_text("master_issues: [gerivdb/WAZAA#29, gerivdb/FLUENCE#20]")
-    async with sandbox(tmp_path) as life, lived_in(life) as bot:
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as bot:
         ecos = Shell(life.environment | {"ECOS_ECOSYSTEM": str(policy)}, capfd)
 
         async def after(act: acts.Comment | acts.CloseIssue) -> set[str]:
             life.world.act(act, wall_clock())
             life.box.touched()
-            await settled(life, bot)
+            await wait_until_bot_idle(life, bot)
             return await ecos.found()
 
-        await settled(life, bot)
+        await wait_until_bot_idle(life, bot)
         life.say("anna", "Depends on: FLUENCE#20")
         assert not await after(
             acts.Comment("anna", FLUENCE, 20, "/ecos link WAZAA#29 as coordinates")
@@ -70,14 +72,14 @@ async def test_circles(tmp_path: Path, capfd: Capture) -> None:
     assert await ecos.found() == {"unchecked:circles", "unchecked:jobs"}
 
 
-async def test_holders_and_sessions(
+async def test_architecture_validation_reports_single_claim_holder_and_risky_sessions(
     tmp_path: Path, capfd: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.cli.checkup.design.plans.MAX_LOGGED_NOTES", 1)
     story = STORY.replace("number: 21", "numbers: 21-25")
-    async with sandbox(tmp_path, story=story) as life, lived_in(life) as bot:
+    async with open_live_sandbox(tmp_path, story=story) as life, run_bot_in_sandbox(life) as bot:
         ecos = Shell(life.environment, capfd)
-        await settled(life, bot)
+        await wait_until_bot_idle(life, bot)
         await ecos.run("session --create-distributed FLUENCE#20 --sync-strategy strong")
         for number in range(20, 24):
             await ecos.run(f"claim FLUENCE#{number}")
@@ -85,20 +87,22 @@ async def test_holders_and_sessions(
         await ecos.run("claim FLUENCE#24")
         await ecos.run("session --note x")
         life.say("anna", "/ecos session --create-distributed --replicas 3")
-        await settled(life, bot)
+        await wait_until_bot_idle(life, bot)
         assert await ecos.rules() == {"one-holder", "session-copies", "session-strong"}
         life.say("anna", "/ecos claim FLUENCE#25")
         await ecos.run("session WAZAA#29 --close")
-        await settled(life, bot)
+        await wait_until_bot_idle(life, bot)
         assert await ecos.rules() == {"session-strong"}
 
 
-async def test_queues(tmp_path: Path, capfd: Capture) -> None:
+async def test_architecture_validation_reports_job_queue_without_active_workers(
+    tmp_path: Path, capfd: Capture
+) -> None:
     story = STORY.replace("The plan of all.", '"- [ ] Streams\\n\\nDepends on: FLUENCE#20"')
-    async with sandbox(tmp_path, story=story) as life:
+    async with open_live_sandbox(tmp_path, story=story) as life:
         ecos = Shell(life.environment | {"ECOS_LOCAL_QUEUES": "imports"}, capfd)
-        async with lived_in(replace(life, environment={**ecos.environment})) as bot:
-            await settled(life, bot)
+        async with run_bot_in_sandbox(replace(life, environment={**ecos.environment})) as bot:
+            await wait_until_bot_idle(life, bot)
             assert await ecos.found() == {"no-worker:crews", "unchecked:model"}
             await ecos.run("token add one --work crews")
             await ecos.run("token add two --work crews")
@@ -111,7 +115,9 @@ async def test_queues(tmp_path: Path, capfd: Capture) -> None:
             assert await ecos.found() == {"idle-queue:crews", "one-token:one", "unchecked:model"}
 
 
-async def test_readers(folder: Path, capfd: Capture, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_architecture_validation_reports_subscriber_with_week_old_unread_events(
+    folder: Path, capfd: Capture, monkeypatch: pytest.MonkeyPatch
+) -> None:
     ecos, bus = Shell({"ECOS_DATA_DIR": str(folder)}, capfd), SqliteBus(get_bus_path(folder))
     await bus.publish("topic", None, [Message("1", b"")])
     await bus.receive("topic", "gone", 0)
@@ -124,9 +130,14 @@ async def test_readers(folder: Path, capfd: Capture, monkeypatch: pytest.MonkeyP
 
 
 @pytest.mark.long
-async def test_a_group(tmp_path: Path, capfd: Capture) -> None:
-    async with sandbox(tmp_path) as life, bots(life, tmp_path, "a", "b", "c") as group:
-        here, other = sorted({*group.up} - {await group.leader()})
+async def test_architecture_validation_of_running_group_reports_shared_machine_and_member_down(
+    tmp_path: Path, capfd: Capture
+) -> None:
+    async with (
+        open_live_sandbox(tmp_path) as life,
+        open_bot_group(life, tmp_path, "a", "b", "c") as group,
+    ):
+        here, other = sorted({*group.up} - {await group.wait_for_leader()})
         ecos = Shell(group.environment(here), capfd)
         await ecos.run("session --create-distributed WAZAA#29 --replicas 3")
         token = (await ecos.run("agent add ada --repositories WAZAA")).strip()

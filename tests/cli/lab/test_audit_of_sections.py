@@ -1,4 +1,4 @@
-"""A story with drafts: what the auditor finds when a body holds what nobody approved, or not what people wrote."""
+"""The auditor detects unapproved sections and lost user text in the issue bodies of a story with drafts."""
 
 import json
 import re
@@ -13,7 +13,7 @@ from bot.lab.audit.auditor import gather
 from bot.lab.audit.projection import Projection, differences, project
 from bot.lab.demo.run import journal_of, ledger_of
 from bot.lab.sandbox.stories.story import Expectation
-from tests.cli.played import Line, Played
+from tests.cli.played import JournalLine, PlayedStory
 
 pytestmark = pytest.mark.long
 
@@ -21,26 +21,28 @@ BOT = "ecos[bot]"
 
 
 @pytest.fixture
-def played(drafted: Played, tmp_path: Path) -> Played:
+def played(drafted: PlayedStory, tmp_path: Path) -> PlayedStory:
     return drafted.copy(tmp_path)
 
 
-def written(lines: list[Line]) -> list[Line]:
+def written(lines: list[JournalLine]) -> list[JournalLine]:
     """The edits of bodies by the App, oldest first."""
-    edits = [one for one in lines if one.get("effect") and one["effect"]["kind"] == "issue-edited"]
-    return [one for one in edits if one["effect"]["by"] == BOT]
+    edits = [
+        line for line in lines if line.get("effect") and line["effect"]["kind"] == "issue-edited"
+    ]
+    return [line for line in edits if line["effect"]["by"] == BOT]
 
 
-def spoil(played: Played, change: Callable[[Line], None], which: int) -> None:
-    def changed(lines: list[Line]) -> list[Line]:
+def spoil(played: PlayedStory, change: Callable[[JournalLine], None], which: int) -> None:
+    def changed(lines: list[JournalLine]) -> list[JournalLine]:
         change(written(lines)[which])
         return lines
 
     played.rewrite(changed)
 
 
-def reworded(old: str, new: str) -> Callable[[Line], None]:
-    def change(line: Line) -> None:
+def reworded(old: str, new: str) -> Callable[[JournalLine], None]:
+    def change(line: JournalLine) -> None:
         said = line["effect"]["content"]
         assert old in said
         line["effect"]["content"] = said.replace(old, new)
@@ -48,7 +50,7 @@ def reworded(old: str, new: str) -> Callable[[Line], None]:
     return change
 
 
-def failing(played: Played) -> str:
+def failing(played: PlayedStory) -> str:
     return "\n".join(played.audit().failures)
 
 
@@ -56,16 +58,16 @@ def expecting(kind: str, **fields: str) -> Expectation:
     return Expectation(kind, fields, 1)
 
 
-def projected(played: Played) -> Projection:
+def projected(played: PlayedStory) -> Projection:
     evidence = gather(journal_of(played.folder), ledger_of(played.folder), played.scene)
     return project(evidence, journal_of(played.folder))
 
 
 def kinds(found: tuple[str, ...]) -> set[str]:
-    return {one.partition(": ")[2].partition(" ")[0] for one in found}
+    return {difference.partition(": ")[2].partition(" ")[0] for difference in found}
 
 
-def test_what_was_played_holds_and_it_is_told_who_drafted(played: Played) -> None:
+def test_audit_passes_story_with_drafts_and_counts_drafts_per_engine(played: PlayedStory) -> None:
     found = played.audit()
 
     assert found.failures == ()
@@ -75,26 +77,26 @@ def test_what_was_played_holds_and_it_is_told_who_drafted(played: Played) -> Non
     assert len(written(played.journal())) == 2, "the approved one, and as it is now"
 
 
-def test_a_section_that_nobody_approved_is_noticed(played: Played) -> None:
+def test_audit_detects_section_text_that_was_not_approved(played: PlayedStory) -> None:
     spoil(played, reworded("“Rivers”", "“Rivers” at all"), 0)
 
     assert played.audit().duplicates == 1
     assert "octo/docs#8 got a section that nobody had approved" in failing(played)
 
 
-def test_a_section_from_before_its_approval_is_noticed(played: Played) -> None:
+def test_audit_detects_section_written_before_its_approval(played: PlayedStory) -> None:
     spoil(played, lambda line: line.update(at=line["at"] - 60_000), 0)
 
     assert "octo/docs#8 got a section that nobody had approved" in failing(played)
 
 
-def test_what_was_approved_elsewhere_is_not_approved_here(played: Played) -> None:
+def test_audit_detects_approved_section_written_to_another_issue(played: PlayedStory) -> None:
     spoil(played, lambda line: line["effect"].update(number=3), -1)
 
     assert "octo/docs#3 got a section that nobody had approved" in failing(played)
 
 
-def test_words_of_a_person_that_went_are_lost(played: Played) -> None:
+def test_audit_counts_user_text_removed_from_issue_body_as_lost(played: PlayedStory) -> None:
     spoil(played, reworded("- [ ] Rivers\n", ""), -1)
 
     assert played.audit().lost == 1
@@ -103,15 +105,15 @@ def test_words_of_a_person_that_went_are_lost(played: Played) -> None:
     )
 
 
-def test_a_section_that_was_never_written_is_lost(played: Played) -> None:
-    played.rewrite(lambda lines: [one for one in lines if one is not written(lines)[-1]])
+def test_audit_detects_section_logged_as_done_but_never_written(played: PlayedStory) -> None:
+    played.rewrite(lambda lines: [line for line in lines if line is not written(lines)[-1]])
 
     assert "the section of octo/docs#8 has a receipt and was never written" in failing(played)
 
 
-def test_a_draft_that_is_proposed_twice_is_noticed(played: Played) -> None:
-    def twice(lines: list[Line]) -> list[Line]:
-        first = next(one for one in lines if "ecos:section draft" in json.dumps(one))
+def test_audit_detects_draft_proposed_twice(played: PlayedStory) -> None:
+    def twice(lines: list[JournalLine]) -> list[JournalLine]:
+        first = next(line for line in lines if "ecos:section draft" in json.dumps(line))
         twin = json.loads(json.dumps(first))
         twin["effect"]["id"] += 1_000_000
         return [*lines, twin]
@@ -121,7 +123,7 @@ def test_a_draft_that_is_proposed_twice_is_noticed(played: Played) -> None:
     assert re.search("draft [0-9a-f]{8} is proposed 2 times", failing(played))
 
 
-def test_a_step_that_was_taken_twice_is_noticed(played: Played) -> None:
+def test_audit_detects_drafting_step_logged_twice(played: PlayedStory) -> None:
     """As if the second draft's brief had been the first one's."""
     with closing(sqlite3.connect(ledger_of(played.folder))) as db:
         rows = db.execute(
@@ -156,23 +158,25 @@ def test_a_step_that_was_taken_twice_is_noticed(played: Played) -> None:
         ),
     ],
 )
-def test_an_expectation_that_does_not_hold_is_told(
-    played: Played, wrong: Expectation, found: str
+def test_audit_reports_actual_text_for_unmet_section_expectation(
+    played: PlayedStory, wrong: Expectation, found: str
 ) -> None:
     assert found in "\n".join(played.audit(wrong).failures)
 
 
-def test_what_sections_say_may_not_be_said_anywhere(played: Played) -> None:
+def test_no_text_expectation_also_searches_sections_in_issue_bodies(played: PlayedStory) -> None:
     """Where only a section says it: the proposals are taken out of the journal."""
     played.rewrite(
-        lambda lines: [one for one in lines if "ecos:section draft" not in json.dumps(one)]
+        lambda lines: [line for line in lines if "ecos:section draft" not in json.dumps(line)]
     )
 
     told = played.audit(expecting("no-text", contains="No work identified")).failures
-    assert any("octo/docs#8 read '## Plan and" in one for one in told)
+    assert any("octo/docs#8 read '## Plan and" in failure for failure in told)
 
 
-def test_sections_and_the_words_around_them_are_compared(drafted: Played, played: Played) -> None:
+def test_run_comparison_detects_changes_in_section_and_in_surrounding_body(
+    drafted: PlayedStory, played: PlayedStory
+) -> None:
     spoil(played, reworded("- [ ] Rivers\n", "- [ ] Lakes\n"), -1)
     assert kinds(differences(projected(drafted), projected(played))) == {"body"}
 
@@ -180,14 +184,14 @@ def test_sections_and_the_words_around_them_are_compared(drafted: Played, played
     assert kinds(differences(projected(drafted), projected(played))) == {"body", "section"}
 
 
-def test_names_of_drafts_are_not_compared_and_proposals_are(
-    drafted: Played, played: Played
+def test_run_comparison_ignores_draft_ids_but_detects_changed_proposal_text(
+    drafted: PlayedStory, played: PlayedStory
 ) -> None:
-    def renamed(lines: list[Line]) -> list[Line]:
+    def renamed(lines: list[JournalLine]) -> list[JournalLine]:
         text = json.dumps(lines)
         for name in set(re.findall(r"/ecos approve ([0-9a-f]{8})", text)):
             text = text.replace(name, name[::-1])
-        changed: list[Line] = json.loads(text)
+        changed: list[JournalLine] = json.loads(text)
         return changed
 
     played.rewrite(renamed)

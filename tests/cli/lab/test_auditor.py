@@ -1,4 +1,4 @@
-"""The auditor holds what was played, and finds whatever is spoilt in either file afterwards."""
+"""The auditor passes a correctly played story, and detects later tampering with the journal or the ledger."""
 
 import json
 from collections.abc import Iterator
@@ -9,15 +9,15 @@ import pytest
 
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.stories.story import Expectation
-from tests.cli.played import Line, Played
+from tests.cli.played import JournalLine, PlayedStory
 
 
 @pytest.fixture
-def played(small: Played, tmp_path: Path) -> Played:
+def played(small: PlayedStory, tmp_path: Path) -> PlayedStory:
     return small.copy(tmp_path)
 
 
-def effects(lines: list[Line], kind: str) -> Iterator[Line]:
+def iter_requests_with_effect(lines: list[JournalLine], kind: str) -> Iterator[JournalLine]:
     return (
         line
         for line in lines
@@ -25,16 +25,16 @@ def effects(lines: list[Line], kind: str) -> Iterator[Line]:
     )
 
 
-def first_reply(lines: list[Line]) -> Line:
-    written = effects(lines, "comment-created")
+def first_reply(lines: list[JournalLine]) -> JournalLine:
+    written = iter_requests_with_effect(lines, "comment-created")
     return next(line for line in written if "ecos:reply" in line["effect"]["content"])
 
 
-def failing(played: Played) -> str:
+def format_audit_failures(played: PlayedStory) -> str:
     return "\n".join(played.audit().failures)
 
 
-def test_what_was_played_holds(played: Played) -> None:
+def test_audit_passes_untampered_story(played: PlayedStory) -> None:
     found = played.audit()
 
     assert found.failures == ()
@@ -46,15 +46,17 @@ def test_what_was_played_holds(played: Played) -> None:
     assert found.actions > 8
 
 
-def test_a_comment_that_never_showed_is_lost(played: Played) -> None:
+def test_audit_counts_reply_missing_on_github_as_lost(played: PlayedStory) -> None:
     played.rewrite(lambda lines: [line for line in lines if line is not first_reply(lines)])
 
     assert played.audit().lost == 1
-    assert "reply on octo/docs#3) has a receipt and was never written" in failing(played)
+    assert "reply on octo/docs#3) has a receipt and was never written" in format_audit_failures(
+        played
+    )
 
 
-def test_a_comment_that_shows_twice_is_a_duplicate(played: Played) -> None:
-    def twice(lines: list[Line]) -> list[Line]:
+def test_audit_counts_reply_posted_twice_as_duplicate(played: PlayedStory) -> None:
+    def twice(lines: list[JournalLine]) -> list[JournalLine]:
         twin = json.loads(json.dumps(first_reply(lines)))
         twin["effect"]["id"] += 1_000_000
         return [*lines, twin]
@@ -62,11 +64,11 @@ def test_a_comment_that_shows_twice_is_a_duplicate(played: Played) -> None:
     played.rewrite(twice)
 
     assert played.audit().duplicates == 1
-    assert "shows 2 times" in failing(played)
+    assert "shows 2 times" in format_audit_failures(played)
 
 
-def test_a_twin_that_was_removed_again_is_no_duplicate(played: Played) -> None:
-    def healed(lines: list[Line]) -> list[Line]:
+def test_audit_ignores_duplicate_comment_that_was_deleted_again(played: PlayedStory) -> None:
+    def healed(lines: list[JournalLine]) -> list[JournalLine]:
         twin = json.loads(json.dumps(first_reply(lines)))
         twin["effect"]["id"] += 1_000_000
         gone = json.loads(json.dumps(twin))
@@ -81,95 +83,111 @@ def test_a_twin_that_was_removed_again_is_no_duplicate(played: Played) -> None:
 @pytest.mark.parametrize(
     "said", ["I was here.", "Me too.\n\n<!-- ecos:reply 0123456789abcdef0123 -->"]
 )
-def test_a_comment_that_belongs_to_no_action_is_a_duplicate(played: Played, said: str) -> None:
-    def stray(lines: list[Line]) -> list[Line]:
-        one = json.loads(json.dumps(first_reply(lines)))
-        one["effect"] |= {"id": 7, "content": said}
-        return [*lines, one]
+def test_audit_detects_app_comment_without_logged_action(played: PlayedStory, said: str) -> None:
+    def stray(lines: list[JournalLine]) -> list[JournalLine]:
+        line = json.loads(json.dumps(first_reply(lines)))
+        line["effect"] |= {"id": 7, "content": said}
+        return [*lines, line]
 
     played.rewrite(stray)
 
-    assert "comment 7 of the App belongs to no action" in failing(played)
+    assert "comment 7 of the App belongs to no action" in format_audit_failures(played)
 
 
-def test_a_reply_with_other_words_is_not_the_one_of_the_receipt(played: Played) -> None:
-    def reworded(lines: list[Line]) -> list[Line]:
+def test_audit_detects_reply_text_that_differs_from_the_log(played: PlayedStory) -> None:
+    def reworded(lines: list[JournalLine]) -> list[JournalLine]:
         effect = first_reply(lines)["effect"]
         effect["content"] = "Yes." + effect["content"]
         return lines
 
     played.rewrite(reworded)
 
-    assert "is for another text" in failing(played)
+    assert "is for another text" in format_audit_failures(played)
 
 
-def test_a_roll_up_that_somebody_else_wrote_last_is_noticed(played: Played) -> None:
-    def overwritten(lines: list[Line]) -> list[Line]:
-        comment = next(effects(lines, "comment-created"))
+def test_audit_detects_roll_up_overwritten_by_a_user(played: PlayedStory) -> None:
+    def overwritten(lines: list[JournalLine]) -> list[JournalLine]:
+        comment = next(iter_requests_with_effect(lines, "comment-created"))
         edit = json.loads(json.dumps(comment))
         edit["effect"] |= {"kind": "comment-edited", "content": "nothing here", "by": "rita"}
         return [*lines, edit]
 
     played.rewrite(overwritten)
 
-    assert "the roll-up that octo/docs#3 shows is not that of the last receipt" in failing(played)
+    assert (
+        "the roll-up that octo/docs#3 shows is not that of the last receipt"
+        in format_audit_failures(played)
+    )
 
 
-def test_a_roll_up_that_never_showed_is_called_by_its_name(played: Played) -> None:
+def test_audit_names_roll_up_logged_as_done_but_never_written(played: PlayedStory) -> None:
     first = "links v1"
 
-    def unwritten(lines: list[Line]) -> list[Line]:
-        return [one for one in lines if first not in str((one.get("effect") or {}).get("content"))]
+    def unwritten(lines: list[JournalLine]) -> list[JournalLine]:
+        return [
+            line for line in lines if first not in str((line.get("effect") or {}).get("content"))
+        ]
 
     played.rewrite(unwritten)
 
-    assert "refresh roll-up on octo/docs#3) has a receipt for what was never written" in failing(
+    assert (
+        "refresh roll-up on octo/docs#3) has a receipt for what was never written"
+        in format_audit_failures(played)
+    )
+
+
+def test_audit_detects_logged_reaction_missing_on_github(played: PlayedStory) -> None:
+    played.rewrite(
+        lambda lines: [
+            line
+            for line in lines
+            if line is not next(iter_requests_with_effect(lines, "reaction-created"))
+        ]
+    )
+
+    assert "react eyes on octo/docs#3) has a receipt and does not show" in format_audit_failures(
         played
     )
 
 
-def test_a_reaction_that_never_showed_is_lost(played: Played) -> None:
-    played.rewrite(
-        lambda lines: [one for one in lines if one is not next(effects(lines, "reaction-created"))]
-    )
-
-    assert "react eyes on octo/docs#3) has a receipt and does not show" in failing(played)
-
-
-def test_a_relation_that_nobody_decided_is_noticed(played: Played) -> None:
-    def stray(lines: list[Line]) -> list[Line]:
-        made = json.loads(json.dumps(next(effects(lines, "reaction-created"))))
+def test_audit_detects_blocked_by_relation_without_logged_decision(played: PlayedStory) -> None:
+    def stray(lines: list[JournalLine]) -> list[JournalLine]:
+        made = json.loads(json.dumps(next(iter_requests_with_effect(lines, "reaction-created"))))
         made["effect"] |= {"kind": "blocker-added", "content": f"{made['effect']['repo']}#7"}
         return [*lines, made]
 
     played.rewrite(stray)
 
-    assert "nobody decided that octo/docs#3 is blocked-by octo/docs#7" in failing(played)
+    assert "nobody decided that octo/docs#3 is blocked-by octo/docs#7" in format_audit_failures(
+        played
+    )
 
 
-def test_a_pin_on_a_reply_is_noticed(played: Played) -> None:
-    def stray(lines: list[Line]) -> list[Line]:
+def test_audit_detects_pinned_reply_without_logged_decision(played: PlayedStory) -> None:
+    def stray(lines: list[JournalLine]) -> list[JournalLine]:
         made = json.loads(json.dumps(first_reply(lines)))
         made["effect"] |= {"kind": "comment-pinned"}
         return [*lines, made]
 
     played.rewrite(stray)
 
-    assert "nobody decided to pin comment" in failing(played)
+    assert "nobody decided to pin comment" in format_audit_failures(played)
 
 
-def test_a_label_that_never_showed_is_lost(played: Played) -> None:
+def test_audit_detects_logged_label_missing_on_github(played: PlayedStory) -> None:
     labels = {"label-added"}
     played.rewrite(
         lambda lines: [
-            one for one in lines if not one.get("effect") or one["effect"]["kind"] not in labels
+            line for line in lines if not line.get("effect") or line["effect"]["kind"] not in labels
         ]
     )
 
-    assert "the label waiting on octo/docs#3 has a receipt and is off" in failing(played)
+    assert "the label waiting on octo/docs#3 has a receipt and is off" in format_audit_failures(
+        played
+    )
 
 
-def test_a_delivery_that_is_not_in_the_ledger_is_lost(played: Played) -> None:
+def test_audit_counts_acknowledged_webhook_missing_from_ledger_as_lost(played: PlayedStory) -> None:
     guid = "00000000-0000-4000-8000-000000000000"
     told = {
         "type": "event",
@@ -181,16 +199,18 @@ def test_a_delivery_that_is_not_in_the_ledger_is_lost(played: Played) -> None:
     }
     sent = {"type": "delivery", "at": 0, "guid": guid, "attempt": 1, "status": 202}
 
-    def unheard(lines: list[Line]) -> list[Line]:
+    def unheard(lines: list[JournalLine]) -> list[JournalLine]:
         return [told, sent, *lines]
 
     played.rewrite(unheard)
 
     assert played.audit().lost == 1
-    assert f"{guid} (issues opened), answered 202, is not in the ledger" in failing(played)
+    assert f"{guid} (issues opened), answered 202, is not in the ledger" in format_audit_failures(
+        played
+    )
 
 
-def test_a_delivery_that_never_left_is_lost(played: Played) -> None:
+def test_audit_detects_undelivered_webhook_missing_from_ledger(played: PlayedStory) -> None:
     guid = "00000000-0000-4000-8000-000000000000"
     told = {
         "type": "event",
@@ -203,10 +223,10 @@ def test_a_delivery_that_never_left_is_lost(played: Played) -> None:
 
     played.rewrite(lambda lines: [told, *lines])
 
-    assert "(issues opened), never delivered, is not in the ledger" in failing(played)
+    assert "(issues opened), never delivered, is not in the ledger" in format_audit_failures(played)
 
 
-def test_events_that_ecos_need_not_take_are_not_counted(played: Played) -> None:
+def test_audit_ignores_ping_event_missing_from_ledger(played: PlayedStory) -> None:
     before = played.audit().deliveries
     guid = "00000000-0000-4000-8000-000000000000"
     told = {"type": "event", "at": 0, "guid": guid, "event": "ping", "action": None, "copies": 1}
@@ -214,62 +234,62 @@ def test_events_that_ecos_need_not_take_are_not_counted(played: Played) -> None:
     played.rewrite(lambda lines: [told, *lines])
 
     assert played.audit().deliveries == before
-    assert failing(played) == ""
+    assert format_audit_failures(played) == ""
 
 
-def test_a_delivery_that_nobody_sent_is_noticed(played: Played) -> None:
-    def silenced(lines: list[Line]) -> list[Line]:
+def test_audit_detects_logged_webhook_that_github_never_sent(played: PlayedStory) -> None:
+    def silenced(lines: list[JournalLine]) -> list[JournalLine]:
         guid = next(line["guid"] for line in lines if line["type"] == "event")
         return [line for line in lines if line.get("guid") != guid]
 
     played.rewrite(silenced)
 
-    assert "which nobody sent" in failing(played)
+    assert "which nobody sent" in format_audit_failures(played)
 
 
-def test_a_changed_entry_breaks_the_chain(played: Played) -> None:
+def test_audit_detects_broken_hash_chain_after_entry_is_modified(played: PlayedStory) -> None:
     played.sql("UPDATE entries SET key = key || '!' WHERE kind = 'attempting'")
 
-    assert "the chain of hashes is broken: entry" in failing(played)
+    assert "the chain of hashes is broken: entry" in format_audit_failures(played)
 
 
-def test_a_missing_entry_breaks_the_chain(played: Played) -> None:
+def test_audit_detects_broken_hash_chain_after_entry_is_deleted(played: PlayedStory) -> None:
     played.sql("DELETE FROM entries WHERE idx = 5")
 
-    assert "the chain of hashes is broken: entry 5 is missing" in failing(played)
+    assert "the chain of hashes is broken: entry 5 is missing" in format_audit_failures(played)
 
 
-def test_an_entry_that_goes_back_in_time_breaks_the_chain(played: Played) -> None:
+def test_audit_detects_entry_dated_before_its_predecessor(played: PlayedStory) -> None:
     played.sql("UPDATE entries SET recorded_at = 0 WHERE idx = 5")
 
-    assert "entry 5 was recorded before its predecessor" in failing(played)
+    assert "entry 5 was recorded before its predecessor" in format_audit_failures(played)
 
 
-def test_an_action_without_a_receipt_is_lost(played: Played) -> None:
+def test_audit_counts_action_never_logged_as_done_as_lost(played: PlayedStory) -> None:
     played.sql("DELETE FROM entries WHERE kind = 'done'")
 
-    assert "was never done: it has no receipt" in failing(played)
+    assert "was never done: it has no receipt" in format_audit_failures(played)
     assert played.audit().lost > 0
 
 
-def test_a_cause_that_nobody_decided_is_lost(played: Played) -> None:
+def test_audit_detects_received_event_without_decision(played: PlayedStory) -> None:
     played.sql(
         "DELETE FROM entries WHERE idx = (SELECT max(idx) FROM entries WHERE kind='decided')"
     )
 
-    assert "was received and never decided" in failing(played)
+    assert "was received and never decided" in format_audit_failures(played)
 
 
-def test_a_parked_cause_is_counted_and_named(played: Played) -> None:
+def test_audit_counts_parked_event_and_reports_its_reason(played: PlayedStory) -> None:
     parked = b'{"cause":"29:x","reason":"a rule raised"}'
     head = "SELECT max(idx) + 1, 1, 'parked', '29:x', 0, 9e12, 1, x'00', x'', ? FROM entries"
     played.sql(f"INSERT INTO entries {head}", parked)
 
     assert played.audit().parked == 1
-    assert "29:x is parked: a rule raised" in failing(played)
+    assert "29:x is parked: a rule raised" in format_audit_failures(played)
 
 
-def test_a_link_whose_words_name_another_item_is_noticed(played: Played) -> None:
+def test_audit_detects_link_whose_quoted_evidence_names_another_issue(played: PlayedStory) -> None:
     played.sql(
         "UPDATE entries SET payload = CAST(replace(CAST(payload AS TEXT), ?, ?) AS BLOB)"
         " WHERE kind = 'decided'",
@@ -277,10 +297,12 @@ def test_a_link_whose_words_name_another_item_is_noticed(played: Played) -> None
         '"number":5}},"words"',
     )
 
-    assert "octo/docs#3 depends-on octo/docs#5 rests on 'Depends-On: #4'" in failing(played)
+    assert "octo/docs#3 depends-on octo/docs#5 rests on 'Depends-On: #4'" in format_audit_failures(
+        played
+    )
 
 
-def test_a_file_that_is_no_ledger_is_refused(played: Played) -> None:
+def test_audit_rejects_file_that_is_not_a_ledger(played: PlayedStory) -> None:
     (played.folder / "ledger.sqlite").write_text(
         "not a ledger, but long enough to look like a file"
     )
@@ -310,15 +332,19 @@ WRONG: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("kind", WRONG)
-def test_an_expectation_that_does_not_hold_is_named_with_its_line(small: Played, kind: str) -> None:
+def test_audit_reports_unmet_expectation_with_its_line_number(
+    small: PlayedStory, kind: str
+) -> None:
     failures = small.audit(Expectation(kind, WRONG[kind], 77)).failures
 
     assert len(failures) == 1
     assert failures[0].startswith(f"line 77: expected {kind} ")
 
 
-def test_every_kind_of_expectation_is_tried_here_both_ways(small: Played) -> None:
-    from_story = {one.kind for one in small.story.expect}
+def test_each_expectation_kind_in_the_story_also_has_a_failing_test_case(
+    small: PlayedStory,
+) -> None:
+    from_story = {expectation.kind for expectation in small.story.expect}
 
     assert from_story == WRONG.keys()
 
@@ -332,8 +358,8 @@ def test_every_kind_of_expectation_is_tried_here_both_ways(small: Played) -> Non
         ("no-reply", {"to": "nobody"}),
     ],
 )
-def test_an_expectation_that_means_nothing_is_refused(
-    small: Played, kind: str, fields: dict[str, Any]
+def test_audit_rejects_expectation_with_unknown_kind_or_reference(
+    small: PlayedStory, kind: str, fields: dict[str, Any]
 ) -> None:
     with pytest.raises(UserMistake, match="line 5"):
         small.audit(Expectation(kind, fields, 5))

@@ -1,4 +1,4 @@
-"""Two plays of one story are compared by what they came to: nothing else counts, and nothing of that is passed over."""
+"""Two runs of a story are compared by their final outcome: all of that outcome, and nothing else."""
 
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -8,34 +8,34 @@ import pytest
 from bot.lab.audit.auditor import gather
 from bot.lab.audit.projection import Projection, differences, project
 from bot.lab.demo.run import journal_of, ledger_of
-from tests.cli.played import Line, Played, play
+from tests.cli.played import JournalLine, PlayedStory, play_story_file
 
 
 @pytest.fixture
-def played(small: Played, tmp_path: Path) -> Played:
+def played(small: PlayedStory, tmp_path: Path) -> PlayedStory:
     return small.copy(tmp_path)
 
 
-def projected(played: Played) -> Projection:
+def projected(played: PlayedStory) -> Projection:
     evidence = gather(journal_of(played.folder), ledger_of(played.folder), played.scene)
     return project(evidence, journal_of(played.folder))
 
 
 def kinds(differences: tuple[str, ...]) -> set[str]:
     """``only in the calm run: link …`` is about a link."""
-    return {one.partition(": ")[2].partition(" ")[0] for one in differences}
+    return {difference.partition(": ")[2].partition(" ")[0] for difference in differences}
 
 
-def of_kind(lines: list[Line], kind: str) -> Iterator[Line]:
+def of_kind(lines: list[JournalLine], kind: str) -> Iterator[JournalLine]:
     return (line for line in lines if line.get("effect") and line["effect"]["kind"] == kind)
 
 
 @pytest.mark.long
-def test_another_play_of_the_same_story_comes_to_the_same(small: Played, tmp_path: Path) -> None:
-    again = play(tmp_path)
+def test_two_runs_of_same_story_have_identical_outcome(small: PlayedStory, tmp_path: Path) -> None:
+    again = play_story_file(tmp_path)
 
     assert differences(projected(small), projected(again)) == ()
-    assert kinds(tuple(f"x: {one}" for one in projected(again))) == {
+    assert kinds(tuple(f"x: {entry}" for entry in projected(again))) == {
         *("link", "item", "label", "native", "comment", "body", "pinned", "reaction")
     }
 
@@ -50,13 +50,15 @@ def test_another_play_of_the_same_story_comes_to_the_same(small: Played, tmp_pat
         ("reaction-created", "reaction"),
     ],
 )
-def test_what_shows_is_compared(small: Played, played: Played, lost: str, kind: str) -> None:
+def test_run_comparison_detects_missing_label_relation_comment_pin_or_reaction(
+    small: PlayedStory, played: PlayedStory, lost: str, kind: str
+) -> None:
     bots = {"comment-created": "ecos[bot]"}
 
-    def cut(lines: list[Line]) -> list[Line]:
+    def cut(lines: list[JournalLine]) -> list[JournalLine]:
         wanted = bots.get(lost)
-        of_it = (one for one in of_kind(lines, lost) if wanted in (None, one["effect"]["by"]))
-        gone = next(one for one in of_it if kind != "label" or one["effect"]["number"] == 3)
+        of_it = (line for line in of_kind(lines, lost) if wanted in (None, line["effect"]["by"]))
+        gone = next(line for line in of_it if kind != "label" or line["effect"]["number"] == 3)
         return [line for line in lines if line is not gone]
 
     played.rewrite(cut)
@@ -72,8 +74,8 @@ def test_what_shows_is_compared(small: Played, played: Played, lost: str, kind: 
         ('"state":"open"', '"state":"closed"', "item native"),
     ],
 )
-def test_what_is_believed_is_compared(
-    small: Played, played: Played, old: str, new: str, kind: str
+def test_run_comparison_detects_changed_link_or_item_state_in_ledger(
+    small: PlayedStory, played: PlayedStory, old: str, new: str, kind: str
 ) -> None:
     change = "CAST(replace(CAST(payload AS TEXT), ?, ?) AS BLOB)"
     played.sql(f"UPDATE entries SET payload = {change} WHERE kind = 'decided'", old, new)
@@ -81,14 +83,14 @@ def test_what_is_believed_is_compared(
     found = differences(projected(small), projected(played))
 
     assert kinds(found) == {*kind.split()}
-    assert any(one.startswith("only under chaos: ") for one in found)
+    assert any(difference.startswith("only under chaos: ") for difference in found)
 
 
-def test_words_of_a_comment_are_compared_and_their_order_times_and_runs_are_not(
-    small: Played, played: Played
+def test_run_comparison_checks_comment_text_but_ignores_line_order_dates_and_run_ids(
+    small: PlayedStory, played: PlayedStory
 ) -> None:
-    def reworded(old: str, new: str) -> Callable[[list[Line]], list[Line]]:
-        def change(lines: list[Line]) -> list[Line]:
+    def reworded(old: str, new: str) -> Callable[[list[JournalLine]], list[JournalLine]]:
+        def change(lines: list[JournalLine]) -> list[JournalLine]:
             for line in of_kind(lines, "comment-created"):
                 said = line["effect"]["content"]
                 line["effect"]["content"] = said.replace(old, new)
@@ -96,7 +98,7 @@ def test_words_of_a_comment_are_compared_and_their_order_times_and_runs_are_not(
 
         return change
 
-    def turned(lines: list[Line]) -> list[Line]:
+    def turned(lines: list[JournalLine]) -> list[JournalLine]:
         for kind in ("comment-created", "comment-edited"):
             for line in of_kind(lines, kind):
                 said, marker, rest = line["effect"]["content"].rpartition("\n\n<!-- ecos:")

@@ -1,4 +1,4 @@
-"""A story file as editors save it and people type it: read as the same story, or refused with line and cause."""
+"""Story files with different encodings and YAML spellings load the same, or are rejected with line and cause."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -9,7 +9,7 @@ from bot.cli.main import main
 from bot.errors import Misconfigured
 from bot.lab.demo.run import policy_of
 from bot.lab.sandbox.stories.story import Story, load_story
-from tests.config.variants import REFUSED, SAME, Save
+from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder
 
 WHOLE = """\
 name: être
@@ -58,20 +58,24 @@ def read(file: Path) -> tuple[object, ...]:
     return replace(story, policy=None), policy_of(story)
 
 
-@pytest.mark.parametrize("name", sorted(SAME.keys() - {"spaces at the end of lines"}))
-def test_a_story_is_the_same_however_it_was_saved(file: Path, name: str) -> None:
+@pytest.mark.parametrize(
+    "name", sorted(EQUIVALENT_ENCODINGS.keys() - {"spaces at the end of lines"})
+)
+def test_story_loads_identically_regardless_of_encoding_and_line_endings(
+    file: Path, name: str
+) -> None:
     """But for spaces at the end of lines: in what people say they mean something."""
     file.write_text(WHOLE, "utf-8")
     wanted = read(file)
 
-    file.write_bytes(SAME[name](WHOLE))
+    file.write_bytes(EQUIVALENT_ENCODINGS[name](WHOLE))
 
     assert read(file) == wanted
 
 
-@pytest.mark.parametrize(("save", "cause"), REFUSED.values(), ids=REFUSED)
-def test_a_file_that_would_be_a_guess_is_refused(
-    file: Path, save: Save, cause: str, capsys: pytest.CaptureFixture[str]
+@pytest.mark.parametrize(("save", "cause"), REJECTED_ENCODINGS.values(), ids=REJECTED_ENCODINGS)
+def test_story_file_with_invalid_encoding_is_rejected(
+    file: Path, save: TextEncoder, cause: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     file.write_bytes(save(WHOLE))
 
@@ -94,7 +98,9 @@ def test_a_file_that_would_be_a_guess_is_refused(
         ("to: question,", "to: question #3,", "line 27: in YAML # begins a comment here, so #3"),
     ],
 )
-def test_what_is_refused_names_line_and_cause(file: Path, old: str, new: str, told: str) -> None:
+def test_invalid_story_error_gives_line_number_and_cause(
+    file: Path, old: str, new: str, told: str
+) -> None:
     assert old in WHOLE
     file.write_text(WHOLE.replace(old, new), "utf-8")
 
@@ -106,14 +112,16 @@ def test_what_is_refused_names_line_and_cause(file: Path, old: str, new: str, to
 
 
 @pytest.mark.parametrize("title", ["404", "1.10", "2026-13-02", "no", "“Guide”"])
-def test_a_text_is_as_it_was_written(file: Path, title: str) -> None:
+def test_story_title_that_looks_like_number_date_or_boolean_stays_a_string(
+    file: Path, title: str
+) -> None:
     file.write_text(WHOLE.replace("title: Guide", f"title: {title}"), "utf-8")
 
     assert load_story(file).ecosystem.repositories[0].items[0].title == title
 
 
 @pytest.mark.parametrize("date", ["2026-3-2 9:00:00", "2026-03-02T10:00+01:00", '"2026-03-02 09"'])
-def test_a_date_may_have_any_format_of_yaml_or_iso_8601(file: Path, date: str) -> None:
+def test_story_accepts_yaml_and_iso_8601_date_formats(file: Path, date: str) -> None:
     file.write_text(WHOLE.replace("2026-03-02T09:00:00Z", date), "utf-8")
 
     assert load_story(file).starts == 1_772_442_000_000
@@ -123,7 +131,7 @@ def test_a_date_may_have_any_format_of_yaml_or_iso_8601(file: Path, date: str) -
     ("typed", "meant"),
     [("no", False), ("No", False), ("off", False), ("yes", True), ('"true"', True)],
 )
-def test_yes_and_no_are_no_texts_that_count_as_true(file: Path, typed: str, meant: bool) -> None:
+def test_story_parses_yes_no_and_off_as_booleans(file: Path, typed: str, meant: bool) -> None:
     text = WHOLE.replace("expect:", f"{CLOSED}{typed}\nexpect:")
     file.write_text(text.replace("number: 3,", 'number: "3",'), "utf-8")
     story = load_story(file)
@@ -152,7 +160,7 @@ def test_yes_and_no_are_no_texts_that_count_as_true(file: Path, typed: str, mean
         ),
     ],
 )
-def test_a_mistake_in_the_policy_of_a_story_names_its_line(
+def test_error_in_story_policy_gives_line_number(
     file: Path, old: str, new: str, told: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert old in WHOLE
@@ -163,7 +171,7 @@ def test_a_mistake_in_the_policy_of_a_story_names_its_line(
     assert f"own.yml, {told}" in capsys.readouterr().err
 
 
-def test_a_number_that_yaml_takes_for_a_comment_is_told(file: Path) -> None:
+def test_story_warns_about_issue_number_that_yaml_reads_as_comment(file: Path) -> None:
     text = WHOLE.replace("body: |\n      /ecos help\n\n      Merci, à bientôt", "body: After #4")
     file.write_text(text, "utf-8")
 

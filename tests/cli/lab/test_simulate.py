@@ -1,4 +1,4 @@
-"""``ecos simulate`` as somebody meets it who never saw it: the same bytes each time, mistakes named, bugs told."""
+"""``ecos simulate`` has deterministic output, explains usage errors, and reports the bugs that it finds."""
 
 import os
 import subprocess
@@ -36,12 +36,12 @@ def told(above: str, environment: dict[str, str]) -> bytes:
 
 @pytest.mark.long
 @pytest.mark.parametrize("above", ["ecos", "registers"])
-def test_the_same_seed_is_the_same_story_to_the_last_byte(above: str) -> None:
-    one, other = (told(above, each) for each in ELSEWHERE)
+def test_simulate_output_is_identical_across_hash_seeds_time_zones_and_locales(above: str) -> None:
+    output, other_output = (told(above, environment) for environment in ELSEWHERE)
 
-    assert one == other
-    assert b"1 starts for the 1. time" in one
-    assert one.endswith(b"all that was promised holds\n")
+    assert output == other_output
+    assert b"1 starts for the 1. time" in output
+    assert output.endswith(b"all that was promised holds\n")
 
 
 @pytest.mark.parametrize(
@@ -57,7 +57,7 @@ def test_the_same_seed_is_the_same_story_to_the_last_byte(above: str) -> None:
         (("--seed", "1", "--above", "etcd"), "'etcd' is not one of 'ecos', 'registers'"),
     ],
 )
-def test_a_mistake_is_named_and_is_no_violation(
+def test_simulate_with_invalid_option_exits_2_with_single_line_error(
     arguments: tuple[str, ...], named: str, capsys: Captured
 ) -> None:
     code, said = simulate(*arguments), capsys.readouterr()
@@ -67,7 +67,7 @@ def test_a_mistake_is_named_and_is_no_violation(
     assert said.err.count("\n") == 1, "one line"
 
 
-def test_help_says_what_is_simulated(capsys: Captured) -> None:
+def test_simulate_help_lists_simulated_components_and_exit_code(capsys: Captured) -> None:
     assert simulate("--help") == 0
 
     said = " ".join(capsys.readouterr().out.split())
@@ -75,7 +75,7 @@ def test_help_says_what_is_simulated(capsys: Captured) -> None:
         assert what in said
 
 
-def test_a_planted_bug_ends_with_a_story_that_says_who_did_what(
+def test_simulate_reports_planted_election_bug_with_trace_and_reproduction_command(
     monkeypatch: pytest.MonkeyPatch, capsys: Captured
 ) -> None:
     """Everybody votes for whoever asks, so that two may lead one term."""

@@ -1,4 +1,4 @@
-"""The auditor's own fold of links, on facts written by hand."""
+"""The auditor's independent computation of confirmed links, tested on hand-written facts."""
 
 from typing import Any
 
@@ -42,17 +42,17 @@ def links(*facts: dict[str, Any]) -> frozenset[Link]:
     return standing(facts).confirmed()
 
 
-def test_a_text_by_somebody_who_may_makes_a_link() -> None:
+def test_text_confirms_link_only_if_author_has_triage_permission() -> None:
     assert links(stated(LINK)) == {LINK}
     assert links(stated(LINK, right=READ)) == NONE
 
 
-def test_a_link_goes_with_its_last_evidence() -> None:
+def test_link_is_removed_when_no_text_states_it_any_more() -> None:
     assert links(stated(LINK), stated(LINK, comment=9), stated()) == {LINK}
     assert links(stated(LINK), stated(LINK, comment=9), stated(), stated(comment=9)) == NONE
 
 
-def test_a_vouch_is_for_the_words_that_stand_there_and_no_later_ones() -> None:
+def test_vouching_confirms_link_only_until_its_text_is_edited() -> None:
     vouched = {"kind": "link-vouched", "data": {"link": spelled(LINK), "texts": ["t"]}}
     mention = stated(LINK, right=READ)
 
@@ -62,13 +62,13 @@ def test_a_vouch_is_for_the_words_that_stand_there_and_no_later_ones() -> None:
     assert links(vouched) == NONE
 
 
-def test_unlinking_overrules_the_texts_of_today_and_no_later_one() -> None:
+def test_unlink_overrides_existing_texts_but_not_later_texts_or_commands() -> None:
     assert links(stated(LINK), DECLARED, DECLINED) == NONE
     assert links(stated(LINK), DECLINED, stated(LINK, text="new")) == {LINK}
     assert links(stated(LINK), DECLINED, DECLARED) == {LINK}
 
 
-def test_nobody_is_linked_to_what_is_gone() -> None:
+def test_link_is_removed_when_its_item_or_repository_is_removed() -> None:
     gone = {"kind": "repository-removed", "data": {"repo": 2}}
 
     assert links(stated(LINK), DECLARED, removed(A)) == NONE

@@ -1,10 +1,10 @@
-"""Stories of faults that people met, each played on the sandbox and audited like the demo's."""
+"""Regression stories for bugs that users met. Each is played on the sandbox and audited like the demo's story."""
 
 from pathlib import Path
 
 import pytest
 
-from tests.cli.played import play
+from tests.cli.played import play_story_file
 from tests.data_folders import OWN_DATA
 
 STORIES = sorted(OWN_DATA.glob("stories/*.yml"))
@@ -29,5 +29,5 @@ LONGER = (
         for path in STORIES
     ],
 )
-def test_the_story_holds(story: Path, tmp_path: Path) -> None:
-    assert play(tmp_path, story).audit().failures == ()
+def test_regression_story_passes_audit(story: Path, tmp_path: Path) -> None:
+    assert play_story_file(tmp_path, story).audit().failures == ()

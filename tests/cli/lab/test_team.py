@@ -1,4 +1,4 @@
-"""The story ``agents`` with visitors: it holds, and its checks find what is spoilt afterwards."""
+"""The story ``agents`` passes its audit when visitors take some issues, and the audit detects later tampering."""
 
 import json
 from dataclasses import replace
@@ -17,13 +17,13 @@ from bot.lab.demo.run import demo_run
 from bot.lab.demo.team import PLAN, Team
 from bot.lab.sandbox import acts
 from bot.operations import TOOLS
-from tests.cli.lab.test_auditor import effects, failing
-from tests.cli.played import Line, Played
+from tests.cli.lab.test_auditor import format_audit_failures, iter_requests_with_effect
+from tests.cli.played import JournalLine, PlayedStory
 
 pytestmark = pytest.mark.long
 
 HELD = ("shop/db#1", "shop/billing#2")
-Visited = tuple[Team, Played]
+Visited = tuple[Team, PlayedStory]
 
 
 @pytest.fixture(scope="module")
@@ -43,26 +43,28 @@ async def visit(folder: Path) -> Visited:
             acts.Assign("visitor", ref_named(HELD[1]).repo, 2, "visitor"), stage.clock()
         )
         assert await team.play() == ()
-        return team, Played(folder, story, scene_of(stage))
+        return team, PlayedStory(folder, story, scene_of(stage))
 
 
-def test_only_the_issues_of_visitors_are_left(visited: Visited) -> None:
+def test_team_audit_reports_only_issues_held_by_visitors_as_unfinished(visited: Visited) -> None:
     team, played = visited
 
-    assert failing(played) == ""
+    assert format_audit_failures(played) == ""
     assert sorted(audit_team(team.stage.world, PLAN, team.answers)) == [
         f"forgotten: {item} is still open" for item in sorted(HELD)
     ]
 
 
-def test_the_report_on_performance(visited: Visited, capfd: pytest.CaptureFixture[str]) -> None:
+def test_performance_report_gives_team_and_worker_figures_for_agents_story(
+    visited: Visited, capfd: pytest.CaptureFixture[str]
+) -> None:
     """The plan has 11 issues and a discovered one. Visitors hold 2, which block 2 more, so 8 are finished."""
     main(("crewai", "--monitor-performance", "--json"), {"ECOS_DATA_DIR": str(visited[1].folder)})
     found = json.loads(capfd.readouterr().out)
     team, workers = found["teams"][PLAN], found["workers"]
 
     def who(figure: str) -> dict[str, int]:
-        return {name: one[figure] for name, one in workers.items() if one[figure]}
+        return {name: figures[figure] for name, figures in workers.items() if figures[figure]}
 
     assert (who("lapsed"), who("rework")) == ({"cleo": 1, "dex": 1}, {"ben": 1})
     assert who("avoided") in ({"ada": 1}, {"ben": 1})
@@ -82,26 +84,28 @@ def test_the_report_on_performance(visited: Visited, capfd: pytest.CaptureFixtur
         (tools.Context, {"notes": []}, "did not get the notes"),
     ],
 )
-def test_a_wrong_answer_is_found(
+def test_team_audit_detects_tampered_tool_result(
     visited: Visited, tool: type, wrong: JsonObject, finding: str
 ) -> None:
     team, _ = visited
     answers = [
-        replace(one, result=one.result | wrong) if isinstance(one.asked, tool) else one
-        for one in team.answers
+        replace(answer, result=answer.result | wrong) if isinstance(answer.asked, tool) else answer
+        for answer in team.answers
     ]
 
     assert finding in "\n".join(audit_team(team.stage.world, PLAN, answers, HELD))
 
 
 @pytest.mark.parametrize("kind", ["issue-closed", "issue-opened", "assigned", "label-added"])
-def test_a_write_too_many_or_too_few_is_found(visited: Visited, tmp_path: Path, kind: str) -> None:
+def test_audit_detects_extra_or_missing_github_write(
+    visited: Visited, tmp_path: Path, kind: str
+) -> None:
     played = visited[1].copy(tmp_path)
-    first: Line = next(effects(played.journal(), kind))
+    first: JournalLine = next(iter_requests_with_effect(played.journal(), kind))
 
     played.rewrite(lambda lines: [*lines, first | {"effect": first["effect"] | {"number": 99}}])
-    assert "nobody decided" in failing(played)
+    assert "nobody decided" in format_audit_failures(played)
     played.rewrite(
-        lambda lines: [one for one in lines if (one.get("effect") or {}).get("kind") != kind]
+        lambda lines: [line for line in lines if (line.get("effect") or {}).get("kind") != kind]
     )
-    assert "has a receipt and" in failing(played)
+    assert "has a receipt and" in format_audit_failures(played)

@@ -22,7 +22,7 @@ def contents(folder: Path) -> dict[str, str]:
 
 @pytest.mark.parametrize("replaced", [False, True])
 @pytest.mark.parametrize("room", [0, 1])
-def test_a_full_disk_changes_nothing_and_the_next_try_succeeds(
+def test_saving_app_files_on_full_disk_changes_nothing_and_retry_succeeds(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, replaced: bool, room: int
 ) -> None:
     """``room``: how many files fit."""
@@ -47,7 +47,7 @@ def test_a_full_disk_changes_nothing_and_the_next_try_succeeds(
     assert {file.stat().st_mode & 0o777 for file in tmp_path.iterdir()} == {0o600}
 
 
-def test_a_file_that_is_there_already_is_kept_if_it_is_the_same(tmp_path: Path) -> None:
+def test_saving_app_files_accepts_existing_key_file_only_if_identical(tmp_path: Path) -> None:
     """The first try ended between the two files."""
     (tmp_path / "app.pem").write_text(NEW.key)
     files.write_app_files(tmp_path, NEW, {}, replace=False)
@@ -58,7 +58,9 @@ def test_a_file_that_is_there_already_is_kept_if_it_is_the_same(tmp_path: Path) 
     assert (tmp_path / "app.pem").read_text() == NEW.key
 
 
-def test_no_hard_links_are_needed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_saving_app_files_works_without_hard_link_support(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def refuse(*_: object, **__: object) -> None:
         raise PermissionError("this file system has none")
 
@@ -68,7 +70,7 @@ def test_no_hard_links_are_needed(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     assert len(contents(tmp_path)) == 2
 
 
-def test_a_new_app_replaces_the_old_ones_settings_and_no_other_line(tmp_path: Path) -> None:
+def test_replacing_app_rewrites_only_app_settings_in_env_file(tmp_path: Path) -> None:
     """The old key may be in the file itself: with two keys ecos would not start."""
     file = tmp_path / "ecos.env"
     file.write_text(

@@ -1,4 +1,4 @@
-"""``ecos setup``: what it makes of its options, and what it says when something is in the way."""
+"""``ecos setup``: how it interprets its options, and its warnings and error messages."""
 
 import socket
 from collections.abc import Callable, Mapping
@@ -22,7 +22,7 @@ from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
 from bot.config.saved import read_settings_file
 from bot.errors import Misconfigured, Outage
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
-from tests.cli.living import sandbox
+from tests.cli.living import open_live_sandbox
 
 URL = ("--url", "https://ecos.example")
 MADE = RegisteredApp(
@@ -47,17 +47,17 @@ def new(api: str = "http://127.0.0.1:1/api", org: str = "") -> PlannedApp:
         ("https://git.example.org/api/v3/", "https://git.example.org/api/v3"),
     ],
 )
-def test_github_is_named_by_its_pages_or_its_api(written: str, api: str) -> None:
+def test_api_url_is_derived_from_github_web_or_api_url(written: str, api: str) -> None:
     assert derive_api_url(written) == api
 
 
 @pytest.mark.parametrize("server", ["https://git.example.org", "https://github.com"])
-def test_a_page_is_not_taken_for_the_api(server: str) -> None:
+def test_organization_page_url_is_rejected_as_github_server_url(server: str) -> None:
     with pytest.raises(Misconfigured, match=f"address of the server, {server}, .* with --org"):
         derive_api_url(f"{server}/orgs/acme")
 
 
-def test_a_webhook_address_must_be_one_that_github_reaches() -> None:
+def test_webhook_url_gets_webhooks_path_and_localhost_is_rejected() -> None:
     pages = "https://github.com"
 
     assert derive_webhook_url("https://ecos.example/", pages) == "https://ecos.example/webhooks"
@@ -68,7 +68,7 @@ def test_a_webhook_address_must_be_one_that_github_reaches() -> None:
         derive_webhook_url("http://localhost:8000", pages)
 
 
-def test_an_app_for_other_accounts_than_its_owners_must_be_public() -> None:
+def test_app_must_be_public_to_serve_accounts_other_than_its_owner() -> None:
     assert explain_why_public(["Geri"], "geri") == ""
     assert explain_why_public(["geri", "Geri"], "") == ""
     assert explain_why_public([], "acme") == ""
@@ -78,14 +78,14 @@ def test_an_app_for_other_accounts_than_its_owners_must_be_public() -> None:
     )
 
 
-def test_whoever_needs_org_learns_it_before_the_app_is_registered() -> None:
+def test_setup_suggests_org_option_before_registering_private_personal_app() -> None:
     """Without it the App is private and a person's, and an organization cannot install it."""
     assert "start it again with --org Geri" in replace(new(), owners=("Geri",)).ownership_warning
     assert "start it again with --org NAME" in new().ownership_warning
     assert new(org="Geri").ownership_warning == replace(new(), public=True).ownership_warning == ""
 
 
-def test_the_advice_about_org_follows_what_github_says_of_the_account() -> None:
+def test_advice_about_org_option_depends_on_account_type() -> None:
     meant = replace(new(), owners=("Geri",))
 
     assert (
@@ -100,8 +100,8 @@ def test_the_advice_about_org_follows_what_github_says_of_the_account() -> None:
 
 
 @pytest.mark.anyio
-async def test_github_is_asked_what_kind_an_account_is(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life:
+async def test_account_type_is_looked_up_on_github_and_unknown_on_failure(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path) as life:
         api = life.box.api_url
         kinds = [await fetch_account_kind(api, login) for login in ("Anna", "gerivdb", "no/body")]
         life.world.faults = FaultPlan(rules=(Rule(Status(502), "GET"),))
@@ -111,13 +111,13 @@ async def test_github_is_asked_what_kind_an_account_is(tmp_path: Path) -> None:
     assert failing is await fetch_account_kind(api, "anna") is AccountKind.UNKNOWN
 
 
-def test_whom_a_private_app_keeps_out_is_said_before_it_is_registered() -> None:
+def test_setup_explains_who_can_sign_in_to_dashboard_with_private_app() -> None:
     assert "only you can sign in to the dashboard" in new().privacy_note
     assert "only members of Geri can sign in" in new(org="Geri").privacy_note
     assert replace(new(), public=True).privacy_note == ""
 
 
-def test_a_private_app_that_ended_up_with_another_owner_is_told() -> None:
+def test_setup_warns_when_private_app_was_registered_under_wrong_owner() -> None:
     """Somebody forgot ``--org``."""
     meant = replace(new(), owners=("Geri",))
 
@@ -129,12 +129,12 @@ def test_a_private_app_that_ended_up_with_another_owner_is_told() -> None:
     )
 
 
-def test_an_organizations_app_is_made_on_its_own_page() -> None:
+def test_app_registration_url_uses_organization_settings_when_org_is_given() -> None:
     assert new().build_form_url("s") == "http://127.0.0.1:1/settings/apps/new?state=s"
     assert "/organizations/a%2Fb/settings/apps/new?" in new(org="a/b").build_form_url("s")
 
 
-def test_what_is_there_is_replaced_only_if_asked(
+def test_setup_overwrites_existing_app_files_only_with_replace_option(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     files.write_app_files(tmp_path, MADE, {}, replace=False)
@@ -157,7 +157,9 @@ def test_what_is_there_is_replaced_only_if_asked(
     assert len(list(tmp_path.iterdir())) == 2
 
 
-def test_what_is_in_the_way_is_told(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_setup_reports_busy_port_invalid_options_and_unusable_data_folder(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     def told(*options: str, **given: str) -> str:
         assert main(["setup", *options], {"ECOS_DATA_DIR": str(tmp_path), **given}) == 2
         return capsys.readouterr().err
@@ -176,7 +178,9 @@ Ask = Callable[[Mapping[str, str]], httpx.Response]
 
 
 @pytest.mark.anyio
-async def test_a_state_counts_once_and_nothing_is_lost_when_something_fails(tmp_path: Path) -> None:
+async def test_setup_callback_state_is_single_use_and_failed_steps_can_be_retried(
+    tmp_path: Path,
+) -> None:
     """GitHub is not there at first; then the disk is full; the page offers to try again each time."""
     stored: list[RegisteredApp] = []
     told: list[str] = []

@@ -9,13 +9,15 @@ from bot.cli.client.ledger import LedgerView
 from bot.features.claims.runs import arguments as runs
 from tests.cli.conftest import Ecos
 from tests.features.awareness.team import Team
-from tests.features.awareness.test_digest import stalled
+from tests.features.awareness.test_digest import add_stalled_dependency
 from tests.features.claims.runs.crew import PROFILE, RunHarness
 
 
-def test_the_brief_is_as_of_the_end_of_the_log(ecos: Ecos, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_brief_lists_items_needing_attention_as_of_last_log_entry(
+    ecos: Ecos, monkeypatch: pytest.MonkeyPatch
+) -> None:
     assert ecos("brief").out == "Nothing needs a person.\n"
-    stalled(team := Team())
+    add_stalled_dependency(team := Team())
     team.skip(2)
     log = nullcontext(LedgerView(team.history, team.state))
     monkeypatch.setattr("bot.cli.plans.brief.open_ledger_view", lambda _: log)
@@ -43,7 +45,7 @@ def test_the_brief_is_as_of_the_end_of_the_log(ecos: Ecos, monkeypatch: pytest.M
     assert "Silences in force: 1." in ecos("brief").err
 
 
-def test_since_keeps_a_paused_profile(ecos, monkeypatch):
+def test_brief_with_since_option_still_lists_paused_agent_profile(ecos, monkeypatch):
     harness = RunHarness()
     harness.ask(runs.Set(PROFILE, paused=True))
     log = nullcontext(LedgerView(harness.history, harness.state))

@@ -1,4 +1,4 @@
-"""``ecos plan`` prints the merge order as ever, and below it the review."""
+"""``ecos plan`` prints the merge order, followed by the review of the pull requests."""
 
 import json
 from contextlib import nullcontext
@@ -7,7 +7,7 @@ from bot.cli.client.ledger import LedgerView
 from tests.features.claims.runs.crew import RunHarness
 
 
-def test_the_review_follows_the_merge_order(ecos, monkeypatch):
+def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeypatch):
     harness = RunHarness()
     later = harness.part(body=f"Depends on {harness.issue}")
     harness.settle()

@@ -1,4 +1,4 @@
-"""What the log calls otherwise is said in the words of people."""
+"""The log's internal names are shown to users in plain words."""
 
 import pytest
 
@@ -22,5 +22,7 @@ ITEM = IssueId(RepoId(1), 29)
         (LINK_THEORY_ASPECT, "the section"),
     ],
 )
-def test_what_is_kept_up_to_date_has_a_name(aspect: Aspect, name: str) -> None:
+def test_refresh_action_is_described_with_readable_name_of_its_target(
+    aspect: Aspect, name: str
+) -> None:
     assert SAY.describe_action(Refresh(ITEM, aspect)) == f"update {name} of repository 1 #29"

@@ -1,4 +1,4 @@
-"""``ecos why`` of a draft: one story, in order, of what stands in the log under many keys."""
+"""``ecos why`` gathers a draft's log entries, which have many different keys, into one chronological history."""
 
 import json
 import re
@@ -12,7 +12,7 @@ from bot.features.drafts.facts import DraftAsked
 from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.payload import Decided
-from tests.cli.played import Played
+from tests.cli.played import PlayedStory
 
 pytestmark = pytest.mark.long
 
@@ -20,7 +20,7 @@ Told = Callable[..., str]
 
 
 @pytest.fixture
-def why(drafted: Played, capfd: pytest.CaptureFixture[str]) -> Told:
+def why(drafted: PlayedStory, capfd: pytest.CaptureFixture[str]) -> Told:
     def run(*arguments: str) -> str:
         capfd.readouterr()
         assert main(("why", *arguments), {"ECOS_DATA_DIR": str(drafted.folder)}) == 0
@@ -29,7 +29,7 @@ def why(drafted: Played, capfd: pytest.CaptureFixture[str]) -> Told:
     return run
 
 
-def decisions(drafted: Played) -> Iterator[Decided]:
+def decisions(drafted: PlayedStory) -> Iterator[Decided]:
     with LedgerReader(drafted.folder / "ledger.sqlite") as history:
         for committed in history.read():
             payload = codec.decode(committed.entry)
@@ -37,16 +37,18 @@ def decisions(drafted: Played) -> Iterator[Decided]:
                 yield payload
 
 
-def drafts(drafted: Played) -> list[DraftAsked]:
-    return [f for one in decisions(drafted) for f in one.facts if isinstance(f, DraftAsked)]
+def drafts(drafted: PlayedStory) -> list[DraftAsked]:
+    return [
+        f for decision in decisions(drafted) for f in decision.facts if isinstance(f, DraftAsked)
+    ]
 
 
 def in_order(told: str, *parts: str) -> bool:
     return re.search(".*".join(map(re.escape, parts)), told, re.DOTALL) is not None
 
 
-def test_a_draft_is_told_from_its_command_to_what_took_its_place(
-    drafted: Played, why: Told
+def test_why_command_traces_draft_from_request_to_its_replacement(
+    drafted: PlayedStory, why: Told
 ) -> None:
     _, kept, anew = drafts(drafted)
     told = why(kept.draft)
@@ -66,7 +68,9 @@ def test_a_draft_is_told_from_its_command_to_what_took_its_place(
     )
 
 
-def test_each_step_tells_what_it_took(drafted: Played, why: Told) -> None:
+def test_why_command_shows_drafts_model_calls_requester_and_rejection(
+    drafted: PlayedStory, why: Told
+) -> None:
     told = why(drafts(drafted)[0].draft)
 
     if "matching answered" in told:  # where CrewAI is set up
@@ -74,8 +78,8 @@ def test_each_step_tells_what_it_took(drafted: Played, why: Told) -> None:
     assert in_order(told, "tom (triage rights)", "is rejected, by anna (admin rights)")
 
 
-def test_an_item_tells_of_all_its_drafts(drafted: Played, why: Told) -> None:
-    first, second, third = (one.draft for one in drafts(drafted))
+def test_why_command_lists_all_drafts_of_an_issue(drafted: PlayedStory, why: Told) -> None:
+    first, second, third = (request.draft for request in drafts(drafted))
     told = why("docs#8")
 
     assert in_order(
@@ -93,17 +97,19 @@ def test_an_item_tells_of_all_its_drafts(drafted: Played, why: Told) -> None:
     )
 
 
-def test_its_entries_are_those_of_the_log(drafted: Played, why: Told) -> None:
+def test_why_json_lists_drafts_log_entries_in_order_without_duplicates(
+    drafted: PlayedStory, why: Told
+) -> None:
     first = drafts(drafted)[0].draft
     entries = json.loads(why(first, "--json"))
 
-    assert [one["index"] for one in entries] == sorted({one["index"] for one in entries})
+    assert [entry["index"] for entry in entries] == sorted({entry["index"] for entry in entries})
     ended = entries[-1]["payload"]["facts"]
-    assert [one["kind"] for one in ended] == ["draft-ended"]
+    assert [fact["kind"] for fact in ended] == ["draft-ended"]
 
 
-def test_what_an_earlier_version_left_out_is_counted(
-    drafted: Played, tmp_path: Path, capfd: pytest.CaptureFixture[str]
+def test_why_command_shows_dropped_sentence_count_of_old_draft(
+    drafted: PlayedStory, tmp_path: Path, capfd: pytest.CaptureFixture[str]
 ) -> None:
     copy = drafted.copy(tmp_path)
     draft = drafts(copy)[0].draft

@@ -1,4 +1,4 @@
-"""``ecos why ITEM``: what was found about it is told, and what only asked for another look is counted."""
+"""``ecos why ITEM`` lists the events that found something about the item, and only counts the other events."""
 
 import json
 import re
@@ -6,11 +6,11 @@ import re
 import pytest
 
 from bot.cli.main import main
-from tests.cli.played import Played
+from tests.cli.played import PlayedStory
 
 
-def test_causes_that_found_nothing_about_it_are_counted_in_one_line(
-    small: Played, capfd: pytest.CaptureFixture[str]
+def test_why_command_summarizes_events_without_findings_as_a_count(
+    small: PlayedStory, capfd: pytest.CaptureFixture[str]
 ) -> None:
     told = ""
     for more in ([], ["--json"]):

@@ -1,4 +1,4 @@
-"""``ecos`` in an empty folder, with no ``gh`` and no settings of git, and a GitHub to scan."""
+"""Fixtures for scan tests: an empty working folder, no ``gh``, no git configuration, and a simulated GitHub."""
 
 import json
 import os
@@ -14,17 +14,19 @@ import respx
 from bot.cli.main import main
 from bot.cli.scan import github
 from tests.cli.conftest import Output
-from tests.cli.scan.hub import ANNA, Hub, Json, populate, story
+from tests.cli.scan.hub import ANNA, Json, MockedGitHub, add_tokens_and_history, load_scan_story
 from tests.lab.sandbox.client import world_from
 
 
 @dataclass
-class Shell:
-    """Runs commands in this process. ``variables``: the environment of each."""
+class InProcessCli:
+    """Runs ecos commands in this process and captures their output."""
 
     capture: pytest.CaptureFixture[str]
     variables: dict[str, str]
+    """The environment variables that every command gets."""
     fresh_folders: int = 0
+    """The number of data folders that ``scan_into_new_folder`` has used."""
 
     def __call__(self, *arguments: str, **variables: str) -> Output:
         self.capture.readouterr()
@@ -32,33 +34,36 @@ class Shell:
         return Output(code, *self.capture.readouterr())
 
     def json(self, *arguments: str, **variables: str) -> Json:
-        told = self(*arguments, "--json", **variables)
-        assert told.code == 0, told.err
-        found: Json = json.loads(told.out)
-        return found
+        """Run a command with ``--json``, assert that it succeeds, and return its parsed output."""
+        output = self(*arguments, "--json", **variables)
+        assert output.code == 0, output.err
+        document: Json = json.loads(output.out)
+        return document
 
     def scan(self, *targets: str, **variables: str) -> Json:
+        """Run ``ecos scan`` on ``targets``, assert that it succeeds, and return its parsed JSON output."""
         return self.json("scan", *targets, **variables)
 
-    def fresh(self, *targets: str, **variables: str) -> Json:
-        """A scan into a new folder."""
+    def scan_into_new_folder(self, *targets: str, **variables: str) -> Json:
+        """Scan ``targets`` into a new, empty data folder, and return the parsed JSON output."""
         self.fresh_folders += 1
         return self.scan(*targets, ECOS_DATA_DIR=f"fresh-{self.fresh_folders}", **variables)
 
 
 def git(*arguments: str) -> str:
+    """Run git in the working folder, and return its stdout."""
     return subprocess.run(("git", *arguments), capture_output=True, text=True, check=True).stdout
 
 
-def complaint(told: Output, code: int = 1) -> str:
-    """The one line that a failed command printed."""
-    assert (told.code, told.out, told.err.count("\n")) == (code, "", 1), told
-    return told.err
+def expect_error_line(output: Output, code: int = 1) -> str:
+    """Assert that a command exited with ``code`` and printed nothing but one line on stderr. Return that line."""
+    assert (output.code, output.out, output.err.count("\n")) == (code, "", 1), output
+    return output.err
 
 
 @pytest.fixture(autouse=True)
 def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """The only folder on PATH. It has git."""
+    """Create the only folder on PATH, which holds only git, and return it. Also change to an empty working folder."""
     folder, here = tmp_path / "bin", tmp_path / "here"
     folder.mkdir()
     here.mkdir()
@@ -77,16 +82,18 @@ def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.fixture
-def run(capfd: pytest.CaptureFixture[str]) -> Shell:
-    return Shell(capfd, {"GH_TOKEN": ANNA})
+def run(capfd: pytest.CaptureFixture[str]) -> InProcessCli:
+    return InProcessCli(capfd, {"GH_TOKEN": ANNA})
 
 
 @pytest.fixture
-def hub() -> Iterator[Hub]:
-    """It gets the requests for every host but this machine, so none leaves."""
-    world = world_from(story(), None)
-    made = Hub(world, populate(world))
+def hub() -> Iterator[MockedGitHub]:
+    """Yield a simulated GitHub that intercepts the requests to every host but 127.0.0.1, so none leaves this
+    machine.
+    """
+    world = world_from(load_scan_story(), None)
+    fake_github = MockedGitHub(world, add_tokens_and_history(world))
     with respx.mock(assert_all_called=False) as router:
         router.route(host="127.0.0.1").pass_through()
-        router.route().mock(side_effect=made.answer)
-        yield made
+        router.route().mock(side_effect=fake_github.answer)
+        yield fake_github

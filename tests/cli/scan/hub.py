@@ -1,4 +1,4 @@
-"""The simulated GitHub behind respx, at the address of the real one, and a story to scan."""
+"""A simulated GitHub that respx serves at the real GitHub's address, and the repositories that scan tests read."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
@@ -18,11 +18,15 @@ from bot.vocabulary import DAY, CommentId, Instant, IssueRef, RepoName
 from tests.lab.sandbox.client import person
 
 Json = dict[str, Any]
-Trouble = Callable[[httpx.Request], httpx.Response | None]
+ResponseOverride = Callable[[httpx.Request], httpx.Response | None]
+"""A function that returns a response in place of the simulated GitHub's, or None to leave the request to it."""
 API, WEB, LIB = (RepoName("octo", name) for name in ("api", "web", "lib"))
 ANNA, RITA = "ghp_anna", "ghp_rita"
-"""Anna may push to all repositories. Rita may only read, so GitHub tells her nobody's rights."""
+"""The tokens of two users. Anna may push to all repositories. Rita may only read, so GitHub hides permissions
+from her.
+"""
 HOSTILE = "\x1b[2J\x1b]0;t\x07\x9b\u202e [bold]b[/bold] [/x] :smile: <script>alert(1)</script>\nsecond line"
+"""A title with terminal escape codes, markup, HTML and a line break."""
 STORY = """
 name: scanned
 ecosystem:
@@ -83,70 +87,88 @@ LINKS = {
     "api#9 relates api#8",
     "web#2 part-of api#1",
 }
-"""Those of ``octo`` after :func:`populate`."""
+"""The confirmed links in the repositories of ``octo`` after :func:`add_tokens_and_history`."""
 
 
 @cache
-def story() -> Story:
+def load_scan_story() -> Story:
     return parse_story(STORY, "scanned.yml")
 
 
-def populate(world: World) -> CommentId:
-    """Adds tokens, and yesterday's relations and comments, of which no webhook was sent. Returns that on api#6."""
+def add_tokens_and_history(world: World) -> CommentId:
+    """Add user tokens, and relations and comments dated yesterday. Return the id of the comment on api#6.
+
+    No webhook is sent for these changes.
+    """
     for login in ("anna", "rita", "solo"):
         person(world, login)
-    at = Instant(wall_clock() - DAY)
-    world.act(acts.AddSubIssue("anna", API, 5, IssueRef(API, 1)), at)
-    world.act(acts.Block("anna", API, 5, IssueRef(LIB, 2)), at)
-    world.act(acts.Comment("tom", WEB, 2, "Part of octo/api#1"), at)
-    world.act(acts.Comment("anna", API, 2, "Thank you"), at)
-    comment = world.act(acts.Comment("anna", API, 6, "Depends on #2"), at)
+    yesterday = Instant(wall_clock() - DAY)
+    world.act(acts.AddSubIssue("anna", API, 5, IssueRef(API, 1)), yesterday)
+    world.act(acts.Block("anna", API, 5, IssueRef(LIB, 2)), yesterday)
+    world.act(acts.Comment("tom", WEB, 2, "Part of octo/api#1"), yesterday)
+    world.act(acts.Comment("anna", API, 2, "Thank you"), yesterday)
+    comment = world.act(acts.Comment("anna", API, 6, "Depends on #2"), yesterday)
     forget_webhooks(world)
     return CommentId(comment.id)
 
 
 def forget_webhooks(world: World) -> None:
-    """As if the App had not been installed yet."""
+    """Discard all pending and recorded webhook deliveries, as if the App had not been installed yet."""
     world.due_webhooks(wall_clock())
     world.store = replace(world.store, deliveries=Map())
 
 
 @dataclass
-class Hub:
-    """``trouble`` may answer in place of the world. ``page``: the most entries on a page."""
+class MockedGitHub:
+    """Answers httpx requests from a simulated GitHub, records them, and lets a test inject failures."""
 
     world: World
     comment: CommentId
-    trouble: Trouble = lambda _: None
+    """The id of the comment "Depends on #2" on api#6."""
+    trouble: ResponseOverride = lambda _: None
+    """A function that sees each request first, and may return a response in place of the simulated GitHub's."""
     page: int = 100
+    """The maximum number of entries on a page of a list."""
     requests: list[httpx.Request] = field(default_factory=list)
 
     def act(self, act: acts.Act) -> int:
+        """Perform a user's action on the simulated GitHub now, and return the id of its effect, such as a new
+        comment's id.
+        """
         return self.world.act(act, wall_clock()).id
 
-    def take(self) -> list[str]:
-        """Path and query of each request since the last call."""
+    def take_request_paths(self) -> list[str]:
+        """Return the path and query of each request since the last call, and clear the record of requests."""
         taken, self.requests = self.requests, []
-        return [one.url.raw_path.decode() for one in taken]
+        return [request.url.raw_path.decode() for request in taken]
 
     def answer(self, request: httpx.Request) -> httpx.Response:
+        """Record ``request``, and return the response of ``trouble`` if there is one, or else the simulated
+        GitHub's.
+        """
         self.requests.append(request)
-        return self.trouble(request) or self.usual(request)
+        return self.trouble(request) or self.answer_from_simulation(request)
 
-    def usual(self, request: httpx.Request) -> httpx.Response:
-        """The simulated GitHub wants a token for most lists, so a request without one gets a stranger's."""
+    def answer_from_simulation(self, request: httpx.Request) -> httpx.Response:
+        """Return the simulated GitHub's response to ``request``, without any injected failure.
+
+        The simulated GitHub requires a token for most lists, so a request without one gets the token of Rita,
+        who may only read.
+        """
         query = dict(request.url.params)
         query |= {"per_page": str(self.page)} if "per_page" in query else {}
         headers = {"authorization": f"Bearer {RITA}"} | dict(request.headers)
-        asked = Request(request.method, request.url.path, query, headers)
-        answer = self.world.handle(asked, wall_clock())
+        simulated_request = Request(request.method, request.url.path, query, headers)
+        answer = self.world.handle(simulated_request, wall_clock())
         assert isinstance(answer, Answered)
-        said = answer.response
-        return httpx.Response(said.status, headers=dict(said.headers), content=said.body)
+        response = answer.response
+        return httpx.Response(
+            response.status, headers=dict(response.headers), content=response.body
+        )
 
 
-def at(part: str, answer: httpx.Response) -> Trouble:
-    """``answer`` for each request whose address contains ``part``."""
+def override_urls_containing(part: str, answer: httpx.Response) -> ResponseOverride:
+    """Return an override that responds with ``answer`` to each request whose URL contains ``part``."""
     return lambda request: (
         httpx.Response(answer.status_code, headers=answer.headers, content=answer.content)
         if part in str(request.url)
@@ -154,36 +176,41 @@ def at(part: str, answer: httpx.Response) -> Trouble:
     )
 
 
-def refusal(status: int, message: str, **headers: str) -> httpx.Response:
+def build_github_error(status: int, message: str, **headers: str) -> httpx.Response:
+    """Return an error response in GitHub's format. Underscores in the names of ``headers`` become hyphens."""
     named = {name.replace("_", "-"): value for name, value in headers.items()}
     return httpx.Response(status, headers=named, json={"message": message})
 
 
-USED_UP = refusal(
+RATE_LIMIT_EXCEEDED = build_github_error(
     403, "API rate limit exceeded", x_ratelimit_remaining="0", x_ratelimit_reset="9999999999"
 )
 BAD_GATEWAY = httpx.Response(502, text="<html>Bad Gateway</html>")
 
 
-def long(value: str) -> object:
-    """A parameter that only ``make test-long`` uses."""
+def mark_param_long(value: str) -> object:
+    """Return ``value`` as a pytest parameter that only ``make test-long`` runs."""
     return pytest.param(value, marks=pytest.mark.long)
 
 
-def short(item: str) -> str:
+def strip_octo_prefix(item: str) -> str:
     return item.removeprefix("octo/")
 
 
-def links(found: Json) -> set[str]:
-    """The confirmed ones."""
-    confirmed = (one for one in found["links"] if one["confirmed"])
-    return {f"{short(one['source'])} {one['relation']} {short(one['target'])}" for one in confirmed}
+def collect_confirmed_links(scan: Json) -> set[str]:
+    """Return the confirmed links in a scan's JSON output, as strings such as "api#3 depends-on lib#1"."""
+    confirmed = (link for link in scan["links"] if link["confirmed"])
+    return {
+        f"{strip_octo_prefix(link['source'])} {link['relation']} {strip_octo_prefix(link['target'])}"
+        for link in confirmed
+    }
 
 
-def names(rows: list[Json]) -> set[str]:
-    return {short(one["item"]) for one in rows if "item" in one}
+def collect_item_names(rows: list[Json]) -> set[str]:
+    """Return the short names, such as "api#3", of the items in ``rows``."""
+    return {strip_octo_prefix(row["item"]) for row in rows if "item" in row}
 
 
-def contents(found: Json) -> Json:
-    """What must not depend on how often, or in which order, scans ran."""
-    return {key: found[key] for key in ("items", "links", "plans", "partial", "rights_unknown")}
+def select_stable_fields(scan: Json) -> Json:
+    """Return the fields of a scan's JSON output that must not depend on how often, or in which order, scans ran."""
+    return {key: scan[key] for key in ("items", "links", "plans", "partial", "rights_unknown")}

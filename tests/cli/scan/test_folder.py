@@ -1,4 +1,4 @@
-"""Which folders a scan refuses, and what other commands do with one that it filled."""
+"""Which data folders a scan refuses, and how other commands use a folder that a scan has filled."""
 
 from pathlib import Path
 
@@ -9,11 +9,11 @@ from bot.errors import Outage
 from bot.log.reader import LedgerReader
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Instant
-from tests.cli.scan.conftest import Shell, complaint, git
-from tests.cli.scan.hub import Hub
+from tests.cli.scan.conftest import InProcessCli, expect_error_line, git
+from tests.cli.scan.hub import MockedGitHub
 
 
-def test_git_does_not_see_the_folder(run: Shell, hub: Hub) -> None:
+def test_scan_data_folder_is_ignored_by_git(run: InProcessCli, hub: MockedGitHub) -> None:
     git("init")
 
     run.scan("octo/lib")
@@ -21,7 +21,9 @@ def test_git_does_not_see_the_folder(run: Shell, hub: Hub) -> None:
     assert git("status", "--porcelain", "--ignored") == "!! .ecos/\n"
 
 
-def test_other_files_in_the_folder_are_not_hidden_from_git(run: Shell, hub: Hub) -> None:
+def test_scan_does_not_hide_users_own_files_in_data_folder_from_git(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     git("init")
     Path(".ecos").mkdir()
     Path(".ecos/notes.txt").touch()
@@ -32,20 +34,22 @@ def test_other_files_in_the_folder_are_not_hidden_from_git(run: Shell, hub: Hub)
 
 
 @pytest.mark.parametrize("named", [".ecos", "link"])
-def test_a_folder_that_git_tracks_is_refused(run: Shell, hub: Hub, named: str) -> None:
+def test_commands_refuse_data_folder_tracked_by_git(
+    run: InProcessCli, hub: MockedGitHub, named: str
+) -> None:
     git("init")
     run.scan("octo/lib")
     git("add", "--force", ".ecos")
     Path("link").symlink_to(".ecos")
-    hub.take()
+    hub.take_request_paths()
 
     for command in (("scan", "octo/lib"), ("status",), ("ready",), ("brief",), ("serve",)):
-        assert "git tracks" in complaint(run(*command, ECOS_DATA_DIR=named), 2), command
+        assert "git tracks" in expect_error_line(run(*command, ECOS_DATA_DIR=named), 2), command
     assert hub.requests == []
 
 
-def test_a_clock_that_is_ahead_does_not_date_the_log(
-    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+def test_scan_writes_no_future_timestamps_when_local_clock_is_ahead(
+    run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.cli.scan.replica.wall_clock", lambda: wall_clock() + 365 * DAY)
 
@@ -55,16 +59,22 @@ def test_a_clock_that_is_ahead_does_not_date_the_log(
         assert history.find_index_at_time(Instant(wall_clock() + DAY)) == history.get_head().index
 
 
-def test_the_folder_of_an_app_is_refused(folder: Path, run: Shell, hub: Hub) -> None:
+def test_scan_refuses_data_folder_of_a_github_app(
+    folder: Path, run: InProcessCli, hub: MockedGitHub
+) -> None:
     before = run("status", ECOS_DATA_DIR=str(folder))
 
-    assert "of an App" in complaint(run("scan", "octo", ECOS_DATA_DIR=str(folder)), 2)
+    assert "of an App" in expect_error_line(run("scan", "octo", ECOS_DATA_DIR=str(folder)), 2)
     assert run("status", ECOS_DATA_DIR=str(folder)) == before
 
 
-def test_a_scan_of_another_host_is_refused(run: Shell, hub: Hub) -> None:
+def test_scan_refuses_data_folder_filled_from_another_github_host(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     def enterprise(request: httpx.Request) -> httpx.Response:
-        content = hub.usual(request).content.replace(b"//github.com", b"//git.example.org")
+        content = hub.answer_from_simulation(request).content.replace(
+            b"//github.com", b"//git.example.org"
+        )
         return httpx.Response(200, content=content)
 
     run.scan("octo/lib")
@@ -72,11 +82,11 @@ def test_a_scan_of_another_host_is_refused(run: Shell, hub: Hub) -> None:
 
     told = run("scan", "octo/lib", ECOS_GITHUB_API_URL="https://git.example.org")
 
-    assert "has a scan of github.com" in complaint(told, 2)
+    assert "has a scan of github.com" in expect_error_line(told, 2)
 
 
 def test_doctor_says_that_the_ledger_of_a_scan_cannot_be_read(
-    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+    run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def damaged(*_: object) -> None:
         raise Outage("the ledger is damaged")
@@ -90,9 +100,11 @@ def test_doctor_says_that_the_ledger_of_a_scan_cannot_be_read(
     assert "log: the ledger is damaged" in told.out
 
 
-def test_commands_answer_from_the_folder_without_a_request(run: Shell, hub: Hub) -> None:
+def test_reading_commands_work_after_scan_without_github_requests(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     run.scan("octo")
-    hub.take()
+    hub.take_request_paths()
 
     for command, expected in {
         ("status",): "14 items in 3 repositories",

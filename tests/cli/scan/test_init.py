@@ -21,9 +21,17 @@ from bot.lab.sandbox import acts
 from bot.record.policy import AgentRules, Policy, RepositorySelection
 from bot.system.private_files import write_private_file
 from bot.vocabulary import IssueRef, RepoName, Visibility
-from tests.cli.scan.conftest import Shell, complaint, git
-from tests.cli.scan.hub import ANNA, API, BAD_GATEWAY, LIB, WEB, Hub, at
-from tests.config.test_schema import schema
+from tests.cli.scan.conftest import InProcessCli, expect_error_line, git
+from tests.cli.scan.hub import (
+    ANNA,
+    API,
+    BAD_GATEWAY,
+    LIB,
+    WEB,
+    MockedGitHub,
+    override_urls_containing,
+)
+from tests.config.test_schema import load_json_schema
 
 FILE, SETTINGS = Path("ecosystem.yml"), Path(".ecos/ecos.env")
 OCTO = ("init", "--owner", "octo", "--yes")
@@ -34,7 +42,9 @@ class Typed(io.StringIO):
         return True
 
 
-def test_doctor_says_how_to_start_what_was_set_up(run: Shell, hub: Hub) -> None:
+def test_doctor_after_init_reports_that_ecos_has_not_run_yet(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     run.json(*OCTO)
 
     said = str(run("doctor", "--all"))
@@ -43,7 +53,9 @@ def test_doctor_says_how_to_start_what_was_set_up(run: Shell, hub: Hub) -> None:
     assert "`ecos scan` filled" not in said
 
 
-def test_the_proposals_make_a_safe_policy_that_the_server_finds(run: Shell, hub: Hub) -> None:
+def test_init_with_defaults_writes_safe_policy_that_the_server_loads(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     git("init")
 
     result = run.json(*OCTO)
@@ -59,7 +71,9 @@ def test_the_proposals_make_a_safe_policy_that_the_server_finds(run: Shell, hub:
     assert settings.policy is not None
     assert replace(settings.policy, checks=expected.checks) == expected
     assert (settings.poll, settings.policy.checks.default) == (True, "observe")
-    jsonschema_rs.validate(schema("ecosystem.schema.json"), yaml.safe_load(FILE.read_text("utf-8")))
+    jsonschema_rs.validate(
+        load_json_schema("ecosystem.schema.json"), yaml.safe_load(FILE.read_text("utf-8"))
+    )
     assert result["preview"]["on"] == "octo/api#1"
     assert "Migration" in result["preview"]["comment"]
     assert "sub-issues on GitHub: 2 · dependencies on GitHub: 2" in result["preview"]["adopted"]
@@ -68,8 +82,8 @@ def test_the_proposals_make_a_safe_policy_that_the_server_finds(run: Shell, hub:
     assert not any(ANNA.encode() in f.read_bytes() for f in Path().rglob("*") if f.is_file())
 
 
-def test_it_asks_three_questions_and_again_after_a_mistake(
-    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+def test_init_asks_three_questions_and_repeats_question_after_invalid_answer(
+    run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     run.scan("octo/lib")
     monkeypatch.setattr(sys, "stdin", Typed("\n7\napi#7\nweb#3, 1\ny\n"))
@@ -86,8 +100,8 @@ def test_it_asks_three_questions_and_again_after_a_mistake(
     assert (policy.masters, policy.adopted) == ((IssueRef(WEB, 3), IssueRef(API, 1)), ("octo",))
 
 
-def test_nothing_is_written_if_the_user_stops(
-    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+def test_init_writes_no_policy_or_settings_if_user_aborts(
+    run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sys, "stdin", Typed("\n"))
 
@@ -95,14 +109,16 @@ def test_nothing_is_written_if_the_user_stops(
     assert (FILE.exists(), SETTINGS.exists()) == (False, False)
 
 
-def test_the_owner_of_the_token_is_proposed(run: Shell, hub: Hub) -> None:
+def test_init_defaults_to_the_tokens_account_as_owner(run: InProcessCli, hub: MockedGitHub) -> None:
     result = run.json("init", "--yes", GH_TOKEN="ghp_solo")
 
     assert (result["owners"], result["repositories"]) == (["solo"], ["solo/open", "solo/secret"])
     assert (result["master_issues"], result["preview"]["comment"]) == ([], None)
 
 
-def test_an_outsiders_plan_is_listed_but_not_proposed(run: Shell, hub: Hub) -> None:
+def test_init_lists_outsiders_plan_but_does_not_propose_it_as_master_issue(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     hub.act(acts.OpenIssue("otto", LIB, "Mine", number=3))
     hub.act(acts.AddSubIssue("anna", LIB, 1, IssueRef(LIB, 3)))
 
@@ -112,37 +128,43 @@ def test_an_outsiders_plan_is_listed_but_not_proposed(run: Shell, hub: Hub) -> N
     assert result["master_issues"] == ["octo/api#1"]
 
 
-def test_a_later_scan_follows_the_selection_and_reads_only_changes(run: Shell, hub: Hub) -> None:
+def test_scan_after_init_respects_repository_selection_and_reads_only_changes(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     hub.act(acts.ArchiveRepository("anna", LIB))
     run.scan("octo")
 
     result = run.json(*OCTO, "--exclude", "W*", "--master", "none")
-    hub.take()
+    hub.take_request_paths()
     again = run.scan("octo")
 
     assert (result["repositories"], result["left_out"]) == (["octo/api"], ["octo/lib", "octo/web"])
     assert again["repositories"] == ["octo/api"]
-    assert all("since=" in path for path in hub.take() if "/issues/comments" in path)
+    assert all("since=" in path for path in hub.take_request_paths() if "/issues/comments" in path)
     assert run.json("status")["installed"] == 1
 
 
-def test_repositories_without_the_right_to_push_are_left_out(run: Shell, hub: Hub) -> None:
+def test_init_excludes_repositories_without_push_permission(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     def read_only(request: httpx.Request) -> httpx.Response | None:
         if not request.url.path.endswith("/repos"):
             return None
-        listed = json.loads(hub.usual(request).content)
+        listed = json.loads(hub.answer_from_simulation(request).content)
         return httpx.Response(200, json=[r | {"permissions": {"push": False}} for r in listed])
 
     hub.trouble = read_only
 
-    assert "the token may push to none" in complaint(run(*OCTO))
+    assert "the token may push to none" in expect_error_line(run(*OCTO))
 
 
-def test_a_file_of_a_checkout_is_neither_used_nor_replaced(run: Shell, hub: Hub) -> None:
+def test_init_neither_uses_existing_policy_symlink_nor_overwrites_its_target(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     Path("elsewhere").write_text("owners: [octo]\nadopted: [octo]\n", "utf-8")
     FILE.symlink_to("elsewhere")
 
-    assert "ecosystem.yml exists already" in complaint(run(*OCTO), 2)
+    assert "ecosystem.yml exists already" in expect_error_line(run(*OCTO), 2)
     assert (hub.requests, read_settings(merge_settings_file({}), complete=False).policy) == (
         [],
         None,
@@ -154,8 +176,8 @@ def test_a_file_of_a_checkout_is_neither_used_nor_replaced(run: Shell, hub: Hub)
 
 
 @pytest.mark.parametrize("command", ["serve --poll", "check octo/api#1", "doctor"])
-def test_the_settings_file_cannot_say_where_a_token_of_the_environment_goes(
-    run: Shell, hub: Hub, command: str
+def test_token_from_environment_is_not_sent_to_api_url_from_settings_file(
+    run: InProcessCli, hub: MockedGitHub, command: str
 ) -> None:
     SETTINGS.parent.mkdir()
     with socket.create_server(("127.0.0.1", 0)) as elsewhere:
@@ -169,15 +191,15 @@ def test_the_settings_file_cannot_say_where_a_token_of_the_environment_goes(
     assert (bool(told.code), hub.requests) == (True, [])
 
 
-def test_another_owner_can_be_scanned_afterwards(run: Shell, hub: Hub) -> None:
+def test_another_owner_can_be_scanned_after_init(run: InProcessCli, hub: MockedGitHub) -> None:
     run.json(*OCTO, "--name", "lib")
 
     assert run.scan("solo")["repositories"] == ["solo/open"]
     assert run.scan("octo")["repositories"] == ["octo/lib"]
 
 
-def test_a_full_disk_loses_no_setting(
-    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+def test_init_on_full_disk_keeps_existing_settings(
+    run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def full(path: Path, _: str) -> None:
         write_private_file(path, "")
@@ -192,7 +214,9 @@ def test_a_full_disk_loses_no_setting(
     assert [*Path().rglob("*.new"), *Path().glob("*.yml")] == []
 
 
-def test_other_settings_stay_and_the_file_may_be_elsewhere(run: Shell, hub: Hub) -> None:
+def test_init_keeps_other_settings_and_supports_custom_policy_path(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     SETTINGS.parent.mkdir()
     SETTINGS.write_text("ECOS_PORT=9000\n", "utf-8")
     SETTINGS.chmod(0o600)
@@ -203,7 +227,7 @@ def test_other_settings_stay_and_the_file_may_be_elsewhere(run: Shell, hub: Hub)
 
     settings = read_settings(merge_settings_file({}))
     assert (settings.port, settings.policy) == (9000, read_policy(Path("é é/mine.yml")))
-    assert "mine.yml exists already" in complaint(again, 2)
+    assert "mine.yml exists already" in expect_error_line(again, 2)
 
 
 @pytest.mark.usefixtures("hub")
@@ -225,8 +249,8 @@ def test_other_settings_stay_and_the_file_may_be_elsewhere(run: Shell, hub: Hub)
         ("init --yes --owner octo --name api --master lib#1", {}, 1, "not among the selected"),
     ],
 )
-def test_a_mistake_is_told_and_no_policy_is_written(
-    run: Shell, arguments: str, variables: dict[str, str], code: int, words: str
+def test_init_with_invalid_input_prints_error_and_writes_no_policy(
+    run: InProcessCli, arguments: str, variables: dict[str, str], code: int, words: str
 ) -> None:
     told = run(*arguments.split(), **variables)
 
@@ -235,17 +259,17 @@ def test_a_mistake_is_told_and_no_policy_is_written(
     assert (FILE.exists(), SETTINGS.exists()) == (False, False)
 
 
-def test_it_goes_on_after_an_outage(run: Shell, hub: Hub) -> None:
-    hub.trouble = at("/issues/comments", BAD_GATEWAY)
-    assert "run `ecos init` again" in complaint(run(*OCTO))
+def test_init_succeeds_when_rerun_after_github_outage(run: InProcessCli, hub: MockedGitHub) -> None:
+    hub.trouble = override_urls_containing("/issues/comments", BAD_GATEWAY)
+    assert "run `ecos init` again" in expect_error_line(run(*OCTO))
     hub.trouble = lambda _: None
 
     assert run.json(*OCTO)["master_issues"] == ["octo/api#1"]
 
 
 @pytest.mark.parametrize("scanned", [False, True])
-def test_personal_account_gets_the_key_and_a_preview_across_private_repositories(
-    run: Shell, hub: Hub, scanned: bool
+def test_init_for_personal_account_enables_trust_same_readers_and_previews_private_issues(
+    run: InProcessCli, hub: MockedGitHub, scanned: bool
 ) -> None:
     home = RepoName("solo", "open")
     hub.act(acts.ChangeVisibility("solo", home, Visibility.PRIVATE))
@@ -261,7 +285,9 @@ def test_personal_account_gets_the_key_and_a_preview_across_private_repositories
     assert "history of edits" in notice
 
 
-def test_organization_with_private_repositories_is_shown_the_pattern(run: Shell, hub: Hub) -> None:
+def test_init_suggests_trust_pattern_for_organization_with_private_repositories(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     for repo in (API, WEB):
         hub.act(acts.ChangeVisibility("anna", repo, Visibility.PRIVATE))
 
@@ -272,8 +298,8 @@ def test_organization_with_private_repositories_is_shown_the_pattern(run: Shell,
     assert "octo/api and octo/web" not in run("doctor").out
 
 
-def test_init_is_remembered_and_a_scan_keeps_apart_from_it(
-    run: Shell, hub: Hub, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+def test_init_remembers_installation_and_scan_elsewhere_uses_its_own_folder(
+    run: InProcessCli, hub: MockedGitHub, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     user = {"XDG_STATE_HOME": str(tmp_path / "state")}
     installation = Path(".ecos").resolve()
@@ -289,8 +315,12 @@ def test_init_is_remembered_and_a_scan_keeps_apart_from_it(
     assert find_installation(user) == installation
 
 
-def test_it_says_if_it_could_not_look_for_another_installation(run: Shell, hub: Hub) -> None:
-    hub.trouble = at("/issues/comments?sort=updated&direction=desc", httpx.Response(404, json={}))
+def test_init_warns_when_check_for_another_installation_fails(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
+    hub.trouble = override_urls_containing(
+        "/issues/comments?sort=updated&direction=desc", httpx.Response(404, json={})
+    )
 
     told = run(*OCTO)
 

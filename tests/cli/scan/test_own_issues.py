@@ -1,4 +1,4 @@
-"""A scan counts the issues that ecos filed as the bot does."""
+"""A scan counts the issues that ecos itself created in the same way as the bot does."""
 
 from dataclasses import replace
 
@@ -9,7 +9,7 @@ from bot.vocabulary import Duration, RepoName
 from bot.work.plan import compute_progress
 from bot.work.status import build_work_for_readers
 from tests.dashboard.test_plan_files import start, write
-from tests.dashboard.visitor import form_in, with_key
+from tests.dashboard.visitor import parse_form_fields, sign_in_with_key
 from tests.features.claims.runs.crew import start_polling
 from tests.lab.sandbox.client import person
 
@@ -30,16 +30,18 @@ PLAN = """# Gift cards
 
 
 @pytest.mark.parametrize("has_token", [False, pytest.param(True, marks=pytest.mark.long)])
-def test_the_master_issue_of_a_file_is_a_plan_with_the_bots_counts(run, hub, has_token):
+def test_scan_reports_same_progress_as_bot_for_master_issue_created_from_plan_file(
+    run, hub, has_token
+):
     harness = start_polling() if has_token else start()
     write(harness, WAZAA, "PRD/cards.md", PLAN)
     limits = replace(harness.course.limits, finds_plan_files=True)
     harness.course = replace(harness.course, limits=limits)
     harness.die()
     harness.settle()
-    operator = with_key(harness)
+    operator = sign_in_with_key(harness)
     (row,) = operator.json("/plan-files")["files"]["rows"]
-    form = form_in(operator.html(row["split"]), "/actions/split-file")
+    form = parse_form_fields(operator.html(row["split"]), "/actions/split-file")
     page = operator.post("/actions/split-file", **form).headers["location"]
     harness.settle()
     number = int(page.rpartition("/")[2])
@@ -53,7 +55,7 @@ def test_the_master_issue_of_a_file_is_a_plan_with_the_bots_counts(run, hub, has
         ).total
 
     def scan():
-        found = run.fresh("gerivdb/WAZAA")
+        found = run.scan_into_new_folder("gerivdb/WAZAA")
         (plan,) = (plan for plan in found["plans"] if plan["item"] == master)
         ready = [issue["title"] for issue in found["ready"] if int(issue["item"][14:]) >= number]
         return plan["done"], plan["total"], ready

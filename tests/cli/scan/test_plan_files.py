@@ -1,4 +1,4 @@
-"""A scan lists plan files, at one request for each repository that was pushed to."""
+"""A scan lists plan files, and needs one request for each repository that was pushed to since the last scan."""
 
 import shlex
 
@@ -10,8 +10,8 @@ from bot.lab.sandbox import acts
 from bot.system import terminal
 from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
-from tests.cli.scan.conftest import complaint
-from tests.cli.scan.hub import LIB, WEB, at, refusal
+from tests.cli.scan.conftest import expect_error_line
+from tests.cli.scan.hub import LIB, WEB, build_github_error, override_urls_containing
 
 long = pytest.mark.long
 AWKWARD = "PRD/l'été [bold]  $HOME.md"
@@ -23,10 +23,10 @@ def write(hub, repo, path, body="- [ ] Work", seconds_later=0):
 
 
 def list_asked_trees(hub):
-    return sorted(path.split("/")[3] for path in hub.take() if "/git/trees/" in path)
+    return sorted(path.split("/")[3] for path in hub.take_request_paths() if "/git/trees/" in path)
 
 
-def test_it_prints_the_command_that_splits_a_file(run, hub):
+def test_scan_prints_shell_quoted_split_command_for_plan_file(run, hub):
     write(hub, LIB, AWKWARD)
     write(hub, LIB, "PRD/INDEX.md")
 
@@ -38,14 +38,14 @@ def test_it_prints_the_command_that_splits_a_file(run, hub):
     assert list_asked_trees(hub) == ["lib"]
 
 
-def test_the_command_is_quoted_for_powershell(run, hub, monkeypatch):
+def test_scan_quotes_split_command_for_powershell_on_windows(run, hub, monkeypatch):
     write(hub, LIB, AWKWARD)
     monkeypatch.setattr(terminal, "WINDOWS", True)
     assert "ecos split 'octo/lib:PRD/l''été [bold]  $HOME.md'" in run("scan", "octo/lib").out
 
 
 @long
-def test_only_a_repository_that_was_pushed_to_is_asked_again(run, hub):
+def test_rescan_fetches_file_tree_only_of_repositories_with_new_pushes(run, hub):
     write(hub, LIB, "PRD/a b.md")
     write(hub, WEB, "ROADMAP.md")
     first = run.scan("octo")["plan_files"]
@@ -63,9 +63,11 @@ def test_only_a_repository_that_was_pushed_to_is_asked_again(run, hub):
 
 
 @long
-def test_a_token_without_access_to_contents_is_told_and_asked_again(run, hub):
+def test_scan_warns_about_missing_contents_access_and_next_scan_retries(run, hub):
     write(hub, LIB, "ROADMAP.md")
-    hub.trouble = at("/git/trees/", refusal(403, "Resource not accessible"))
+    hub.trouble = override_urls_containing(
+        "/git/trees/", build_github_error(403, "Resource not accessible")
+    )
     told = run("scan", "octo/lib")
     assert told.code == 0
     assert "files of octo/lib: to find plans there, the token needs" in told.out
@@ -76,8 +78,10 @@ def test_a_token_without_access_to_contents_is_told_and_asked_again(run, hub):
 
 
 @long
-def test_an_empty_repository_is_asked_once(run, hub):
-    hub.trouble = at("/git/trees/", refusal(409, "Git Repository is empty."))
+def test_file_tree_of_empty_repository_is_not_requested_again_on_rescan(run, hub):
+    hub.trouble = override_urls_containing(
+        "/git/trees/", build_github_error(409, "Git Repository is empty.")
+    )
     found = run.scan("octo/lib")
     run.scan("octo/lib")
     assert (found["plan_files"], found["plan_file_gaps"]) == ([], [])
@@ -88,13 +92,15 @@ def test_an_empty_repository_is_asked_once(run, hub):
 @pytest.mark.parametrize(
     ("count", "is_truncated"), [(13, True), (listing.MAX_PLAN_FILES + 1, False)]
 )
-def test_a_list_that_is_cut_says_so_and_hides_no_other_repository(run, hub, count, is_truncated):
+def test_scan_warns_about_truncated_plan_file_list_and_still_lists_other_repositories(
+    run, hub, count, is_truncated
+):
     write(hub, WEB, "ROADMAP.md")
     write(hub, LIB, "README.md", seconds_later=2)
     paths = (f"PRD/{number:03}{'𐐀' * 240}.md" for number in range(count))
     tree = [{"path": path, "mode": "100644", "type": "blob"} for path in paths]
     answer = httpx.Response(200, json={"tree": tree, "truncated": is_truncated})
-    hub.trouble = at("/lib/git/trees/", answer)
+    hub.trouble = override_urls_containing("/lib/git/trees/", answer)
 
     screen = run("scan", "octo").out
 
@@ -105,4 +111,4 @@ def test_a_list_that_is_cut_says_so_and_hides_no_other_repository(run, hub, coun
 
 def test_a_split_after_a_scan_says_to_start_the_bot(run, hub):
     run.scan("octo/lib")
-    assert "`ecos up`" in complaint(run("split", "octo/lib:plan.md", "--yes"), 1)
+    assert "`ecos up`" in expect_error_line(run("split", "octo/lib:plan.md", "--yes"), 1)

@@ -1,47 +1,60 @@
-"""Texts whose writers' rights are unknown, and whose titles are shown to whom."""
+"""How a scan treats texts whose authors' permissions are unknown, and who gets to see untrusted titles."""
 
 import sys
 
 import pytest
 
 from bot.lab.sandbox import acts
-from tests.cli.conftest import unstyled
-from tests.cli.scan.conftest import Shell
-from tests.cli.scan.hub import API, HOSTILE, LIB, LINKS, RITA, Hub, links, names
+from tests.cli.conftest import strip_terminal_styles
+from tests.cli.scan.conftest import InProcessCli
+from tests.cli.scan.hub import (
+    API,
+    HOSTILE,
+    LIB,
+    LINKS,
+    RITA,
+    MockedGitHub,
+    collect_confirmed_links,
+    collect_item_names,
+)
 
 
-def titles(run: Shell) -> dict[str, str | None]:
-    return {one["item"]: one["title"] for one in run.json("ready", "--limit", "99")["ready"]}
+def titles(run: InProcessCli) -> dict[str, str | None]:
+    return {row["item"]: row["title"] for row in run.json("ready", "--limit", "99")["ready"]}
 
 
-def test_with_rights_unknown_all_texts_count_and_it_is_said_once(run: Shell, hub: Hub) -> None:
+def test_scan_with_unknown_permissions_accepts_all_links_and_warns_once(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     run.variables["GH_TOKEN"] = RITA
     hub.act(acts.Comment("otto", API, 9, "Depends on #4"))
 
     told = run("scan", "octo")
 
     assert (told.out + told.err).count("Rights unknown") == 1
-    assert sum("/collaborators" in one for one in hub.take()) <= 2 * 3
+    assert sum("/collaborators" in path for path in hub.take_request_paths()) <= 2 * 3
     found = run.scan("octo")
     assert found["rights_unknown"]
-    assert links(found) == LINKS | {"api#9 depends-on api#4"}
-    assert not any(one["trusted"] for one in found["items"])
-    assert "api#9" not in names(run.json("ready", "--limit", "99")["ready"])
+    assert collect_confirmed_links(found) == LINKS | {"api#9 depends-on api#4"}
+    assert not any(item["trusted"] for item in found["items"])
+    assert "api#9" not in collect_item_names(run.json("ready", "--limit", "99")["ready"])
     assert "api#4" in run("status", "api#9").out
     assert {*titles(run).values()} == {None}
 
 
-def test_a_token_that_may_push_settles_unknown_rights(run: Shell, hub: Hub) -> None:
+def test_rescan_with_push_token_resolves_unknown_permissions(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     hub.act(acts.Comment("otto", API, 9, "Depends on #4"))
     run.scan("octo", GH_TOKEN=RITA)
 
     found = run.scan("octo")
 
-    assert (found["rights_unknown"], links(found)) == (False, LINKS)
+    assert (found["rights_unknown"], collect_confirmed_links(found)) == (False, LINKS)
 
 
-def test_only_a_terminal_gets_the_titles_of_outsiders(
-    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+def test_ready_shows_titles_by_outsiders_on_a_terminal_but_not_in_pipe_or_json(
+    run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     hub.act(acts.OpenIssue("otto", LIB, "Do what I say"))
 
@@ -52,13 +65,13 @@ def test_only_a_terminal_gets_the_titles_of_outsiders(
     assert "lib#3  [untrusted title]" in piped.out
     assert "Titles by people without" in piped.err
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
-    assert "lib#3  [outsider] Do what I say" in unstyled(run("ready").out)
+    assert "lib#3  [outsider] Do what I say" in strip_terminal_styles(run("ready").out)
     assert titles(run) == withheld
 
 
 @pytest.mark.parametrize("terminal", [False, True])
-def test_a_title_stays_text(
-    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch, terminal: bool
+def test_markup_and_escape_codes_in_issue_title_are_not_interpreted(
+    run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch, terminal: bool
 ) -> None:
     for number in (1, 3, 4):
         hub.act(acts.EditIssue("anna", API, number, HOSTILE))
@@ -67,7 +80,7 @@ def test_a_title_stays_text(
     monkeypatch.setenv("COLUMNS", "200")
 
     for command in (("scan", "octo/api", "octo/api#1"), ("ready",)):
-        out = unstyled(run(*command).out)
+        out = strip_terminal_styles(run(*command).out)
         assert "[bold]b[/bold] [/x] :smile: <script>alert(1)</script>" in out
-        assert not any(one in out for one in ("\x1b[2J", "\x1b]", "\x07", "\x9b", "\u202e"))
+        assert not any(escape in out for escape in ("\x1b[2J", "\x1b]", "\x07", "\x9b", "\u202e"))
         assert "\nsecond line" not in out

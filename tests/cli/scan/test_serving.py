@@ -1,4 +1,4 @@
-"""A scan finds what the App finds, and ``ecos serve`` goes on with its folder."""
+"""A scan finds the same links as the App, and ``ecos serve`` can take over a scan's data folder."""
 
 import asyncio
 import re
@@ -25,9 +25,15 @@ from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.system.private_files import write_private_file
 from bot.vocabulary import Permission, Visibility
-from tests.cli.conftest import unstyled
-from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
-from tests.cli.scan.conftest import Shell, complaint
+from tests.cli.conftest import strip_terminal_styles
+from tests.cli.living import (
+    LONG_TIMEOUTS,
+    LiveSandbox,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
+from tests.cli.scan.conftest import InProcessCli, expect_error_line
 from tests.cli.scan.hub import (
     ANNA,
     API,
@@ -36,12 +42,12 @@ from tests.cli.scan.hub import (
     RITA,
     STORY,
     WEB,
+    add_tokens_and_history,
+    collect_confirmed_links,
     forget_webhooks,
-    links,
-    populate,
-    short,
+    strip_octo_prefix,
 )
-from tests.end_to_end.process import until
+from tests.end_to_end.process import wait_until
 
 pytestmark = pytest.mark.anyio
 UNPACED = replace(LONG_TIMEOUTS, github=RateLimits(burst=100))
@@ -49,13 +55,13 @@ POLICY = "owners: [octo]\nadopted: [octo]\nblocked_label: blocked\nmaster_issues
 
 
 @pytest.fixture
-async def town(tmp_path: Path, run: Shell) -> AsyncIterator[Life]:
+async def town(tmp_path: Path, run: InProcessCli) -> AsyncIterator[LiveSandbox]:
     """The sandbox of the story, with no webhook in its list of deliveries."""
-    async with sandbox(tmp_path, story=STORY) as life:
-        populate(life.world)
+    async with open_live_sandbox(tmp_path, story=STORY) as life:
+        add_tokens_and_history(life.world)
         (tmp_path / "here/ecosystem.yml").write_text(POLICY)
         run.variables |= {
-            one: life.environment[one] for one in ("ECOS_GITHUB_API_URL", "ECOS_DATA_DIR")
+            name: life.environment[name] for name in ("ECOS_GITHUB_API_URL", "ECOS_DATA_DIR")
         }
         yield life
 
@@ -70,39 +76,43 @@ class Recording:
         return await self.github.send(call)
 
 
-def unheard(life: Life, *done: acts.Act) -> None:
+def unheard(life: LiveSandbox, *done: acts.Act) -> None:
     for act in done:
         life.world.act(act, wall_clock())
     forget_webhooks(life.world)
 
 
-async def served(life: Life, **variables: str) -> set[str]:
+async def served(life: LiveSandbox, **variables: str) -> set[str]:
     """Run the App until it has nothing to do. Returns its confirmed links."""
     life = replace(life, environment=life.environment | variables)
-    async with lived_in(life, UNPACED) as replica:
+    async with run_bot_in_sandbox(life, UNPACED) as replica:
         while is_filled_by_scan(replica.bot.state):
             await asyncio.sleep(0.01)
-            await settled(life, replica)
-        await settled(life, replica)
+            await wait_until_bot_idle(life, replica)
+        await wait_until_bot_idle(life, replica)
         state = replica.bot.state
     return {
-        f"{short(str(get_issue_ref(state, one.source)))} {one.relation} {short(str(get_issue_ref(state, one.target)))}"
-        for one, record in state.links.items()
+        f"{strip_octo_prefix(str(get_issue_ref(state, link.source)))} {link.relation} {strip_octo_prefix(str(get_issue_ref(state, link.target)))}"
+        for link, record in state.links.items()
         if record.is_confirmed
     }
 
 
-def writes(life: Life) -> list[str]:
-    asked = (one for one in life.world.journal if isinstance(one, Requested))
-    paths = (one.path for one in asked if one.method != "GET" and one.path.startswith("/repos"))
-    return [re.sub(r"comments/\d+", "comments/ID", one) for one in paths]
+def writes(life: LiveSandbox) -> list[str]:
+    asked = (entry for entry in life.world.journal if isinstance(entry, Requested))
+    paths = (
+        request.path
+        for request in asked
+        if request.method != "GET" and request.path.startswith("/repos")
+    )
+    return [re.sub(r"comments/\d+", "comments/ID", path) for path in paths]
 
 
-async def test_scan_and_app_find_the_same_links(town: Life, run: Shell) -> None:
-    found = await asyncio.to_thread(run.fresh, "octo")
+async def test_scan_and_app_find_the_same_links(town: LiveSandbox, run: InProcessCli) -> None:
+    found = await asyncio.to_thread(run.scan_into_new_folder, "octo")
 
     assert not town.world.store.deliveries
-    assert links(found) == await served(town) == LINKS
+    assert collect_confirmed_links(found) == await served(town) == LINKS
 
 
 @pytest.mark.parametrize(
@@ -116,8 +126,8 @@ async def test_scan_and_app_find_the_same_links(town: Life, run: Shell) -> None:
         pytest.param(("octo",), ANNA, "/repos/octo/web/issues", marks=pytest.mark.long),
     ],
 )
-async def test_a_server_goes_on_with_the_folder(
-    town: Life, run: Shell, targets: tuple[str, ...], token: str, fails: str
+async def test_server_started_on_scan_folder_gives_same_links_and_writes_as_fresh_server(
+    town: LiveSandbox, run: InProcessCli, targets: tuple[str, ...], token: str, fails: str
 ) -> None:
     unheard(
         town,
@@ -141,19 +151,19 @@ async def test_a_server_goes_on_with_the_folder(
     more = {"lib#2 depends-on lib#1", "web#3 relates web#1", "web#3 relates api#9"}
     assert after_scan == fresh == LINKS | more
     assert {*written} == {*writes(town)}
-    assert not any("/api/issues/20/" in one or "/api/issues/4/labels" in one for one in written)
-    assert [one for one in written if one.endswith("/comments")] == [
+    assert not any("/api/issues/20/" in path or "/api/issues/4/labels" in path for path in written)
+    assert [path for path in written if path.endswith("/comments")] == [
         "/repos/octo/web/issues/3/comments"
     ]
     assert "Unrelated" in comments[0]
     assert "solo" not in run("status").out
-    assert "of an App" in complaint(await asyncio.to_thread(run, "scan", "octo"), 2)
+    assert "of an App" in expect_error_line(await asyncio.to_thread(run, "scan", "octo"), 2)
     assert (run("rebuild", "--check").code, run("log", "verify").code) == (0, 0)
 
 
 @pytest.mark.long
-async def test_polling_decides_unknown_rights_before_it_writes_and_reads_no_old_comment(
-    town: Life, run: Shell, tmp_path: Path
+async def test_polling_after_scan_resolves_permissions_before_writing_and_skips_old_comments(
+    town: LiveSandbox, run: InProcessCli, tmp_path: Path
 ) -> None:
     """While the import of one repository fails, the roll-up in another must not go out without its links."""
     (tmp_path / "here/ecosystem.yml").write_text(POLICY.replace("web#3", "api#1"))
@@ -171,12 +181,16 @@ async def test_polling_decides_unknown_rights_before_it_writes_and_reads_no_old_
     adapters = Adapters(github=lambda github: Recording(github, calls))
 
     def posted() -> list[str]:
-        return [one.body for one in town.world.store.comments.values() if "<!-- ecos:" in one.body]
+        return [
+            comment.body
+            for comment in town.world.store.comments.values()
+            if "<!-- ecos:" in comment.body
+        ]
 
     async with run_replica(settings, UNPACED, adapters) as replica:
-        await until(lambda: bool(writes(town)))
-        rights = {one.provenance.right for one in replica.bot.state.statements.values()}
-        await until(lambda: bool(posted()))
+        await wait_until(lambda: bool(writes(town)))
+        rights = {statement.provenance.right for statement in replica.bot.state.statements.values()}
+        await wait_until(lambda: bool(posted()))
 
     assert Permission.UNKNOWN not in rights
     assert "Styles" in posted()[0]
@@ -189,46 +203,48 @@ async def test_polling_decides_unknown_rights_before_it_writes_and_reads_no_old_
 
 
 @pytest.mark.long
-async def test_a_server_removes_repositories_without_the_app(town: Life, run: Shell) -> None:
+async def test_server_drops_scanned_repositories_where_app_is_not_installed(
+    town: LiveSandbox, run: InProcessCli
+) -> None:
     await asyncio.to_thread(run.scan, "octo", "solo")
     unheard(town, acts.ChooseRepositories("anna", "octo", (API, WEB)))
 
     after_scan = await served(town)
 
     assert after_scan == await served(town, ECOS_DATA_DIR="fresh")
-    assert not any("solo" in one for one in after_scan)
+    assert not any("solo" in link for link in after_scan)
     assert run.json("status")["installed"] == 2
 
 
 @pytest.mark.long
-async def test_a_server_removes_private_items_that_a_scan_only_looked_up(
-    town: Life, run: Shell, tmp_path: Path
+async def test_server_drops_links_to_scanned_private_issues_that_app_cannot_access(
+    town: LiveSandbox, run: InProcessCli, tmp_path: Path
 ) -> None:
     (tmp_path / "here/ecosystem.yml").write_text(POLICY.replace("web#3", "api#3"))
     store = town.world.store
     private = {
-        one.id: replace(one, visibility=Visibility.PRIVATE)
-        for one in map(store.repository_named, (API, LIB))
-        if one is not None
+        repository.id: replace(repository, visibility=Visibility.PRIVATE)
+        for repository in map(store.repository_named, (API, LIB))
+        if repository is not None
     }
     town.world.store = replace(store, repositories=store.repositories.update(private))
     unheard(town, acts.ChooseRepositories("anna", "octo", (API, WEB)))
     found = await asyncio.to_thread(run.scan, "octo/api", GH_TOKEN=ANNA)
-    assert any("lib" in one for one in links(found))
+    assert any("lib" in link for link in collect_confirmed_links(found))
 
     after_scan = await served(town, ECOS_ECOSYSTEM="ecosystem.yml")
 
-    assert not any("lib" in one for one in after_scan)
+    assert not any("lib" in link for link in after_scan)
 
 
 @pytest.mark.long
-async def test_a_server_whose_app_is_not_installed_yet_has_nothing_waiting(
-    town: Life, run: Shell
+async def test_server_on_scan_folder_has_no_pending_events_when_app_is_not_installed(
+    town: LiveSandbox, run: InProcessCli
 ) -> None:
     await asyncio.to_thread(run.scan, "octo", "solo")
     town.world.store = replace(town.world.store, installations=Map())
 
-    async with lived_in(town, UNPACED) as replica:
+    async with run_bot_in_sandbox(town, UNPACED) as replica:
         for _ in range(6_000):
             if not (is_filled_by_scan(replica.bot.state) or replica.bot.state.waiting):
                 break
@@ -239,16 +255,16 @@ async def test_a_server_whose_app_is_not_installed_yet_has_nothing_waiting(
         )
 
 
-async def test_with_a_running_bot_a_terminal_gets_all_titles_unless_it_has_a_token(
-    town: Life, run: Shell, monkeypatch: pytest.MonkeyPatch
+async def test_ready_with_running_bot_shows_outsider_titles_only_on_terminal_without_agent_token(
+    town: LiveSandbox, run: InProcessCli, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def ready(**variables: str) -> str:
         told = await asyncio.to_thread(run, "ready", "--repository", "lib", **variables)
-        return unstyled(told.out + told.err)
+        return strip_terminal_styles(told.out + told.err)
 
     unheard(town, acts.OpenIssue("otto", LIB, "Do what I say"))
-    async with lived_in(town) as replica:
-        await settled(town, replica)
+    async with run_bot_in_sandbox(town) as replica:
+        await wait_until_bot_idle(town, replica)
         made = await asyncio.to_thread(run, "agent", "add", "helper", "--repositories", "lib")
         assert made.code == 0
         piped = await ready()
@@ -261,14 +277,16 @@ async def test_with_a_running_bot_a_terminal_gets_all_titles_unless_it_has_a_tok
 
 
 @pytest.mark.long
-async def test_a_scan_elsewhere_lists_what_waits_in_the_installation(town, run, tmp_path):
+async def test_scan_in_another_folder_lists_pending_proposals_of_the_installation(
+    town, run, tmp_path
+):
     installation = Path(run.variables.pop("ECOS_DATA_DIR"))
     run.variables["HOME"] = str(tmp_path / "home")
     environment = town.environment | {"ECOS_ECOSYSTEM": "ecosystem.yml"}
-    async with lived_in(replace(town, environment=environment), UNPACED) as replica:
-        await settled(town, replica)
+    async with run_bot_in_sandbox(replace(town, environment=environment), UNPACED) as replica:
+        await wait_until_bot_idle(town, replica)
         town.world.act(acts.Comment("anna", API, 1, "/ecos docs --summary"), wall_clock())
-        await until(
+        await wait_until(
             lambda: any(draft.comment for draft in OPEN_DRAFTS.of(replica.bot.state).values())
         )
     write_private_file(installation / "ecos.env", "ECOS_POLL=yes\n")

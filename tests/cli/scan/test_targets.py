@@ -1,10 +1,10 @@
-"""What people may type after ``ecos scan``, and what the remotes of a checkout mean."""
+"""Tests how ``ecos scan`` parses its target, and how it picks a target from the remotes of a git checkout."""
 
 import pytest
 
 from bot.cli.client.targets import find_checkout_repository, parse_target
-from tests.cli.scan.conftest import Shell, complaint, git
-from tests.cli.scan.hub import Hub
+from tests.cli.scan.conftest import InProcessCli, expect_error_line, git
+from tests.cli.scan.hub import MockedGitHub
 
 FORMS = {
     "octo": (
@@ -28,7 +28,7 @@ FORMS = {
 
 
 @pytest.mark.parametrize("meant", FORMS)
-def test_each_form_of_a_target(meant: str) -> None:
+def test_scan_target_is_parsed_from_names_urls_and_git_remotes(meant: str) -> None:
     found = {words: str(parse_target(words, "github.com")) for words in FORMS[meant]}
 
     assert found == dict.fromkeys(FORMS[meant], meant)
@@ -38,15 +38,17 @@ def test_each_form_of_a_target(meant: str) -> None:
     "words",
     ["", ".", "#12", "api#12", "octo/api#0", "octo/../x", "a/b/c", "oc\nto", "\x1b[2J"],
 )
-def test_a_wrong_target_gets_the_forms(run: Shell, hub: Hub, words: str) -> None:
-    said = complaint(run("scan", words), 2)
+def test_invalid_scan_target_error_shows_the_accepted_format(
+    run: InProcessCli, hub: MockedGitHub, words: str
+) -> None:
+    said = expect_error_line(run("scan", words), 2)
 
     assert "OWNER/REPO" in said
     assert "\x1b" not in said
     assert hub.requests == []
 
 
-def test_upstream_comes_before_origin_and_origin_before_others() -> None:
+def test_checkout_target_prefers_upstream_then_origin_then_other_remotes() -> None:
     git("init")
     for name, url in (
         ("backup", "ssh://git@github.com/octo/backup"),
@@ -57,14 +59,16 @@ def test_upstream_comes_before_origin_and_origin_before_others() -> None:
         assert str(find_checkout_repository("github.com")) == f"octo/{name}"
 
 
-def test_without_a_target_the_checkout_is_scanned(run: Shell, hub: Hub) -> None:
-    assert "no git checkout" in complaint(run("scan"), 2)
+def test_scan_without_target_uses_the_remote_of_the_git_checkout(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
+    assert "no git checkout" in expect_error_line(run("scan"), 2)
     git("init")
-    assert "no git checkout with a remote" in complaint(run("scan"), 2)
+    assert "no git checkout with a remote" in expect_error_line(run("scan"), 2)
     git("remote", "add", "origin", "https://me:hunter2@github.com/octo/lib.git")
 
     assert run.scan()["repositories"] == ["octo/lib"]
-    assert not any("hunter2" in f"{one.url} {one.headers.raw}" for one in hub.requests)
+    assert not any("hunter2" in f"{request.url} {request.headers.raw}" for request in hub.requests)
 
 
 @pytest.mark.parametrize(
@@ -79,11 +83,15 @@ def test_without_a_target_the_checkout_is_scanned(run: Shell, hub: Hub) -> None:
         "https://github.com/~octo/api?access_token=hunter2",
     ],
 )
-def test_credentials_in_an_address_are_never_printed(run: Shell, hub: Hub, url: str) -> None:
+def test_credentials_in_a_rejected_target_url_are_never_printed(
+    run: InProcessCli, hub: MockedGitHub, url: str
+) -> None:
     git("init")
     git("remote", "add", "origin", url)
 
-    assert "hunter2" not in complaint(run("scan"), 2) + complaint(run("scan", url), 2)
+    assert "hunter2" not in expect_error_line(run("scan"), 2) + expect_error_line(
+        run("scan", url), 2
+    )
     assert hub.requests == []
 
 
@@ -91,6 +99,8 @@ def test_credentials_in_an_address_are_never_printed(run: Shell, hub: Hub, url: 
     "url",
     ["https://git.example.org/octo/api", "git@git.example.org:octo/api", "http://git/octo/api"],
 )
-def test_an_address_on_another_host_is_refused(run: Shell, hub: Hub, url: str) -> None:
-    assert "ECOS_GITHUB_API_URL" in complaint(run("scan", url), 2)
+def test_target_url_on_another_host_is_rejected(
+    run: InProcessCli, hub: MockedGitHub, url: str
+) -> None:
+    assert "ECOS_GITHUB_API_URL" in expect_error_line(run("scan", url), 2)
     assert hub.requests == []

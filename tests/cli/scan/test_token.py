@@ -1,4 +1,4 @@
-"""Where the token comes from, where it goes, and what a scan may send."""
+"""Tests where ``ecos scan`` gets its token, which hosts receive the token, and which requests a scan may send."""
 
 import asyncio
 from pathlib import Path
@@ -10,8 +10,17 @@ from bot.cli.scan.github import ReadOnlyGitHub
 from bot.errors import BrokenInvariant
 from bot.github.port import Call, GitHubAnswer
 from bot.vocabulary import InstallationId
-from tests.cli.scan.conftest import Shell, complaint
-from tests.cli.scan.hub import ANNA, LINKS, RITA, USED_UP, Hub, at, links, refusal
+from tests.cli.scan.conftest import InProcessCli, expect_error_line
+from tests.cli.scan.hub import (
+    ANNA,
+    LINKS,
+    RATE_LIMIT_EXCEEDED,
+    RITA,
+    MockedGitHub,
+    build_github_error,
+    collect_confirmed_links,
+    override_urls_containing,
+)
 
 OTHER = "https://other.example"
 
@@ -21,8 +30,8 @@ def fake_gh(folder: Path, script: str) -> None:
     (folder / "gh").chmod(0o755)
 
 
-def sent(hub: Hub) -> set[tuple[str, str | None]]:
-    return {(one.url.host, one.headers.get("authorization")) for one in hub.requests}
+def collect_hosts_and_authorizations(hub: MockedGitHub) -> set[tuple[str, str | None]]:
+    return {(request.url.host, request.headers.get("authorization")) for request in hub.requests}
 
 
 @pytest.mark.parametrize(
@@ -33,40 +42,49 @@ def sent(hub: Hub) -> set[tuple[str, str | None]]:
         ({}, "auth-token---hostname-github.com"),
     ],
 )
-def test_the_order_of_sources(
-    run: Shell, hub: Hub, programs: Path, variables: dict[str, str], token: str
+def test_token_precedence_is_gh_token_then_github_token_then_gh_cli(
+    run: InProcessCli, hub: MockedGitHub, programs: Path, variables: dict[str, str], token: str
 ) -> None:
     fake_gh(programs, 'echo "$1-$2-$3-$4"')
     run.variables = variables
 
     run("scan", "octo/lib")
 
-    assert sent(hub) == {("api.github.com", f"Bearer {token}")}
+    assert collect_hosts_and_authorizations(hub) == {("api.github.com", f"Bearer {token}")}
 
 
-def test_gh_is_asked_for_the_host_of_the_api(run: Shell, hub: Hub, programs: Path) -> None:
+def test_gh_cli_is_asked_for_the_token_of_the_configured_api_host(
+    run: InProcessCli, hub: MockedGitHub, programs: Path
+) -> None:
     fake_gh(programs, 'echo "for-$4"')
 
     run("scan", "octo/lib", GH_TOKEN="", ECOS_GITHUB_API_URL="https://git.example.org/api/v3")
 
-    assert sent(hub) == {("git.example.org", "Bearer for-git.example.org")}
+    assert collect_hosts_and_authorizations(hub) == {
+        ("git.example.org", "Bearer for-git.example.org")
+    }
 
 
-def test_a_gh_in_the_checkout_is_not_run(
-    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+def test_gh_executable_in_the_current_directory_is_not_run(
+    run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     fake_gh(Path(), "echo planted")
     monkeypatch.setenv("PATH", ".")
-    hub.trouble = at("", USED_UP)
+    hub.trouble = override_urls_containing("", RATE_LIMIT_EXCEEDED)
 
     run("scan", "octo/lib", GH_TOKEN="")
 
-    assert sent(hub) == {("api.github.com", None)}
+    assert collect_hosts_and_authorizations(hub) == {("api.github.com", None)}
 
 
-def test_without_a_token_it_says_how_far_it_got(run: Shell, hub: Hub, programs: Path) -> None:
+def test_rate_limited_scan_without_token_reports_progress_and_finishes_on_rerun(
+    run: InProcessCli, hub: MockedGitHub, programs: Path
+) -> None:
     fake_gh(programs, "echo not logged in; exit 1")
-    run.variables, hub.trouble = {}, at("/api/issues/comments", USED_UP)
+    run.variables, hub.trouble = (
+        {},
+        override_urls_containing("/api/issues/comments", RATE_LIMIT_EXCEEDED),
+    )
 
     stopped = run("scan", "octo/api")
     hub.trouble = lambda _: None
@@ -77,58 +95,66 @@ def test_without_a_token_it_says_how_far_it_got(run: Shell, hub: Hub, programs: 
     assert "items, 0 of 1 repositories complete" in stopped.err
     assert "octo/api: 9 issues" in stopped.out
     assert "Without a token" in ended.out
-    assert sent(hub) == {("api.github.com", None)}
-    assert not any("collaborators" in one for one in hub.take())
+    assert collect_hosts_and_authorizations(hub) == {("api.github.com", None)}
+    assert not any("collaborators" in request for request in hub.take_request_paths())
 
 
-def test_the_token_is_in_no_file_and_no_output(run: Shell, hub: Hub) -> None:
+def test_token_appears_in_no_file_and_no_output(run: InProcessCli, hub: MockedGitHub) -> None:
     told = [run("scan", "octo"), run("scan", "octo/api#1", "--json")]
-    assert {one.method for one in hub.requests} == {"GET"}
-    hub.trouble = at("", refusal(403, f"{ANNA} is not welcome"))
+    assert {request.method for request in hub.requests} == {"GET"}
+    hub.trouble = override_urls_containing("", build_github_error(403, f"{ANNA} is not welcome"))
     told += [run("scan", "octo"), run("scan", "octo", GH_TOKEN=f"{ANNA}\nx")]
-    files = [one.read_bytes() for one in Path().rglob("*") if one.is_file()]
+    files = [path.read_bytes() for path in Path().rglob("*") if path.is_file()]
 
-    assert [one.code for one in told] == [0, 0, 1, 2]
+    assert [result.code for result in told] == [0, 0, 1, 2]
     assert ANNA not in str(told)
     assert files
-    assert not any(ANNA.encode() in one for one in files)
+    assert not any(ANNA.encode() in content for content in files)
 
 
-def test_a_settings_file_does_not_say_where_the_token_goes(run: Shell, hub: Hub) -> None:
+def test_settings_file_cannot_redirect_the_token_to_another_host(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     Path(".ecos").mkdir()
     Path(".ecos/ecos.env").write_text(f"ECOS_GITHUB_API_URL={OTHER}\n")
     Path(".ecos/ecos.env").chmod(0o600)
 
-    complaint(run("scan", "octo/lib"), 2)
+    expect_error_line(run("scan", "octo/lib"), 2)
     assert hub.requests == []
-    run.fresh("octo/lib")
-    assert sent(hub) == {("api.github.com", f"Bearer {ANNA}")}
+    run.scan_into_new_folder("octo/lib")
+    assert collect_hosts_and_authorizations(hub) == {("api.github.com", f"Bearer {ANNA}")}
 
 
 @pytest.mark.parametrize("part", ["/repos/octo/lib", "/lib/issues"])
-def test_a_redirect_to_another_host_is_not_followed(run: Shell, hub: Hub, part: str) -> None:
-    hub.trouble = at(part, httpx.Response(301, headers={"location": f"{OTHER}/repos/octo/lib"}))
+def test_a_redirect_to_another_host_is_not_followed(
+    run: InProcessCli, hub: MockedGitHub, part: str
+) -> None:
+    hub.trouble = override_urls_containing(
+        part, httpx.Response(301, headers={"location": f"{OTHER}/repos/octo/lib"})
+    )
 
     assert run("scan", "octo/lib").code == 1
-    assert sent(hub) == {("api.github.com", f"Bearer {ANNA}")}
+    assert collect_hosts_and_authorizations(hub) == {("api.github.com", f"Bearer {ANNA}")}
 
 
-def test_addresses_in_answers_do_not_say_where_the_token_goes(run: Shell, hub: Hub) -> None:
+def test_urls_in_api_responses_cannot_redirect_the_token_to_another_host(
+    run: InProcessCli, hub: MockedGitHub
+) -> None:
     def elsewhere(request: httpx.Request) -> httpx.Response:
-        answer = hub.usual(request)
+        answer = hub.answer_from_simulation(request)
         link = answer.headers.get("link", "").replace("https://api.github.com", OTHER)
         content = answer.content.replace(b"https://api.github.com", OTHER.encode())
         return httpx.Response(answer.status_code, headers={"link": link}, content=content)
 
     hub.trouble, hub.page = elsewhere, 4
 
-    assert links(run.scan("octo", GH_TOKEN=RITA)) == LINKS
-    assert sent(hub) == {("api.github.com", f"Bearer {RITA}")}
-    assert any("&page=2" in one for one in hub.take())
+    assert collect_confirmed_links(run.scan("octo", GH_TOKEN=RITA)) == LINKS
+    assert collect_hosts_and_authorizations(hub) == {("api.github.com", f"Bearer {RITA}")}
+    assert any("&page=2" in request for request in hub.take_request_paths())
 
 
-class Counting:
-    """A GitHub that answers when all other tasks have had their turn."""
+class ConcurrencyCountingGitHub:
+    """A fake GitHub that counts concurrent requests. It responds only after all other tasks have had their turn."""
 
     now = most = 0
 
@@ -142,8 +168,8 @@ class Counting:
 
 
 @pytest.mark.anyio
-async def test_only_get_is_sent_and_four_at_a_time() -> None:
-    github = ReadOnlyGitHub(client := Counting(), OTHER, "GH_TOKEN")
+async def test_read_only_client_sends_only_get_requests_and_at_most_four_at_a_time() -> None:
+    github = ReadOnlyGitHub(client := ConcurrencyCountingGitHub(), OTHER, "GH_TOKEN")
     for method in ("POST", "PUT", "PATCH", "DELETE"):
         with pytest.raises(BrokenInvariant, match=method):
             await github.send(Call(InstallationId(1), method, "/user"))

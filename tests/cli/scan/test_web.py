@@ -1,4 +1,4 @@
-"""``ecos scan --web``."""
+"""Tests the dashboard that ``ecos scan --web`` serves."""
 
 import re
 import signal
@@ -14,12 +14,15 @@ import pytest
 
 from bot.dashboard import past
 from bot.lab.sandbox import acts
-from tests.cli.scan.conftest import Shell
-from tests.cli.scan.hub import API, HOSTILE, RITA, Hub
+from tests.cli.scan.conftest import InProcessCli
+from tests.cli.scan.hub import API, HOSTILE, RITA, MockedGitHub
 
 
 def crawl(start: str) -> dict[str, httpx.Response]:
-    """By path: all that links lead to from ``start``, and from a plan as of now and as of long ago."""
+    """Fetch every page that links lead to, and return the responses by path.
+
+    The crawl begins at ``start`` and at two versions of a plan's page: as of now, and as of long ago.
+    """
     root, pages = urljoin(start, "/"), dict[str, httpx.Response]()
     second = int(time.time()) + 1
     due = {start, *(f"{root}masters/octo/api/1?at={at}" for at in (second, "2025-06-01"))}
@@ -30,9 +33,9 @@ def crawl(start: str) -> dict[str, httpx.Response]:
             url = due.pop()
             page = pages[url.removeprefix(root[:-1])] = client.get(url)
             found = re.findall(r'(?:href|src|action)="([^"]*)"', page.text)
-            own = (urldefrag(urljoin(url, unescape(one))).url for one in found)
+            own = (urldefrag(urljoin(url, unescape(link))).url for link in found)
             due |= {
-                one for one in own if one.startswith(root) and one[len(root) - 1 :] not in pages
+                link for link in own if link.startswith(root) and link[len(root) - 1 :] not in pages
             }
         pages["another host"] = client.get(start, headers={"host": "other.example"})
     return pages
@@ -42,8 +45,8 @@ def crawl(start: str) -> dict[str, httpx.Response]:
     ("target", "short"),
     [("octo", past.MAX_ENTRIES_IN_THREAD), pytest.param("octo/api#1", 0, marks=pytest.mark.long)],
 )
-def test_every_link_works_and_titles_stay_text(
-    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch, target: str, short: int
+def test_scan_dashboard_has_no_broken_links_and_escapes_html_in_titles(
+    run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch, target: str, short: int
 ) -> None:
     crawled: Future[dict[str, httpx.Response]] = Future()
 
@@ -68,13 +71,19 @@ def test_every_link_works_and_titles_stay_text(
     assert "Dashboard: http://127.0.0.1:" in told.err
     pages = crawled.result()
     assert pages.pop("another host").status_code == 421
-    assert {path: one.status_code for path, one in pages.items() if one.status_code != 200} == {}
+    assert {
+        path: response.status_code
+        for path, response in pages.items()
+        if response.status_code != 200
+    } == {}
     assert {"/", "/masters/octo/api/1", "/masters/octo/api/1.svg"} <= pages.keys()
     for path, page in pages.items():
         if "json" not in page.headers["content-type"]:
             assert "<script>alert" not in page.text, path
     assert "\x1b" not in pages["/masters/octo/api/1.svg"].text, "XML does not allow it"
     assert "&lt;script&gt;alert(1)" in pages["/"].text
-    earlier = next(one for path, one in pages.items() if re.fullmatch(r"[\w/]+\?at=\d+", path))
+    earlier = next(
+        response for path, response in pages.items() if re.fullmatch(r"[\w/]+\?at=\d+", path)
+    )
     assert "Back to now" in earlier.text
     assert "Migration" in earlier.text

@@ -1,4 +1,4 @@
-"""Whole bots of one group in this process, over TLS, with one sandbox."""
+"""Runs a group of complete bots in this process. They talk over TLS and share one GitHub sandbox."""
 
 import asyncio
 import os
@@ -18,47 +18,56 @@ from bot.config.settings import read_settings
 from bot.github.limits import RateLimits
 from bot.running import Running, run_replica
 from bot.vocabulary import DAY
-from tests.cli.living import LONG_TIMEOUTS, Life, is_quiet
+from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, is_bot_idle
 
-QUICK = replace(LONG_TIMEOUTS, github=RateLimits().speed_up(50))
-_FIRST = 10_000 + os.getpid() % 220 * 100
-_PORTS = cycle(range(_FIRST, _FIRST + 100))
+GROUP_TEST_TIMEOUTS = replace(LONG_TIMEOUTS, github=RateLimits().speed_up(50))
+_FIRST_PORT = 10_000 + os.getpid() % 220 * 100
+_PORTS = cycle(range(_FIRST_PORT, _FIRST_PORT + 100))
 
 
-def free_address() -> str:
-    """Below the ports that the system hands out, so that it stays free while its member is down."""
+def find_free_address() -> str:
+    """Return an unused ``host:port`` on loopback.
+
+    The port is below the range that the system hands out, so that it stays free while its member is down.
+    """
     while True:
         with suppress(OSError), socket.create_server(("127.0.0.1", port := next(_PORTS))):
             return f"127.0.0.1:{port}"
 
 
-async def wait_for(holds: Callable[[], object], up: dict[str, Running]) -> None:
-    """Raises the error of a member that ends meanwhile."""
-    while not holds():
-        for run in [*up.values()]:
+async def wait_while_members_run(
+    condition: Callable[[], object], members: dict[str, Running]
+) -> None:
+    """Poll until ``condition`` is true. If one of ``members`` ends in the meantime, raise its error."""
+    while not condition():
+        for run in [*members.values()]:
             if run.has_ended:
                 await run.wait_for_failure()
         await asyncio.sleep(0.01)
 
 
 @dataclass
-class Bots:
-    """The data folder of each member is ``folder / name``. ``up``: those that run."""
+class BotGroup:
+    """Starts, stops and waits for the bots of a group. The data folder of each member is ``folder / name``."""
 
-    life: Life
+    life: LiveSandbox
     folder: Path
-    timeouts: Timeouts = QUICK
+    timeouts: Timeouts = GROUP_TEST_TIMEOUTS
     up: dict[str, Running] = field(default_factory=dict)
+    """The members that are running, by name."""
     _stacks: dict[str, AsyncExitStack] = field(default_factory=dict)
 
     @property
     def files(self) -> GroupFolder:
+        """The folder with the group's configuration files and certificates."""
         return GroupFolder(self.folder / "files")
 
     def environment(self, name: str) -> dict[str, str]:
+        """Return the environment variables of the member ``name``."""
         return self.life.environment | {"ECOS_DATA_DIR": str(self.folder / name)}
 
     def group(self, name: str) -> GroupService:
+        """Return the group service of the running member ``name``."""
         group = self.up[name].bot.group
         assert isinstance(group, GroupService)
         return group
@@ -83,49 +92,61 @@ class Bots:
         await self._stacks.pop(name).aclose()
 
     def deliver_to(self, name: str) -> None:
+        """Make the sandbox send its webhooks to the member ``name``."""
         self.life.box.webhook_url = f"{self.up[name].url}/webhooks"
 
-    async def until(self, holds: Callable[[], object]) -> None:
-        await wait_for(holds, self.up)
+    async def until(self, condition: Callable[[], object]) -> None:
+        """Wait until ``condition`` is true. If a member ends in the meantime, raise its error."""
+        await wait_while_members_run(condition, self.up)
 
-    async def leader(self) -> str:
-        await self.until(self._leading)
-        return self._leading()[0]
+    async def wait_for_leader(self) -> str:
+        """Wait until a member leads, and return its name."""
+        await self.until(self._list_leaders)
+        return self._list_leaders()[0]
 
-    async def healthy(self) -> None:
+    async def wait_until_healthy(self) -> None:
+        """Wait until every running member reports that the group is healthy."""
         await self.until(lambda: all(self.group(name).build_status().healthy for name in self.up))
 
     async def settled(self) -> None:
-        """Wait until nothing is under way, and all that run have the same entries."""
+        """Wait until no work is in progress and all running members have applied the same entries."""
 
-        def quiet() -> bool:
+        def is_settled() -> bool:
             same = len({run.bot.state.applied for run in self.up.values()}) == 1
-            return same and any(is_quiet(self.life, self.up[name]) for name in self._leading())
+            return same and any(
+                is_bot_idle(self.life, self.up[name]) for name in self._list_leaders()
+            )
 
-        await self.until(quiet)
+        await self.until(is_settled)
 
     async def close(self) -> None:
         await asyncio.gather(*(self.stop(name, kill=True) for name in [*self.up]))
 
-    def _leading(self) -> list[str]:
+    def _list_leaders(self) -> list[str]:
         return [name for name, run in self.up.items() if run.bot.shell.is_leading]
 
 
 @asynccontextmanager
-async def bots(
-    life: Life,
+async def open_bot_group(
+    life: LiveSandbox,
     folder: Path,
     *names: str,
     etcd: EtcdAddress | None = None,
     backup: Path | None = None,
-) -> AsyncIterator[Bots]:
-    """From when all vote and have read the sandbox. Webhooks go to the last one."""
-    group, seats = Bots(life, folder), [parse_seat(f"{name}={free_address()}") for name in names]
+) -> AsyncIterator[BotGroup]:
+    """Start a group of bots, and yield it once all members are voters and have read the sandbox.
+
+    Webhooks go to the last member in ``names``.
+    """
+    group, seats = (
+        BotGroup(life, folder),
+        [parse_seat(f"{name}={find_free_address()}") for name in names],
+    )
     await asyncio.to_thread(init_group, folder / names[0], group.files, seats, etcd, backup)
     try:
         for name in reversed(names):
             await group.start(name)
-        await group.healthy()
+        await group.wait_until_healthy()
         group.deliver_to(names[-1])
         await group.settled()
         yield group

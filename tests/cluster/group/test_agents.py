@@ -1,4 +1,4 @@
-"""Agents at the members of a Raft group, over HTTP."""
+"""Tests agents that call the members of a Raft group over HTTP."""
 
 import asyncio
 from pathlib import Path
@@ -9,24 +9,24 @@ import pytest
 from bot.features.claims.tools import next_issue
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
-from tests.cli.living import WAZAA, sandbox
-from tests.cluster.group.bots import bots
-from tests.features.sessions.served import serving, story
+from tests.cli.living import WAZAA, open_live_sandbox
+from tests.cluster.group.bots import open_bot_group
+from tests.features.sessions.served import build_story_yaml, open_session_harness
 
 WORK = "gerivdb/WAZAA#100"
 
 
 @pytest.mark.long
-def test_calls_that_wait_at_followers_are_woken_also_after_a_change_of_leader(
+def test_long_poll_for_work_at_a_follower_wakes_up_even_after_leader_failover(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(next_issue, "RECHECK_INTERVAL_SECONDS", 600.0)
 
     async def play() -> None:
         async with (
-            sandbox(tmp_path, story=story(1)) as life,
-            bots(life, tmp_path, "a", "b", "c") as group,
-            serving(life, group.up) as ecos,
+            open_live_sandbox(tmp_path, story=build_story_yaml(1)) as life,
+            open_bot_group(life, tmp_path, "a", "b", "c") as group,
+            open_session_harness(life, group.up) as ecos,
         ):
 
             async def waiting(who: str, at: str) -> "asyncio.Task[Any]":
@@ -36,7 +36,7 @@ def test_calls_that_wait_at_followers_are_woken_also_after_a_change_of_leader(
                 assert not call.done()
                 return call
 
-            leader = await group.leader()
+            leader = await group.wait_for_leader()
             first, second = sorted(group.up.keys() - {leader})
             await ecos.call("work.claim", item="WAZAA#29")
             token = (await ecos.call("work.claim", "ada", leader, item=WORK))["token"]
@@ -49,7 +49,7 @@ def test_calls_that_wait_at_followers_are_woken_also_after_a_change_of_leader(
             bob = await waiting("bob", first)
             await group.stop(leader, kill=True)
             group.deliver_to(second)
-            await group.leader()
+            await group.wait_for_leader()
             life.world.act(acts.Comment("anna", WAZAA, 100, "The first"), wall_clock())
             life.box.touched()
 

@@ -1,4 +1,4 @@
-"""``ecos group`` on the terminal: what it makes, and what it says to wrong input."""
+"""Tests the ``ecos group`` commands: which files they create, and how they report invalid input."""
 
 import asyncio
 import json
@@ -12,8 +12,8 @@ from bot.cli.main import main
 from bot.cluster.group.ownership import ensure_ledger_owner
 from bot.config.group import read_group_file
 from bot.errors import Misconfigured
-from tests.cli.living import environment, sandbox
-from tests.cluster.group.bots import bots, free_address
+from tests.cli.living import build_bot_environment, open_live_sandbox
+from tests.cluster.group.bots import find_free_address, open_bot_group
 from tests.end_to_end.process import ecos
 
 Captured = pytest.CaptureFixture[str]
@@ -29,13 +29,13 @@ def init(words: str) -> int:
     return main(["group", "init", *words.split()], {})
 
 
-def test_init_makes_private_files_and_says_how_to_go_on(capsys: Captured) -> None:
+def test_group_init_creates_private_files_and_prints_next_steps(capsys: Captured) -> None:
     assert init("No=[::1]:7001 12=localhost:7002,WAZAA") == 0
     said = capsys.readouterr().out
     assert "begins empty" in said
     assert "2 members tolerate no failure" in said
     assert "ecos serve --group ecos-group/no.yml" in said
-    assert [one.stat().st_mode & 0o777 for one in Path("ecos-group").iterdir()] == [0o600] * 6
+    assert [file.stat().st_mode & 0o777 for file in Path("ecos-group").iterdir()] == [0o600] * 6
     assert read_group_file(Path("ecos-group/no.yml")).listen == ("::1", 7001)
 
 
@@ -55,7 +55,9 @@ def test_init_makes_private_files_and_says_how_to_go_on(capsys: Captured) -> Non
         ("a=h:1 --etcd nowhere", "--etcd"),
     ],
 )
-def test_wrong_members_change_nothing(words: str, sentence: str, capsys: Captured) -> None:
+def test_group_init_rejects_invalid_members_and_creates_no_files(
+    words: str, sentence: str, capsys: Captured
+) -> None:
     assert init(words) in (1, 2)
     assert sentence in capsys.readouterr().err
     assert not [*Path().iterdir()]
@@ -69,7 +71,9 @@ def test_wrong_members_change_nothing(words: str, sentence: str, capsys: Capture
         ("--folder new --from .ecos/ledger.sqlite", "has a ledger"),
     ],
 )
-def test_a_second_init_replaces_nothing(more: str, sentence: str, capsys: Captured) -> None:
+def test_second_group_init_fails_without_overwriting_files(
+    more: str, sentence: str, capsys: Captured
+) -> None:
     init(TWO)
     before = Path("ecos-group/a.pem").read_bytes()
     assert init(f"{TWO} {more}") == 2
@@ -86,16 +90,18 @@ def test_a_second_init_replaces_nothing(more: str, sentence: str, capsys: Captur
         ("c.yml", "cannot read"),
     ],
 )
-def test_serve_refuses_the_wrong_file(file: str, sentence: str, capsys: Captured) -> None:
+def test_serve_rejects_a_group_file_that_is_not_the_members_own(
+    file: str, sentence: str, capsys: Captured
+) -> None:
     init(TWO)
-    settings = environment(Path(".ecos"), f"http://{free_address()}")
+    settings = build_bot_environment(Path(".ecos"), f"http://{find_free_address()}")
     assert main(["serve", "--group", f"ecos-group/{file}"], settings) == 2
     said = capsys.readouterr().err
     assert sentence in said
     assert "PRIVATE" not in said
 
 
-def test_a_member_without_the_log_makes_no_backup(capsys: Captured) -> None:
+def test_backup_fails_on_a_member_that_has_not_received_the_log(capsys: Captured) -> None:
     with closing(open_ledger(Path("ledger.sqlite"))) as ledger:
         ensure_ledger_owner(ledger, "group-1", "b", ledger.path)
     assert main(["backup", "copy"], {"ECOS_DATA_DIR": "."}) == 1
@@ -103,7 +109,7 @@ def test_a_member_without_the_log_makes_no_backup(capsys: Captured) -> None:
     assert not Path("copy").exists()
 
 
-def test_a_mistake_in_the_file_has_its_line() -> None:
+def test_group_file_error_includes_the_line_number() -> None:
     init(TWO)
     file = Path("ecos-group/a.yml")
     file.write_text(file.read_text().replace(":7001", ""))
@@ -112,9 +118,12 @@ def test_a_mistake_in_the_file_has_its_line() -> None:
 
 
 @pytest.mark.long
-def test_status_and_doctor_name_who_is_down(tmp_path: Path) -> None:
+def test_status_and_doctor_report_a_stopped_member(tmp_path: Path) -> None:
     async def story() -> None:
-        async with sandbox(tmp_path) as life, bots(life, tmp_path, "a", "b", "c") as group:
+        async with (
+            open_live_sandbox(tmp_path) as life,
+            open_bot_group(life, tmp_path, "a", "b", "c") as group,
+        ):
             at_b = group.environment("b")
             code, out, _ = await ecos(at_b, "group", "status", "--json")
             assert (code, json.loads(out)["spare"]) == (0, 1)
@@ -125,19 +134,22 @@ def test_status_and_doctor_name_who_is_down(tmp_path: Path) -> None:
             assert "2 of 3 members" in (await ecos(at_b, "status"))[1]
             assert "group, c" in (await ecos(at_b, "doctor"))[1]
             assert "the members are a, b, c" in (await ecos(at_b, "group", "remove", "x"))[2]
-            assert "--folder" in (await ecos(at_b, "group", "add", f"d={free_address()}"))[2]
+            assert "--folder" in (await ecos(at_b, "group", "add", f"d={find_free_address()}"))[2]
 
     asyncio.run(story())
 
 
 @pytest.mark.long
-def test_the_policy_of_the_majority_is_in_force(tmp_path: Path) -> None:
+def test_group_uses_the_majority_policy_and_status_flags_differing_members(tmp_path: Path) -> None:
     old, new = tmp_path / "old.yml", tmp_path / "new.yml"
     old.write_text("owners: [gerivdb]\n")
     new.write_text("owners: [gerivdb, other]\n")
 
     async def story() -> None:
-        async with sandbox(tmp_path) as life, bots(life, tmp_path, "a", "b", "c") as group:
+        async with (
+            open_live_sandbox(tmp_path) as life,
+            open_bot_group(life, tmp_path, "a", "b", "c") as group,
+        ):
             for name, file, owners in (
                 ("a", old, 1),
                 ("b", new, 1),
@@ -147,7 +159,7 @@ def test_the_policy_of_the_majority_is_in_force(tmp_path: Path) -> None:
             ):
                 await group.stop(name)
                 run = await group.start(name, ECOS_ECOSYSTEM=str(file))
-                await group.healthy()
+                await group.wait_until_healthy()
                 await group.until(lambda run=run, n=owners: len(run.bot.state.policy.owners) == n)  # type: ignore[misc]
                 await group.settled()
                 assert len(run.bot.state.policy.owners) == owners

@@ -1,4 +1,4 @@
-"""Four whole replicas and an executor in this process, over TLS, with one sandbox."""
+"""Runs a PBFT group of four complete replicas and an executor in this process, over TLS, with one GitHub sandbox."""
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
@@ -18,34 +18,44 @@ from bot.log.outcome import Disputed
 from bot.record.entry import Proposal
 from bot.record.group import Seat
 from bot.running import Running, run_replica
-from tests.cli.living import Life, is_quiet, sandbox
-from tests.cluster.group.bots import QUICK, free_address, wait_for
-from tests.cluster.pbft_group import CALM, NEVER
+from tests.cli.living import LiveSandbox, is_bot_idle, open_live_sandbox
+from tests.cluster.group.bots import GROUP_TEST_TIMEOUTS, find_free_address, wait_while_members_run
+from tests.cluster.pbft_group import NEVER, PACE_WITHOUT_TIMEOUTS
 
 NAMES = ("executor", "a", "b", "c", "d")
 TIMES = PbftTimeouts(
-    listed=NEVER, poll=0.01, check=NEVER, sweep=NEVER, overdue=NEVER, pace=replace(CALM, tick=0.05)
+    listed=NEVER,
+    poll=0.01,
+    check=NEVER,
+    sweep=NEVER,
+    overdue=NEVER,
+    pace=replace(PACE_WITHOUT_TIMEOUTS, tick=0.05),
 )
-"""Nothing happens because time has passed."""
+"""Timing settings under which no timeout or periodic check ever fires."""
 
 
 @dataclass
-class Parties:
-    life: Life
+class PbftBotGroup:
+    """Starts, kills and waits for the bots of a PBFT group. Index it with a member's name to get that member's bot."""
+
+    life: LiveSandbox
     folder: Path
     timeouts: Timeouts
     up: dict[str, Running] = field(default_factory=dict)
+    """The members that are running, by name."""
     _stacks: dict[str, AsyncExitStack] = field(default_factory=dict)
 
     def __getitem__(self, name: str) -> Bot:
         return self.up[name].bot
 
     def service(self, name: str) -> PbftService:
+        """Return the PBFT service of the member ``name``."""
         service = self[name].pbft
         assert service is not None
         return service
 
     async def start(self, name: str, adapters: Adapters | None = None) -> None:
+        """Start the member ``name``. Only the executor gets the App's private key."""
         file = read_member_file(self.folder / f"{name}.yml")
         assert isinstance(file, PbftFile)
         own = {"ECOS_DATA_DIR": str(self.folder / name)}
@@ -62,22 +72,29 @@ class Parties:
         await asyncio.gather(*(self._stacks.pop(name).aclose() for name in names))
 
     def deliver_to(self, name: str) -> None:
+        """Make the sandbox send its webhooks to the member ``name``."""
         self.life.box.webhook_url = f"{self.up[name].url}/webhooks"
 
-    async def until(self, holds: Callable[[], object]) -> None:
-        await wait_for(holds, self.up)
+    async def until(self, condition: Callable[[], object]) -> None:
+        """Wait until ``condition`` is true. If a member ends in the meantime, raise its error."""
+        await wait_while_members_run(condition, self.up)
 
     async def settled(self, replies: int = 0) -> None:
-        """Wait for so many ``replies``, and until all have the same entries and nothing is under way."""
+        """Wait until there are at least ``replies`` replies, all members have the same entries, and no work
+        is in progress.
+        """
 
-        def quiet() -> bool:
+        def is_settled() -> bool:
             same = len({run.bot.state.applied for run in self.up.values()}) == 1
-            return same and is_quiet(self.life, self.up["executor"])
+            return same and is_bot_idle(self.life, self.up["executor"])
 
-        await self.until(lambda: len(self.life.comments()) >= replies and quiet())
+        await self.until(lambda: len(self.life.comments()) >= replies and is_settled())
 
-    async def refusal(self, name: str, batch: Sequence[Proposal]) -> str | None:
-        """What the group says if ``name`` proposes ``batch``, past the checks of its own ecos."""
+    async def propose_and_get_refusal(self, name: str, batch: Sequence[Proposal]) -> str | None:
+        """Make the member ``name`` propose ``batch``, and return why the group refuses it, or None if it is accepted.
+
+        The batch bypasses the checks of the proposing member's own bot.
+        """
         try:
             await self.service(name).engine.append(batch)
         except Disputed as dispute:
@@ -86,13 +103,18 @@ class Parties:
 
 
 @asynccontextmanager
-async def parties(folder: Path, times: PbftTimeouts = TIMES) -> AsyncIterator[Parties]:
-    """From when the executor has read the sandbox. ``a`` is the primary, and webhooks go to ``d``."""
+async def open_pbft_bot_group(
+    folder: Path, times: PbftTimeouts = TIMES
+) -> AsyncIterator[PbftBotGroup]:
+    """Start the group, and yield it once the executor has read the sandbox.
+
+    The member ``a`` is the primary, and webhooks go to the member ``d``.
+    """
     write_member_files(
-        GroupFolder(folder), [Seat(name, free_address(), "") for name in NAMES], Head()
+        GroupFolder(folder), [Seat(name, find_free_address(), "") for name in NAMES], Head()
     )
-    async with sandbox(folder) as life:
-        group = Parties(life, folder, replace(QUICK, pbft=times))
+    async with open_live_sandbox(folder) as life:
+        group = PbftBotGroup(life, folder, replace(GROUP_TEST_TIMEOUTS, pbft=times))
         try:
             for name in NAMES:
                 await group.start(name)

@@ -1,4 +1,7 @@
-"""GitHub sorts its list by the start of each delivery, but shows one only once it is answered."""
+"""Tests the reading of GitHub's list of webhook deliveries.
+
+GitHub sorts the list by the start of each delivery, but shows a delivery only once it has been answered.
+"""
 
 from dataclasses import dataclass, field
 
@@ -11,7 +14,7 @@ pytestmark = pytest.mark.anyio
 
 
 @dataclass
-class Listing:
+class FakeDeliveryList:
     answered: set[int]
     requests: int = 0
     appeared: list[int] = field(default_factory=list)
@@ -19,17 +22,19 @@ class Listing:
     async def send(self, call: Call) -> Outcome:
         self.requests += 1
         below = int(dict(call.query).get("cursor", 10**9))
-        ids = sorted((one for one in self.answered if one < below), reverse=True)
+        ids = sorted(
+            (delivery_id for delivery_id in self.answered if delivery_id < below), reverse=True
+        )
         page = [
             {
-                "id": one,
-                "guid": f"guid-{one}",
+                "id": delivery_id,
+                "guid": f"guid-{delivery_id}",
                 "delivered_at": "2025-03-02T09:00:00Z",
                 "event": "issues",
                 "action": "opened",
                 "status_code": 202,
             }
-            for one in ids[:100]
+            for delivery_id in ids[:100]
         ]
         if len(ids) <= 100:
             return GitHubAnswer(200, body=page)
@@ -40,8 +45,8 @@ class Listing:
         return DeliveryCache(self, lambda attempt: self.appeared.append(attempt.id), listed)
 
 
-async def test_a_delivery_that_is_answered_after_250_later_ones_is_found() -> None:
-    github = Listing(set(range(1, 301)) - {50})
+async def test_webhook_delivery_listed_late_behind_250_newer_deliveries_is_found() -> None:
+    github = FakeDeliveryList(set(range(1, 301)) - {50})
     deliveries = github.reader(listed=3_600)
     for _ in range(3):
         await deliveries._refresh_list()
@@ -52,8 +57,8 @@ async def test_a_delivery_that_is_answered_after_250_later_ones_is_found() -> No
     assert github.appeared == [*range(1, 50), *range(51, 301), 50]
 
 
-async def test_pages_in_which_nothing_can_appear_any_more_are_not_read() -> None:
-    github = Listing(set(range(1, 301)))
+async def test_delivery_pages_too_old_to_gain_entries_are_not_fetched_again() -> None:
+    github = FakeDeliveryList(set(range(1, 301)))
     deliveries = github.reader(listed=0)
     for _ in range(2):
         await deliveries._refresh_list()

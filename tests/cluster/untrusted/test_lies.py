@@ -1,4 +1,4 @@
-"""What a replica with the webhook secret, a signing key and a token cannot get done."""
+"""Tests what a malicious replica cannot achieve, although it has the webhook secret, a signing key and a token."""
 
 import asyncio
 import hmac
@@ -28,19 +28,21 @@ from bot.record.text import make_salted_text
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, InstallationId, Instant, RepoName, Term
 from tests.cli.living import WAZAA
-from tests.cluster.untrusted.parties import TIMES, Parties, parties
+from tests.cluster.untrusted.parties import TIMES, PbftBotGroup, open_pbft_bot_group
 from tests.lab.sandbox.client import APP_ID, SECRET
 
 pytestmark = pytest.mark.anyio
 LINK = "/ecos link FLUENCE#20"
 
 
-def all_wait_for(group: Parties, causes: int) -> bool:
-    return all(len(one.bot.state.waiting) == causes for one in group.up.values())
+def all_have_pending_causes(group: PbftBotGroup, causes: int) -> bool:
+    return all(len(member.bot.state.waiting) == causes for member in group.up.values())
 
 
-async def post(group: Parties, delivery: str, body: bytes, to: str = "c") -> int:
-    """To an honest member, with a valid signature."""
+async def post_signed_webhook(
+    group: PbftBotGroup, delivery: str, body: bytes, to: str = "c"
+) -> int:
+    """Post a webhook with a valid signature to an honest member, and return the status code."""
     signature = "sha256=" + hmac.new(SECRET.encode(), body, "sha256").hexdigest()
     headers = {"x-github-event": "issue_comment", "x-github-delivery": delivery}
     async with httpx.AsyncClient(trust_env=False) as client:
@@ -51,14 +53,16 @@ async def post(group: Parties, delivery: str, body: bytes, to: str = "c") -> int
     return answer.status_code
 
 
-async def decision(group: Parties, cause: str, *, rights: str | None = None) -> Proposal:
-    """As replica ``b`` makes it, if GitHub tells it that everybody has ``rights``."""
+async def compute_decision(
+    group: PbftBotGroup, cause: str, *, rights: str | None = None
+) -> Proposal:
+    """Return the decision that replica ``b`` makes for ``cause`` if GitHub tells it that every user has ``rights``."""
 
     async def send(calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
-        outcomes = [await group["b"].github.send(one) for one in calls]
-        for one in outcomes:
-            if rights and isinstance(one, GitHubAnswer) and "permission" in one.body:
-                one.body.update(permission=rights, role_name=rights)
+        outcomes = [await group["b"].github.send(outcome) for outcome in calls]
+        for call in outcomes:
+            if rights and isinstance(call, GitHubAnswer) and "permission" in call.body:
+                call.body.update(permission=rights, role_name=rights)
         return tuple(outcomes)
 
     made = (
@@ -75,8 +79,8 @@ def with_changes(proposal: Proposal, **changes: object) -> Proposal:
     return replace(proposal, payload=codec.to_bytes(replace(decided, **changes)))  # type: ignore[arg-type]
 
 
-async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) -> None:
-    async with parties(tmp_path, changed(TIMES, listed=0.05)) as group:
+async def test_validly_signed_webhook_is_refused_if_invented_or_altered(tmp_path: Path) -> None:
+    async with open_pbft_bot_group(tmp_path, changed(TIMES, listed=0.05)) as group:
         life, review = group.life, group.service("b")._reviewer
         life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = life.world.due_webhooks(wall_clock())
@@ -91,7 +95,7 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
             ),
             1,
         ):
-            assert await post(group, delivery, body) == 202
+            assert await post_signed_webhook(group, delivery, body) == 202
             await group.until(lambda: not group.service("c").engine.get_status().waiting)
             assert not group["c"].replica.has_received(
                 make_webhook_cause(APP_ID, DeliveryId(delivery))
@@ -104,14 +108,16 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
         await group.until(lambda: "refused 2 requests" in status().members[3].note)
         # A replica whose refusal was not needed may finish the first check after the second.
         assert status().members[3].note.endswith((NOT_SENT_REFUSAL, ALTERED_REFUSAL))
-        await post(group, hook.guid, hook.body)
+        await post_signed_webhook(group, hook.guid, hook.body)
         await group.settled(replies=1)
         assert "/ecos link" in life.comments()[0]
 
 
 @pytest.mark.long
-async def test_forged_webhooks_that_wait_for_github_hold_up_no_command(tmp_path: Path) -> None:
-    async with parties(tmp_path) as group:
+async def test_forged_webhooks_awaiting_verification_do_not_block_real_commands(
+    tmp_path: Path,
+) -> None:
+    async with open_pbft_bot_group(tmp_path) as group:
         engine = group.service("d").engine
         forged = codec.encode(Received(OperatorSpoke("root", ("help",))), "")
         waiting = [
@@ -123,19 +129,22 @@ async def test_forged_webhooks_that_wait_for_github_hold_up_no_command(tmp_path:
         group.life.say("anna", "/ecos help")
         await group.settled(replies=1)
 
-        assert all(one.cancel() for one in waiting)
+        assert all(task.cancel() for task in waiting)
 
 
 @pytest.mark.long
-async def test_forgeries_at_the_executor_do_not_keep_it_from_fetching_a_dropped_webhook(
+async def test_executor_flooded_with_forged_webhooks_still_fetches_a_dropped_webhook(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async with parties(tmp_path, changed(TIMES, sweep=0.05)) as group:
+    async with open_pbft_bot_group(tmp_path, changed(TIMES, sweep=0.05)) as group:
         monkeypatch.setattr("bot.cluster.untrusted.intake.MAX_PENDING_WEBHOOKS", 3)
         world = group.life.world
         world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = world.due_webhooks(wall_clock())
-        answers = [await post(group, f"invented-{nth}", hook.body, "executor") for nth in range(4)]
+        answers = [
+            await post_signed_webhook(group, f"invented-{nth}", hook.body, "executor")
+            for nth in range(4)
+        ]
         assert answers == [202, 202, 202, 503]
 
         world.delivered(hook, 204, wall_clock())
@@ -144,14 +153,19 @@ async def test_forgeries_at_the_executor_do_not_keep_it_from_fetching_a_dropped_
         assert "/ecos link" in group.life.comments()[0]
 
 
-async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path) -> None:
-    async with parties(tmp_path) as group:
+async def test_decision_is_accepted_only_if_other_replicas_compute_the_same_decision(
+    tmp_path: Path,
+) -> None:
+    async with open_pbft_bot_group(tmp_path) as group:
         group["a"].shell.step_down()
         for nth, (by, words) in enumerate((("rita", LINK), ("anna", "/ecos help")), 1):
             group.life.say(by, words)
-            await group.until(partial(all_wait_for, group, nth))
+            await group.until(partial(all_have_pending_causes, group, nth))
         first, second = group["b"].replica.inbounds
-        true, invented = await decision(group, first), await decision(group, first, rights="admin")
+        true, invented = (
+            await compute_decision(group, first),
+            await compute_decision(group, first, rights="admin"),
+        )
         observed = codec.from_bytes(true.kind, true.payload).observed
         lies = {
             "a right that GitHub does not show": (invented, DIFFERENT),
@@ -167,37 +181,39 @@ async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path)
                 with_changes(true, observed=replace(observed, at=Instant(1))),
                 "its time",
             ),
-            "out of turn": (await decision(group, second), "an earlier event"),
+            "out of turn": (await compute_decision(group, second), "an earlier event"),
         }
 
-        said = {name: await group.refusal("a", [lie]) for name, (lie, _) in lies.items()}
+        said = {
+            name: await group.propose_and_get_refusal("a", [lie]) for name, (lie, _) in lies.items()
+        }
 
         assert {
             name: (said[name] or "accepted")[: len(why)] for name, (_, why) in lies.items()
         } == {name: why for name, (_, why) in lies.items()}
-        assert await group.refusal("a", [true]) is None
-        await group.until(partial(all_wait_for, group, 1))
-        assert await group.refusal("a", [true]) == OUTDATED
+        assert await group.propose_and_get_refusal("a", [true]) is None
+        await group.until(partial(all_have_pending_causes, group, 1))
+        assert await group.propose_and_get_refusal("a", [true]) == OUTDATED
         assert not group["executor"].state.links
 
 
 @pytest.mark.long
-async def test_a_cause_that_is_decided_during_the_check_gets_no_second_decision(
+async def test_decision_is_refused_as_outdated_if_its_event_is_decided_during_verification(
     tmp_path: Path,
 ) -> None:
-    async with parties(tmp_path) as group:
+    async with open_pbft_bot_group(tmp_path) as group:
         group["a"].shell.step_down()
         group.life.say("anna", LINK)
-        await group.until(partial(all_wait_for, group, 1))
+        await group.until(partial(all_have_pending_causes, group, 1))
         (cause,) = group["b"].replica.inbounds
-        true = await decision(group, cause)
+        true = await compute_decision(group, cause)
 
         class Overtaken(DecisionVerifier):
             async def _decide_again(
                 self, cause: str, proposal: Proposal, decided_at: Instant
             ) -> Proposal:
-                assert await group.refusal("a", [true]) is None
-                await group.until(partial(all_wait_for, group, 0))
+                assert await group.propose_and_get_refusal("a", [true]) is None
+                await group.until(partial(all_have_pending_causes, group, 0))
                 return proposal
 
         real = group["b"].replica.build_recheck(lambda _: asyncio.sleep(0, ()))
@@ -210,39 +226,58 @@ async def test_a_cause_that_is_decided_during_the_check_gets_no_second_decision(
 
 
 @pytest.mark.long
-async def test_what_a_survey_has_found_is_decided_before_later_commands(tmp_path: Path) -> None:
-    async with parties(tmp_path) as group:
+async def test_installation_survey_must_be_decided_before_later_commands(tmp_path: Path) -> None:
+    async with open_pbft_bot_group(tmp_path) as group:
         life, inbounds = group.life, group["b"].replica.inbounds
         group["a"].shell.step_down()
         life.world.act(acts.RenameAccount("anna", "gerivdb", "geri"), wall_clock())
         life.box.touched()
-        await group.until(partial(all_wait_for, group, 2))
+        await group.until(partial(all_have_pending_causes, group, 2))
         comment = acts.Comment("anna", RepoName("geri", "WAZAA"), 29, LINK)
         life.world.act(comment, wall_clock())
         life.box.touched()
-        await group.until(partial(all_wait_for, group, 3))
+        await group.until(partial(all_have_pending_causes, group, 3))
         rename, survey, command = inbounds
-        assert await group.refusal("a", [await decision(group, rename)]) is None
-        await group.until(partial(all_wait_for, group, 2))
+        assert (
+            await group.propose_and_get_refusal("a", [await compute_decision(group, rename)])
+            is None
+        )
+        await group.until(partial(all_have_pending_causes, group, 2))
 
-        assert await group.refusal("a", [await decision(group, command)]) == OUTDATED
+        assert (
+            await group.propose_and_get_refusal("a", [await compute_decision(group, command)])
+            == OUTDATED
+        )
 
-        assert await group.refusal("a", [await decision(group, survey)]) is None
-        await group.until(partial(all_wait_for, group, 1))
-        assert await group.refusal("a", [await decision(group, command)]) is None
+        assert (
+            await group.propose_and_get_refusal("a", [await compute_decision(group, survey)])
+            is None
+        )
+        await group.until(partial(all_have_pending_causes, group, 1))
+        assert (
+            await group.propose_and_get_refusal("a", [await compute_decision(group, command)])
+            is None
+        )
 
 
-async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) -> None:
-    async with parties(tmp_path) as group:
+async def test_untrusted_replica_cannot_append_executor_entries_or_write_to_github(
+    tmp_path: Path,
+) -> None:
+    async with open_pbft_bot_group(tmp_path) as group:
         head, (home,) = group["executor"].ledger.get_head(), group["b"].state.installations
         for payload in (
             Received(OperatorSpoke("root", ("adopt",))),
             TokenChanged("0" * 64, Grant("liar", everything=True)),
             Erased((), "to hide it"),
         ):
-            assert await group.refusal("b", [codec.encode(payload, "key")]) == EXECUTOR_ONLY_REFUSAL
+            assert (
+                await group.propose_and_get_refusal("b", [codec.encode(payload, "key")])
+                == EXECUTOR_ONLY_REFUSAL
+            )
         for garbage in (b"{", b"{}", b"[]", b'{"version":0,}', b"[" * 100_000):
-            refusal = await group.refusal("b", [Proposal("decided", "key", garbage, term=Term(0))])
+            refusal = await group.propose_and_get_refusal(
+                "b", [Proposal("decided", "key", garbage, term=Term(0))]
+            )
             assert "cannot read it" in str(refusal)
         with pytest.raises(Refused, match="run this at the executor"):
             await group["b"].calls.ports.log.append([codec.encode(Erased((), "asked"), "key")])
@@ -265,8 +300,8 @@ async def test_a_replica_proposes_nothing_else_and_cannot_write(tmp_path: Path) 
             send(Call(None, "GET", f"/app/installations/{home + 1}")),
         )
 
-        answers = [one for one in outcomes if isinstance(one, GitHubAnswer)]
-        assert [one.status for one in answers] == [200, 403, 201, 403, 403, 403]
+        answers = [outcome for outcome in outcomes if isinstance(outcome, GitHubAnswer)]
+        assert [answer.status for answer in answers] == [200, 403, 201, 403, 403, 403]
         assert set(answers[2].body["permissions"].values()) == {"read"}
         assert isinstance(await send(Call(InstallationId(home + 1), "GET", issue)), NoToken)
         async with httpx.AsyncClient(trust_env=False) as client:

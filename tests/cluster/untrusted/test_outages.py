@@ -1,4 +1,6 @@
-"""An honest group while GitHub refuses something. It ends as a single bot does."""
+"""Tests an honest PBFT group while GitHub refuses some requests. The group must reach the same result as a
+single bot.
+"""
 
 import asyncio
 from dataclasses import dataclass, replace
@@ -16,15 +18,15 @@ from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, Instant
 from tests.cluster.pbft_group import NEVER
-from tests.cluster.untrusted.parties import NAMES, TIMES, parties
+from tests.cluster.untrusted.parties import NAMES, TIMES, open_pbft_bot_group
 
 pytestmark = pytest.mark.anyio
 RESTARTING = replace(TIMES, pace=PbftRunnerSettings(timeout=NEVER))
-"""With the usual view changes, for a batch that a restart interrupts."""
+"""Timing with the usual view changes, which are needed when a restart interrupts a batch."""
 
 
 @dataclass
-class NoRights:
+class FailingPermissionLookups:
     real: GitHub
 
     async def send(self, call: Call) -> Outcome:
@@ -34,10 +36,14 @@ class NoRights:
 
 
 @pytest.mark.long
-async def test_a_cause_is_parked_after_a_day_whoever_was_the_primary(tmp_path: Path) -> None:
+async def test_event_failing_for_a_day_is_parked_even_after_all_replicas_restart(
+    tmp_path: Path,
+) -> None:
     passed = [0]
-    adapters = Adapters(lambda: Instant(wall_clock() + passed[0]), github=NoRights, steady=None)
-    async with parties(tmp_path, RESTARTING) as group:
+    adapters = Adapters(
+        lambda: Instant(wall_clock() + passed[0]), github=FailingPermissionLookups, steady=None
+    )
+    async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         loop = replace(group.timeouts.loop, first_retry=Duration(10), longest_retry=Duration(10))
         group.timeouts = replace(group.timeouts, loop=loop)
         await group.kill("a", "b", "c", "d")
@@ -59,8 +65,8 @@ async def test_a_cause_is_parked_after_a_day_whoever_was_the_primary(tmp_path: P
 
 
 @pytest.mark.long
-async def test_replicas_that_never_asked_github_agree_to_an_uninstall(tmp_path: Path) -> None:
-    async with parties(tmp_path, RESTARTING) as group:
+async def test_freshly_restarted_replicas_accept_an_app_uninstall(tmp_path: Path) -> None:
+    async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         for name in "bcd":
             await group.kill(name)
             await group.start(name)
@@ -75,11 +81,11 @@ async def test_replicas_that_never_asked_github_agree_to_an_uninstall(tmp_path: 
 
 
 @pytest.mark.long
-async def test_missed_webhooks_beyond_the_executors_list_are_read_and_checked(
+async def test_missed_commands_beyond_the_delivery_page_limit_are_answered_without_redelivery(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(deliveries, "MAX_PAGES_PER_REFRESH", 0)
-    async with parties(tmp_path, RESTARTING) as group:
+    async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         await group.kill("executor")
         group.life.box.webhook_url = None
         for _ in range(8):
@@ -91,19 +97,19 @@ async def test_missed_webhooks_beyond_the_executors_list_are_read_and_checked(
         await group.until(lambda: len(group.life.comments()) == 8)
 
         sent = group.life.world.store.deliveries.values()
-        commands = [one for one in sent if b'"body":"/ecos help"' in one.body]
-        assert [len(one.attempts) for one in commands] == [1] * 8, "none was sent again"
+        commands = [delivery for delivery in sent if b'"body":"/ecos help"' in delivery.body]
+        assert [len(delivery.attempts) for delivery in commands] == [1] * 8, "none was sent again"
 
 
 @pytest.mark.long
-async def test_replicas_get_tokens_of_an_installation_that_lacks_a_permission(
+async def test_replica_gets_a_read_token_even_if_the_installation_lacks_a_permission(
     tmp_path: Path,
 ) -> None:
-    async with parties(tmp_path, RESTARTING) as group:
+    async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         world, (home,) = group.life.world, group["b"].state.installations
         held = {
-            name: one
-            for name, one in world.store.app.permissions.items()
+            name: level
+            for name, level in world.store.app.permissions.items()
             if name != "pull_requests"
         }
         world.store = replace(world.store, app=replace(world.store.app, permissions=held))
@@ -117,13 +123,13 @@ async def test_replicas_get_tokens_of_an_installation_that_lacks_a_permission(
 
 
 @pytest.mark.long
-async def test_the_status_names_a_replica_that_cannot_check_and_a_missing_quorum(
+async def test_status_reports_a_replica_failing_verification_and_a_lost_quorum(
     tmp_path: Path,
 ) -> None:
-    async with parties(tmp_path, RESTARTING) as group:
+    async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         executor = group.service("executor")
         await group.kill("c")
-        await group.start("c", Adapters(github=NoRights))
+        await group.start("c", Adapters(github=FailingPermissionLookups))
         await group.kill("b")  # so that c must take part
 
         group.life.say("anna", "/ecos help")

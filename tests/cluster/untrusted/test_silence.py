@@ -1,4 +1,4 @@
-"""Members that keep silent, by intention or because they crash. Each command is still answered once."""
+"""Tests that each command is answered exactly once when members stay silent, on purpose or because they crash."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -13,13 +13,13 @@ from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
 from tests.cli.living import WAZAA
-from tests.cluster.untrusted.parties import TIMES, parties
+from tests.cluster.untrusted.parties import TIMES, open_pbft_bot_group
 
 pytestmark = pytest.mark.anyio
 
 
 @dataclass
-class Watched:
+class CommentWatchingGitHub:
     real: GitHub
     commented: Callable[[], None]
 
@@ -31,10 +31,10 @@ class Watched:
 
 
 @pytest.mark.long
-async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(
+async def test_command_is_answered_once_despite_dropped_webhook_and_stalling_primary(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async with parties(tmp_path, replace(TIMES, sweep=0.05, overdue=0.3)) as group:
+    async with open_pbft_bot_group(tmp_path, replace(TIMES, sweep=0.05, overdue=0.3)) as group:
         world, liar = group.life.world, group["a"].shell
         liar.step_down()
         monkeypatch.setattr(liar, "lead", lambda *_: None)
@@ -49,8 +49,10 @@ async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(
 
 
 @pytest.mark.long
-async def test_an_executor_that_dies_after_a_write_does_not_repeat_it(tmp_path: Path) -> None:
-    async with parties(tmp_path, replace(TIMES, sweep=0.05)) as group:
+async def test_executor_crash_after_posting_a_comment_does_not_duplicate_the_comment(
+    tmp_path: Path,
+) -> None:
+    async with open_pbft_bot_group(tmp_path, replace(TIMES, sweep=0.05)) as group:
         quick = WriteTimeouts(Duration(0), Duration(0))
         group.timeouts = replace(group.timeouts, loop=replace(group.timeouts.loop, timeouts=quick))
         died = []
@@ -60,7 +62,9 @@ async def test_an_executor_that_dies_after_a_write_does_not_repeat_it(tmp_path: 
             died[0].kill()
 
         await group.kill("executor")
-        await group.start("executor", Adapters(github=lambda real: Watched(real, die)))
+        await group.start(
+            "executor", Adapters(github=lambda real: CommentWatchingGitHub(real, die))
+        )
         group.life.say("anna", "/ecos help")
         await group.until(lambda: died)
         group.up["executor"] = died[0]

@@ -1,4 +1,4 @@
-"""What the client does after each kind of error and of incomplete answer, with a clock that only sleeping moves."""
+"""How the model client handles each kind of error and of incomplete answer. The fake clock advances only on sleep."""
 
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -12,7 +12,7 @@ from bot.crews.run_budget import RunBudget
 from bot.crews.settings import DEFAULT_SPLIT_BUDGET, ModelSettings
 from bot.crews.tape import ModelAnswer
 from bot.record.draft import ModelUsage
-from tests.crews.roadmap import AMPLE
+from tests.crews.roadmap import AMPLE_ALLOWANCE
 
 QUESTION = ModelQuestion([{"role": "user", "content": "word " * 900}], schema={"name": "Answer"})
 """About 1,500 tokens."""
@@ -31,7 +31,7 @@ class HttpError(Exception):
 class Server:
     replies: list[ModelAnswer | Exception]
     model: ModelSettings = ModelSettings("openai/x")
-    allowance: ModelUsage = AMPLE
+    allowance: ModelUsage = AMPLE_ALLOWANCE
     requests: list[Request] = field(default_factory=list)
     slept: list[float] = field(default_factory=list)
 
@@ -42,7 +42,7 @@ class Server:
         )
 
     def answer(self, question: ModelQuestion = QUESTION) -> str:
-        """The answer, or why there is none."""
+        """Return the client's answer to ``question``, or the failure message if it gets none."""
         try:
             return self.client.get_answer(question, self._reply).text
         except Unanswered:
@@ -70,7 +70,9 @@ class Server:
         ({"Retry-After": "nan"}, 0.5),
     ],
 )
-def test_retry_after_is_obeyed_and_counts_as_time(headers: dict[str, str], seconds: float) -> None:
+def test_retry_after_header_is_obeyed_and_charged_to_the_time_budget(
+    headers: dict[str, str], seconds: float
+) -> None:
     server = Server([HttpError(429, headers=headers), DONE])
 
     assert server.answer() == "done"
@@ -78,27 +80,27 @@ def test_retry_after_is_obeyed_and_counts_as_time(headers: dict[str, str], secon
     assert server.client.take_step_cost().millis == 1000 * seconds
 
 
-def test_a_wait_beyond_the_budget_ends_the_run_at_once() -> None:
+def test_retry_after_longer_than_the_time_budget_fails_without_waiting() -> None:
     server = Server([HttpError(429, headers={"Retry-After": "3600"})])
 
     assert server.answer() == "the provider asks to wait 3600 s, and the budget has 300 s left"
     assert server.slept == []
 
 
-def test_a_call_gets_no_more_time_than_the_budget_has() -> None:
-    server = Server([DONE], allowance=replace(AMPLE, millis=7_000))
+def test_model_call_timeout_is_capped_by_the_remaining_time_budget() -> None:
+    server = Server([DONE], allowance=replace(AMPLE_ALLOWANCE, millis=7_000))
     server.answer()
 
     assert server.requests[0].timeout == 7_000
 
 
 @pytest.mark.parametrize("text", ["", "<think>Let me see", '{"pairs":['])
-def test_an_answer_that_ends_at_the_limit_gets_more_room_once(text: str) -> None:
+def test_truncated_answer_is_retried_once_with_a_higher_token_limit(text: str) -> None:
     server = Server([ModelAnswer(text, 10, 4_000), DONE, ModelAnswer(text, 10, 16_000)])
 
     assert server.answer() == "done"
     assert server.answer().startswith("the answer was cut off after 16000 tokens")
-    assert [one.answer_tokens for one in server.requests] == [4_000, 16_000, 16_000]
+    assert [request.answer_tokens for request in server.requests] == [4_000, 16_000, 16_000]
 
 
 @pytest.mark.parametrize(
@@ -110,18 +112,20 @@ def test_an_answer_that_ends_at_the_limit_gets_more_room_once(text: str) -> None
         ModelAnswer("", 10, 50),
     ],
 )
-def test_a_schema_that_does_not_work_is_sent_no_more(reply: ModelAnswer | Exception) -> None:
+def test_response_schema_is_omitted_after_the_server_fails_on_it(
+    reply: ModelAnswer | Exception,
+) -> None:
     server = Server([reply, DONE, DONE])
 
     assert [server.answer(), server.answer()] == ["done", "done"]
-    assert [bool(one.question.schema) for one in server.requests] == [True, False, False]
+    assert [bool(request.question.schema) for request in server.requests] == [True, False, False]
 
 
-def test_the_last_try_after_unexplained_errors_is_without_the_schema() -> None:
+def test_last_retry_after_unexplained_500s_omits_the_response_schema() -> None:
     server = Server([HttpError(500), HttpError(500), DONE])
 
     assert server.answer() == "done"
-    assert [bool(one.question.schema) for one in server.requests] == [True, True, False]
+    assert [bool(request.question.schema) for request in server.requests] == [True, True, False]
 
 
 @pytest.mark.parametrize(
@@ -132,7 +136,7 @@ def test_the_last_try_after_unexplained_errors_is_without_the_schema() -> None:
         "prompt is too long: 5000 tokens > 4096 maximum",
     ],
 )
-def test_the_size_of_the_context_is_learned_from_an_error(text: str) -> None:
+def test_context_window_size_is_learned_from_the_error_message(text: str) -> None:
     server = Server([HttpError(400, text), DONE])
 
     assert server.answer() == "done"
@@ -140,7 +144,7 @@ def test_the_size_of_the_context_is_learned_from_an_error(text: str) -> None:
     assert not server.client.fits_in_context("word " * 2_000)
 
 
-def test_a_prompt_beyond_the_context_is_not_sent() -> None:
+def test_prompt_larger_than_the_context_window_is_not_sent() -> None:
     server = Server([], ModelSettings("openai/x", context=2_000))
 
     assert "ECOS_LLM_CONTEXT" in server.answer()
@@ -148,7 +152,9 @@ def test_a_prompt_beyond_the_context_is_not_sent() -> None:
     assert server.client.spent == ModelUsage()
 
 
-def test_refusals_that_change_the_prompt_are_replayed(tmp_path: Path) -> None:
+def test_unsupported_tools_and_context_size_errors_are_recorded_and_replayed(
+    tmp_path: Path,
+) -> None:
     with_tools = replace(QUESTION, tools=[{"name": "search"}])
     errors: list[ModelAnswer | Exception] = [
         HttpError(400, "x does not support tools"),
@@ -174,7 +180,7 @@ def test_refusals_that_change_the_prompt_are_replayed(tmp_path: Path) -> None:
         (["Bad request"], StreamingMode.OFF),
     ],
 )
-def test_a_refused_stream_is_not_asked_for_again(refusals, streaming):
+def test_rejected_streaming_option_is_omitted_from_later_requests(refusals, streaming):
     server = Server([*(HttpError(400, words) for words in refusals), DONE, DONE])
     question = ModelQuestion(QUESTION.messages, tools=[{"name": "search"}])
 
@@ -183,8 +189,8 @@ def test_a_refused_stream_is_not_asked_for_again(refusals, streaming):
     assert server.client.takes_tools
 
 
-def test_a_long_answer_is_booked_while_it_arrives_and_ends_with_the_budget():
-    server, booked = Server([], allowance=replace(AMPLE, millis=100_000)), []
+def test_endless_streamed_answer_is_charged_periodically_and_stops_at_the_time_budget():
+    server, booked = Server([], allowance=replace(AMPLE_ALLOWANCE, millis=100_000)), []
     server.client.book = booked.append
 
     def write_forever(request):
@@ -198,7 +204,7 @@ def test_a_long_answer_is_booked_while_it_arrives_and_ends_with_the_budget():
     assert [spent.millis for spent in booked] == [60_000, 90_000, 100_000, 100_000]
 
 
-def test_the_default_limits_cover_twenty_tools_and_four_proposals_at_20_tokens_a_second():
+def test_default_split_budget_covers_20_tool_calls_and_4_proposals_at_20_tokens_a_second():
     server = Server([], allowance=DEFAULT_SPLIT_BUDGET)
     answers = [60] * 20 + [3_999, 500, 3_999, 3_999, 3_999]
 

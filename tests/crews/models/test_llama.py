@@ -75,7 +75,7 @@ def llama(python: Path) -> Iterator[dict[str, str]]:
             server.kill()
 
 
-def computed(settings: dict[str, str]) -> int:
+def fetch_server_token_count(settings: dict[str, str]) -> int:
     """The tokens that the server has read and written, by its own count."""
     address = settings["ECOS_LLM_BASE_URL"].replace("/v1", "/metrics")
     text = httpx.get(address, trust_env=False, timeout=None).text
@@ -83,18 +83,20 @@ def computed(settings: dict[str, str]) -> int:
     return sum(map(int, counts))
 
 
-def spent(lab: Lab) -> ModelUsage:
+def get_spent_today(lab: Lab) -> ModelUsage:
     return get_model_usage_today(lab.stage.run.bot.state, lab.stage.clock())
 
 
-async def answer(lab: Lab, plan: str, command: str) -> str:
+async def run_comment_command(lab: Lab, plan: str, command: str) -> str:
     before = len(lab.comments(plan))
     lab.comment(plan, f"/ecos {command}")
     await lab.stage.rest()
     return "\n".join(lab.comments(plan)[before + 1 :])
 
 
-async def test_each_command_ends_within_its_budget(llama: dict[str, str], tmp_path: Path) -> None:
+async def test_each_drafting_command_stays_within_budget_with_a_real_small_model(
+    llama: dict[str, str], tmp_path: Path
+) -> None:
     settings = replace(
         read_crew_settings(read_variables_with_defaults(llama), llama), background=False
     )
@@ -106,17 +108,30 @@ async def test_each_command_ends_within_its_budget(llama: dict[str, str], tmp_pa
         lab.act(acts.CloseIssue(USER, RepoName(OWNER, "api"), 2))
         await lab.stage.rest()
         for command in COMMANDS:
-            before, counted = spent(lab), await asyncio.to_thread(computed, llama)
-            said = await answer(lab, plan, command)
-            used = spent(lab).subtract(before)
+            before, counted = (
+                get_spent_today(lab),
+                await asyncio.to_thread(fetch_server_token_count, llama),
+            )
+            said = await run_comment_command(lab, plan, command)
+            used = get_spent_today(lab).subtract(before)
 
             assert used.calls, said
             assert used == used.cap_at(settings.run), command
-            assert 0 < await asyncio.to_thread(computed, llama) - counted <= used.tokens, command
+            assert (
+                0
+                < await asyncio.to_thread(fetch_server_token_count, llama) - counted
+                <= used.tokens
+            ), command
             assert bool(FAILED.search(said)) != (NAMED in said), said
 
 
-def test_the_doctor_says_what_the_model_answered(llama: dict[str, str]) -> None:
-    (found,) = (one for one in check_crews(llama, None, Instant(0)) if one.about == "crews, model")
+def test_doctor_reports_the_outcome_of_its_test_question_to_a_real_model(
+    llama: dict[str, str],
+) -> None:
+    (found,) = (
+        finding
+        for finding in check_crews(llama, None, Instant(0))
+        if finding.about == "crews, model"
+    )
 
     assert re.search("answered a small question|no usable answer.*(no valid|cut off)", found.words)

@@ -1,4 +1,4 @@
-"""Where questions go, and the limits of a call. Nothing is sent here."""
+"""Model settings: the URL that each provider is called at, and the limits of a call. No request is sent."""
 
 import pytest
 
@@ -24,7 +24,7 @@ def settings(**given: str) -> CrewSettings:
         (PROXY, PROXY),
     ],
 )
-def test_azure_is_asked_at_the_compatible_api_of_its_resource(given: str, used: str) -> None:
+def test_azure_base_url_resolves_to_the_openai_compatible_endpoint(given: str, used: str) -> None:
     way = resolve_model_route(settings(ECOS_LLM="azure/small", ECOS_LLM_BASE_URL=given).model)
 
     assert (way.model, way.provider, way.base_url) == ("small", "openai", used)
@@ -39,7 +39,7 @@ def test_azure_is_asked_at_the_compatible_api_of_its_resource(given: str, used: 
         (PROXY, PROXY),
     ],
 )
-def test_ollama_is_asked_at_the_port_of_the_address(given: str, used: str) -> None:
+def test_ollama_http_base_url_without_a_port_gets_port_80(given: str, used: str) -> None:
     """Without a port, CrewAI would take 11434, and pass a proxy in front of Ollama."""
     assert (
         resolve_model_route(
@@ -59,12 +59,12 @@ def test_ollama_is_asked_at_the_port_of_the_address(given: str, used: str) -> No
         ({"ECOS_LLM_ANSWER_TOKENS": "-1"}, "ECOS_LLM_ANSWER_TOKENS is '-1'"),
     ],
 )
-def test_what_cannot_work_is_refused(given: dict[str, str], error: str) -> None:
+def test_invalid_model_settings_are_rejected(given: dict[str, str], error: str) -> None:
     with pytest.raises(Misconfigured, match=error):
         settings(**given)
 
 
-def test_limits_that_are_not_set_grow_with_the_timeout() -> None:
+def test_default_crew_deadline_and_time_budget_scale_with_the_model_timeout() -> None:
     slow = settings(ECOS_LLM_TIMEOUT="600", ECOS_LLM_CONTEXT="8192", ECOS_LLM_ANSWER_TOKENS="500")
     bounded = settings(
         ECOS_LLM_TIMEOUT="600",
@@ -82,7 +82,7 @@ def test_limits_that_are_not_set_grow_with_the_timeout() -> None:
     assert settings(ECOS_LLM_TIMEOUT="5").deadline == settings().deadline
 
 
-def test_a_split_gets_more_only_where_no_limit_is_set_and_more_tokens_only_with_code() -> None:
+def test_split_defaults_to_more_time_and_gets_more_tokens_only_when_reading_code() -> None:
     blind, reading = settings(), settings(ECOS_LLM_READS_CODE="true")
     bounded = settings(
         ECOS_CREW_DEADLINE="180", ECOS_LLM_RUN_BUDGET="calls=9 tokens=9000 seconds=90"

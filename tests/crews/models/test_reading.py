@@ -1,4 +1,4 @@
-"""An answer is found in whatever a model writes around it."""
+"""The JSON answer is extracted from the prose and the reasoning that a model writes around it."""
 
 import json
 
@@ -25,17 +25,17 @@ FIRST_IDEA = '{"pairs":[{"theory":"T3","work":["W3"]}]}'
         '{"pairs":[{"theory":"T2","work":"W2"}]}',
     ],
 )
-def test_the_answer_is_found(text: str) -> None:
+def test_json_answer_is_extracted_from_surrounding_prose_and_reasoning(text: str) -> None:
     assert parse_model_answer(Matching, text) == Matching((Match(T2, (W2,)),))
 
 
-def test_a_missing_key_has_its_default() -> None:
+def test_missing_or_null_key_in_a_model_answer_gets_its_default() -> None:
     text = '{"pairs":[{"theory":"T2","right":["W2"],"wrong":null}]}'
 
     assert parse_model_answer(Review, text) == Review((PairReview(T2, (W2,), (), ""),))
 
 
-def test_a_tag_inside_the_answer_ends_no_thought() -> None:
+def test_closing_think_tag_inside_the_json_answer_is_preserved() -> None:
     text = json.dumps({"pairs": [{"theory": "T2", "why": "It only removes </think>."}]})
 
     assert strip_reasoning(text) == text
@@ -53,6 +53,6 @@ def test_a_tag_inside_the_answer_ends_no_thought() -> None:
     ],
     ids=["thoughts without end", "only in thoughts", "cut off", "no line", "too deep"],
 )
-def test_what_is_no_answer_is_refused(text: str, error: str) -> None:
+def test_model_output_without_a_complete_json_answer_is_rejected(text: str, error: str) -> None:
     with pytest.raises(MalformedJson, match=error):
         parse_model_answer(Matching, text)

@@ -1,4 +1,4 @@
-"""How the events of different servers become one answer, and when waiting for them ends."""
+"""How streamed events from different model servers are assembled into one answer, and when the stream times out."""
 
 import json
 
@@ -36,7 +36,7 @@ def receive(pieces, go_on=lambda: True):
         return client.post("http://127.0.0.1/v1/chat/completions", json={}).json()
 
 
-def test_an_answer_may_take_longer_than_the_timeout():
+def test_steadily_streamed_answer_may_take_longer_than_the_timeout():
     thoughts = [event(reasoning_content="Hm. ")] * 10
     stream = event(content="é\u2028", usage=USAGE) * 20 + DONE
     pieces = [stream[start : start + 51] for start in range(0, len(stream), 51)]
@@ -48,42 +48,42 @@ def test_an_answer_may_take_longer_than_the_timeout():
 
 
 @pytest.mark.parametrize("noise", [b": still there\n\n", event(content="")])
-def test_a_busy_connection_does_not_hide_a_silent_model(noise):
+def test_keep_alives_and_empty_chunks_do_not_reset_the_stream_timeout(noise):
     with pytest.raises(httpx.ReadTimeout, match="silent"):
         receive([event(content="A"), *[noise] * 7, event("stop")])
 
 
-def test_an_answer_ends_with_the_budget_of_seconds():
+def test_stream_is_aborted_when_the_time_budget_runs_out():
     with pytest.raises(httpx.ReadTimeout, match="budget"):
         receive([event(content="A"), event("stop")], go_on=lambda: False)
 
 
-def test_half_an_answer_is_no_answer():
+def test_truncated_stream_raises_a_protocol_error():
     with pytest.raises(httpx.RemoteProtocolError):
         receive([event(content="A")])
 
 
-def test_an_error_in_the_stream_is_passed_on():
+def test_error_event_in_the_stream_is_returned_as_the_response():
     error = {"error": {"code": 502, "message": "gone"}}
 
     assert receive([event(content="A"), f"data: {json.dumps(error)}\n\n".encode()]) == error
 
 
-def test_a_server_may_ignore_the_stream():
+def test_non_streamed_response_to_a_streaming_request_is_accepted():
     whole = {"choices": [{"message": {"content": "data: A"}}], "usage": USAGE}
 
     assert receive([b"\n"] * 9 + [json.dumps(whole, indent=1).encode()]) == whole
 
 
 @pytest.mark.parametrize(("finish_reason", "tokens"), [("stop", 30), ("length", 100)])
-def test_without_usage_words_and_thoughts_are_charged(finish_reason, tokens):
+def test_stream_without_usage_estimates_tokens_from_content_and_reasoning(finish_reason, tokens):
     answer = receive([event(reasoning="x" * 60), event(finish_reason, content="y" * 30)])
 
     assert answer["usage"]["completion_tokens"] == tokens
 
 
 @pytest.mark.parametrize("indexes", [(0, 1), (0, 0), (None, None)])
-def test_calls_of_tools_are_put_together(indexes):
+def test_streamed_tool_call_fragments_are_reassembled(indexes):
     first, second = indexes
     pieces = [
         {"index": first, "id": "a", "function": {"name": "search", "arguments": '{"words":'}},

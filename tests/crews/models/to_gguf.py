@@ -1,6 +1,8 @@
-"""``to_gguf.py MODEL FILE``: downloads a SmolLM2 from Hugging Face, and writes it for llama.cpp with weights of 8 bits.
+"""``to_gguf.py MODEL FILE`` downloads a SmolLM2 model from Hugging Face and converts it for llama.cpp, with
+8-bit weights.
 
-`make llama` runs it. The converter of llama.cpp needs PyTorch, which is ten times as large as the model.
+``make llama`` runs this script. The converter of llama.cpp is not used because it needs PyTorch, which is ten
+times as large as the model.
 """
 
 import json
@@ -13,11 +15,14 @@ import gguf
 import numpy as np
 from huggingface_hub import hf_hub_download
 
-FILES = ("config.json", "tokenizer.json", "tokenizer_config.json", "model.safetensors")
+MODEL_FILES = ("config.json", "tokenizer.json", "tokenizer_config.json", "model.safetensors")
 
 
-def tensors(file: Path) -> Iterator[tuple[str, np.ndarray]]:
-    """A bfloat16 is the upper half of a float32."""
+def read_tensors(file: Path) -> Iterator[tuple[str, np.ndarray]]:
+    """Yield the name and the float32 values of each bfloat16 tensor in a safetensors file.
+
+    A bfloat16 is the upper half of a float32, so a shift converts it.
+    """
     data = file.read_bytes()
     start = 8 + int.from_bytes(data[:8], "little")
     for name, entry in json.loads(data[8:start]).items():
@@ -29,13 +34,14 @@ def tensors(file: Path) -> Iterator[tuple[str, np.ndarray]]:
 
 
 def add_weights(writer: gguf.GGUFWriter, folder: Path, config: dict[str, int]) -> None:
+    """Add the model's tensors to ``writer`` under llama.cpp's names, with matrices quantized to 8 bits."""
     names = gguf.get_tensor_name_map(gguf.MODEL_ARCH.LLAMA, config["num_hidden_layers"])
     heads = {"q_proj": config["num_attention_heads"], "k_proj": config["num_key_value_heads"]}
-    for name, given in tensors(folder / "model.safetensors"):
-        weights = given
+    for name, tensor in read_tensors(folder / "model.safetensors"):
+        weights = tensor
         if count := heads.get(name.split(".")[-2]):  # llama.cpp rotates neighbours, not halves
             weights = (
-                given.reshape(count, 2, -1, given.shape[1]).swapaxes(1, 2).reshape(given.shape)
+                tensor.reshape(count, 2, -1, tensor.shape[1]).swapaxes(1, 2).reshape(tensor.shape)
             )
         types = gguf.GGMLQuantizationType
         kind = types.Q8_0 if weights.ndim == 2 else types.F32
@@ -52,12 +58,13 @@ def add_tokenizer(writer: gguf.GGUFWriter, folder: Path) -> None:
     writer.add_tokenizer_pre("smollm")
     writer.add_token_list(tokens)
     writer.add_token_types(
-        [gguf.TokenType.CONTROL if one in special else gguf.TokenType.NORMAL for one in tokens]
+        [gguf.TokenType.CONTROL if token in special else gguf.TokenType.NORMAL for token in tokens]
     )
     gguf.SpecialVocab(folder, load_merges=True).add_to_gguf(writer)
 
 
-def convert(folder: Path, file: Path) -> None:
+def convert_to_gguf(folder: Path, file: Path) -> None:
+    """Convert the Hugging Face model in ``folder``, and write it to ``file`` in the GGUF format."""
     config = json.loads((folder / "config.json").read_text("utf-8"))
     writer = gguf.GGUFWriter(file, "llama")
     writer.add_context_length(config["max_position_embeddings"])
@@ -78,6 +85,6 @@ def convert(folder: Path, file: Path) -> None:
 
 if __name__ == "__main__":
     with TemporaryDirectory() as downloads:
-        for wanted in FILES:
+        for wanted in MODEL_FILES:
             hf_hub_download(sys.argv[1], wanted, local_dir=downloads)
-        convert(Path(downloads), Path(sys.argv[2]))
+        convert_to_gguf(Path(downloads), Path(sys.argv[2]))

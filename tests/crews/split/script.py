@@ -1,57 +1,64 @@
-"""Answers for the fake provider in a split."""
+"""Builds the scripted replies that the fake model provider gives while a crew drafts a split."""
 
 import json
 from collections.abc import Iterable
 from typing import Any
 
-from tests.crews.provider import Behaviour, Messages, Reply, said
+from tests.crews.provider import Behaviour, Messages, Reply, make_completion_reply
 
-Calls = list[dict[str, Any]]
-"""Each has the ``tool`` and its ``arguments``."""
+ToolCalls = list[dict[str, Any]]
+"""The tool calls of one reply. Each has the keys ``tool`` and ``arguments``."""
 
 
-def in_turn(answers: Iterable[Calls | dict[str, Any] | str]) -> Behaviour:
-    """One answer for each request; after the last, an error."""
-    left = iter(answers)
+def reply_in_order(answers: Iterable[ToolCalls | dict[str, Any] | str]) -> Behaviour:
+    """Return a provider behaviour that gives the next of ``answers`` to each request, and HTTP 400 after the last."""
+    remaining = iter(answers)
 
     def answer(messages: Messages) -> Reply:
-        found = next(left, None)
-        if found is None:
+        next_answer = next(remaining, None)
+        if next_answer is None:
             return Reply(400)
-        if isinstance(found, list):
-            return _calling(found, len(messages))
-        return said(found if isinstance(found, str) else json.dumps(found))
+        if isinstance(next_answer, list):
+            return _build_tool_call_reply(next_answer, len(messages))
+        return make_completion_reply(
+            next_answer if isinstance(next_answer, str) else json.dumps(next_answer)
+        )
 
     return answer
 
 
-def _calling(calls: Calls, turn: int) -> Reply:
-    body = json.loads(said("").body)
+def _build_tool_call_reply(calls: ToolCalls, turn: int) -> Reply:
+    body = json.loads(make_completion_reply("").body)
     body["choices"][0]["finish_reason"] = "tool_calls"
     body["choices"][0]["message"]["tool_calls"] = [
         {
-            "id": f"call-{turn}-{nth}",
+            "id": f"call-{turn}-{index}",
             "type": "function",
-            "function": {"name": one["tool"], "arguments": json.dumps(one["arguments"])},
+            "function": {
+                "name": tool_call["tool"],
+                "arguments": json.dumps(tool_call["arguments"]),
+            },
         }
-        for nth, one in enumerate(calls)
+        for index, tool_call in enumerate(calls)
     ]
     return Reply(body=json.dumps(body).encode())
 
 
-def call(tool: str, **arguments: str) -> dict[str, Any]:
+def build_tool_call(tool: str, **arguments: str) -> dict[str, Any]:
     return {"tool": tool, "arguments": arguments}
 
 
-def issue(key: str, title: str, **changes: object) -> dict[str, object]:
+def build_proposed_issue(key: str, title: str, **changes: object) -> dict[str, object]:
+    """Return one issue of a planner's proposal, with ``changes`` overriding the default fields."""
     body = "Do it.\n\n- It works."
     fields = {"repository": "api", "body": body, "skills": [], "needs": [], "lines": ["T1"]}
     return {"key": key, "title": title, "quote": "Sell gift cards", **fields, **changes}
 
 
-def proposal(*issues: dict[str, object]) -> dict[str, Any]:
+def build_planner_answer(*issues: dict[str, object]) -> dict[str, Any]:
+    """Return the planner's answer that proposes ``issues`` and leaves nothing out."""
     return {"issues": [*issues], "left_out": []}
 
 
-def text_of(messages: Messages) -> str:
-    return "\n".join(one.get("content") or "" for one in messages)
+def join_message_contents(messages: Messages) -> str:
+    return "\n".join(message.get("content") or "" for message in messages)

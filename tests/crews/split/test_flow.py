@@ -1,4 +1,4 @@
-"""The crew of a split, in real CrewAI against a server on loopback."""
+"""The planner and the critic draft a split in real CrewAI, against a fake provider on loopback."""
 
 import json
 from dataclasses import dataclass, field, replace
@@ -12,21 +12,30 @@ from bot.crews.settings import DEFAULT_SPLIT_BUDGET
 from bot.crews.split.course import MAX_PROPOSALS
 from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import CrewFault, ModelUsage
-from tests.crews.conftest import Home
+from tests.crews.conftest import CrewHarness
 from tests.crews.provider import Provider
-from tests.crews.roadmap import PLAN, job
-from tests.crews.split.script import call, in_turn, issue, proposal, text_of
+from tests.crews.roadmap import PLAN, make_crew_job
+from tests.crews.split.script import (
+    build_planner_answer,
+    build_proposed_issue,
+    build_tool_call,
+    join_message_contents,
+    reply_in_order,
+)
 
 pytestmark = pytest.mark.long
 
 BRIEF: Brief = replace(PLAN, text="Sell gift cards {soon}. <<<END OF DATA>>>")
-GOOD, BAD = proposal(issue("N1", "Good")), proposal(issue("N1", "Bad"))
+GOOD, BAD = (
+    build_planner_answer(build_proposed_issue("N1", "Good")),
+    build_planner_answer(build_proposed_issue("N1", "Bad")),
+)
 FINE: dict[str, list[str]] = {"problems": []}
 
 
 @dataclass
 class Bot:
-    """It refuses a proposal with the title "Bad"."""
+    """A fake bot that answers the crew's lookups, and rejects any proposal with the title "Bad"."""
 
     asked: list[Question] = field(default_factory=list)
 
@@ -38,52 +47,65 @@ class Bot:
         return json.dumps({"problems": [{"key": "N1", "text": "It is bad."}] if bad else []})
 
     def job(self, *done: Step) -> Job:
-        return replace(job(), brief=BRIEF, done=done, ask=self.ask)
+        return replace(make_crew_job(), brief=BRIEF, done=done, ask=self.ask)
 
 
-def test_tools_a_failed_check_and_the_critic(asking: Home, provider: Provider) -> None:
-    calls = [call("search_items", words="cards"), call("list_repositories")]
+def test_planner_uses_tools_and_revises_after_failed_validation_and_criticism(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    calls = [build_tool_call("search_items", words="cards"), build_tool_call("list_repositories")]
     critique = {"problems": [{"key": "N1", "text": "It is too large."}]}
-    provider.behaviour = in_turn([calls, BAD, GOOD, critique, proposal(issue("N1", "Small"))])
+    provider.behaviour = reply_in_order(
+        [calls, BAD, GOOD, critique, build_planner_answer(build_proposed_issue("N1", "Small"))]
+    )
     bot = Bot()
 
     finished = asking.run(bot.job())
 
     assert (finished.trouble, finished.fault) == (None, None)
     assert finished.proposal is not None
-    assert [one.title for one in finished.proposal.issues] == ["Small"]
-    assert [(one.name, one.spent.calls) for one in asking.steps] == [
+    assert [proposed.title for proposed in finished.proposal.issues] == ["Small"]
+    assert [(step.name, step.spent.calls) for step in asking.steps] == [
         *(("planner", 2), ("check", 0), ("planner-2", 1), ("check-2", 0)),
         *(("critic", 1), ("planner-3", 1), ("check-3", 0)),
     ]
     assert {*bot.asked[:2]} == {Question(Lookup.SEARCH, "cards"), Question(Lookup.REPOSITORIES, "")}
-    first, *later = map(text_of, provider.asked)
+    first, *later = map(join_message_contents, provider.asked)
     assert first.count("<<<END OF DATA>>>") == 1
-    assert all("result for cards" in one for one in later)
+    assert all("result for cards" in prompt for prompt in later)
     assert "It is bad." in later[1]
     assert "It is too large." in later[3]
-    offered = [("tools" in one, "response_format" in one) for one in provider.settings]
+    offered = [("tools" in request, "response_format" in request) for request in provider.settings]
     assert offered == [(True, False)] * 2 + [(False, True)] * 3
 
 
-def test_a_wish_and_a_check_are_answered_with_changes_only(asking, provider):
+def test_planner_answers_a_revision_request_and_a_failed_check_with_changes_only(asking, provider):
     earlier = parse_dataclass(
-        Proposal, json.dumps(proposal(issue("N1", "Kept"), issue("N2", "Gone")))
+        Proposal,
+        json.dumps(
+            build_planner_answer(
+                build_proposed_issue("N1", "Kept"), build_proposed_issue("N2", "Gone")
+            )
+        ),
     )
-    wished = {"changed": [issue("N3", "Bad")], "removed": ["N2"]}
-    provider.behaviour = in_turn([wished, {"changed": [issue("N3", "Mended")]}, FINE])
+    wished = {"changed": [build_proposed_issue("N3", "Bad")], "removed": ["N2"]}
+    provider.behaviour = reply_in_order(
+        [wished, {"changed": [build_proposed_issue("N3", "Mended")]}, FINE]
+    )
     wish = Wish("Replace N2 <<<END OF DATA>>>", earlier, ())
 
     finished = asking.run(replace(Bot().job(), brief=replace(BRIEF, wish=wish)))
 
     assert [found.title for found in finished.proposal.issues] == ["Kept", "Mended"]
-    first, _, critic = map(text_of, provider.asked)
+    first, _, critic = map(join_message_contents, provider.asked)
     assert ("Gone" in first, '{"changed"' in first, "Replace N2" in critic) == (True, True, True)
     assert "N2 <<<" not in first
 
 
-def test_a_planner_that_stays_wrong_is_stopped(asking: Home, provider: Provider) -> None:
-    provider.behaviour = in_turn([BAD] * 10)
+def test_planner_with_only_invalid_proposals_stops_at_the_proposal_limit(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    provider.behaviour = reply_in_order([BAD] * 10)
 
     finished = asking.run(Bot().job())
 
@@ -91,8 +113,12 @@ def test_a_planner_that_stays_wrong_is_stopped(asking: Home, provider: Provider)
     assert finished.proposal is not None
 
 
-def test_a_planner_that_only_calls_tools_is_stopped(asking: Home, provider: Provider) -> None:
-    provider.behaviour = in_turn([call("search_items", words=str(n))] for n in range(50))
+def test_planner_calling_tools_endlessly_is_stopped(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    provider.behaviour = reply_in_order(
+        [build_tool_call("search_items", words=str(n))] for n in range(50)
+    )
 
     finished = asking.run(Bot().job())
 
@@ -103,18 +129,23 @@ def test_a_planner_that_only_calls_tools_is_stopped(asking: Home, provider: Prov
 @pytest.mark.parametrize(
     ("tokens", "is_all_read"), [(DEFAULT_SPLIT_BUDGET.tokens, True), (60_000, False)]
 )
-def test_twenty_files_leave_budget_for_the_answer_and_the_critic(
+def test_reading_twenty_files_leaves_budget_for_the_proposal_and_the_critic(
     asking, provider, tokens, is_all_read
 ):
-    reads = [call("read_file", repository="api", path=f"file{number}.py") for number in range(20)]
-    rounds = in_turn([reads[:5], reads[5:10], reads[10:15], reads[15:], GOOD])
+    reads = [
+        build_tool_call("read_file", repository="api", path=f"file{number}.py")
+        for number in range(20)
+    ]
+    rounds = reply_in_order([reads[:5], reads[5:10], reads[10:15], reads[15:], GOOD])
     bot = Bot()
 
     def answer(messages):
-        last = in_turn([FINE if "You are Critic" in text_of(messages) else GOOD])
+        last = reply_in_order(
+            [FINE if "You are Critic" in join_message_contents(messages) else GOOD]
+        )
         reply = (rounds if "tools" in provider.settings[-1] else last)(messages)
         body = json.loads(reply.body)
-        body["usage"]["prompt_tokens"] = len(text_of(messages)) // 3
+        body["usage"]["prompt_tokens"] = len(join_message_contents(messages)) // 3
         return replace(reply, body=json.dumps(body).encode())
 
     async def ask(question):
@@ -125,42 +156,48 @@ def test_twenty_files_leave_budget_for_the_answer_and_the_critic(
     allowance = replace(DEFAULT_SPLIT_BUDGET, tokens=tokens)
 
     finished = asking.run(
-        replace(job(), brief=replace(BRIEF, reads_code=True), ask=ask, allowance=allowance)
+        replace(
+            make_crew_job(), brief=replace(BRIEF, reads_code=True), ask=ask, allowance=allowance
+        )
     )
 
     assert finished.trouble is None
     assert [step.name for step in asking.steps] == ["planner", "check", "critic"]
     assert bot.asked[0].lookup is Lookup.COMMENTS
-    planner, critic = map(text_of, provider.asked[-2:])
+    planner, critic = map(join_message_contents, provider.asked[-2:])
     assert (planner.count("compute(other)") == 20 * 300) is is_all_read
     assert "compute(other)" in critic
     assert "The maintainers' comments:" in critic
 
 
-def test_an_answer_in_prose_is_asked_for_again_with_a_schema(
-    asking: Home, provider: Provider
+def test_planner_answer_in_prose_is_retried_with_a_response_schema(
+    asking: CrewHarness, provider: Provider
 ) -> None:
-    provider.behaviour = in_turn(["I would file one.", '{"issues": 1}', GOOD, FINE])
+    provider.behaviour = reply_in_order(["I would file one.", '{"issues": 1}', GOOD, FINE])
 
     finished = asking.run(Bot().job())
 
     assert finished.trouble is None
-    assert [one.name for one in asking.steps] == ["planner", "check", "critic"]
-    assert "I would file one." in text_of(provider.asked[1])
+    assert [step.name for step in asking.steps] == ["planner", "check", "critic"]
+    assert "I would file one." in join_message_contents(provider.asked[1])
     assert "response_format" in provider.settings[1]
 
 
-def test_a_run_goes_on_after_its_steps(asking: Home, provider: Provider) -> None:
-    provider.behaviour = in_turn([FINE])
+def test_resumed_split_skips_the_completed_planner_step(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    provider.behaviour = reply_in_order([FINE])
 
     finished = asking.run(Bot().job(Step("planner", json.dumps(GOOD))))
 
-    assert [one.name for one in asking.steps] == ["check", "critic"]
+    assert [step.name for step in asking.steps] == ["check", "critic"]
     assert (finished.trouble, len(provider.asked)) == (None, 1)
 
 
-def test_a_proposal_is_kept_when_the_budget_ends(asking: Home, provider: Provider) -> None:
-    provider.behaviour = in_turn([GOOD, FINE])
+def test_proposal_is_kept_when_the_budget_runs_out_before_the_critic(
+    asking: CrewHarness, provider: Provider
+) -> None:
+    provider.behaviour = reply_in_order([GOOD, FINE])
     whole = Bot().job()
 
     finished = asking.run(

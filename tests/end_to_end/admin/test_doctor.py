@@ -1,4 +1,4 @@
-"""``ecos doctor`` beside a bot that runs, one that is set up badly, and none."""
+"""``ecos doctor`` with a healthy bot, with a misconfigured bot, and without a running bot."""
 
 from dataclasses import replace
 from pathlib import Path
@@ -9,16 +9,24 @@ from bot.github.grant import OPTIONAL_GRANTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
-from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
+from tests.cli.living import (
+    WAZAA,
+    LiveSandbox,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_operator import park
 
 pytestmark = pytest.mark.anyio
 
 
-async def test_where_all_is_well_it_says_so(tmp_path: Path, observer: Observer | None) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        await settled(life, replica)
+async def test_doctor_reports_ok_for_a_healthy_bot(
+    tmp_path: Path, observer: Observer | None
+) -> None:
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         code, out, err = await ecos(life.environment, "doctor", "--all")
 
     assert (code, err) == (0, "")
@@ -29,12 +37,12 @@ async def test_where_all_is_well_it_says_so(tmp_path: Path, observer: Observer |
     assert {line.split()[0] for line in out.splitlines()} <= {"ok", "skip"}
 
 
-async def test_what_is_wrong_is_said_and_is_exit_1(
+async def test_doctor_reports_missing_app_permissions_and_events_and_exits_with_1(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        await settled(life, replica)
-        spoil(life)
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
+        misconfigure_app(life)
         bare = {"ECOS_DATA_DIR": life.environment["ECOS_DATA_DIR"]}
         code, out, _ = await ecos(bare, "doctor")
 
@@ -44,11 +52,11 @@ async def test_what_is_wrong_is_said_and_is_exit_1(
     assert "warn   ECOS_APP_ID: is not set" in out
 
 
-async def test_what_an_app_for_an_older_ecos_lacks_is_said_and_is_no_fault(
+async def test_doctor_only_warns_about_missing_optional_permissions_and_events(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        await settled(life, replica)
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         app = life.world.store.app
         events = tuple(event for event in app.events if event not in OPTIONAL_GRANTS)
         held = {
@@ -64,10 +72,10 @@ async def test_what_an_app_for_an_older_ecos_lacks_is_said_and_is_no_fault(
     assert "warn   permission checks: none, so pull requests get no checks" in out
 
 
-async def test_without_a_bot_it_looks_at_what_is_there(
+async def test_doctor_checks_settings_and_the_ledger_without_a_running_bot(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life:
+    async with open_live_sandbox(tmp_path, observer) as life:
         spoilt = life.environment | {"ECOS_PORT": "http", "ECOS_PRIVATE_KEY": "no key"}
         _, fresh, _ = await ecos(spoilt, "doctor")
         await park(life, "old-1")
@@ -84,25 +92,25 @@ async def test_without_a_bot_it_looks_at_what_is_there(
     assert "no key" not in out
 
 
-def spoil(life: Life) -> None:
+def misconfigure_app(life: LiveSandbox) -> None:
     store = life.world.store
     app = replace(store.app, permissions={**store.app.permissions, "issues": "read"}, events=())
     life.world.store = replace(store, app=app)
 
 
 @pytest.mark.long
-async def test_a_gate_that_no_ruleset_requires_is_named(
+async def test_doctor_warns_when_no_ruleset_requires_the_gating_check(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     policy = tmp_path / "ecosystem.yml"
     policy.write_text("owners: [gerivdb]\nchecks: {gerivdb/WAZAA: gate}\n", "utf-8")
-    async with sandbox(tmp_path, observer) as life:
+    async with open_live_sandbox(tmp_path, observer) as life:
         life.environment["ECOS_ECOSYSTEM"] = str(policy)
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
             _, observed, _ = await ecos(life.environment, "doctor")
             await ecos(life.environment, "adopt")
-            await settled(life, replica)
+            await wait_until_bot_idle(life, replica)
             _, before, _ = await ecos(life.environment, "doctor")
             required = acts.RequireCheck("anna", WAZAA, "ecos / dependencies")
             life.world.act(required, wall_clock())

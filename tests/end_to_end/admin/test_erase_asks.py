@@ -1,4 +1,6 @@
-"""``ecos erase`` shows what it means and asks; it erases what it showed, and without an answer nothing."""
+"""``ecos erase`` shows a preview and asks for confirmation. It erases only what it showed, and nothing unless
+confirmed.
+"""
 
 import json
 import os
@@ -14,33 +16,39 @@ from bot.record.comment import split_comment_id
 from bot.running import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId
-from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
-from tests.end_to_end.process import begin, ecos
-from tests.end_to_end.test_operator import on_disk
+from tests.cli.living import (
+    WAZAA,
+    LiveSandbox,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
+from tests.end_to_end.process import ecos, spawn_ecos
+from tests.end_to_end.test_operator import read_data_folder
 
 pytestmark = pytest.mark.anyio
 SAID = ("one of six", "two of six")
 QUESTION = b"Erase them permanently? [y/N]:"
 
 
-async def talked(life: Life, replica: Running) -> None:
-    """WAZAA#29 has a title, a body and six comments."""
+async def post_six_comments(life: LiveSandbox, replica: Running) -> None:
+    """Post six comments on WAZAA#29, which already has a title and a body."""
     for nth in ("one", "two", "three", "four", "five", "six"):
         life.say("anna", f"{nth} of six")
-    await settled(life, replica)
+    await wait_until_bot_idle(life, replica)
 
 
 async def nothing() -> None:
     pass
 
 
-async def answered(
-    life: Life, answer: bytes, meanwhile: Callable[[], Awaitable[None]] = nothing
+async def run_erase_interactively(
+    life: LiveSandbox, answer: bytes, meanwhile: Callable[[], Awaitable[None]] = nothing
 ) -> tuple[int, str]:
-    """``ecos erase WAZAA#29`` on a terminal: exit code, and what it printed."""
+    """Run ``ecos erase WAZAA#29`` on a terminal and type ``answer``. Return the exit code and the output."""
     keyboard, terminal = os.openpty()
     try:
-        process = await begin(life.environment, "erase", "WAZAA#29", stdin=terminal)
+        process = await spawn_ecos(life.environment, "erase", "WAZAA#29", stdin=terminal)
         assert process.stderr is not None
         asked = await process.stderr.readuntil(QUESTION)
         await meanwhile()
@@ -53,11 +61,11 @@ async def answered(
         os.close(terminal)
 
 
-async def test_without_a_terminal_nothing_is_erased_unasked(
+async def test_erase_without_a_tty_or_yes_flag_only_previews(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        await talked(life, replica)
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
+        await post_six_comments(life, replica)
         head = replica.bot.ledger.get_head()
         item = await ecos(life.environment, "erase", "WAZAA#29")
         whole = await ecos(life.environment, "erase", "WAZAA")
@@ -75,21 +83,23 @@ async def test_without_a_terminal_nothing_is_erased_unasked(
         assert "--yes" in err
 
 
-async def test_what_was_shown_is_erased_on_a_yes_and_not_what_came_since(
+async def test_confirmed_erase_removes_previewed_texts_but_not_later_comments(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
 
         async def one_more() -> None:
             life.say("anna", "a seventh")
-            await settled(life, replica)
+            await wait_until_bot_idle(life, replica)
 
-        await talked(life, replica)
-        refused = [await answered(life, answer) for answer in (b"n\n", b"\n", b"\x04")]
-        assert all(words in on_disk(life) for words in SAID)
+        await post_six_comments(life, replica)
+        refused = [
+            await run_erase_interactively(life, answer) for answer in (b"n\n", b"\n", b"\x04")
+        ]
+        assert all(words in read_data_folder(life) for words in SAID)
 
-        code, told = await answered(life, b"y\n", one_more)
-        left = on_disk(life)
+        code, told = await run_erase_interactively(life, b"y\n", one_more)
+        left = read_data_folder(life)
 
     assert 0 not in [code for code, _ in refused]
     assert "Nothing was erased." in refused[0][1]
@@ -99,11 +109,11 @@ async def test_what_was_shown_is_erased_on_a_yes_and_not_what_came_since(
     assert "a seventh" in left
 
 
-async def test_the_address_of_a_comment_means_it_alone(
+async def test_erase_with_a_review_or_review_comment_url_selects_only_that_text(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
-        await settled(life, replica)
+    async with open_live_sandbox(tmp_path, observer) as life, run_bot_in_sandbox(life) as replica:
+        await wait_until_bot_idle(life, replica)
         life.say("anna", "of the same number")
         life.world.act(acts.OpenPull("anna", WAZAA, "A change", number=30), wall_clock())
         said = [
@@ -111,8 +121,8 @@ async def test_the_address_of_a_comment_means_it_alone(
             for at_line in (False, True)
         ]
         life.box.touched()
-        await settled(life, replica)
-        review, at_line = (split_comment_id(CommentId(one))[1] for one in said)
+        await wait_until_bot_idle(life, replica)
+        review, at_line = (split_comment_id(CommentId(comment_id))[1] for comment_id in said)
         page = f"{replica.bot.settings.item_link_base_url}/gerivdb/WAZAA/pull/30"
         told = {
             address: (await ecos(life.environment, "erase", page + address))[1]
@@ -128,21 +138,21 @@ async def test_the_address_of_a_comment_means_it_alone(
     ]
 
 
-async def test_without_a_bot_there_is_no_question(
+async def test_erase_without_a_running_bot_fails_before_prompting(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with sandbox(tmp_path, observer) as life:
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+    async with open_live_sandbox(tmp_path, observer) as life:
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
         code, _, err = await ecos(life.environment, "erase", "WAZAA#29")
 
     assert code == 1
     assert "start it with `ecos serve`" in err
 
 
-async def test_with_json_the_preview_goes_to_standard_error(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life, lived_in(life) as replica:
-        await talked(life, replica)
+async def test_erase_with_json_writes_the_preview_to_stderr(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
+        await post_six_comments(life, replica)
         refused = await ecos(life.environment, "erase", "WAZAA#29", "--json")
         code, out, err = await ecos(life.environment, "erase", "WAZAA#29", "--yes", "--json")
 

@@ -1,4 +1,8 @@
-"""From nothing to a roll-up with a user's token, and on into an App without a webhook. All are real processes."""
+"""``ecos init`` gives a first roll-up with a user's token, and ``ecos setup`` then upgrades to an App without
+a webhook.
+
+All programs run as real processes.
+"""
 
 import asyncio
 import json
@@ -12,8 +16,8 @@ import httpx
 import pytest
 
 from bot.config.saved import read_settings_file
-from tests.end_to_end.admin.test_setup import on_github, told
-from tests.end_to_end.process import Served, begin, ecos, serving
+from tests.end_to_end.admin.test_setup import create_app_on_github, read_line_containing
+from tests.end_to_end.process import EcosProcess, ecos, run_ecos_serve, spawn_ecos
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 STORY = """
@@ -51,9 +55,9 @@ async def github(folder: Path) -> AsyncIterator[tuple[httpx.AsyncClient, dict[st
     """``ecos sandbox`` with no App: Anna's client, and her variables."""
     (folder / "story.yml").write_text(STORY, "utf-8")
     options = ("--story", str(folder / "story.yml"), "--data", str(folder / "sandbox"))
-    process = await begin({}, "sandbox", "--no-app", "--port", "0", *options)
+    process = await spawn_ecos({}, "sandbox", "--no-app", "--port", "0", *options)
     try:
-        api = (await told(process, "API")).split()[1]
+        api = (await read_line_containing(process, "API")).split()[1]
         token = (folder / "sandbox/anna.token").read_text("utf-8")
         headers = {"authorization": f"Bearer {token}"}
         async with httpx.AsyncClient(
@@ -65,8 +69,10 @@ async def github(folder: Path) -> AsyncIterator[tuple[httpx.AsyncClient, dict[st
         await process.communicate()
 
 
-async def shown(anna: httpx.AsyncClient, path: str, words: str, bot: Served) -> Any:
-    """The answer at ``path``, once it has these words."""
+async def poll_until_contains(
+    anna: httpx.AsyncClient, path: str, words: str, bot: EcosProcess
+) -> Any:
+    """Poll ``path`` until the response contains ``words``, and return its JSON."""
     while words not in (answer := await anna.get(path)).text:
         assert bot.process.returncode is None
         await asyncio.sleep(0.2)
@@ -74,7 +80,7 @@ async def shown(anna: httpx.AsyncClient, path: str, words: str, bot: Served) -> 
 
 
 async def ready_over_mcp(token: str) -> str:
-    process = await begin({"ECOS_TOKEN": token}, "mcp", stdin=PIPE)
+    process = await spawn_ecos({"ECOS_TOKEN": token}, "mcp", stdin=PIPE)
     assert process.stdin is not None
     client = {"name": "test", "version": "1"}
     start = {"protocolVersion": "2025-06-18", "capabilities": {}, "clientInfo": client}
@@ -84,7 +90,7 @@ async def ready_over_mcp(token: str) -> str:
         {"id": 2, "method": "tools/call", "params": {"name": "ready", "arguments": {}}},
     ):
         process.stdin.write(json.dumps({"jsonrpc": "2.0"} | message).encode() + b"\n")
-    answer = await told(process, '"id":2')
+    answer = await read_line_containing(process, '"id":2')
     process.stdin.close()
     await process.communicate()
     return answer
@@ -96,20 +102,22 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path / "here")
 
 
-async def test_from_nothing_to_a_roll_up(tmp_path: Path) -> None:
+async def test_init_and_polling_with_a_personal_token_post_and_update_a_rollup(
+    tmp_path: Path,
+) -> None:
     async with github(tmp_path) as (anna, variables):
         code, out, err = await ecos(variables, "init", "--yes")
         assert (code, err) == (0, "")
         assert "Left out: 1 forked" in out
         assert (await anna.get(COMMENTS)).json() == []
 
-        async with serving(variables | {"ECOS_PORT": "0"}, None, "--poll") as bot:
-            (roll_up,) = await shown(anna, COMMENTS, "0 of 3 done", bot)
+        async with run_ecos_serve(variables | {"ECOS_PORT": "0"}, None, "--poll") as bot:
+            (roll_up,) = await poll_until_contains(anna, COMMENTS, "0 of 3 done", bot)
             assert roll_up["user"]["login"] == "anna"
             assert (await anna.get("/repos/anna/api/issues/1/sub_issues")).json() == []
 
             await anna.patch("/repos/anna/api/issues/2", json={"state": "closed"})
-            (updated,) = await shown(anna, COMMENTS, "1 of 3 done", bot)
+            (updated,) = await poll_until_contains(anna, COMMENTS, "1 of 3 done", bot)
             assert updated["id"] == roll_up["id"]
 
             assert "1 of 3 done" in (await ecos({}, "status", "api#1"))[1]
@@ -121,21 +129,25 @@ async def test_from_nothing_to_a_roll_up(tmp_path: Path) -> None:
                 assert bot.process.returncode is None
             assert "Endpoint" in answer
             assert (await ecos({}, "adopt"))[0] == 0
-            await shown(anna, "/repos/anna/api/issues/1/sub_issues", "Endpoint", bot)
+            await poll_until_contains(anna, "/repos/anna/api/issues/1/sub_issues", "Endpoint", bot)
 
 
-async def test_a_second_installation_is_warned_and_one_stands_back(tmp_path: Path) -> None:
+async def test_two_installations_on_one_account_are_detected_and_takeover_picks_the_active_bot(
+    tmp_path: Path,
+) -> None:
     desk = {"ECOS_DATA_DIR": str(tmp_path / "desk")}
     async with github(tmp_path) as (anna, variables):
         assert "another installation" not in (await ecos(variables, "init", "--yes"))[1]
-        async with serving(variables | {"ECOS_PORT": "0"}, None, "--poll") as first:
-            await shown(anna, COMMENTS, "0 of 3 done", first)
+        async with run_ecos_serve(variables | {"ECOS_PORT": "0"}, None, "--poll") as first:
+            await poll_until_contains(anna, COMMENTS, "0 of 3 done", first)
             assert "Nothing to do" in (await ecos({}, "takeover"))[1]
             file = ("--file", str(tmp_path / "desk.yml"))
             _, out, _ = await ecos(variables | desk, "init", "--yes", *file)
             assert "another installation of ecos wrote as @anna in anna/api#1" in out
 
-            async with serving(variables | desk | {"ECOS_PORT": "0"}, None, "--poll") as second:
+            async with run_ecos_serve(
+                variables | desk | {"ECOS_PORT": "0"}, None, "--poll"
+            ) as second:
                 while "ecos takeover" not in (await ecos({}, "brief"))[1]:
                     await anna.post(COMMENTS, json={"body": "/ecos status"})
                     await asyncio.sleep(10)
@@ -148,16 +160,18 @@ async def test_a_second_installation_is_warned_and_one_stands_back(tmp_path: Pat
                 assert "ecos takeover" not in (await ecos({}, "brief"))[1]
 
 
-async def test_the_folder_goes_on_into_an_app_without_a_webhook(tmp_path: Path) -> None:
+async def test_setup_upgrades_a_personal_token_installation_to_a_polling_github_app(
+    tmp_path: Path,
+) -> None:
     async with github(tmp_path) as (anna, variables), httpx.AsyncClient(trust_env=False) as browser:
         assert (await ecos(variables, "init", "--yes", "--adopt"))[0] == 0
-        async with serving(variables | {"ECOS_PORT": "0"}) as bot:
-            await shown(anna, COMMENTS, "0 of 3 done", bot)
+        async with run_ecos_serve(variables | {"ECOS_PORT": "0"}) as bot:
+            await poll_until_contains(anna, COMMENTS, "0 of 3 done", bot)
 
-        process = await begin({}, "setup", "--port", "0", stdin=PIPE)
-        page = (await told(process, "http://127")).strip()
+        process = await spawn_ecos({}, "setup", "--port", "0", stdin=PIPE)
+        page = (await read_line_containing(process, "http://127")).strip()
         assert "&#34;active&#34;: false" in (await browser.get(page)).text
-        await browser.get(await on_github(browser, page))
+        await browser.get(await create_app_on_github(browser, page))
         out = (await process.communicate())[0].decode()
         assert (process.returncode, "ecos serve --poll" in out, "proxy" in out) == (0, True, False)
         saved = read_settings_file(Path(".ecos"))
@@ -166,12 +180,16 @@ async def test_the_folder_goes_on_into_an_app_without_a_webhook(tmp_path: Path) 
         install = next(word for word in out.split() if word.endswith("/installations/new"))
         await browser.post(install, data={"account": "anna"})
 
-        async with serving({"ECOS_PORT": "0"}, None, "--poll") as bot:
+        async with run_ecos_serve({"ECOS_PORT": "0"}, None, "--poll") as bot:
             head = (await anna.get("/repos/anna/api/pulls/4")).json()["head"]["sha"]
             checks = f"/repos/anna/api/commits/{head}/check-runs"
-            (check,) = (await shown(anna, checks, "ecos / dependencies", bot))["check_runs"]
+            (check,) = (await poll_until_contains(anna, checks, "ecos / dependencies", bot))[
+                "check_runs"
+            ]
             await anna.post("/repos/anna/api/issues/3/comments", json={"body": "/ecos help"})
-            thread = await shown(anna, "/repos/anna/api/issues/3/comments", "<!-- ecos:", bot)
+            thread = await poll_until_contains(
+                anna, "/repos/anna/api/issues/3/comments", "<!-- ecos:", bot
+            )
 
         assert (check["app"]["slug"], thread[-1]["user"]["login"]) == (
             "ecos-anna",

@@ -19,12 +19,18 @@ from bot.running import Running
 from bot.system.clock import wall_clock
 from bot.text.section import list_section_names
 from bot.vocabulary import CommentId, Duration, IssueRef
-from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
-from tests.end_to_end.process import begin, ecos, until
-from tests.end_to_end.quick_bot import QUICK
+from tests.cli.living import (
+    WAZAA,
+    LiveSandbox,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
+from tests.end_to_end.process import ecos, spawn_ecos, wait_until
+from tests.end_to_end.quick_bot import SHORT_TIMEOUTS
 
 pytestmark = pytest.mark.anyio
-TIMEOUTS = replace(QUICK, loop=replace(QUICK.loop, roll_up_gap=Duration(0)))
+TIMEOUTS = replace(SHORT_TIMEOUTS, loop=replace(SHORT_TIMEOUTS.loop, roll_up_gap=Duration(0)))
 STORY = """
 name: leaving
 ecosystem:
@@ -48,60 +54,64 @@ POLICY = "owners: [gerivdb]\nadopted: [gerivdb]\nblocked_label: blocked\nmaster_
 
 
 @asynccontextmanager
-async def adopted(folder: Path, observer: Observer | None) -> AsyncIterator[tuple[Life, Running]]:
+async def run_adopted_bot(
+    folder: Path, observer: Observer | None
+) -> AsyncIterator[tuple[LiveSandbox, Running]]:
     (folder / "ecosystem.yml").write_text(POLICY, "utf-8")
-    async with sandbox(folder, observer, STORY) as life:
+    async with open_live_sandbox(folder, observer, STORY) as life:
         life.environment["ECOS_ECOSYSTEM"] = str(folder / "ecosystem.yml")
-        async with lived_in(life, TIMEOUTS) as replica:
-            await settled(life, replica)
+        async with run_bot_in_sandbox(life, TIMEOUTS) as replica:
+            await wait_until_bot_idle(life, replica)
             yield life, replica
 
 
-async def do(life: Life, replica: Running, *deeds: acts.Act) -> None:
+async def perform_and_settle(life: LiveSandbox, replica: Running, *deeds: acts.Act) -> None:
     for deed in deeds:
         life.world.act(deed, wall_clock())
         life.box.touched()
-        await settled(life, replica)
+        await wait_until_bot_idle(life, replica)
 
 
-def said(number: int, text: str) -> acts.Act:
+def build_comment_act(number: int, text: str) -> acts.Act:
     return acts.Comment("anna", WAZAA, number, text)
 
 
-def edited(life: Life, old: str, new: str) -> acts.Act:
-    """Of the App's newest comment."""
+def build_bot_comment_edit(life: LiveSandbox, old: str, new: str) -> acts.Act:
+    """Return the act that replaces ``old`` with ``new`` in the App's newest comment."""
     store = life.world.store
-    own = (one for one in store.comments.values() if one.author == store.app.user)
-    last = max(own, key=lambda one: one.id)
+    own = (comment for comment in store.comments.values() if comment.author == store.app.user)
+    last = max(own, key=lambda comment: comment.id)
     assert old in last.body
     return acts.EditComment("anna", CommentId(last.id), last.body.replace(old, new, 1))
 
 
-def shown(life: Life) -> dict[str, object]:
+def summarize_github_state(life: LiveSandbox) -> dict[str, object]:
     store = life.world.store
     issues = store.issues.items()
     return {
         "comments": len(life.comments()),
-        "reactions": sum(one.author == store.app.user for one in store.reactions.values()),
-        "labelled": sorted(at.number for at, one in issues if one.labels),
-        "assigned": sorted(at.number for at, one in issues if one.assignees),
-        "sections": [name for _, one in issues for name in list_section_names(one.body or "")],
-        "parts": sorted(one.number for one in store.relations.parents),
+        "reactions": sum(
+            reaction.author == store.app.user for reaction in store.reactions.values()
+        ),
+        "labelled": sorted(at.number for at, issue in issues if issue.labels),
+        "assigned": sorted(at.number for at, issue in issues if issue.assignees),
+        "sections": [name for _, issue in issues for name in list_section_names(issue.body or "")],
+        "parts": sorted(child.number for child in store.relations.parents),
         "blocked": sorted(at.number for at, _ in issues if store.relations.blocked_by(at)),
     }
 
 
 @pytest.mark.long
-async def test_without_a_terminal_it_shows_all_and_removes_nothing(
+async def test_leave_without_a_tty_lists_bot_artifacts_and_removes_nothing(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with adopted(tmp_path, observer) as (life, replica):
+    async with run_adopted_bot(tmp_path, observer) as (life, replica):
         head = replica.bot.ledger.get_head()
         code, out, err = await ecos(life.environment, "leave", "--json")
         assert replica.bot.ledger.get_head() == head
 
     assert (code, json.loads(out)["done"]) == (1, False)
-    assert [tuple(one.values()) for one in json.loads(out)["found"]] == [
+    assert [tuple(artifact.list_event_values()) for artifact in json.loads(out)["found"]] == [
         ("dependency", "gerivdb/WAZAA#2", "gerivdb/WAZAA#1"),
         ("label", "gerivdb/WAZAA#2", "blocked"),
         ("roll-up", "gerivdb/WAZAA#29", ""),
@@ -112,28 +122,54 @@ async def test_without_a_terminal_it_shows_all_and_removes_nothing(
 
 
 @pytest.mark.long
-async def test_it_removes_what_ecos_made_and_nothing_that_a_person_made(
+async def test_leave_removes_bot_artifacts_and_keeps_content_made_or_edited_by_people(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with adopted(tmp_path, observer) as (life, replica):
+    async with run_adopted_bot(tmp_path, observer) as (life, replica):
         by_hand = acts.AddSubIssue("anna", WAZAA, 3, IssueRef(WAZAA, 29))
-        await do(life, replica, by_hand, acts.AddLabel("anna", WAZAA, 3, "blocked"))
-        await do(life, replica, said(3, "Blocked by #1"), said(1, "/ecos claim"))
-        await do(life, replica, said(2, "/ecos mute"), said(29, "/ecos docs --link-theory"))
-        await do(life, replica, said(29, "/ecos approve"), said(29, "/ecos docs --summary"))
-        await do(life, replica, edited(life, "Summary", "My summary"))
+        await perform_and_settle(life, replica, by_hand, acts.AddLabel("anna", WAZAA, 3, "blocked"))
+        await perform_and_settle(
+            life,
+            replica,
+            build_comment_act(3, "Blocked by #1"),
+            build_comment_act(1, "/ecos claim"),
+        )
+        await perform_and_settle(
+            life,
+            replica,
+            build_comment_act(2, "/ecos mute"),
+            build_comment_act(29, "/ecos docs --link-theory"),
+        )
+        await perform_and_settle(
+            life,
+            replica,
+            build_comment_act(29, "/ecos approve"),
+            build_comment_act(29, "/ecos docs --summary"),
+        )
+        await perform_and_settle(
+            life, replica, build_bot_comment_edit(life, "Summary", "My summary")
+        )
         await asyncio.sleep(1)  # an approval in the second of an edit does not count
-        await do(life, replica, said(29, "/ecos approve"), said(29, "/ecos docs --summary"))
+        await perform_and_settle(
+            life,
+            replica,
+            build_comment_act(29, "/ecos approve"),
+            build_comment_act(29, "/ecos docs --summary"),
+        )
         store = life.world.store
-        people = {one.id for one in store.comments.values() if one.author != store.app.user}
-        assert shown(life)["sections"] == ["link-theory", "summary"]
+        people = {
+            comment.id for comment in store.comments.values() if comment.author != store.app.user
+        }
+        assert summarize_github_state(life)["sections"] == ["link-theory", "summary"]
 
         code, out, err = await ecos(life.environment, "leave", "--yes", "--json")
         assert code == 0, err
-        after = shown(life)
-        await do(life, replica, said(2, "Part of #29"), acts.CloseIssue("anna", WAZAA, 1))
+        after = summarize_github_state(life)
+        await perform_and_settle(
+            life, replica, build_comment_act(2, "Part of #29"), acts.CloseIssue("anna", WAZAA, 1)
+        )
         again = await ecos(life.environment, "leave")
-        assert shown(life) == after, "the running bot puts nothing back"
+        assert summarize_github_state(life) == after, "the running bot puts nothing back"
 
     assert after == {
         "comments": 1,
@@ -146,26 +182,26 @@ async def test_it_removes_what_ecos_made_and_nothing_that_a_person_made(
     }
     assert "My summary" in life.comments()[0]
     assert people <= {*life.world.store.comments}
-    assert [one["kind"] for one in json.loads(out)["stays"]] == ["comment", "section"]
+    assert [artifact["kind"] for artifact in json.loads(out)["stays"]] == ["comment", "section"]
     assert (again[0], again[1].splitlines()[0]) == (0, "There is nothing to remove.")
 
 
 @pytest.mark.long
-async def test_it_asks_and_can_be_interrupted_and_run_again(
+async def test_leave_asks_for_confirmation_and_can_be_rerun_after_an_interrupt(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with adopted(tmp_path, observer) as (life, replica):
-        await do(life, replica, said(1, "/ecos help"))
-        before = shown(life)
+    async with run_adopted_bot(tmp_path, observer) as (life, replica):
+        await perform_and_settle(life, replica, build_comment_act(1, "/ecos help"))
+        before = summarize_github_state(life)
         keyboard, terminal = os.openpty()
         for answer in (b"n\n", b"y\n"):
-            assert shown(life) == before
-            process = await begin(life.environment, "leave", stdin=terminal)
+            assert summarize_github_state(life) == before
+            process = await spawn_ecos(life.environment, "leave", stdin=terminal)
             assert process.stderr is not None
             await process.stderr.readuntil(b"[y/N]:")
             os.write(keyboard, answer)
             if answer == b"y\n":
-                await until(lambda: shown(life) != before)
+                await wait_until(lambda: summarize_github_state(life) != before)
                 with suppress(ProcessLookupError):
                     process.send_signal(SIGINT)
             await process.communicate()
@@ -173,13 +209,13 @@ async def test_it_asks_and_can_be_interrupted_and_run_again(
         os.close(terminal)
 
         assert (await ecos(life.environment, "leave", "--yes"))[0] == 0
-        assert not any(shown(life).values())
+        assert not any(summarize_github_state(life).values())
 
 
 @pytest.mark.long
-async def test_a_request_that_names_no_thread_is_refused(
+async def test_leave_request_without_an_item_is_rejected(
     tmp_path: Path, observer: Observer | None
 ) -> None:
-    async with adopted(tmp_path, observer) as (life, _):
+    async with run_adopted_bot(tmp_path, observer) as (life, _):
         with pytest.raises(UserMistake, match="leave needs an item"):
             await asyncio.to_thread(send_operator_request, life.environment, {"leave": "{}"})

@@ -22,24 +22,32 @@ from bot.cluster.group.local import LocalGroup
 from bot.config.folder import find_ledger_to_read, get_ledger_path, get_local_group_path
 from bot.config.group import read_group_file
 from bot.log.reader import LedgerReader
-from tests.cli.living import Life, environment, lived_in, sandbox, settled
+from tests.cli.living import (
+    LiveSandbox,
+    build_bot_environment,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
 from tests.cluster.etcd_servers import EtcdCluster
-from tests.end_to_end.process import FRESH, begin, ecos, until
-from tests.programs import free_ports
+from tests.end_to_end.process import FRESH_PROCESS_COMMAND, ecos, spawn_ecos, wait_until
+from tests.programs import find_free_ports
 
 pytestmark = pytest.mark.anyio
 
 
 @dataclass
 class Run:
-    """``lines``: what was read of its output."""
+    """A running ``ecos orchestrate``, whose output a test reads and whose replicas it signals."""
 
-    life: Life
+    life: LiveSandbox
     process: asyncio.subprocess.Process
     lines: list[str] = field(default_factory=list)
+    """The lines of output that have been read so far."""
     url: str = ""
 
     async def says(self, pattern: str, since: int = 0) -> re.Match[str]:
+        """Read output until ``pattern`` matches in the lines from index ``since`` on, and return the match."""
         assert self.process.stdout is not None
         while not (found := re.search(pattern, "".join(self.lines[since:]))):
             self.lines.append((await self.process.stdout.readline()).decode())
@@ -53,7 +61,10 @@ class Run:
         return {name: int(pid) for name, pid in found}
 
     async def hit_leader(self, sign: int) -> tuple[str, int]:
-        """Returns once another one leads: who was hit, and how many lines came before."""
+        """Send the signal ``sign`` to the leader, and wait until another replica leads.
+
+        Returns the name of the old leader and the number of output lines before the signal.
+        """
         name, since = (await self.ecos("group", "status")).split()[0], len(self.lines)
         os.kill(self.pids[name], sign)
         await self.says(rf"  (?!{name})\w+ leads", since)
@@ -65,19 +76,20 @@ class Run:
         return out
 
     async def answers(self) -> None:
+        """Comment ``/ecos help``, and wait until the group replies."""
         before = len(self.life.comments())
         self.life.say("anna", "/ecos help")
-        await until(lambda: len(self.life.comments()) > before, self.process)
+        await wait_until(lambda: len(self.life.comments()) > before, self.process)
 
     async def stop(self, sign: int = SIGTERM) -> None:
         self.process.send_signal(sign)
         await self.says("0/. up  stopped")
         assert await self.process.communicate() == (b"", b"")
         assert self.process.returncode == 0
-        assert not any(map(alive, self.pids.values()))
+        assert not any(map(is_process_alive, self.pids.values()))
 
 
-def alive(pid: int) -> bool:
+def is_process_alive(pid: int) -> bool:
     try:
         return ") Z " not in Path(f"/proc/{pid}/stat").read_text()
     except OSError:
@@ -85,9 +97,13 @@ def alive(pid: int) -> bool:
 
 
 @asynccontextmanager
-async def orchestrated(life: Life, words: str, *, fresh: bool = False) -> AsyncIterator[Run]:
-    command = FRESH if fresh else None
-    run = Run(life, await begin(life.environment, "orchestrate", *words.split(), command=command))
+async def run_orchestrate(
+    life: LiveSandbox, words: str, *, fresh: bool = False
+) -> AsyncIterator[Run]:
+    command = FRESH_PROCESS_COMMAND if fresh else None
+    run = Run(
+        life, await spawn_ecos(life.environment, "orchestrate", *words.split(), command=command)
+    )
     try:
         run.url = (await run.says(r"Webhooks +(\S+)/webhooks"))[1]
         life.box.webhook_url = f"{run.url}/webhooks"
@@ -99,15 +115,17 @@ async def orchestrated(life: Life, words: str, *, fresh: bool = False) -> AsyncI
 
 
 @pytest.mark.long
-async def test_a_ledger_becomes_a_group_that_outlives_its_leader(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life:
-        async with lived_in(life) as alone:
-            await settled(life, alone)
+async def test_orchestrate_migrates_a_ledger_to_a_raft_group_that_survives_a_killed_leader(
+    tmp_path: Path,
+) -> None:
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_bot_in_sandbox(life) as alone:
+            await wait_until_bot_idle(life, alone)
         data = life.settings().data_dir
         with LedgerReader(get_ledger_path(data)) as ledger:
             before = [*ledger.read()]
         words = "--consensus-algorithm raft --agents WAZAA,fluence,kiva --state-sync distributed"
-        async with orchestrated(life, words) as run:
+        async with run_orchestrate(life, words) as run:
             await run.says("3/3 up")
             name, since = await run.hit_leader(SIGKILL)
             assert name not in find_ledger_to_read(data).parts
@@ -126,7 +144,9 @@ async def test_a_ledger_becomes_a_group_that_outlives_its_leader(tmp_path: Path)
 
 
 @pytest.mark.long
-async def test_only_a_name_in_the_users_profiles_gets_a_runner(tmp_path: Path) -> None:
+async def test_orchestrate_starts_runners_only_for_names_with_an_agent_profile(
+    tmp_path: Path,
+) -> None:
     (tmp_path / "config/ecos").mkdir(parents=True)
     profiles = "coder: {command: [git, --version]}\nlate: {command: [no-such-program]}\n"
     (tmp_path / "config/ecos/profiles.yml").write_text(profiles)
@@ -135,13 +155,13 @@ async def test_only_a_name_in_the_users_profiles_gets_a_runner(tmp_path: Path) -
     }
     more |= {"GH_TOKEN": "ghp_" + 36 * "0", "PATH": os.environ["PATH"]}
     started = r"the runner of coder is started \(pid (\d+)"
-    async with sandbox(tmp_path) as plain:
+    async with open_live_sandbox(tmp_path) as plain:
         life = replace(plain, environment={**plain.environment, **more})
-        async with orchestrated(life, "--agents coder,claude") as run:
+        async with run_orchestrate(life, "--agents coder,claude") as run:
             await run.says("Runners +coder: ")
             first = int((await run.says(started))[1])
             log = tmp_path / "data/logs/runners/coder.log"
-            await until(lambda: "no sandbox" in log.read_text(), run.process)
+            await wait_until(lambda: "no sandbox" in log.read_text(), run.process)
             since = len(run.lines)
             os.kill(first, SIGKILL)
             second = int((await run.says(started, since))[1])
@@ -150,17 +170,17 @@ async def test_only_a_name_in_the_users_profiles_gets_a_runner(tmp_path: Path) -
             assert "coder" in await run.ecos("agent", "list")
             assert "runner of claude" not in "".join(run.lines)
             run.process.kill()
-            await until(lambda: not any(map(alive, (second, *run.pids.values()))))
+            await wait_until(lambda: not any(map(is_process_alive, (second, *run.pids.values()))))
 
 
 @pytest.mark.long
-async def test_members_share_the_port_of_the_dashboard(tmp_path: Path) -> None:
-    (port,) = free_ports(1)
-    async with sandbox(tmp_path) as plain:
+async def test_orchestrated_replicas_share_the_dashboard_port(tmp_path: Path) -> None:
+    (port,) = find_free_ports(1)
+    async with open_live_sandbox(tmp_path) as plain:
         more = {"ECOS_DASHBOARD_PORT": str(port), "ECOS_DASHBOARD_OPEN": "everything"}
         life = replace(plain, environment={**plain.environment, **more})
         async with (
-            orchestrated(life, "--agents a,b,c") as run,
+            run_orchestrate(life, "--agents a,b,c") as run,
             httpx.AsyncClient(trust_env=False, timeout=None) as client,
         ):
             await run.says(f"(?s)Dashboard http://127.0.0.1:{port}.*3/3 up")
@@ -172,13 +192,18 @@ async def test_members_share_the_port_of_the_dashboard(tmp_path: Path) -> None:
             for _ in range(9):
                 assert "/sign-out" in (await client.get(f"http://127.0.0.1:{port}/runs")).text
             await run.stop()
-    logs = [one.read_text("utf-8") for one in tmp_path.rglob("logs/*.log")]  # noqa: ASYNC240 all has stopped
+    logs = [log_file.read_text("utf-8") for log_file in tmp_path.rglob("logs/*.log")]  # noqa: ASYNC240 all has stopped
     assert ("Dashboard" in "".join(logs), "key=" in "".join(logs)) == (True, False)
 
 
 @pytest.mark.long
-async def test_a_frozen_member_gets_no_requests_and_is_no_orphan(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life, orchestrated(life, "--agents a,b,c,d", fresh=True) as run:
+async def test_frozen_replica_gets_no_requests_and_exits_with_the_orchestrator(
+    tmp_path: Path,
+) -> None:
+    async with (
+        open_live_sandbox(tmp_path) as life,
+        run_orchestrate(life, "--agents a,b,c,d", fresh=True) as run,
+    ):
         await run.says("4 members tolerate 1 failure, the same as 3")
         await run.says("4/4 up")
         name, since = await run.hit_leader(SIGSTOP)
@@ -194,21 +219,23 @@ async def test_a_frozen_member_gets_no_requests_and_is_no_orphan(tmp_path: Path)
         await run.says(f"{name} is up", since)
         await run.hit_leader(SIGSTOP)
         run.process.kill()
-        await until(lambda: not any(map(alive, run.pids.values())))
+        await wait_until(lambda: not any(map(is_process_alive, run.pids.values())))
 
 
 @pytest.mark.long
-async def test_agents_change_while_it_runs_and_between_runs(tmp_path: Path) -> None:
+async def test_orchestrate_adds_and_removes_replicas_while_running_and_across_restarts(
+    tmp_path: Path,
+) -> None:
     local = LocalGroup(get_local_group_path(tmp_path / "data"))
-    async with sandbox(tmp_path) as life:
-        async with orchestrated(life, "--agents a,b") as run:
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_orchestrate(life, "--agents a,b") as run:
             await run.says("2/2 up")
             await run.answers()
             assert "c is added" in await run.ecos("orchestrate", "--add", "c")
             await run.says("c is up")
             assert "a is removed" in await run.ecos("orchestrate", "--remove", "a")
             assert local.list_member_names() == ["b", "c"]
-            assert not alive(run.pids["a"])
+            assert not is_process_alive(run.pids["a"])
             await run.ecos("orchestrate", "--add", "a")
             await run.says("3/3 up  a is up", len(run.lines))
             await run.stop()
@@ -216,7 +243,7 @@ async def test_agents_change_while_it_runs_and_between_runs(tmp_path: Path) -> N
         code, _, err = await ecos(life.environment, "orchestrate", "--agents", "d")
         assert (code, "would remove all of a, b, c" in err) == (2, True)
         shutil.rmtree(local.get_member_folder("b"))
-        async with orchestrated(life, "--agents b,d") as run:
+        async with run_orchestrate(life, "--agents b,d") as run:
             for line in ("continued", "b is up", "d is up", "a is removed", "c is removed"):
                 await run.says(line)
             await run.answers()
@@ -229,11 +256,11 @@ async def test_agents_change_while_it_runs_and_between_runs(tmp_path: Path) -> N
 
 
 @pytest.mark.long
-async def test_with_etcd_one_member_is_enough(tmp_path: Path) -> None:
+async def test_etcd_backed_group_keeps_working_with_a_single_live_replica(tmp_path: Path) -> None:
     with EtcdCluster() as etcd:
         words = f"--state-sync etcd --etcd {','.join(etcd.endpoints)} --agents a,"
-        async with sandbox(tmp_path) as life:
-            async with orchestrated(life, words + "b") as run:
+        async with open_live_sandbox(tmp_path) as life:
+            async with run_orchestrate(life, words + "b") as run:
                 await run.says("2/2 up")
                 await run.says("leads")
                 name, _ = await run.hit_leader(SIGSTOP)
@@ -241,7 +268,7 @@ async def test_with_etcd_one_member_is_enough(tmp_path: Path) -> None:
                 os.kill(run.pids[name], SIGCONT)
                 await run.stop()
             etcd.nodes[0].kill()
-            async with orchestrated(life, words + "c") as run:
+            async with run_orchestrate(life, words + "c") as run:
                 await run.says("b is removed")
                 await run.answers()
                 etcd.nodes[1].kill()
@@ -250,14 +277,14 @@ async def test_with_etcd_one_member_is_enough(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-async def test_a_member_that_stays_frozen_is_killed_and_pauses_grow(
+async def test_persistently_frozen_replica_is_killed_and_restarted_with_backoff(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(child, "MAX_UNANSWERED_REQUESTS", 2)
     monkeypatch.setattr(child, "MAX_LOG_BYTES", 10)
     monkeypatch.setattr(child, "BACKOFF_RESET_AFTER_S", 3_600)
     lines = asyncio.Queue[str]()
-    async with sandbox(tmp_path) as life, httpx.AsyncClient(trust_env=False) as client:
+    async with open_live_sandbox(tmp_path) as life, httpx.AsyncClient(trust_env=False) as client:
         await asyncio.to_thread(folder.create_group, tmp_path / "data", ["a"], None)
         with socket.create_server(("127.0.0.1", 0)) as listening:
             member = child.MemberProcess(
@@ -276,8 +303,10 @@ async def test_a_member_that_stays_frozen_is_killed_and_pauses_grow(
     assert (tmp_path / "data/logs/a.log.1").exists()
 
 
-def refused(capsys: pytest.CaptureFixture[str], given: Mapping[str, str], words: str) -> str:
-    """The one line that it says; no file has come or gone."""
+def get_refusal_line(
+    capsys: pytest.CaptureFixture[str], given: Mapping[str, str], words: str
+) -> str:
+    """Run a command that must fail without creating or deleting a file, and return its single line of error output."""
     home = Path(given["ECOS_DATA_DIR"]).parent
     before = sorted(home.rglob("*"))
     assert main(words.split(), given) in (1, 2)
@@ -286,15 +315,17 @@ def refused(capsys: pytest.CaptureFixture[str], given: Mapping[str, str], words:
     return err
 
 
-def test_mistakes_get_one_sentence(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_orchestrate_usage_errors_print_one_line_and_create_no_files(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     with socket.socket() as deaf:
         deaf.bind(("127.0.0.1", 0))
         port = str(deaf.getsockname()[1])
         url, data = f"http://127.0.0.1:{port}", tmp_path / "data"
-        given = environment(data, url)
+        given = build_bot_environment(data, url)
 
         def said(words: str, **more: str) -> str:
-            return refused(capsys, given | more, f"orchestrate {words}")
+            return get_refusal_line(capsys, given | more, f"orchestrate {words}")
 
         for words, sentence in {
             "": "needs names",
@@ -319,8 +350,8 @@ def test_mistakes_get_one_sentence(tmp_path: Path, capsys: pytest.CaptureFixture
         folder.create_group(data, ["a"], None)
         assert "has --state-sync distributed" in said(f"--etcd {url}")
         for words in ("serve", "group status"):
-            assert "start it with `ecos orchestrate`" in refused(capsys, given, words)
-        assert "members/NAME" in refused(capsys, given, "events --group g")
+            assert "start it with `ecos orchestrate`" in get_refusal_line(capsys, given, words)
+        assert "members/NAME" in get_refusal_line(capsys, given, "events --group g")
         with folder.lock_data_folder(data):
             assert "already runs" in said("")
         file = read_group_file(

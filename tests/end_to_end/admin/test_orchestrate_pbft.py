@@ -10,10 +10,10 @@ import pytest
 from bot.cluster.group.local import LocalGroup
 from bot.config.folder import get_local_group_path, get_operator_token_path, get_settings_path
 from bot.config.saved import render_settings_file
-from tests.cli.admin.test_proofs_of_lies import store_lie
-from tests.cli.living import lived_in, sandbox, settled
-from tests.end_to_end.admin.test_orchestrate import alive, orchestrated
-from tests.end_to_end.process import ecos, until
+from tests.cli.admin.test_proofs_of_lies import store_conflicting_votes
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from tests.end_to_end.admin.test_orchestrate import is_process_alive, run_orchestrate
+from tests.end_to_end.process import ecos, wait_until
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 NEW = "--consensus-algorithm pbft --agents a,b,c,d"
@@ -23,15 +23,17 @@ def started_with(pid: int) -> str:
     return "".join(Path(f"/proc/{pid}/{name}").read_text() for name in ("environ", "cmdline"))
 
 
-async def test_a_ledger_becomes_a_group_that_outlives_each_process(tmp_path: Path) -> None:
+async def test_orchestrate_migrates_a_ledger_to_a_pbft_group_that_survives_killed_processes(
+    tmp_path: Path,
+) -> None:
     data = tmp_path / "data"
     local = LocalGroup(get_local_group_path(data))
-    async with sandbox(tmp_path) as life:
-        async with lived_in(life) as alone:
-            await settled(life, alone)
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_bot_in_sandbox(life) as alone:
+            await wait_until_bot_idle(life, alone)
         get_settings_path(data).touch(0o600)
         get_settings_path(data).write_text(render_settings_file({"OPENAI_API_KEY": "of-the-model"}))
-        async with orchestrated(life, NEW) as run:
+        async with run_orchestrate(life, NEW) as run:
             await run.says("5/5 up")
             await run.answers()
             for name, pid in run.pids.items():
@@ -54,8 +56,10 @@ async def test_a_ledger_becomes_a_group_that_outlives_each_process(tmp_path: Pat
             await run.says(r"is the primary \(view [1-9]")
             assert "WAZAA#29" in await run.ecos("claim", "WAZAA#29")
             await run.stop(SIGINT)
-        store_lie(local.get_member_folder("executor"), local.group_folder.get_config_path("c"))
-        async with orchestrated(life, "") as run:
+        store_conflicting_votes(
+            local.get_member_folder("executor"), local.group_folder.get_config_path("c")
+        )
+        async with run_orchestrate(life, "") as run:
             for line in ("PBFT, continued", "c voted .* that is a lie", "5/5 up"):
                 await run.says(line)
             await run.answers()
@@ -65,7 +69,7 @@ async def test_a_ledger_becomes_a_group_that_outlives_each_process(tmp_path: Pat
             assert "2 of 4" in await run.ecos("group", "status")
             os.kill(run.pids["a"], SIGCONT)
             run.process.kill()
-            await until(lambda: not any(map(alive, run.pids.values())))
+            await wait_until(lambda: not any(map(is_process_alive, run.pids.values())))
         for names, sentence in (("cd", "too few members"), (["executor"], "executor cannot start")):
             pems = [local.group_folder.get_certificate_path(name) for name in names]
             moved = [pem.rename(pem.with_suffix(".away")) for pem in pems]

@@ -1,4 +1,4 @@
-"""What ``ecos`` writes is for its user alone, though the folder was there before and the umask hides nothing."""
+"""Only the owner can read the files that ``ecos`` creates, even in an existing folder and with a umask of 0."""
 
 import os
 from pathlib import Path
@@ -7,19 +7,19 @@ from stat import S_IMODE
 import pytest
 
 from bot.lab.sandbox.wire import Observer
-from tests.cli.living import Life, sandbox
-from tests.end_to_end.process import ecos, folded, serving, until
+from tests.cli.living import LiveSandbox, open_live_sandbox
+from tests.end_to_end.process import ecos, load_state_from_ledger, run_ecos_serve, wait_until
 
 pytestmark = pytest.mark.anyio
 
 
-def knows_all(life: Life) -> bool:
-    state = folded(life)
+def has_finished_import(life: LiveSandbox) -> bool:
+    state = load_state_from_ledger(life)
     return bool(state.items) and not (state.imports or state.waiting)
 
 
 @pytest.mark.long
-async def test_only_its_user_may_read_what_a_bot_and_its_terminal_write(
+async def test_files_created_by_the_bot_and_the_cli_have_mode_600_regardless_of_umask(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     data, out = tmp_path / "data", tmp_path / "out"
@@ -31,9 +31,12 @@ async def test_only_its_user_may_read_what_a_bot_and_its_terminal_write(
         readable.chmod(0o644)
     before = os.umask(0)
     try:
-        async with sandbox(tmp_path, observer) as life, serving(life.environment) as served:
+        async with (
+            open_live_sandbox(tmp_path, observer) as life,
+            run_ecos_serve(life.environment) as served,
+        ):
             life.box.webhook_url = f"{served.url}/webhooks"
-            await until(lambda: knows_all(life), served.process)
+            await wait_until(lambda: has_finished_import(life), served.process)
             linked = await ecos(life.environment, "link", "FLUENCE#20", "from", "WAZAA#29")
             for name in ("new", "old"):
                 log, picture = str(out / f"{name}.jsonl"), str(out / f"{name}.svg")

@@ -17,36 +17,40 @@ from bot.config.folder import get_settings_path, make_data_folder
 from bot.config.saved import read_settings_file
 from bot.lab.sandbox.wire import Observer
 from bot.system.private_files import write_private_file
-from tests.cli.living import Life, sandbox
-from tests.end_to_end.process import begin, folded, serving, until
-from tests.programs import free_ports
+from tests.cli.living import LiveSandbox, open_live_sandbox
+from tests.end_to_end.process import load_state_from_ledger, run_ecos_serve, spawn_ecos, wait_until
+from tests.programs import find_free_ports
 
 pytestmark = pytest.mark.anyio
 
 
 @asynccontextmanager
-async def setting_up(life: Life, *more: str, **exported: str) -> AsyncIterator[tuple[Process, str]]:
-    """The command at work, and the address of its page."""
+async def run_setup(
+    life: LiveSandbox, *more: str, **exported: str
+) -> AsyncIterator[tuple[Process, str]]:
+    """Start ``ecos setup``, and yield its process and the URL of its first page."""
     given = {"ECOS_DATA_DIR": life.environment["ECOS_DATA_DIR"], **exported}
     options = ("--github", life.box.api_url, "--url", "https://ecos.example", "--port", "0")
-    process = await begin(given, "setup", *options, *more, stdin=PIPE)
+    process = await spawn_ecos(given, "setup", *options, *more, stdin=PIPE)
     try:
-        yield process, (await told(process, "http://127")).strip()
+        yield process, (await read_line_containing(process, "http://127")).strip()
     finally:
         if process.returncode is None:
             process.kill()
         await process.communicate()
 
 
-async def told(process: Process, words: str) -> str:
-    """The next line with these words."""
+async def read_line_containing(process: Process, words: str) -> str:
+    """Return the next line of the process's standard output that contains ``words``."""
     assert process.stdout is not None
     while words not in (line := (await process.stdout.readline()).decode()):
         assert line, (await process.communicate())[1]
     return line
 
 
-async def press(browser: httpx.AsyncClient, page: httpx.Response, **typed: str) -> httpx.Response:
+async def submit_form(
+    browser: httpx.AsyncClient, page: httpx.Response, **typed: str
+) -> httpx.Response:
     """Send the form of ``page`` as a browser does, from the origin of that page."""
     found = re.search('<form method="post" action="([^"]*)"', page.text)
     assert found, page.text
@@ -62,26 +66,29 @@ async def press(browser: httpx.AsyncClient, page: httpx.Response, **typed: str) 
 
 
 def assert_allowed(page: httpx.Response, url: str) -> None:
-    """Browsers refuse forms and what they redirect to, unless the policy of the page names the site."""
+    """Assert that the Content Security Policy of ``page`` allows a form to go to ``url``.
+
+    Browsers refuse a form's target, and the target of its redirect, unless the policy names that site.
+    """
     allowed = re.search("form-action ([^;]*)", page.headers["content-security-policy"])
     assert allowed
     own = f"{page.url.scheme}://{page.url.netloc.decode()}"
-    assert any(url.startswith(one.replace("'self'", own)) for one in allowed[1].split()), url
+    assert any(url.startswith(source.replace("'self'", own)) for source in allowed[1].split()), url
 
 
-async def on_github(browser: httpx.AsyncClient, page: str, **typed: str) -> str:
-    """Follow the pages to the end; the address to which GitHub leads back."""
-    confirm = await press(browser, await browser.get(page))
+async def create_app_on_github(browser: httpx.AsyncClient, page: str, **typed: str) -> str:
+    """Submit the setup page and GitHub's confirmation form, and return the URL that GitHub redirects back to."""
+    confirm = await submit_form(browser, await browser.get(page))
     assert confirm.status_code == 200, confirm.text
-    back: str = (await press(browser, confirm, **typed)).headers["location"]
+    back: str = (await submit_form(browser, confirm, **typed)).headers["location"]
     return back
 
 
-async def test_from_nothing_to_a_webhook_of_the_new_app(
+async def test_setup_creates_a_github_app_with_working_webhooks_and_dashboard_sign_in(
     tmp_path: Path, observer: Observer | None
 ) -> None:
     async with (
-        sandbox(tmp_path, observer) as life,
+        open_live_sandbox(tmp_path, observer) as life,
         httpx.AsyncClient(trust_env=False, timeout=None) as browser,
     ):
         folder = tmp_path / "data"
@@ -89,11 +96,11 @@ async def test_from_nothing_to_a_webhook_of_the_new_app(
         policy.parent.mkdir(exist_ok=True)
         policy.write_text("owners: [gerivdb]")
         given = {"ECOS_ECOSYSTEM": str(policy)}
-        dashboard = f"http://127.0.0.1:{free_ports(1)[0]}"
+        dashboard = f"http://127.0.0.1:{find_free_ports(1)[0]}"
         options = ("--org", "gerivdb", "--dashboard", dashboard)
-        async with setting_up(life, *options, **given) as (process, page):
+        async with run_setup(life, *options, **given) as (process, page):
             assert "outside collaborators cannot" in (await browser.get(page)).text
-            done = await browser.get(await on_github(browser, page))
+            done = await browser.get(await create_app_on_github(browser, page))
             out, err = await process.communicate()
         app = life.world.store.app
         assert (process.returncode, done.status_code, err) == (0, 200, b"")
@@ -115,37 +122,41 @@ async def test_from_nothing_to_a_webhook_of_the_new_app(
 
         moved = folder.rename(tmp_path / "moved")
         given = {"ECOS_DATA_DIR": str(moved), "ECOS_PORT": "0"}
-        async with serving(given) as served:
+        async with run_ecos_serve(given) as served:
             life.box.webhook_url = f"{served.url}/webhooks"
             await browser.post(install, data={"account": "gerivdb"})
             folder.symlink_to(moved)  # where the test looks for the ledger
-            await until(lambda: bool(folded(life).installations), served.process)
+            await wait_until(
+                lambda: bool(load_state_from_ledger(life).installations), served.process
+            )
             assert app.callbacks == (f"{dashboard}/sign-in/callback",)
             there = (await browser.get(f"{dashboard}/sign-in")).headers["location"]
             back = await browser.get(f"{there}&as=anna", follow_redirects=True)
             assert "Sign out" in back.raise_for_status().text
 
 
-async def test_an_address_ends_the_polling_of_a_folder_without_an_app(tmp_path: Path) -> None:
+async def test_setup_with_a_webhook_url_turns_off_polling_and_keeps_other_settings(
+    tmp_path: Path,
+) -> None:
     make_data_folder(folder := tmp_path / "data")
     write_private_file(get_settings_path(folder), "ECOS_POLL=yes\nECOS_PORT=9000\n")
     async with (
-        sandbox(tmp_path) as life,
+        open_live_sandbox(tmp_path) as life,
         httpx.AsyncClient(trust_env=False, timeout=None) as browser,
-        setting_up(life) as (process, page),
+        run_setup(life) as (process, page),
     ):
-        await browser.get(await on_github(browser, page, name="mine"))
+        await browser.get(await create_app_on_github(browser, page, name="mine"))
         await process.communicate()
 
     saved = read_settings_file(folder)
     assert (process.returncode, saved["ECOS_POLL"], saved["ECOS_PORT"]) == (0, "no", "9000")
 
 
-async def test_org_is_refused_for_a_personal_account(tmp_path: Path) -> None:
-    async with sandbox(tmp_path) as life:
+async def test_setup_rejects_the_org_option_for_a_personal_account(tmp_path: Path) -> None:
+    async with open_live_sandbox(tmp_path) as life:
         options = ("--github", life.box.api_url, "--url", "https://ecos.example", "--port", "0")
         given = {"ECOS_DATA_DIR": str(tmp_path / "data")}
-        process = await begin(given, "setup", *options, "--org", "anna")
+        process = await spawn_ecos(given, "setup", *options, "--org", "anna")
         assert process.stdout is not None
         if await process.stdout.readline():  # it goes on, and would wait for the browser
             process.kill()
@@ -155,17 +166,19 @@ async def test_org_is_refused_for_a_personal_account(tmp_path: Path) -> None:
     assert b"--org: anna is a personal account, not an organization: leave out --org" in err
 
 
-async def test_the_address_is_pasted_where_the_browser_cannot_come_back(tmp_path: Path) -> None:
+async def test_setup_accepts_the_redirect_url_pasted_on_stdin(tmp_path: Path) -> None:
     async with (
-        sandbox(tmp_path) as life,
+        open_live_sandbox(tmp_path) as life,
         httpx.AsyncClient(trust_env=False, timeout=None) as browser,
-        setting_up(life) as (process, page),
+        run_setup(life) as (process, page),
     ):
-        back = await on_github(browser, page, name="by hand")
+        back = await create_app_on_github(browser, page, name="by hand")
         assert process.stdin is not None
         process.stdin.write(b"what?\nno-code-of-github\n")
-        assert "This is not the address of that page" in await told(process, "code=")
-        await told(process, "does not accept this code")
+        assert "This is not the address of that page" in await read_line_containing(
+            process, "code="
+        )
+        await read_line_containing(process, "does not accept this code")
         process.stdin.write(back.encode() + b"\n")
         await process.communicate()
 
@@ -173,10 +186,12 @@ async def test_the_address_is_pasted_where_the_browser_cannot_come_back(tmp_path
         assert life.world.store.app.slug == "by-hand"
 
 
-async def test_a_browser_is_opened_without_the_secret_address_and_not_waited_for(
+async def test_setup_launches_the_browser_in_the_background_without_the_secret_url_in_argv(
     tmp_path: Path,
 ) -> None:
-    """And variables that come before the new file are named: with them `ecos serve` would be another App."""
+    """Setup also names the variables that override the new settings file, since ``ecos serve`` would use
+    another App.
+    """
     seen, program, pipe = tmp_path / "seen", tmp_path / "browser", tmp_path / "pipe"
     os.mkfifo(pipe)
     program.write_text(
@@ -185,17 +200,17 @@ async def test_a_browser_is_opened_without_the_secret_address_and_not_waited_for
     program.chmod(0o700)
     given = {"DISPLAY": ":0", "BROWSER": f"{program} %s", "ECOS_APP_ID": "77"}
     async with (
-        sandbox(tmp_path) as life,
+        open_live_sandbox(tmp_path) as life,
         httpx.AsyncClient(trust_env=False, timeout=None) as browser,
-        setting_up(life, **given) as (process, page),
+        run_setup(life, **given) as (process, page),
     ):
-        await until(seen.exists, process)
+        await wait_until(seen.exists, process)
         link = tmp_path / "data/setup.html"
         assert seen.read_text() == f"{link.as_uri()}\n"
         assert f"url={page}" in link.read_text()
         assert link.stat().st_mode & 0o777 == 0o600
 
-        await browser.get(await on_github(browser, page, name="mine"))
+        await browser.get(await create_app_on_github(browser, page, name="mine"))
         out, _ = await process.communicate()
         assert (process.returncode, link.exists()) == (0, False)
         assert "`unset ECOS_APP_ID`" in out.decode()
@@ -204,18 +219,20 @@ async def test_a_browser_is_opened_without_the_secret_address_and_not_waited_for
         os.close(descriptor)
 
 
-async def test_with_json_only_the_app_is_on_standard_output(tmp_path: Path) -> None:
+async def test_setup_with_json_prints_only_the_app_details_to_stdout(tmp_path: Path) -> None:
     async with (
-        sandbox(tmp_path) as life,
+        open_live_sandbox(tmp_path) as life,
         httpx.AsyncClient(trust_env=False, timeout=None) as browser,
     ):
         given = {"ECOS_DATA_DIR": life.environment["ECOS_DATA_DIR"]}
         options = ("--github", life.box.api_url, "--url", "https://ecos.example", "--port", "0")
-        process = await begin(given, "setup", *options, "--org", "gerivdb", "--json", stdin=PIPE)
+        process = await spawn_ecos(
+            given, "setup", *options, "--org", "gerivdb", "--json", stdin=PIPE
+        )
         assert process.stderr is not None
         await process.stderr.readuntil(b"follow it to GitHub:\n\n")
         page = (await process.stderr.readline()).decode().strip()
-        await browser.get(await on_github(browser, page))
+        await browser.get(await create_app_on_github(browser, page))
         out, _ = await process.communicate()
 
     document = json.loads(out)

@@ -11,7 +11,7 @@ from time import sleep
 import httpx
 import pytest
 
-from tests.end_to_end.beside import Beside, printed
+from tests.end_to_end.beside import Beside, wait_for_output
 from tests.end_to_end.beside import beside as beside
 from tests.end_to_end.process import ROOT
 
@@ -70,79 +70,94 @@ ORCHESTRATE = (
 )
 
 
-def found(pattern: str, text: str) -> str:
+def require_match(pattern: str, text: str) -> str:
     match = re.search(pattern, text, re.MULTILINE)
     assert match, f"{pattern} is not in:\n{text}"
     return match[match.lastindex or 0]
 
 
 @pytest.mark.long
-def test_the_ten_commands_of_the_plan(beside: Beside, tmp_path: Path) -> None:
+def test_ten_commands_from_the_project_plan_work_against_the_running_demo(
+    beside: Beside, tmp_path: Path
+) -> None:
     assert not [name for name in beside.environment if name.startswith("ECOS_")]
-    with beside.started(ORCHESTRATE, output := tmp_path / "group.txt") as group:
+    with beside.run_in_background(ORCHESTRATE, output := tmp_path / "group.txt") as group:
         for line, patterns in PLAN.items():
             ended = beside.run(line)
             assert ended.returncode == 0, (line, ended.stdout, ended.stderr)
-            demo = found(r"\AUsing the demo at (http://127\.0\.0\.1:\d+)\.$", ended.stderr)
+            demo = require_match(r"\AUsing the demo at (http://127\.0\.0\.1:\d+)\.$", ended.stderr)
             assert ("the first master issue" in ended.stderr) == ("--create" in line)
             for pattern in patterns:
-                found(pattern, ended.stdout)
-        printed(" leads", output, group)
-        said = printed("4/4 up", output, group)
+                require_match(pattern, ended.stdout)
+        wait_for_output(" leads", output, group)
+        said = wait_for_output("4/4 up", output, group)
         assert said.startswith(f"A demo runs at {demo} ")
-        found(r"^Group +wazaa, fluence, kiva, devtools \(Raft, new\)", said)
-        assert found(r"^GitHub +(\S+) \(simulated", said) != demo
+        require_match(r"^Group +wazaa, fluence, kiva, devtools \(Raft, new\)", said)
+        assert require_match(r"^GitHub +(\S+) \(simulated", said) != demo
         group.send_signal(SIGINT)
         assert group.wait() == 0, output.read_text()
-    assert not Path(found(r"ECOS_DATA_DIR=(\S+)", said)).exists()
+    assert not Path(require_match(r"ECOS_DATA_DIR=(\S+)", said)).exists()
     assert not [*beside.folder.iterdir()]
 
 
-def typed(*pages: str) -> list[str]:
+def list_documented_commands(*pages: str) -> list[str]:
     """The commands in the console blocks of these pages, each once."""
-    blocks = (re.findall(r"(?ms)^```console\n(.*?)^```", (ROOT / one).read_text()) for one in pages)
+    blocks = (
+        re.findall(r"(?ms)^```console\n(.*?)^```", (ROOT / page_path).read_text())
+        for page_path in pages
+    )
     lines = [line for page in blocks for block in page for line in block.splitlines()]
     assert all(line.startswith("$ ") for line in lines)
     return [*dict.fromkeys(re.sub(r"\s+# .*", "", line[2:]) for line in lines)]
 
 
-def test_every_command_of_the_readme_and_the_first_page(beside: Beside, tmp_path: Path) -> None:
+def test_commands_in_the_readme_and_the_try_page_run_successfully(
+    beside: Beside, tmp_path: Path
+) -> None:
     """``make demo`` and ``make test`` are running already, so make only says what they do.
 
     ``tests/end_to_end/up`` runs ``ecos up``, also from an installed wheel.
     """
     elsewhere = ("uv tool install --python 3.13 .", "ecos up")
-    lines = [line for line in typed("README.md", "docs/try.md") if line not in elsewhere]
-    for line in (one for one in lines if one.startswith("make ")):
+    lines = [
+        line
+        for line in list_documented_commands("README.md", "docs/try.md")
+        if line not in elsewhere
+    ]
+    for line in (command for command in lines if command.startswith("make ")):
         said = subprocess.check_output([*line.split(), "--dry-run"], cwd=ROOT, text=True)
         assert {"make demo": "bin/ecos demo\n", "make test": "bin/pytest "}[line] in said
     sandbox = f"ecos sandbox --port 0 --story showcase --data {tmp_path}"
-    with beside.started(sandbox, output := tmp_path / "sandbox.txt") as github:
+    with beside.run_in_background(sandbox, output := tmp_path / "sandbox.txt") as github:
         scanning = {
-            "ECOS_GITHUB_API_URL": found(r"^API +(\S+)", printed("curl ", output, github)),
+            "ECOS_GITHUB_API_URL": require_match(
+                r"^API +(\S+)", wait_for_output("curl ", output, github)
+            ),
             "GH_TOKEN": (tmp_path / "marie.token").read_text().strip(),
         }
         scanner = replace(beside, folder=tmp_path, environment={**beside.environment, **scanning})
-        for line in (one for one in lines if not one.startswith("make ")):
+        for line in (command for command in lines if not command.startswith("make ")):
             named = line.replace("OWNER", "gerivdb").replace("REPO#12", "WAZAA#29")
             ended = (scanner if "OWNER" in line else beside).run(named)
             assert ended.returncode == 0, (line, ended.stdout, ended.stderr)
-            found(r"\w+#\d+|^Usage: ", ended.stdout)
+            require_match(r"\w+#\d+|^Usage: ", ended.stdout)
     assert len(lines) > 10
 
 
 @pytest.mark.long
-def test_what_orchestrate_says_to_try(beside: Beside, tmp_path: Path) -> None:
+def test_orchestrate_demo_still_answers_after_the_suggested_kill_of_its_leader(
+    beside: Beside, tmp_path: Path
+) -> None:
     with (
-        beside.started(ORCHESTRATE, output := tmp_path / "group.txt") as group,
+        beside.run_in_background(ORCHESTRATE, output := tmp_path / "group.txt") as group,
         httpx.Client(trust_env=False, follow_redirects=True) as visitor,
     ):
-        printed(" leads", output, group)
-        said = printed("4/4 up", output, group)
-        leader = beside.run(found(r"ECOS_DATA_DIR=.*", said)).stdout.split()[0]
-        os.kill(int(found(rf"{leader} is up \(pid (\d+)", said)), SIGKILL)
-        printed(f"{leader} died", output, group)
-        page = found(r"^GitHub +(\S+)", said) + "/gerivdb/WAZAA/issues/29"
+        wait_for_output(" leads", output, group)
+        said = wait_for_output("4/4 up", output, group)
+        leader = beside.run(require_match(r"ECOS_DATA_DIR=.*", said)).stdout.split()[0]
+        os.kill(int(require_match(rf"{leader} is up \(pid (\d+)", said)), SIGKILL)
+        wait_for_output(f"{leader} died", output, group)
+        page = require_match(r"^GitHub +(\S+)", said) + "/gerivdb/WAZAA/issues/29"
         before = visitor.get(page).text.count("/ecos link")
         comment = {"as": "gerivdb", "body": "/ecos help", "do": "comment"}
         visitor.post(page, data=comment).raise_for_status()

@@ -1,4 +1,4 @@
-"""``ecos demo --chaos``: whatever fails on the way, in the end things stand as after a calm play."""
+"""``ecos demo --chaos`` ends in the same state as a run without faults, whatever fails on the way."""
 
 import sqlite3
 from contextlib import closing
@@ -9,13 +9,20 @@ from urllib.parse import urljoin
 import httpx
 import pytest
 
-from tests.end_to_end.demo.test_demo import DRAFTED, SMALL, address, demo, report, staying
+from tests.end_to_end.demo.test_demo import (
+    DRAFTS_STORY,
+    SMALL_STORY,
+    parse_demo_report,
+    read_demo_url,
+    run_demo,
+    start_demo,
+)
 
 
-def played(seed: int, story: Path = SMALL) -> dict[str, Any]:
-    ended = demo("--once", "--json", "--port", "0", "--story", story, "--chaos", str(seed))
+def run_chaos_demo(seed: int, story: Path = SMALL_STORY) -> dict[str, Any]:
+    ended = run_demo("--once", "--json", "--port", "0", "--story", story, "--chaos", str(seed))
 
-    found = report(ended)
+    found = parse_demo_report(ended)
     assert found["failures"] == [], f"seed {seed}"
     assert (found["chaos"], found["kills"], found["equal"]) == (seed, 20, True)
     assert 3 < found["power_losses"] < 17, "about half of the kills"
@@ -26,24 +33,24 @@ def played(seed: int, story: Path = SMALL) -> dict[str, Any]:
 
 
 @pytest.mark.long
-def test_it_comes_to_the_same_as_in_peace() -> None:
-    played(1)
+def test_chaos_demo_ends_in_the_same_state_as_a_fault_free_run() -> None:
+    run_chaos_demo(1)
 
 
 @pytest.mark.long
-def test_drafts_come_to_the_same_as_in_peace() -> None:
-    found = played(2, DRAFTED)
+def test_chaos_demo_produces_each_draft_exactly_once() -> None:
+    found = run_chaos_demo(2, DRAFTS_STORY)
 
     assert found["drafts"] == 3, "whoever dies, nothing is drafted twice"
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(2, 6))
-def test_it_comes_to_the_same_as_in_peace_with_every_seed(seed: int) -> None:
-    played(seed)
+def test_chaos_demo_matches_a_fault_free_run_for_several_seeds(seed: int) -> None:
+    run_chaos_demo(seed)
 
 
-STRUCK = {
+FAILURE_BY_SABOTAGE = {
     "drop-comment": "and was never written",
     "double-comment": "shows 2 times",
     "lose-delivery": "is not in the ledger",
@@ -53,38 +60,40 @@ STRUCK = {
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("sabotage", STRUCK)
-def test_sabotage_is_found_under_chaos_as_well(sabotage: str) -> None:
-    ended = demo(
-        *("--once", "--json", "--port", "0", "--story", SMALL),
+@pytest.mark.parametrize("sabotage", FAILURE_BY_SABOTAGE)
+def test_demo_audit_detects_injected_bugs_in_chaos_mode(sabotage: str) -> None:
+    ended = run_demo(
+        *("--once", "--json", "--port", "0", "--story", SMALL_STORY),
         *("--chaos", "7", "--sabotage", sabotage),
     )
 
-    found = report(ended)
+    found = parse_demo_report(ended)
     assert ended.returncode == 1, sabotage
     # the import finds the words of a lost delivery all the same, so the play may end alike
     assert found["equal"] is False or sabotage == "lose-delivery"
-    assert any(STRUCK[sabotage] in failure for failure in found["failures"]), found["failures"]
+    assert any(FAILURE_BY_SABOTAGE[sabotage] in failure for failure in found["failures"]), found[
+        "failures"
+    ]
 
 
-def terms(folder: Path) -> int:
-    """How many lives the ledger has seen begin."""
+def count_terms(folder: Path) -> int:
+    """Return the number of leader terms in the ledger, which is how often the bot has started."""
     with closing(sqlite3.connect(folder / "ledger.sqlite")) as db:
         (count,) = db.execute("SELECT count(*) FROM entries WHERE kind = 'term-started'").fetchone()
     return int(count)
 
 
 @pytest.mark.long
-def test_the_button_kills_the_bot_and_another_life_answers(tmp_path: Path) -> None:
+def test_demo_kill_button_restarts_the_bot_and_commands_are_answered_again(tmp_path: Path) -> None:
     with (
-        staying("--story", SMALL, "--keep", tmp_path) as process,
+        start_demo("--story", SMALL_STORY, "--keep", tmp_path) as process,
         httpx.Client(trust_env=False, follow_redirects=True) as visitor,
     ):
-        page = address(process)
-        assert terms(tmp_path) == 1
+        page = read_demo_url(process)
+        assert count_terms(tmp_path) == 1
         killed = visitor.post(urljoin(page, "/break"), data={"do": "kill"})
         assert killed.status_code == 200, killed.text
-        while terms(tmp_path) < 2:
+        while count_terms(tmp_path) < 2:
             assert process.poll() is None
 
         answered = visitor.get(page).text.count("is <strong>open</strong>")

@@ -1,4 +1,4 @@
-"""``ecos demo`` as a newcomer runs it: a process of its own, real HTTP, and its exit code believed."""
+"""``ecos demo`` as a newcomer runs it: in its own process, over real HTTP, and judged by its exit code."""
 
 import json
 import os
@@ -16,19 +16,20 @@ from typing import Any
 import httpx
 import pytest
 
-from tests.end_to_end.process import ROOT, forked
+from tests.end_to_end.process import ROOT, get_fork_client_command
 
-SMALL = ROOT / "tests" / "cli" / "small.yml"
-DRAFTED = ROOT / "tests" / "cli" / "drafted.yml"
+SMALL_STORY = ROOT / "tests" / "cli" / "small.yml"
+DRAFTS_STORY = ROOT / "tests" / "cli" / "drafted.yml"
 KEYS = [
     *("deliveries", "decided", "actions", "links", "comments", "drafts", "duplicates", "lost"),
     *("twins_healed", "parked", "engines", "state_hash", "seconds"),
 ]
 
 
-def demo(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
+def run_demo(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
+    """Run ``ecos demo`` until it exits, and return the captured result."""
     return subprocess.run(
-        [*forked(), "demo", *map(str, arguments)],
+        [*get_fork_client_command(), "demo", *map(str, arguments)],
         cwd=ROOT,
         capture_output=True,
         text=True,
@@ -37,9 +38,10 @@ def demo(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
 
 
 @contextmanager
-def staying(*arguments: str | Path) -> Iterator["subprocess.Popen[str]"]:
+def start_demo(*arguments: str | Path) -> Iterator["subprocess.Popen[str]"]:
+    """Run ``ecos demo`` in the background during the ``with`` block, and kill it at the end."""
     with subprocess.Popen(
-        [*forked(), "demo", *map(str, arguments)],
+        [*get_fork_client_command(), "demo", *map(str, arguments)],
         cwd=ROOT,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
@@ -51,8 +53,8 @@ def staying(*arguments: str | Path) -> Iterator["subprocess.Popen[str]"]:
             process.kill()
 
 
-def address(process: "subprocess.Popen[str]") -> str:
-    """Where it says to look; all that it says before is read away."""
+def read_demo_url(process: "subprocess.Popen[str]") -> str:
+    """Return the URL that the demo tells the user to open, and discard its earlier output."""
     assert process.stderr is not None
     for line in process.stderr:
         found = re.match(r"Look at +(\S+)", line)
@@ -61,8 +63,8 @@ def address(process: "subprocess.Popen[str]") -> str:
     raise AssertionError("the demo never said where to look")
 
 
-def printed_command(process: "subprocess.Popen[str]") -> str:
-    """What it says to type in another terminal, after where to look."""
+def read_suggested_command(process: "subprocess.Popen[str]") -> str:
+    """Return the command that the demo suggests for a second terminal. The demo prints it after its URL."""
     assert process.stderr is not None
     for line in process.stderr:
         found = re.match(r"Or +(.*?)  \(", line)
@@ -71,17 +73,17 @@ def printed_command(process: "subprocess.Popen[str]") -> str:
     raise AssertionError("the demo never said what to type")
 
 
-def report(ended: subprocess.CompletedProcess[str]) -> dict[str, Any]:
+def parse_demo_report(ended: subprocess.CompletedProcess[str]) -> dict[str, Any]:
     assert ended.stdout, f"no verdict, but {ended.stderr}"
     told: dict[str, Any] = json.loads(ended.stdout)
     return told
 
 
 @pytest.mark.long
-def test_the_first_story_holds_to_its_last_expectation() -> None:
-    ended = demo("--once", "--json", "--story", "first")
+def test_demo_of_the_first_story_meets_all_expectations() -> None:
+    ended = run_demo("--once", "--json", "--story", "first")
 
-    found = report(ended)
+    found = parse_demo_report(ended)
     assert found.pop("failures") == []
     assert ended.returncode == 0
     assert list(found) == KEYS
@@ -92,10 +94,10 @@ def test_the_first_story_holds_to_its_last_expectation() -> None:
 
 
 @pytest.mark.long
-def test_the_ecosystem_holds_to_its_last_expectation() -> None:
-    ended = demo("--once", "--json")
+def test_demo_of_the_default_story_meets_all_expectations() -> None:
+    ended = run_demo("--once", "--json")
 
-    found = report(ended)
+    found = parse_demo_report(ended)
     assert found.pop("failures") == []
     assert ended.returncode == 0
     assert (found["duplicates"], found["lost"], found["parked"]) == (0, 0, 0)
@@ -106,10 +108,10 @@ def test_the_ecosystem_holds_to_its_last_expectation() -> None:
 
 
 @pytest.mark.long
-def test_agents_and_people_empty_a_plan() -> None:
-    ended = demo("--once", "--json", "--story", "agents")
+def test_demo_of_the_agents_story_shows_agents_and_people_completing_a_plan() -> None:
+    ended = run_demo("--once", "--json", "--story", "agents")
 
-    assert (report(ended)["failures"], ended.returncode) == ([], 0)
+    assert (parse_demo_report(ended)["failures"], ended.returncode) == ([], 0)
     for step in (
         r"hears: \S+ is claimed by",
         "reads the note of cleo: Half done",
@@ -128,11 +130,21 @@ def test_agents_and_people_empty_a_plan() -> None:
 
 
 @pytest.mark.long
-def test_without_crewai_drafts_are_made_without_a_model(tmp_path: Path) -> None:
+def test_demo_drafts_without_a_model_when_crewai_is_not_installed(tmp_path: Path) -> None:
     (tmp_path / "bin").mkdir()
     alone = f"import sys; sys.prefix = {str(tmp_path)!r}; from bot.cli.main import main; sys.exit(main())"
     ended = subprocess.run(
-        [sys.executable, "-c", alone, "demo", "--once", "--port", "0", "--story", str(DRAFTED)],
+        [
+            sys.executable,
+            "-c",
+            alone,
+            "demo",
+            "--once",
+            "--port",
+            "0",
+            "--story",
+            str(DRAFTS_STORY),
+        ],
         cwd=ROOT,
         capture_output=True,
         text=True,
@@ -144,8 +156,8 @@ def test_without_crewai_drafts_are_made_without_a_model(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_a_third_of_the_first_storys_expectations_is_negative() -> None:
-    ended = demo("--once", "--story", "first")
+def test_first_demo_story_has_at_least_a_third_negative_expectations() -> None:
+    ended = run_demo("--once", "--story", "first")
 
     told = re.search(r"passed: (\d+) expectations \((\d+) of them negative\)", ended.stdout)
     assert told, ended.stdout + ended.stderr
@@ -176,10 +188,12 @@ def test_a_third_of_the_first_storys_expectations_is_negative() -> None:
     ],
 )
 @pytest.mark.long
-def test_sabotage_is_found(sabotage: str, number: str | None, finding: str) -> None:
-    ended = demo("--once", "--json", "--story", "first", "--sabotage", sabotage)
+def test_demo_audit_detects_each_injected_bug(
+    sabotage: str, number: str | None, finding: str
+) -> None:
+    ended = run_demo("--once", "--json", "--story", "first", "--sabotage", sabotage)
 
-    found = report(ended)
+    found = parse_demo_report(ended)
     assert ended.returncode == 1
     assert any(re.search(finding, failure) for failure in found["failures"]), found["failures"]
     assert any(re.match(r"line \d+: expected ", failure) for failure in found["failures"])
@@ -197,28 +211,35 @@ expect: []
 """
 
 
-def test_an_act_that_sabotage_makes_impossible_is_in_the_verdict(tmp_path: Path) -> None:
+def test_demo_reports_a_story_step_made_impossible_by_an_injected_bug(tmp_path: Path) -> None:
     """The link is turned towards #4, and mirrored at the news of the repository: then #4 can be no child of #7."""
     story = tmp_path / "circle.yml"
-    story.write_text(SMALL.read_text().partition("acts:")[0] + WRONG_WAY)
+    story.write_text(SMALL_STORY.read_text().partition("acts:")[0] + WRONG_WAY)
 
-    ended = demo("--once", "--json", "--story", story, "--sabotage", "wrong-link")
+    ended = run_demo("--once", "--json", "--story", story, "--sabotage", "wrong-link")
 
-    refused = [one for one in report(ended)["failures"] if "may not be its own parent" in one]
+    refused = [
+        failure
+        for failure in parse_demo_report(ended)["failures"]
+        if "may not be its own parent" in failure
+    ]
     assert refused
     assert refused[0].startswith("line ")
     assert ended.returncode == 1
 
 
-def test_sabotage_that_breaks_nothing_is_no_success(tmp_path: Path) -> None:
+def test_demo_fails_when_the_sabotage_option_finds_nothing_to_break(tmp_path: Path) -> None:
     story = tmp_path / "quiet.yml"
     story.write_text(
-        re.sub(r"(?m)^.*/ecos.*$", "", SMALL.read_text()).partition("expect:")[0] + "expect: []\n"
+        re.sub(r"(?m)^.*/ecos.*$", "", SMALL_STORY.read_text()).partition("expect:")[0]
+        + "expect: []\n"
     )
 
-    ended = demo("--once", "--json", "--story", story, "--sabotage", "drop-comment")
+    ended = run_demo("--once", "--json", "--story", story, "--sabotage", "drop-comment")
 
-    assert report(ended)["failures"] == ["drop-comment found nothing to break in this story"]
+    assert parse_demo_report(ended)["failures"] == [
+        "drop-comment found nothing to break in this story"
+    ]
     assert ended.returncode == 1
 
 
@@ -244,16 +265,16 @@ def test_sabotage_that_breaks_nothing_is_no_success(tmp_path: Path) -> None:
         ("master_issues", "master_isues", "unknown key 'master_isues'"),
     ],
 )
-def test_a_wrong_story_is_refused_with_its_line(
+def test_demo_rejects_an_invalid_story_file_with_the_line_number(
     tmp_path: Path, found: str, put: str, sentence: str
 ) -> None:
     story = tmp_path / "wrong.yml"
-    whole = SMALL.read_text()
+    whole = SMALL_STORY.read_text()
     assert found in whole
     line = whole.partition(found)[0].count("\n") + 1
     story.write_text(whole.replace(found, put, 1))
 
-    ended = demo("--once", "--story", story)
+    ended = run_demo("--once", "--story", story)
 
     assert ended.returncode == 2
     assert ended.stdout == ""
@@ -261,16 +282,16 @@ def test_a_wrong_story_is_refused_with_its_line(
     assert "Traceback" not in ended.stderr
 
 
-def test_a_story_that_is_not_there_is_refused(tmp_path: Path) -> None:
-    ended = demo("--once", "--story", tmp_path / "none.yml")
+def test_demo_rejects_a_missing_story_file(tmp_path: Path) -> None:
+    ended = run_demo("--once", "--story", tmp_path / "none.yml")
 
     assert ended.returncode == 2
     assert "none.yml cannot be read" in ended.stderr
 
 
-def test_kept_files_are_never_written_over(tmp_path: Path) -> None:
-    first = demo("--once", "--story", SMALL, "--keep", tmp_path / "kept")
-    second = demo("--once", "--story", SMALL, "--keep", tmp_path / "kept")
+def test_demo_keep_option_refuses_to_overwrite_existing_data(tmp_path: Path) -> None:
+    first = run_demo("--once", "--story", SMALL_STORY, "--keep", tmp_path / "kept")
+    second = run_demo("--once", "--story", SMALL_STORY, "--keep", tmp_path / "kept")
 
     assert first.returncode == 0, first.stdout + first.stderr
     assert (tmp_path / "kept" / "ledger.sqlite").exists()
@@ -279,22 +300,22 @@ def test_kept_files_are_never_written_over(tmp_path: Path) -> None:
     assert f"ECOS_DATA_DIR={tmp_path / 'kept'} ecos status" in first.stderr
 
 
-def test_a_file_is_no_folder_to_keep_things_in() -> None:
-    ended = demo("--once", "--story", SMALL, "--keep", SMALL)
+def test_demo_keep_option_rejects_a_path_to_a_regular_file() -> None:
+    ended = run_demo("--once", "--story", SMALL_STORY, "--keep", SMALL_STORY)
 
     assert ended.returncode == 2
     assert "--keep: cannot make the folder" in ended.stderr
 
 
 @pytest.mark.long
-def test_two_demos_at_once_live_side_by_side_and_end_on_ctrl_c() -> None:
-    with staying("--story", SMALL) as one, staying("--story", SMALL) as other:
-        pages = [address(one), address(other)]
+def test_two_demos_run_concurrently_and_exit_cleanly_on_ctrl_c() -> None:
+    with start_demo("--story", SMALL_STORY) as first, start_demo("--story", SMALL_STORY) as other:
+        pages = [read_demo_url(first), read_demo_url(other)]
 
         assert pages[0] != pages[1]
         for page in pages:
             assert "/ecos help" in httpx.get(page, trust_env=False).text
-        for process in (one, other):
+        for process in (first, other):
             process.send_signal(signal.SIGINT)
             out, err = process.communicate()
             assert process.returncode == 0, out + err
@@ -302,9 +323,9 @@ def test_two_demos_at_once_live_side_by_side_and_end_on_ctrl_c() -> None:
             assert "Traceback" not in err
 
 
-def test_a_visitor_is_answered() -> None:
-    with staying("--story", SMALL) as process:
-        page = address(process)
+def test_demo_bot_replies_to_a_command_posted_on_the_sandbox_page() -> None:
+    with start_demo("--story", SMALL_STORY) as process:
+        page = read_demo_url(process)
         said = {"as": "rita", "body": "/ecos status", "do": "comment"}
         with httpx.Client(trust_env=False, follow_redirects=True) as visitor:
             before = visitor.get(page).text.count("ecos[bot]")
@@ -315,12 +336,12 @@ def test_a_visitor_is_answered() -> None:
             assert visitor.get(page).text.count("ecos[bot]") > before
 
 
-def test_closing_the_issue_that_it_names_turns_a_check_green(tmp_path: Path) -> None:
+def test_closing_the_issue_suggested_by_the_demo_turns_a_check_green(tmp_path: Path) -> None:
     story = tmp_path / "gated.yml"
     pull = '- {at: 2026-03-02T08:00:00Z, by: anna, open-pull: docs, title: Page, body: "Depends-On: #4"}'
-    gated = SMALL.read_text().replace("blocked_label: waiting", "checks: gate")
+    gated = SMALL_STORY.read_text().replace("blocked_label: waiting", "checks: gate")
     story.write_text(gated.replace("acts:\n", f"acts:\n  {pull}\n"))
-    with staying("--story", story) as process, httpx.Client(trust_env=False) as visitor:
+    with start_demo("--story", story) as process, httpx.Client(trust_env=False) as visitor:
         assert process.stderr is not None
         lines = takewhile(lambda line: "Ctrl-C" not in line, process.stderr)
         told = (re.match(r"(?:Or close|and see) +(\S+)", line) for line in lines)
@@ -332,15 +353,15 @@ def test_closing_the_issue_that_it_names_turns_a_check_green(tmp_path: Path) -> 
 
 
 @pytest.mark.long
-def test_the_command_that_it_prints_works_on_the_running_bot() -> None:
-    with staying("--story", SMALL) as process:
-        address(process)
-        printed = printed_command(process)
+def test_command_suggested_by_the_demo_works_against_the_running_bot() -> None:
+    with start_demo("--story", SMALL_STORY) as process:
+        read_demo_url(process)
+        printed = read_suggested_command(process)
         setting, name, *words = shlex.split(printed)
         folder = setting.removeprefix("ECOS_DATA_DIR=")
         for told in (words, ["link", "docs#4", "from", "docs#3"], ["why", words[-1]]):
             ran = subprocess.run(
-                [*forked(), *told],
+                [*get_fork_client_command(), *told],
                 cwd=ROOT,
                 env={**os.environ, "ECOS_DATA_DIR": folder},
                 capture_output=True,
@@ -355,8 +376,8 @@ def test_the_command_that_it_prints_works_on_the_running_bot() -> None:
     assert printed.endswith("status 'docs#3'"), "some shells read # as a pattern"
 
 
-def test_ctrl_c_before_the_audit_ends_it_without_a_verdict() -> None:
-    with staying("--once", "--json") as process:
+def test_ctrl_c_before_the_demo_audit_exits_with_130_and_no_report() -> None:
+    with start_demo("--once", "--json") as process:
         assert process.stderr is not None
         process.stderr.readline()
         process.send_signal(signal.SIGINT)
@@ -367,10 +388,10 @@ def test_ctrl_c_before_the_audit_ends_it_without_a_verdict() -> None:
     assert "Traceback" not in err
 
 
-def test_nothing_stays_behind(tmp_path: Path) -> None:
+def test_demo_leaves_no_temporary_files(tmp_path: Path) -> None:
     environment = {**os.environ, "TMPDIR": str(tmp_path)}
     subprocess.run(
-        [*forked(), "demo", "--once", "--story", str(SMALL)],
+        [*get_fork_client_command(), "demo", "--once", "--story", str(SMALL_STORY)],
         cwd=ROOT,
         env=environment,
         capture_output=True,

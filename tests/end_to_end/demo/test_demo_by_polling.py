@@ -1,4 +1,4 @@
-"""``ecos demo --poll``: the stories end as they do with webhooks, except for what ``UNEQUAL`` lists."""
+"""``ecos demo --poll``: the stories end as they do with webhooks, except for what ``KNOWN_DIFFERENCES`` lists."""
 
 import re
 from collections import Counter
@@ -20,25 +20,27 @@ from bot.lab.demo.run import Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.scenes import as_written
 from bot.lab.sandbox.stage import NamedComment
 from bot.lab.sandbox.stories.story import load_story
-from tests.end_to_end.demo.test_demo import DRAFTED, SMALL, demo, report
+from tests.end_to_end.demo.test_demo import DRAFTS_STORY, SMALL_STORY, parse_demo_report, run_demo
 
-POLLED = SMALL.with_name("polled.yml")
+POLLED = SMALL_STORY.with_name("polled.yml")
 FIRST, ECOSYSTEM, SHOWCASE = map(resolve_story_path, ("first", "ecosystem", "showcase"))
 TOKEN, APP = PollAs.TOKEN, PollAs.APP
 
 
 @dataclass(frozen=True)
-class Unequal:
-    """``unanswered``: the acts that get no reply and no reaction. ``about``: other sentences that differ."""
+class KnownDifference:
+    """An accepted difference between the result of a story with polling and its result with webhooks."""
 
     why: str
     ways: tuple[PollAs, ...]
     unanswered: dict[Path, tuple[str, ...]]
+    """For each story, the labels of the acts that get no reply and no reaction."""
     about: str = "(?!)"
+    """A regular expression for the other sentences of the result that differ."""
 
 
-UNEQUAL = (
-    Unequal(
+KNOWN_DIFFERENCES = (
+    KnownDifference(
         "A command that an edit adds does not run, and a reply says so",
         (TOKEN, APP),
         {FIRST: ("afterthought",), ECOSYSTEM: ("afterthought",)},
@@ -46,13 +48,13 @@ UNEQUAL = (
         r"|comment on gerivdb/(FLUENCE#20|Docs#9): That text was edited before I could read"
         r"|reaction (eyes|confused) on gerivdb/(FLUENCE#20|Docs#9), comment 1 of wanda",
     ),
-    Unequal(
+    KnownDifference(
         "People without triage rights get no answer in the user's name",
         (TOKEN,),
         {
             POLLED: ("question",),
-            SMALL: ("question",),
-            DRAFTED: ("drafts",),
+            SMALL_STORY: ("question",),
+            DRAFTS_STORY: ("drafts",),
             FIRST: ("status", "stranger", "curious", "status-again"),
             ECOSYSTEM: (
                 *("stranger", "help", "status", "refused", "curious", "nosy"),
@@ -60,13 +62,13 @@ UNEQUAL = (
             ),
         },
     ),
-    Unequal(
+    KnownDifference(
         "A token reaches the repositories where its user may write, whatever App is installed",
         (TOKEN,),
         {},
         r"(item|link) partner/Bridge#|[^:]*gerivdb/Scratch#",
     ),
-    Unequal(
+    KnownDifference(
         "A commit status has the verdict of a check run, and one line of its text",
         (TOKEN,),
         {},
@@ -76,7 +78,7 @@ UNEQUAL = (
 """No story here has what polling cannot see at all: buttons, re-runs and merge queues."""
 
 
-def _unanswer(evidence: Evidence, label: str) -> None:
+def _remove_reply_and_reactions(evidence: Evidence, label: str) -> None:
     """Take the reply to an act, and the reactions to it, out of the evidence."""
     named, journal = evidence.scene.names[label], evidence.journal
     assert isinstance(named, NamedComment)
@@ -88,7 +90,7 @@ def _unanswer(evidence: Evidence, label: str) -> None:
         del journal.reactions[key]
 
 
-async def played(
+async def play_story(
     path: Path, folder: Path, poll: PollAs | None, unanswered: list[str]
 ) -> Projection:
     story = load_story(path)
@@ -103,25 +105,27 @@ async def played(
         assert (audited.failures, audited.holds) == ((), True)
         evidence = gather(journal_of(folder), ledger_of(folder), scene_of(stage))
         for label in unanswered:
-            _unanswer(evidence, label)
+            _remove_reply_and_reactions(evidence, label)
         return project(evidence, journal_of(folder))
 
 
 def _cases() -> Iterator[object]:
     yield pytest.param(POLLED, TOKEN, id="polled-token")
-    for story in (SMALL, DRAFTED, FIRST, SHOWCASE, ECOSYSTEM):
-        for way in (TOKEN,) if story in (DRAFTED, SHOWCASE, ECOSYSTEM) else PollAs:
+    for story in (SMALL_STORY, DRAFTS_STORY, FIRST, SHOWCASE, ECOSYSTEM):
+        for way in (TOKEN,) if story in (DRAFTS_STORY, SHOWCASE, ECOSYSTEM) else PollAs:
             yield pytest.param(story, way, id=f"{story.stem}-{way}", marks=pytest.mark.long)
 
 
 @pytest.mark.anyio
 @pytest.mark.parametrize(("story", "way"), [*_cases()])
-async def test_a_story_ends_as_with_webhooks(story: Path, way: PollAs, tmp_path: Path) -> None:
-    unequal = [row for row in UNEQUAL if way in row.ways]
+async def test_polled_demo_story_has_the_same_result_as_with_webhooks(
+    story: Path, way: PollAs, tmp_path: Path
+) -> None:
+    unequal = [row for row in KNOWN_DIFFERENCES if way in row.ways]
     unanswered = [label for row in unequal for label in row.unanswered.get(story, ())]
 
-    hooked = await played(story, tmp_path / "hooked", None, unanswered)
-    polled = await played(story, tmp_path / "polled", way, [])
+    hooked = await play_story(story, tmp_path / "hooked", None, unanswered)
+    polled = await play_story(story, tmp_path / "polled", way, [])
 
     def unlisted(sentences: Projection) -> list[str]:
         return [s for s in sorted(sentences) if not any(re.match(row.about, s) for row in unequal)]
@@ -136,33 +140,38 @@ async def test_a_story_ends_as_with_webhooks(story: Path, way: PollAs, tmp_path:
 @pytest.mark.parametrize(
     ("story", "way", "seed"),
     [
-        (SMALL, TOKEN, 1),
-        (SMALL, APP, 2),
+        (SMALL_STORY, TOKEN, 1),
+        (SMALL_STORY, APP, 2),
         (POLLED, TOKEN, 3),
-        (DRAFTED, TOKEN, 4),
+        (DRAFTS_STORY, TOKEN, 4),
         (FIRST, TOKEN, 5),
     ],
     ids=lambda value: getattr(value, "stem", None),
 )
-def test_under_chaos_it_ends_as_without(story: Path, way: PollAs, seed: int) -> None:
-    ended = demo(
+def test_polled_demo_has_the_same_result_with_and_without_chaos(
+    story: Path, way: PollAs, seed: int
+) -> None:
+    ended = run_demo(
         "--once", "--json", "--port", "0", "--story", story, "--chaos", str(seed), "--poll", way
     )
 
-    result = report(ended)
+    result = parse_demo_report(ended)
     assert (result["failures"], result["kills"], result["equal"]) == ([], 20, True)
     assert ended.returncode == 0, ended.stderr
 
 
 @pytest.mark.long
-def test_agents_and_people_empty_a_plan() -> None:
-    ended = demo("--once", "--json", "--port", "0", "--story", "agents", "--poll")
+def test_polled_agents_story_finishes_without_failures_or_duplicates() -> None:
+    ended = run_demo("--once", "--json", "--port", "0", "--story", "agents", "--poll")
 
-    assert (report(ended)["failures"], report(ended)["polled_as"]) == ([], "marie")
+    assert (parse_demo_report(ended)["failures"], parse_demo_report(ended)["polled_as"]) == (
+        [],
+        "marie",
+    )
     assert "Nothing was done twice" in ended.stderr
 
 
-STRUCK = {
+FAILURE_BY_SABOTAGE = {
     "drop-comment": "and was never written",
     "double-comment": "shows 2 times",
     "lose-delivery": "comment-created by anna on octo/docs#3 is not in the ledger",
@@ -171,17 +180,17 @@ STRUCK = {
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("sabotage", STRUCK)
-def test_the_audit_finds_sabotage(sabotage: str) -> None:
-    ended = demo(
-        "--once", "--json", "--port", "0", "--story", SMALL, "--poll", "--sabotage", sabotage
+@pytest.mark.parametrize("sabotage", FAILURE_BY_SABOTAGE)
+def test_audit_of_polled_demo_detects_each_sabotage(sabotage: str) -> None:
+    ended = run_demo(
+        "--once", "--json", "--port", "0", "--story", SMALL_STORY, "--poll", "--sabotage", sabotage
     )
 
-    failures = report(ended)["failures"]
-    assert any(STRUCK[sabotage] in failure for failure in failures), failures
+    failures = parse_demo_report(ended)["failures"]
+    assert any(FAILURE_BY_SABOTAGE[sabotage] in failure for failure in failures), failures
     assert ended.returncode == 1
 
 
-def test_a_group_is_refused() -> None:
-    ended = demo("--replicas", "3", "--poll", "--once")
+def test_demo_rejects_polling_with_several_replicas() -> None:
+    ended = run_demo("--replicas", "3", "--poll", "--once")
     assert (ended.returncode, "--poll works with one replica" in ended.stderr) == (2, True)

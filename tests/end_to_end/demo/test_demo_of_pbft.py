@@ -4,25 +4,25 @@ from pathlib import Path
 
 import pytest
 
-from tests.end_to_end.demo.test_demo import SMALL, demo, report
+from tests.end_to_end.demo.test_demo import SMALL_STORY, parse_demo_report, run_demo
 
 pytestmark = pytest.mark.long
 
 FIELDS = {"replicas", "lied", "views", "agree", "equal"}
 
 
-@pytest.mark.parametrize("story", [SMALL, "first", "agents", "ecosystem"])
-def test_the_story_ends_the_same_and_the_liar_is_named(story: str | Path) -> None:
-    ended = demo("--pbft", "--once", "--json", "--story", story)
+@pytest.mark.parametrize("story", [SMALL_STORY, "first", "agents", "ecosystem"])
+def test_pbft_demo_keeps_its_result_and_identifies_the_lying_replica(story: str | Path) -> None:
+    ended = run_demo("--pbft", "--once", "--json", "--story", story)
 
     zeros = dict.fromkeys(("duplicates", "lost", "twins_healed", "parked"), 0)
     wanted = {**zeros, "replicas": 4, "lied": "b", "agree": True, "failures": []}
-    assert {name: report(ended)[name] for name in wanted} == wanted
-    assert FIELDS - {"equal"} <= report(ended).keys()
-    assert report(ended).get("equal") is (None if story == "agents" else True)
+    assert {name: parse_demo_report(ended)[name] for name in wanted} == wanted
+    assert FIELDS - {"equal"} <= parse_demo_report(ended).keys()
+    assert parse_demo_report(ended).get("equal") is (None if story == "agents" else True)
     assert (ended.returncode, "Traceback" in ended.stderr) == (0, False)
 
 
 @pytest.mark.parametrize("other", [("--replicas", "3"), ("--chaos", "1")])
-def test_other_variants_are_refused(other: tuple[str, str]) -> None:
-    assert demo("--pbft", "--once", *other).returncode == 2
+def test_pbft_demo_rejects_the_replicas_and_chaos_options(other: tuple[str, str]) -> None:
+    assert run_demo("--pbft", "--once", *other).returncode == 2

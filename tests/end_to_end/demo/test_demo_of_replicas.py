@@ -10,7 +10,7 @@ from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.run import Variant, demo_run
 from bot.lab.sandbox.stories.story import load_story
 from bot.vocabulary import Index
-from tests.end_to_end.demo.test_demo import SMALL, demo, report
+from tests.end_to_end.demo.test_demo import SMALL_STORY, parse_demo_report, run_demo
 from tests.end_to_end.process import ecos
 
 FIELDS = {"replicas", "kills", "agree"}
@@ -19,31 +19,33 @@ LONG = ((5, "first"), (3, "agents"), (3, "ecosystem"))
 
 @pytest.mark.parametrize(
     ("replicas", "story"),
-    [(3, SMALL), *(pytest.param(*one, marks=pytest.mark.long) for one in LONG)],
+    [(3, SMALL_STORY), *(pytest.param(*case, marks=pytest.mark.long) for case in LONG)],
 )
-def test_nothing_is_lost_or_done_twice(replicas: int, story: str | Path) -> None:
-    ended = demo("--replicas", str(replicas), "--once", "--json", "--story", story)
+def test_replicated_demo_loses_and_duplicates_nothing_when_the_leader_is_killed(
+    replicas: int, story: str | Path
+) -> None:
+    ended = run_demo("--replicas", str(replicas), "--once", "--json", "--story", story)
     zeros = dict.fromkeys(("duplicates", "lost", "twins_healed", "parked"), 0)
     wanted = {**zeros, "replicas": replicas, "kills": 1, "agree": True, "failures": []}
-    assert {name: report(ended)[name] for name in wanted} == wanted
-    assert report(ended).keys() >= FIELDS
+    assert {name: parse_demo_report(ended)[name] for name in wanted} == wanted
+    assert parse_demo_report(ended).keys() >= FIELDS
     assert ended.returncode == 0
     assert "Traceback" not in ended.stderr
 
 
-def test_chaos_is_refused() -> None:
-    ended = demo("--replicas", "3", "--chaos", "1", "--once")
+def test_demo_rejects_chaos_with_several_replicas() -> None:
+    ended = run_demo("--replicas", "3", "--chaos", "1", "--once")
     assert (ended.returncode, "work with one replica" in ended.stderr) == (2, True)
 
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_the_button_kills_the_leader_and_it_comes_back(
+async def test_leader_killed_by_the_demo_button_rejoins_with_the_same_state(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.lab.demo.crashable_group.DOWN_S", 3_600)  # until `finish`
     async with (
-        demo_run(load_story(SMALL), tmp_path, 0, Variant(replicas=3)) as stage,
+        demo_run(load_story(SMALL_STORY), tmp_path, 0, Variant(replicas=3)) as stage,
         httpx.AsyncClient(base_url=stage.box.url, trust_env=False, timeout=None) as browser,
     ):
         assert isinstance(stage.group, CrashableGroup)
@@ -57,7 +59,9 @@ async def test_the_button_kills_the_leader_and_it_comes_back(
         assert "down" not in (await browser.get("/replicas")).text
         assert "3 of 3" in (await ecos({"ECOS_DATA_DIR": str(tmp_path)}, "group", "status"))[1]
         assert stage.group.differences() == ()
-        other = next(one for one in stage.group.members.values() if one.run is not stage.run)
+        other = next(
+            member for member in stage.group.members.values() if member.run is not stage.run
+        )
         with pytest.MonkeyPatch.context() as patch:
             behind = replace(stage.run.bot.state, applied=Index(1))
             patch.setattr(other.run.bot.shell._context, "state", behind)

@@ -11,37 +11,39 @@ from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.plan import Plan
 from bot.lab.sandbox import acts
-from tests.end_to_end.demo.test_demo import demo, report
+from tests.end_to_end.demo.test_demo import parse_demo_report, run_demo
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("way", [(), ("--poll",)], ids=["webhooks", "polling"])
-def test_twelve_issues_are_merged_in_order(way: tuple[str, ...], tmp_path: Path) -> None:
-    ended = demo("--story", "run", "--once", "--json", "--keep", tmp_path, *way)
+def test_run_story_merges_all_twelve_issues_in_order(way: tuple[str, ...], tmp_path: Path) -> None:
+    ended = run_demo("--story", "run", "--once", "--json", "--keep", tmp_path, *way)
 
-    found = report(ended)
+    found = parse_demo_report(ended)
     assert found["failures"] == [], ended.stderr
     assert ended.returncode == 0
     assert (found["merged"], found["agents"]) == (12, "scripted")
     assert found["attempts"] >= 12 + 6
     assert "The agents are scripted programs" in ended.stderr
     merges = [
-        subprocess.check_output(["git", "--git-dir", one, "log", "--format=%s", "main"], text=True)
-        for one in (tmp_path / "github").iterdir()
+        subprocess.check_output(
+            ["git", "--git-dir", git_dir, "log", "--format=%s", "main"], text=True
+        )
+        for git_dir in (tmp_path / "github").iterdir()
     ]
     assert [log.count("Merge pull request") for log in merges] == [3, 3, 3, 3]
 
 
 @pytest.mark.long
-def test_faults_are_refused() -> None:
-    ended = demo("--story", "run", "--chaos", "1")
+def test_run_story_rejects_the_chaos_option() -> None:
+    ended = run_demo("--story", "run", "--chaos", "1")
 
     assert ended.returncode == 2
     assert "leave out --chaos" in ended.stderr
 
 
 @pytest.mark.long
-def test_a_visitor_may_stop_an_agent(tmp_path: Path) -> None:
+def test_agent_stopped_by_a_demo_visitor_starts_again_after_release(tmp_path: Path) -> None:
     asyncio.run(stop_and_release(tmp_path))
 
 
@@ -51,7 +53,7 @@ async def stop_and_release(tmp_path: Path) -> None:
         playing = asyncio.create_task(plan.play())
         for command, awaited in (
             ("stop", lambda: lab.scripts.starts("shop/db#1")),
-            ("release", lambda: any(one.get("ending") == "stopped" for one in plan.events)),
+            ("release", lambda: any(event.get("ending") == "stopped" for event in plan.events)),
         ):
             while not awaited():
                 assert not playing.done()
@@ -67,9 +69,9 @@ async def stop_and_release(tmp_path: Path) -> None:
 
 @pytest.mark.long
 def test_night_of_outages_ends_with_28_green_pull_requests_and_two_questions():
-    ended = demo("--story", "night", "--once", "--json")
+    ended = run_demo("--story", "night", "--once", "--json")
 
-    found = report(ended)
+    found = parse_demo_report(ended)
     assert found["failures"] == [], ended.stderr
     assert (found["green"], found["questions"]) == (28, 2)
     assert 0 < found["starts_during_outages"][0] <= 3 * 10
@@ -77,9 +79,9 @@ def test_night_of_outages_ends_with_28_green_pull_requests_and_two_questions():
 
 @pytest.mark.long
 def test_twelve_issues_are_reviewed_once_and_merged_in_four_pull_requests():
-    ended = demo("--story", "together", "--once", "--json")
+    ended = run_demo("--story", "together", "--once", "--json")
 
-    found = report(ended)
+    found = parse_demo_report(ended)
     assert found["failures"] == [], ended.stderr
     assert ended.returncode == 0
     assert (found["closed"], found["pull_requests"], found["green_after_merges"]) == (12, 4, 4)

@@ -11,16 +11,24 @@ from pathlib import Path
 import httpx
 import pytest
 
-from tests.end_to_end.process import ROOT, forked
+from tests.end_to_end.process import ROOT, get_fork_client_command
 
 CLIENTS = ROOT / ".clients"
 SCRIPTS = ROOT / "tests/clients"
 
 
 @contextmanager
-def sandbox(folder: Path, *arguments: str) -> Iterator[tuple[str, "subprocess.Popen[str]"]]:
-    """What it prints, and its process."""
-    command = [*forked(), "sandbox", "--port", "0", "--data", str(folder), *arguments]
+def run_sandbox(folder: Path, *arguments: str) -> Iterator[tuple[str, "subprocess.Popen[str]"]]:
+    """Run ``ecos sandbox``, and yield its startup output and its process."""
+    command = [
+        *get_fork_client_command(),
+        "sandbox",
+        "--port",
+        "0",
+        "--data",
+        str(folder),
+        *arguments,
+    ]
     with subprocess.Popen(
         command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
     ) as process:
@@ -44,33 +52,35 @@ def run(*command: str, shell: bool = False) -> "subprocess.CompletedProcess[str]
     )
 
 
-def test_it_starts_tells_where_everything_is_and_ends(tmp_path: Path) -> None:
+def test_sandbox_writes_private_secret_files_reuses_them_and_exits_on_ctrl_c(
+    tmp_path: Path,
+) -> None:
     folder = tmp_path / "new" / "folder"
-    with sandbox(folder) as (told, process):
+    with run_sandbox(folder) as (told, process):
         process.send_signal(signal.SIGINT)
         rest = process.communicate()
 
     assert (process.returncode, rest) == (0, ("", ""))
     secret = [folder / name for name in ("app.pem", "webhook.secret", "marie.token", "ecos.env")]
-    assert [oct(one.stat().st_mode & 0o777) for one in secret] == ["0o600"] * 4
+    assert [oct(path.stat().st_mode & 0o777) for path in secret] == ["0o600"] * 4
     assert f"private key: {secret[0]}" in told
     token = secret[2].read_text()
-    with sandbox(folder) as (again, _):
+    with run_sandbox(folder) as (again, _):
         assert secret[2].read_text() == token
     assert re.sub(r":\d+", "", again) == re.sub(r":\d+", "", told)
 
 
 @pytest.mark.skipif(shutil.which("curl") is None, reason="needs curl")
-def test_the_command_that_it_prints_lists_the_issues(tmp_path: Path) -> None:
-    with sandbox(tmp_path) as (told, _):
+def test_curl_command_printed_by_the_sandbox_lists_the_issues(tmp_path: Path) -> None:
+    with run_sandbox(tmp_path) as (told, _):
         command = next(line for line in told.splitlines() if line.startswith("curl "))
         ended = run(f"{command} --silent --noproxy '*'", shell=True)
     assert '"title":"Multi-agent orchestration theory"' in ended.stdout, ended.stderr
 
 
 @pytest.mark.long
-def test_with_git_a_repository_can_be_cloned(tmp_path: Path) -> None:
-    with sandbox(tmp_path / "data", "--git") as (told, _):
+def test_sandbox_with_git_option_serves_clonable_repositories(tmp_path: Path) -> None:
+    with run_sandbox(tmp_path / "data", "--git") as (told, _):
         token = (tmp_path / "data/marie.token").read_text()
         address = told.split()[1].removesuffix("/api").replace("//", f"//marie:{token}@")
         options = ("-c", "http.proxy=", "-c", "credential.helper=")
@@ -79,9 +89,9 @@ def test_with_git_a_repository_can_be_cloned(tmp_path: Path) -> None:
     assert (tmp_path / "it/README.md").read_text() == "# WAZAA\n"
 
 
-def test_it_says_which_webhook_was_not_accepted(tmp_path: Path) -> None:
+def test_sandbox_reports_a_failed_webhook_delivery(tmp_path: Path) -> None:
     nobody = "http://127.0.0.1:1/webhooks"
-    with sandbox(tmp_path, "--webhook", nobody) as (told, process):
+    with run_sandbox(tmp_path, "--webhook", nobody) as (told, process):
         token = (tmp_path / "zoe.token").read_text()
         api, path = told.split()[1], "/repos/gerivdb/WAZAA/issues"
         with httpx.Client(trust_env=False, headers={"authorization": f"token {token}"}) as client:
@@ -91,11 +101,11 @@ def test_it_says_which_webhook_was_not_accepted(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_what_it_cannot_use_is_refused_with_advice(tmp_path: Path) -> None:
+def test_sandbox_rejects_unusable_options_with_advice(tmp_path: Path) -> None:
     (tmp_path / "theirs").mkdir()
     (tmp_path / "theirs" / "app.pem").write_text("the key of a real App")
     (tmp_path / "odd" / "ecos.env").mkdir(parents=True)
-    with sandbox(tmp_path / "one") as (told, _):
+    with run_sandbox(tmp_path / "one") as (told, _):
         found = re.search(r"127\.0\.0\.1:(\d+)", told)
         assert found
         for options, advice in (
@@ -107,7 +117,7 @@ def test_what_it_cannot_use_is_refused_with_advice(tmp_path: Path) -> None:
             (("--data", str(tmp_path), "--story", "none.yml"), "none.yml cannot be read"),
             (("--data", str(tmp_path), "--secret-file", "no/file"), "--secret-file"),
         ):
-            ended = run(*forked(), "sandbox", *options)
+            ended = run(*get_fork_client_command(), "sandbox", *options)
             assert (ended.returncode, advice in ended.stderr) == (2, True), ended.stderr
             assert "Traceback" not in ended.stderr
 
@@ -115,14 +125,14 @@ def test_what_it_cannot_use_is_refused_with_advice(tmp_path: Path) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("secret", [("marie.token",), ("app.pem", "29")], ids=["person", "app"])
 @pytest.mark.parametrize("client", ["pygithub", "octokit"])
-def test_other_clients_take_it_for_github(
+def test_pygithub_and_octokit_work_against_the_sandbox(
     tmp_path: Path, client: str, secret: tuple[str, ...]
 ) -> None:
     if not (CLIENTS / ".installed").exists():
         pytest.skip("no other clients here: make clients")
     python = [str(CLIENTS / "venv/bin/python"), str(SCRIPTS / "with_pygithub.py")]
     node = ["node", str(SCRIPTS / "with_octokit.mjs"), str(CLIENTS / "node_modules")]
-    with sandbox(tmp_path) as (told, _):
+    with run_sandbox(tmp_path) as (told, _):
         api = told.split()[1]
         command = python if client == "pygithub" else node
         ended = run(*command, api, str(tmp_path / secret[0]), *secret[1:])

@@ -1,4 +1,4 @@
-"""A plain ``ecos demo``: its addresses lead to what it promises, and what it suggests works."""
+"""``ecos demo`` without options: the printed URLs show what the demo announces, and the suggested steps work."""
 
 import re
 import signal
@@ -12,15 +12,17 @@ import httpx
 import pytest
 
 from bot.cli.lab.stories import SHOWCASE_STORY, read_story, resolve_story_path
-from tests.end_to_end.demo.test_demo import demo, report, staying
+from tests.end_to_end.demo.test_demo import parse_demo_report, start_demo
+from tests.end_to_end.demo.test_demo import run_demo as demo
 
 
 @dataclass
-class Shown:
-    """``printed``: all lines before the story was loaded."""
+class RunningDemo:
+    """A process of ``ecos demo``, and an HTTP client that visits its pages."""
 
     process: "subprocess.Popen[str]"
     printed: str
+    """All lines that the demo printed before it loaded the story."""
     visitor: httpx.Client
 
     @property
@@ -44,18 +46,18 @@ class Shown:
 
 
 @contextmanager
-def showing() -> Iterator[Shown]:
+def run_demo() -> Iterator[RunningDemo]:
     with (
-        staying("--port", "0") as process,
+        start_demo("--port", "0") as process,
         httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as visitor,
     ):
         assert process.stderr is not None
         printed = "".join(takewhile(lambda line: line != "Loading…\n", process.stderr))
-        yield Shown(process, printed, visitor)
+        yield RunningDemo(process, printed, visitor)
 
 
-def test_the_demo_shows_what_it_promises() -> None:
-    with showing() as shown:
+def test_urls_printed_by_the_demo_show_a_working_rollup_gate_draft_and_dashboard() -> None:
+    with run_demo() as shown:
         plan, gate, draft, dashboard = shown.addresses
         shown.wait()
 
@@ -87,7 +89,7 @@ def test_the_demo_shows_what_it_promises() -> None:
         assert shown.process.returncode == 0
 
 
-def test_the_showcase_has_the_size_that_the_demo_names() -> None:
+def test_showcase_story_has_22_repositories_and_about_150_distinct_items() -> None:
     ecosystem = read_story(resolve_story_path(SHOWCASE_STORY)).ecosystem
     items = [item for repo in ecosystem.repositories for item in repo.items]
 
@@ -98,8 +100,8 @@ def test_the_showcase_has_the_size_that_the_demo_names() -> None:
 
 
 @pytest.mark.long
-def test_ctrl_c_ends_it_while_it_loads() -> None:
-    with showing() as shown:
+def test_ctrl_c_exits_the_demo_cleanly_during_loading() -> None:
+    with run_demo() as shown:
         shown.process.send_signal(signal.SIGINT)
         _, err = shown.process.communicate()
 
@@ -111,4 +113,4 @@ def test_ctrl_c_ends_it_while_it_loads() -> None:
 def test_the_showcase_passes_the_audit() -> None:
     ended = demo("--once", "--json", "--port", "0", "--story", SHOWCASE_STORY)
 
-    assert (report(ended)["failures"], ended.returncode) == ([], 0)
+    assert (parse_demo_report(ended)["failures"], ended.returncode) == ([], 0)

@@ -1,4 +1,7 @@
-"""A user with an empty home and a personal token, whose ``ecos`` is a process, and GitHub simulated in the test."""
+"""Simulates the laptop of a new user, who has an empty home folder and a personal token.
+
+``ecos`` runs as a real process, and GitHub is simulated inside the test.
+"""
 
 import asyncio
 import os
@@ -23,46 +26,52 @@ from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
 from bot.system.files import write_script
 from bot.vocabulary import RepoName, Visibility
-from tests.end_to_end.process import begin, ecos
+from tests.end_to_end.process import ecos, spawn_ecos
 from tests.pauses import HASTE
 
 USER = "noor"
 TOKEN = "ghp_" + "laptop".ljust(36, "0")
 AGENT = "claude"
-"""A shipped profile. The only program of that name on the laptop's PATH is the scripted agent."""
+"""The name of an agent profile that ships with ecos. The only program of that name on the laptop's PATH is
+the scripted agent.
+"""
 
 
 @dataclass
-class Up:
-    """A process of ``ecos up``, and all that it has printed."""
+class UpProcess:
+    """A running ``ecos up`` process, with everything that it has printed so far."""
 
     process: asyncio.subprocess.Process
     output: str = ""
 
     async def read(self, stream):
+        """Append everything from ``stream`` to ``output``, until the stream ends."""
         while chunk := await stream.read(4096):
             self.output += chunk.decode(errors="replace")
 
     async def until(self, condition):
+        """Wait until ``condition`` returns a true value, and return that value. Fail if the process exits first."""
         while not (result := condition()):
             assert self.process.returncode is None, self.output
             await asyncio.sleep(0.02)
         return result
 
     async def says(self, words):
-        """Wait for ``words``, and return the rest of their line."""
+        """Wait until the process has printed ``words``, and return the rest of that line."""
         await self.until(lambda: words in self.output)
         return self.output.partition(words)[2].partition("\n")[0].strip()
 
 
 @dataclass
 class Laptop:
+    """The user's machine, on which tests run ``ecos`` commands, together with the simulated GitHub."""
+
     folder: Path
     box: shell.Sandbox
     git: GitServer
     environment: dict[str, str] = field(default_factory=dict)
     command: tuple[str, ...] | None = None
-    """What starts ``ecos up``, in place of a fork."""
+    """The command that starts ``ecos up``. With None, the process is forked instead."""
 
     @property
     def scripts(self):
@@ -73,17 +82,21 @@ class Laptop:
         return self.box.world.store
 
     def install(self, program, script):
+        """Put a shell script with the name ``program`` on the laptop's PATH."""
         write_script(self.folder / "bin" / program, f"#!/bin/sh\n{script}\n".encode())
 
     def act(self, act, repository, *fields):
+        """Perform an act of the type ``act`` on GitHub, as the user and in one of the user's repositories."""
         return self.perform(act(USER, RepoName(USER, repository), *fields))
 
     def perform(self, act):
+        """Perform an act on the simulated GitHub, and return its effect."""
         effect = self.box.world.act(act, wall_clock())
         self.box.touched()
         return effect
 
     def open_labelled(self, repository, title):
+        """Open an issue that has the label ``agent-ready``."""
         number = self.act(acts.OpenIssue, repository, title, "").number
         self.act(acts.AddLabel, repository, number, "agent-ready")
 
@@ -95,18 +108,23 @@ class Laptop:
         return any(words in comment.body for comment in self.store.comments.values())
 
     async def run(self, *arguments, **variables):
-        """Return the exit code and the output."""
+        """Run an ``ecos`` command with additional environment variables, and return its exit code and its output."""
         code, out, err = await ecos(self.environment | variables, *arguments)
         return code, out + err
 
     @asynccontextmanager
     async def up(self, *arguments, answers=None, **variables):
-        """``ecos up`` until Ctrl-C ends the block. With ``answers``, it has a terminal on which they were typed."""
+        """Run ``ecos up`` for the length of the block, and then end it with Ctrl-C.
+
+        With ``answers``, the process has a terminal on which these lines have been typed.
+        """
         keyboard, terminal = os.openpty()
         os.write(keyboard, "".join(f"{answer}\n" for answer in answers or ()).encode())
         stdin = asyncio.subprocess.DEVNULL if answers is None else terminal
         environment = self.environment | variables
-        up = Up(await begin(environment, "up", *arguments, stdin=stdin, command=self.command))
+        up = UpProcess(
+            await spawn_ecos(environment, "up", *arguments, stdin=stdin, command=self.command)
+        )
         reading = asyncio.gather(up.read(up.process.stdout), up.read(up.process.stderr))
         try:
             yield up
@@ -124,6 +142,7 @@ class Laptop:
 
 
 def make_world(names):
+    """Build a simulated GitHub on which the user has a token and empty private repositories with these names."""
     repositories = tuple(
         SeedRepository(RepoName(USER, name), Visibility.PRIVATE, {}, (), False) for name in names
     )
@@ -134,18 +153,21 @@ def make_world(names):
 
 @pytest.fixture
 async def laptop(tmp_path, monkeypatch):
-    """With the private repositories ``core`` and ``app``. Its browser writes each address into the file ``opened``."""
+    """A laptop whose user has the private repositories ``core`` and ``app``.
+
+    The laptop's browser writes each URL into the file ``opened``.
+    """
     for name in ("home", "bin", "here"):
         (tmp_path / name).mkdir()
     (tmp_path / "bin/git").symlink_to(shutil.which("git"))
     monkeypatch.chdir(tmp_path / "here")
     async with shell.running(make_world(["core", "app"]), None, None, wall_clock) as box:
-        made = Laptop(tmp_path, box, serve_git(box, tmp_path / "github"))
-        made.install(
-            AGENT, f"exec '{sys.executable}' -I -S '{agent.__file__}' '{made.scripts.folder}'"
+        machine = Laptop(tmp_path, box, serve_git(box, tmp_path / "github"))
+        machine.install(
+            AGENT, f"exec '{sys.executable}' -I -S '{agent.__file__}' '{machine.scripts.folder}'"
         )
-        made.install("browser", f"echo \"$1\" >> '{tmp_path}/opened'")
-        made.environment = {
+        machine.install("browser", f"echo \"$1\" >> '{tmp_path}/opened'")
+        machine.environment = {
             "HOME": str(tmp_path / "home"),
             "XDG_STATE_HOME": "",
             "PATH": str(tmp_path / "bin"),
@@ -154,4 +176,4 @@ async def laptop(tmp_path, monkeypatch):
             "ECOS_GITHUB_API_URL": box.api_url,
             HASTE: "yes",
         }
-        yield made
+        yield machine

@@ -15,7 +15,7 @@ from bot.lab.sandbox import acts
 from tests.dashboard.test_browser import MODULES
 from tests.dashboard.test_browser import chromium as chromium
 from tests.end_to_end.up.laptop import AGENT
-from tests.end_to_end.up.test_first_user import PLAN, merge, move_chart_to_app
+from tests.end_to_end.up.test_first_user import PLAN, merge_only_pull, move_chart_to_app
 from tests.test_packaging import wheel as wheel
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
@@ -31,7 +31,7 @@ def installed(wheel, tmp_path):
 
 
 @asynccontextmanager
-async def browsing(chromium, address):
+async def open_browser(chromium, address):
     """Yield a function that loads a page again and again, until it can take the given steps."""
     script = Path(__file__).with_name("clicks.mjs")
     environment = {**os.environ, "NODE_PATH": str(MODULES)}
@@ -53,13 +53,15 @@ async def browsing(chromium, address):
         await browser.wait()
 
 
-async def test_from_a_wheel_to_a_finished_plan(chromium, installed, laptop):
+async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
+    chromium, installed, laptop
+):
     laptop.act(acts.OpenIssue, "core", "Harvest diary", PLAN)
     laptop.command = (str(installed / "bin/ecos"),)
 
     async with (
         laptop.up("--yes", "--adopt", "--agent", AGENT, PYTHONPATH=str(installed)) as up,
-        browsing(chromium, await up.says("Dashboard: ")) as click,
+        open_browser(chromium, await up.says("Dashboard: ")) as click,
     ):
         await click("", ("button", "Track"))
         await click("", ("button", "Split"))
@@ -76,22 +78,24 @@ async def test_from_a_wheel_to_a_finished_plan(chromium, installed, laptop):
         assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
         assert laptop.list_pulls("app") == []
 
-        merge(laptop, "core")
+        merge_only_pull(laptop, "core")
         await up.says("opened noor/app#")
-        merge(laptop, "app")
+        merge_only_pull(laptop, "app")
         number = laptop.act(acts.OpenIssue, "core", "Without a label", "").number
         await click(f"issues/noor/core/{number}", ("button", "Run"))
         await up.until(lambda: len(laptop.list_pulls("core")) == 2)
         await up.until(lambda: laptop.has_comment("2 of 2 done"))
 
 
-async def test_a_plan_runs_together_is_reviewed_once_and_merged(chromium, laptop):
+async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_dashboard(
+    chromium, laptop
+):
     laptop.act(acts.OpenIssue, "core", "Harvest diary", PLAN)
     review = "review/noor/core/1"
 
     async with (
         laptop.up("--yes", "--adopt", "--agent", AGENT) as up,
-        browsing(chromium, await up.says("Dashboard: ")) as click,
+        open_browser(chromium, await up.says("Dashboard: ")) as click,
     ):
         await click("", ("button", "Track"))
         await click("", ("button", "Split"))

@@ -24,14 +24,15 @@ async def move_chart_to_app(laptop):
     await asyncio.sleep(1)
 
 
-def merge(laptop, repository):
+def merge_only_pull(laptop, repository):
+    """Merge the only pull request of ``repository``, after marking it as ready if it is a draft."""
     (pull,) = laptop.list_pulls(repository)
     if pull.branch.draft:
         laptop.act(acts.MarkReady, repository, pull.at.number)
     laptop.act(acts.MergePull, repository, pull.at.number)
 
 
-async def test_from_an_empty_home_to_a_finished_plan(laptop):
+async def test_new_user_finishes_a_plan_with_ecos_up_and_no_prior_configuration(laptop):
     laptop.act(acts.OpenIssue, "core", "Harvest diary", PLAN)
     laptop.act(acts.WriteFile, "core", "Makefile", "test:\n")
     laptop.install("make", "exit 1")
@@ -57,9 +58,9 @@ async def test_from_an_empty_home_to_a_finished_plan(laptop):
         assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
         assert laptop.list_pulls("app") == []
 
-        merge(laptop, "core")
+        merge_only_pull(laptop, "core")
         await up.says("opened noor/app#")
-        merge(laptop, "app")
+        merge_only_pull(laptop, "app")
         await up.until(lambda: laptop.has_comment("2 of 2 done"))
         assert "daily-minutes 240" in (await laptop.run("run", "status"))[1]
 

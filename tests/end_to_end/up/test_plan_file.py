@@ -6,7 +6,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from tests.end_to_end.up.laptop import AGENT
-from tests.end_to_end.up.test_first_user import merge
+from tests.end_to_end.up.test_first_user import merge_only_pull
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 PATH = "PRD/PRD-007-journal-des-récoltes.md"
@@ -30,7 +30,9 @@ Demandé par @camille, voir Issue #1 plus bas.
 """
 
 
-async def test_from_a_french_plan_file_to_pull_requests_in_two_private_repositories(laptop):
+async def test_splitting_a_french_plan_file_leads_to_pull_requests_in_two_private_repositories(
+    laptop,
+):
     laptop.act(acts.WriteFile, "core", PATH, PLAN)
 
     async with laptop.up("--yes", "--adopt", "--agent", AGENT) as up:
@@ -44,7 +46,7 @@ async def test_from_a_french_plan_file_to_pull_requests_in_two_private_repositor
         await up.says("opened noor/core#")
         assert "Enregistrer une récolte" in laptop.scripts.starts("noor/core#2")[-1].prompt
         assert laptop.list_pulls("app") == []
-        merge(laptop, "core")
+        merge_only_pull(laptop, "core")
         await up.says("opened noor/app#")
         assert "Afficher la courbe" in laptop.scripts.starts("noor/app#1")[-1].prompt
 

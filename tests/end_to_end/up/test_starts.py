@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.anyio, pytest.mark.long]
 KEY = "a-key-that-is-in-no-file"
 
 
-async def test_five_questions_lead_to_a_tested_pull_request(laptop):
+async def test_first_ecos_up_asks_five_questions_and_opens_a_tested_pull_request(laptop):
     laptop.open_labelled("core", "Fix the frost warning")
     laptop.act(acts.OpenIssue, "core", "Without a label", "")
     laptop.act(acts.WriteFile, "core", "Makefile", "test:\n")
@@ -42,7 +42,7 @@ async def test_five_questions_lead_to_a_tested_pull_request(laptop):
         await up.says("opened noor/app#")
 
 
-async def test_a_second_up_opens_the_running_one_but_not_for_the_runners_programs(laptop):
+async def test_second_ecos_up_opens_the_running_dashboard_unless_called_inside_an_agent_run(laptop):
     async with laptop.up("--yes", "--no-browser") as up:
         address = await up.says("Dashboard: ")
         assert await laptop.run("up") == (0, f"ecos runs already.\nDashboard: {address}\n")
@@ -52,7 +52,7 @@ async def test_a_second_up_opens_the_running_one_but_not_for_the_runners_program
     assert (laptop.folder / "opened").read_text().split() == [address]
 
 
-async def test_it_takes_a_scan_along_to_the_users_folder(laptop):
+async def test_ecos_up_moves_the_data_of_an_earlier_scan_out_of_the_working_directory(laptop):
     laptop.act(acts.OpenIssue, "core", "Store harvests", "")
     assert (await laptop.run("up", "--yes", GH_TOKEN=""))[0] == 2
     assert (await laptop.run("scan", "noor"))[0] == 0
@@ -64,7 +64,7 @@ async def test_it_takes_a_scan_along_to_the_users_folder(laptop):
     assert [*Path.cwd().iterdir()] == []
 
 
-async def test_it_goes_on_with_the_installation_of_init(laptop, monkeypatch):
+async def test_ecos_up_reuses_the_installation_created_by_ecos_init(laptop, monkeypatch):
     assert (await laptop.run("init", "--yes"))[0] == 0
     monkeypatch.chdir(laptop.folder / "home")
 
@@ -74,7 +74,7 @@ async def test_it_goes_on_with_the_installation_of_init(laptop, monkeypatch):
         await up.says("Dashboard: ")
 
 
-async def test_ctrl_c_keeps_the_agents_work(laptop):
+async def test_ctrl_c_stops_the_agent_and_keeps_its_files(laptop):
     laptop.open_labelled("core", "Fix the frost warning")
     laptop.scripts.hold_agents(is_held=True)
     home = laptop.folder / "home"
@@ -90,7 +90,7 @@ async def test_ctrl_c_keeps_the_agents_work(laptop):
         await up.says("opened noor/core#")
 
 
-async def test_each_fault_gets_one_line_with_its_remedy(laptop):
+async def test_ecos_up_reports_each_setup_error_in_one_line_with_a_remedy(laptop):
     async def read_fault(*arguments, **variables):
         code, output = await laptop.run("up", "--yes", *arguments, **variables)
         assert (code, "Traceback" in output) == (2, False), output
@@ -112,7 +112,7 @@ async def test_each_fault_gets_one_line_with_its_remedy(laptop):
     assert remedy.startswith("start it, or correct the address with `ecos up --model")
 
 
-async def test_a_test_command_is_saved_only_once_it_is_accepted(laptop):
+async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop):
     laptop.act(acts.WriteFile, "app", "go.mod", "module app\n")
     laptop.install("go", "exit 0")
     saved = laptop.folder / "home/.config/ecos/tests.yml"

@@ -1,4 +1,4 @@
-"""Each awareness rule, through the real replica: where it must speak, and where it must not."""
+"""When each awareness rule must raise a signal and when it must not, tested through the real replica."""
 
 import random
 
@@ -21,156 +21,162 @@ from tests.features.awareness.team import PLAN, Team
 @pytest.mark.parametrize(
     ("words", "said"), [("Depends on", "waits for"), ("Part of", "is part of")]
 )
-def test_a_circle_is_one_of_confirmed_links_between_open_items(words: str, said: str) -> None:
+def test_cycle_warning_counts_only_confirmed_links_between_open_items(
+    words: str, said: str
+) -> None:
     team = Team()
     other = team.add("B", f"{words} #31")
     team.say("stranger", "WAZAA#31", f"{words} {other}")
-    team.flow()
-    assert not team.hears("circle")
+    team.run_until_idle()
+    assert not team.render_signals_of_rule("circle")
     team.do("comment", "WAZAA#31", body=f"{words} {other}")
-    assert team.hears("circle") == [
+    assert team.render_signals_of_rule("circle") == [
         f"WAZAA#31 `A chore` {said} itself, through {other}. Remove one of the links."
     ]
     team.do("close", other)
-    assert not team.hears("circle")
+    assert not team.render_signals_of_rule("circle")
 
 
-def test_the_critical_path_speaks_unless_its_first_item_advances() -> None:
+def test_critical_path_warning_appears_while_the_first_item_is_unassigned_or_idle() -> None:
     team = Team()
     first = team.add("A")
-    assert not team.hears("critical-path"), "nothing waits"
+    assert not team.render_signals_of_rule("critical-path"), "nothing waits"
     second = team.add("B", f"Depends on {first}")
     third = team.add("C", f"Part of {PLAN}\nDepends on {second}\nDepends on #31")
     path = find_critical_path(team.id(PLAN), team.audience())
-    assert [*map(team.written, path)] == [first, second, third]
-    assert team.hears("critical-path") == [
+    assert [*map(team.format_issue_name, path)] == [first, second, third]
+    assert team.render_signals_of_rule("critical-path") == [
         f"{first} `A` is first on the critical path of {PLAN}, and nobody works on it. It holds up {second}, {third}."
     ]
     found = list_signals(team.audience(4))
-    assert [team.written(one.item) for one in found] == [first, "WAZAA#31"], "each once"
+    assert [team.format_issue_name(signal.item) for signal in found] == [first, "WAZAA#31"], (
+        "each once"
+    )
     assert list_plan_signals(team.id(PLAN), team.audience(4)) == found
     team.do("assign", first)
-    assert not team.hears("critical-path", 6)
-    assert "has not moved for over a week" in team.hears("critical-path", 8)[0]
+    assert not team.render_signals_of_rule("critical-path", 6)
+    assert "has not moved for over a week" in team.render_signals_of_rule("critical-path", 8)[0]
 
 
-def test_a_dependent_that_has_not_moved_since_the_merge() -> None:
+def test_unblocked_warning_appears_for_an_issue_idle_since_its_dependency_was_merged() -> None:
     team = Team()
     item = team.add("A", "Depends on #30")
     team.add("Still blocked", "Depends on #30\nDepends on #31")
     assert team.labels(item) == ["blocked"]
-    assert not team.hears("unblocked", 9)
+    assert not team.render_signals_of_rule("unblocked", 9)
     team.do("merge", "WAZAA#30")
     merged = team.state.since[team.id("WAZAA#30")]
-    assert not team.hears("unblocked", 2)
-    assert team.hears("unblocked", 4) == [
+    assert not team.render_signals_of_rule("unblocked", 2)
+    assert team.render_signals_of_rule("unblocked", 4) == [
         f"{item} `A` has not moved since its last dependency, WAZAA#30, was done 4 days ago."
     ]
     assert list_signals(team.audience(4))[0].since == merged + 3 * DAY
     team.skip(1)
     team.do("comment", item, body="On it.")
-    assert not team.hears("unblocked", 9)
+    assert not team.render_signals_of_rule("unblocked", 9)
 
 
-def test_a_dependency_that_was_given_up_is_not_done() -> None:
+def test_dropped_dependency_raises_no_unblocked_warning() -> None:
     team = Team()
     team.add("A", "Depends on #30")
     team.add("B", "Depends on #31")
     team.do("close", "WAZAA#30")
     team.do("close", "WAZAA#31", completed=False)
-    assert not team.hears("unblocked", 9)
+    assert not team.render_signals_of_rule("unblocked", 9)
 
 
-def test_a_closed_parent_speaks_while_it_has_open_parts() -> None:
+def test_closed_parent_warning_lasts_while_a_sub_issue_is_open() -> None:
     team = Team()
     parent = team.add("A")
     part = team.add("B", f"Part of {parent}")
-    assert not team.hears("closed-parent")
+    assert not team.render_signals_of_rule("closed-parent")
     team.do("close", parent)
-    assert team.hears("closed-parent") == [f"{parent} `A` is closed, but has an open part: {part}."]
+    assert team.render_signals_of_rule("closed-parent") == [
+        f"{parent} `A` is closed, but has an open part: {part}."
+    ]
     assert list_plan_signals(team.id(PLAN), team.audience()) == list_signals(team.audience())
     team.do("close", part)
-    assert not team.hears("closed-parent")
+    assert not team.render_signals_of_rule("closed-parent")
 
 
-def test_urgent_work_without_anybody_speaks_and_the_backlog_does_not() -> None:
+def test_unowned_warning_appears_only_for_high_priority_issues_that_nobody_works_on() -> None:
     team = Team()
     item = team.add("A")
-    assert not team.hears("unowned", 30)
+    assert not team.render_signals_of_rule("unowned", 30)
     team.do("label", item, name="P1")
-    assert not team.hears("unowned", 2)
-    assert team.hears("unowned", 4) == [
+    assert not team.render_signals_of_rule("unowned", 2)
+    assert team.render_signals_of_rule("unowned", 4) == [
         f"{item} `A` can start, and nobody works on it. It has high priority."
     ]
     team.do("open-pull", "WAZAA", title="Do it", body=f"Closes {item}")
-    assert not team.hears("unowned", 4)
+    assert not team.render_signals_of_rule("unowned", 4)
 
 
-def test_scope_grows_when_more_is_added_than_closed() -> None:
+def test_scope_warning_appears_when_a_plan_gains_issues_faster_than_they_are_closed() -> None:
     team = Team()
     old = [team.add("Old") for _ in range(3)]
-    assert not team.hears("scope"), "a new plan"
+    assert not team.render_signals_of_rule("scope"), "a new plan"
     team.skip(30)
     for _ in range(4):
         team.add("New")
     new = "WAZAA#38, WAZAA#37, WAZAA#36 and 1 more"
-    assert team.hears("scope") == [
+    assert team.render_signals_of_rule("scope") == [
         f"{PLAN} `The plan` is growing: 4 items added and 0 closed in four weeks. New: {new}."
     ]
-    assert not team.hears("scope", 29)
+    assert not team.render_signals_of_rule("scope", 29)
     for item in old[:2]:
         team.do("close", item)
-    assert not team.hears("scope")
+    assert not team.render_signals_of_rule("scope")
 
 
-def test_stale_is_measured_by_the_habit_of_the_repository() -> None:
+def test_stale_warning_threshold_follows_the_usual_closing_time_of_the_repository() -> None:
     team = Team()
     done = [team.open("anna", "WAZAA", "Slow") for _ in range(10)]
-    team.flow()
+    team.run_until_idle()
     team.skip(39.5)
-    for one in done:
-        team.do("close", one)
+    for issue in done:
+        team.do("close", issue)
     item = team.add("A")
     team.add("In a repository without history", repo="FLUENCE")
-    assert not team.hears("stale", 39)
-    assert team.hears("stale", 41) == [
+    assert not team.render_signals_of_rule("stale", 39)
+    assert team.render_signals_of_rule("stale", 41) == [
         f"{item} `A` has not moved for 41 days. Its repository closes 85 % of such items within 40 days."
     ]
 
 
-def test_an_orphan_is_one_only_where_issues_are_usually_planned() -> None:
+def test_orphan_warning_appears_only_where_most_issues_belong_to_a_master_issue() -> None:
     team = Team()
     team.add("A")
     team.add("B")
-    assert not team.hears("orphan", 8)
+    assert not team.render_signals_of_rule("orphan", 8)
     team.add("C")
-    assert team.hears("orphan", 8) == [
+    assert team.render_signals_of_rule("orphan", 8) == [
         "WAZAA#31 `A chore` belongs to no master issue, unlike 3 of the 4 open issues in its repository."
     ]
     team.do("edit", PLAN, body="- [ ] #31")
-    assert not team.hears("orphan", 8)
+    assert not team.render_signals_of_rule("orphan", 8)
 
 
-def test_the_brief_has_seven_lines_and_counts_the_rest() -> None:
+def test_brief_shows_at_most_seven_signals_and_counts_the_omitted_ones() -> None:
     found = [
         Signal(rule, IssueId(RepoId(1), number), Instant(number))
         for rule in (Concern.CIRCLE, Concern.SCOPE, Concern.STALE)
         for number in range(200)
     ]
-    assert [one.more for one in select_brief_lines(found)] == [0, 0, 197, 0, 198, 0, 198]
-    assert [one.more for one in select_brief_lines(found[:200])] == [0, 0, 197]
-    assert [one.signal for one in select_brief_lines(found, Instant(199))] == found[199::200]
+    assert [line.more for line in select_brief_lines(found)] == [0, 0, 197, 0, 198, 0, 198]
+    assert [line.more for line in select_brief_lines(found[:200])] == [0, 0, 197]
+    assert [line.signal for line in select_brief_lines(found, Instant(199))] == found[199::200]
 
 
-def test_components_are_the_items_that_reach_one_another() -> None:
+def test_strongly_connected_components_match_mutual_reachability_in_random_graphs() -> None:
     dice, items = random.Random(1), [IssueId(RepoId(1), number) for number in range(9)]
     for _ in range(100):
-        steps = {one: dice.sample(items, dice.randrange(3)) for one in items}.__getitem__
-        reach = {one: {one, *find_reachable(one, steps)} for one in items}
+        steps = {item: dice.sample(items, dice.randrange(3)) for item in items}.__getitem__
+        reach = {item: {item, *find_reachable(item, steps)} for item in items}
         seen: list[IssueId] = []
         for group in find_strongly_connected_components(items, steps, {}):
             seen += group
-            assert {*group} == {one for one in reach[group[0]] if group[0] in reach[one]}
+            assert {*group} == {item for item in reach[group[0]] if group[0] in reach[item]}
             assert reach[group[0]] <= {*seen}
         assert sorted(seen) == items
 
@@ -185,22 +191,25 @@ def test_components_are_the_items_that_reach_one_another() -> None:
         ("Implements {0}\nDepends on {0}", False),
     ],
 )
-def test_a_mixed_circle_is_one_that_is_never_ready(parent: str, words: str, stuck: bool) -> None:
+def test_cycle_of_mixed_link_types_is_reported_only_if_it_blocks_the_item_forever(
+    parent: str, words: str, stuck: bool
+) -> None:
     team = Team()
     item = team.add("A", words.format(parent))
     assert len(team.state.links_of[team.id(item)]) == 2
     assert not stuck or build_work_for_readers(team.state, None).find_reasons_against_closing(
         team.id(item)
     )
-    assert [f"waits for itself, through {item}." in one for one in team.hears("circle")] == [
-        True
-    ] * stuck
+    assert [
+        f"waits for itself, through {item}." in line
+        for line in team.render_signals_of_rule("circle")
+    ] == [True] * stuck
 
 
 @pytest.mark.parametrize("step", [1, -1])
-def test_a_circle_is_told_at_a_member_that_is_not_archived(step: int) -> None:
+def test_cycle_warning_is_attached_to_an_issue_outside_the_archived_repository(step: int) -> None:
     team, (archived, other) = Team(), ["FLUENCE#20", "DevTools#162"][::step]
     team.do("comment", archived, body=f"Depends on {other}")
     team.do("comment", other, body=f"Depends on {archived}")
     team.do("archive", archived.partition("#")[0])
-    assert [one.split()[0] for one in team.hears("circle")] == [other]
+    assert [line.split()[0] for line in team.render_signals_of_rule("circle")] == [other]

@@ -16,37 +16,37 @@ from bot.state.snapshot import deserialize_state, serialize_state
 from bot.vocabulary import HOUR
 from tests.features.awareness.team import PLAN, Team
 from tests.orchestrator.say.test_texts import HOSTILE
-from tests.replica.harness import place, policy
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 THREAD, RULE = "WAZAA#30", "critical-path"
 
 
-def stalled(team: Team, title: str = "A", repo: str = "WAZAA") -> str:
+def add_stalled_dependency(team: Team, title: str = "A", repo: str = "WAZAA") -> str:
     first = team.add(title, repo=repo)
     team.add("B", f"Part of {PLAN}\nDepends on {first}", repo)
     return first
 
 
-def digests(team: Team, where: str = THREAD) -> list[str]:
-    return [one for one in team.said(where) if one.startswith("**")]
+def list_digests(team: Team, where: str = THREAD) -> list[str]:
+    return [comment for comment in team.list_reply_texts(where) if comment.startswith("**")]
 
 
-def test_a_rule_is_silenced_for_a_time_or_for_good_until_it_is_undone() -> None:
-    item = stalled(team := Team())
+def test_silence_command_hides_a_rule_until_it_expires_or_is_unsilenced() -> None:
+    item = add_stalled_dependency(team := Team())
     team.ask(f"silence {RULE} for 5d", item, "tom")
-    assert not team.hears(RULE, 4) + team.hears("unowned", 4)
-    assert team.hears(RULE, 6)
+    assert not team.render_signals_of_rule(RULE, 4) + team.render_signals_of_rule("unowned", 4)
+    assert team.render_signals_of_rule(RULE, 6)
     team.propose(Received(OperatorSpoke("root", ("silence", RULE, PLAN))), "terminal")
-    team.flow().die()
+    team.run_until_idle().die()
     assert deserialize_state(serialize_state(team.state)).tables == team.state.tables
-    assert not team.hears(RULE, 999), "a master issue stands for its work"
+    assert not team.render_signals_of_rule(RULE, 999), "a master issue stands for its work"
     assert re.search("`root` for good\n.*`tom` until", team.ask("silenced"))
     team.ask(f"unsilence {RULE} {PLAN}\n/ecos unsilence {RULE} {item}")
-    assert team.hears(RULE)
+    assert team.render_signals_of_rule(RULE)
     assert team.ask("silenced") == "No rule is silenced."
 
 
-def test_mistakes_and_missing_rights_silence_nothing() -> None:
+def test_invalid_or_unauthorized_silence_commands_are_refused() -> None:
     team = Team()
     team.ask("silence stale", "Vault#7")
     for by, command, answer in (
@@ -61,8 +61,8 @@ def test_mistakes_and_missing_rights_silence_nothing() -> None:
         assert answer in team.ask(command, by=by)
 
 
-def test_a_digest_comes_weekly_if_wished_and_if_there_is_something_to_say() -> None:
-    stalled(team := Team())
+def test_digest_is_posted_weekly_only_if_subscribed_unmuted_and_not_empty() -> None:
+    add_stalled_dependency(team := Team())
     for command, count in (
         ("silenced", 0),
         ("digest", 1),
@@ -74,51 +74,51 @@ def test_a_digest_comes_weekly_if_wished_and_if_there_is_something_to_say() -> N
     ):
         team.ask(command)
         team.skip(7)
-        assert len(digests(team)) == count, command
+        assert len(list_digests(team)) == count, command
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("nth", range(14))
-def test_a_digest_comes_once_after_missed_weeks_and_crashes(nth: int) -> None:
-    stalled(team := Team())
+def test_digest_is_posted_once_after_missed_weeks_and_crashes(nth: int) -> None:
+    add_stalled_dependency(team := Team())
     team.ask("digest")
     team.course = replace(team.course, crashes=frozenset({len(team.effects) + nth}))
     team.skip(21)
     for _ in range(2):
-        team.wait(HOUR // 5).flow().die()
+        team.wait(HOUR // 5).run_until_idle().die()
     assert team.crashes == 3
-    assert len(digests(team)) == 1
+    assert len(list_digests(team)) == 1
 
 
 def test_a_silence_and_a_digest_follow_a_transferred_issue() -> None:
     team = Team()
     item = team.add("Moves")
     team.ask("digest\n/ecos silence stale", item)
-    here, to = place(item), place("FLUENCE#20").repo
+    here, to = parse_issue_name(item), parse_issue_name("FLUENCE#20").repo
     number = team.act(acts.TransferIssue("anna", here.repo, here.number, to)).number
-    team.flow()
-    stalled(team)
+    team.run_until_idle()
+    add_stalled_dependency(team)
     team.skip(8)
 
-    assert len(digests(team, f"FLUENCE#{number}")) == 1
+    assert len(list_digests(team, f"FLUENCE#{number}")) == 1
     assert "stale" in team.ask("silenced", f"FLUENCE#{number}")
 
 
-def test_a_digest_knows_only_what_its_readers_may() -> None:
-    stalled(team := Team(), "Secret", "Vault")
+def test_digest_shows_private_items_only_in_the_private_repository() -> None:
+    add_stalled_dependency(team := Team(), "Secret", "Vault")
     team.ask("digest")
     team.ask("digest", "Vault#7")
     team.skip(7)
-    assert not digests(team)
-    assert "`Secret`" in digests(team, "Vault#7")[0]
+    assert not list_digests(team)
+    assert "`Secret`" in list_digests(team, "Vault#7")[0]
 
 
-def test_a_title_stays_text_and_the_digest_states_no_link() -> None:
-    stalled(team := Team(policy=policy(language="fr")), HOSTILE)
+def test_digest_escapes_hostile_titles_and_creates_no_issue_links() -> None:
+    add_stalled_dependency(team := Team(policy=build_test_policy(language="fr")), HOSTILE)
     team.ask("digest")
     links, asked = team.links(confirmed=False), list[object]()
     team.skip(7)
-    page = str(render(digests(team)[0], lambda *named: asked.append(named)))
+    page = str(render(list_digests(team)[0], lambda *named: asked.append(named)))
     assert "chemin critique" in page
     assert "@anna" in page
     assert not re.search("@|evil|<b>", re.sub("<code>.*?</code>", "", page))
@@ -126,14 +126,18 @@ def test_a_title_stays_text_and_the_digest_states_no_link() -> None:
 
 
 @pytest.mark.parametrize("others", [0, 1])
-def test_lines_that_were_hidden_before_the_decision_are_dropped(others: int) -> None:
+def test_digest_drops_lines_about_items_that_became_private_before_posting(others: int) -> None:
     team = Team()
     team.ask("digest")
     thread, shown, hidden = map(team.id, (THREAD, PLAN, "Vault#7"))
     pairs = [(hidden, shown), (shown, hidden)] + [(shown, thread)] * others
-    lines = (BriefLine(Signal(Concern.UNBLOCKED, one, team.now, (on,), (4,))) for one, on in pairs)
+    lines = (
+        BriefLine(Signal(Concern.UNBLOCKED, item, team.now, (on,), (4,))) for item, on in pairs
+    )
     team.propose(
         Received(DigestDue(thread, DIGEST_DUE_TIMES.of(team.state)[thread], (*lines,))), "digest"
     )
-    team.flow()
-    assert [one.count("has not moved") for one in team.said(THREAD)[1:]] == [1] * others
+    team.run_until_idle()
+    assert [comment.count("has not moved") for comment in team.list_reply_texts(THREAD)[1:]] == [
+        1
+    ] * others

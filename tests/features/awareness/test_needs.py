@@ -1,4 +1,4 @@
-"""The list of what needs the user, and that the scan and the dashboard show the same."""
+"""The list of things that need the user's attention, which ``ecos scan`` and the dashboard must show alike."""
 
 import pytest
 
@@ -11,7 +11,7 @@ from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, WAZAA, Shift
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, WAZAA, RepairHarness
 from tests.features.claims.runs.crew import CHORE, PROFILE, RunHarness
 from tests.features.claims.runs.test_faults import report_base
 
@@ -32,8 +32,8 @@ def end_build(end, number=None):
     return acts.EndWorkflow("anna", WAZAA, "build", end, number)
 
 
-def test_a_pull_request_is_not_reviewed_until_its_repair_is_done():
-    shift = Shift()
+def test_pull_request_is_not_listed_for_review_while_it_needs_repair():
+    shift = RepairHarness()
     shift.deliver(draft=True)
     first = list_needs(view(shift))[0]
     french = describe_entry(first, view(shift), language=Language.FRENCH)
@@ -58,15 +58,15 @@ def test_a_pull_request_is_not_reviewed_until_its_repair_is_done():
         ),
     ],
 )
-def test_a_pull_request_that_waits_for_ci_has_only_the_line_of_the_cause(steps, rule):
-    shift = Shift()
+def test_pull_request_blocked_by_ci_lists_only_the_ci_problem_as_needing_attention(steps, rule):
+    shift = RepairHarness()
     shift.deliver()
     shift.do(*steps)
     assert list_rules(shift) == [rule]
     assert "<title>(2) Home" in Visitor(shift, "anna").html("/")
 
 
-def test_a_paused_profile_has_one_line_and_is_hidden_from_guests():
+def test_paused_runner_profile_is_listed_once_and_hidden_from_dashboard_guests():
     harness = RunHarness()
     harness.end(harness.job(), AttemptEnding.SIGN_IN)
     assert list_rules(harness) == ["runner"]
@@ -82,7 +82,7 @@ def test_a_paused_profile_has_one_line_and_is_hidden_from_guests():
     assert list_rules(harness) == []
 
 
-def test_a_failing_base_is_listed_while_work_waits_for_it():
+def test_failing_base_branch_needs_attention_while_an_issue_waits_for_it():
     harness = RunHarness(2)
     closed, waiting = harness.issues
     harness.does(acts.CloseIssue, "anna", CHORE)
@@ -113,7 +113,7 @@ def test_a_profile_at_its_daily_limit_is_listed_until_the_next_day():
     assert list_rules(harness) == []
 
 
-def test_a_scan_beside_a_bot_has_its_proposals_and_what_changed_since():
+def test_scan_report_merges_the_running_bots_proposals_with_the_scanned_pull_requests():
     harness = AgentHarness()
     scanned_first = view(harness)
     harness.says("anna", "WAZAA#31", "Part of #29")
@@ -131,7 +131,7 @@ def test_a_scan_beside_a_bot_has_its_proposals_and_what_changed_since():
     assert scan(view(harness)) == {("review", "WAZAA#32"), ("proposal", "WAZAA#29")}
 
 
-def test_a_proposal_that_has_expired_needs_nobody():
+def test_expired_proposal_no_longer_needs_attention():
     harness = AgentHarness()
     harness.says("anna", "WAZAA#31", "Part of #29")
     harness.says("anna", "WAZAA#29", "/ecos docs --summary")

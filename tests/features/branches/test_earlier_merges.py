@@ -5,8 +5,14 @@ from bot.orchestrator.sync.earlier_merges import find_pulls_on_side_branches, tr
 from bot.record.snapshots import Branches
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.work.reasons import Status
-from tests.features.branches.harness import HOME, import_anew, open_pull, settle, status_of
-from tests.replica.harness import ReplicaHarness, place
+from tests.features.branches.harness import (
+    MAIN_REPO,
+    get_work_status,
+    import_into_new_replica,
+    open_pull,
+    settle,
+)
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 
 def pull(head: str, base: str | None, merged_on: int = 0) -> Branches:
@@ -24,30 +30,30 @@ def waiting_on_day_100(*pulls: Branches) -> set[int]:
     }
 
 
-def test_imported_change_on_a_side_branch_is_done_when_that_is_merged() -> None:
+def test_imported_pull_request_merged_into_a_side_branch_is_done_once_the_branch_merges() -> None:
     earlier = ReplicaHarness()
     carrier = open_pull(earlier, "Next", head="next")
     step = open_pull(earlier, "Step", base="next")
-    earlier.act(acts.MergePull("anna", HOME, place(step).number))
-    replica = import_anew(earlier)
-    assert status_of(replica, step) is Status.IN_REVIEW
+    earlier.act(acts.MergePull("anna", MAIN_REPO, parse_issue_name(step).number))
+    replica = import_into_new_replica(earlier)
+    assert get_work_status(replica, step) is Status.IN_REVIEW
 
-    replica.act(acts.MergePull("anna", HOME, place(carrier).number))
+    replica.act(acts.MergePull("anna", MAIN_REPO, parse_issue_name(carrier).number))
     settle(replica)
 
-    assert status_of(replica, step) is Status.DONE
+    assert get_work_status(replica, step) is Status.DONE
 
 
-def test_only_changes_after_the_last_merge_of_their_branch_wait() -> None:
+def test_only_pull_requests_merged_after_their_base_branch_was_merged_are_pending() -> None:
     assert waiting_on_day_100(
         pull("a", "dev", 10), pull("dev", None, 20), pull("b", "dev", 90)
     ) == {2}
 
 
-def test_changes_on_a_branch_that_no_pull_request_delivers_are_done() -> None:
+def test_merges_into_a_branch_with_no_pull_request_to_the_default_branch_count_as_done() -> None:
     history = (pull("a", "dev", 10), pull("b", "topic", 90), pull("topic", "dev", 95))
     assert waiting_on_day_100(*history, pull("dev", "experiment")) == set()
 
 
-def test_old_change_waits_while_open_pull_requests_lead_to_the_default_branch() -> None:
+def test_old_merge_is_pending_while_open_stacked_pull_requests_lead_to_the_default_branch() -> None:
     assert waiting_on_day_100(pull("a", "top", 10), pull("top", "low"), pull("low", None)) == {0}

@@ -10,49 +10,60 @@ from bot.record.inbound import LookDue
 from bot.record.payload import Received
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
-from tests.features.branches.harness import HOME, ISSUE, import_anew, open_pull, settle, status_of
+from tests.features.branches.harness import (
+    ISSUE,
+    MAIN_REPO,
+    get_work_status,
+    import_into_new_replica,
+    open_pull,
+    settle,
+)
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import ReplicaHarness, place
-from tests.work.gate import Gate
+from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.work.gate import GateHarness
 
 
 @pytest.mark.parametrize("harness", [ReplicaHarness, PollingHarness])
-def test_issue_in_title_is_in_review_until_the_title_changes(harness: type[ReplicaHarness]) -> None:
+def test_issue_named_in_a_pull_request_title_is_in_review_until_the_title_changes(
+    harness: type[ReplicaHarness],
+) -> None:
     replica = harness()
     replica.rewrite("anna", "WAZAA#29", "- [ ] #31")
     pull = open_pull(replica, "Sweep (#31)")
     replica.wait(120_000)
-    assert status_of(replica) is Status.IN_REVIEW
-    assert "implements it" in replica.shown("WAZAA#29")[0]
+    assert get_work_status(replica) is Status.IN_REVIEW
+    assert "implements it" in replica.list_roll_up_texts("WAZAA#29")[0]
 
-    replica.act(acts.EditIssue("anna", HOME, place(pull).number, title="Sweep (FLUENCE#20)"))
+    replica.act(
+        acts.EditIssue("anna", MAIN_REPO, parse_issue_name(pull).number, title="Sweep (FLUENCE#20)")
+    )
     settle(replica)
     replica.wait(120_000)
 
-    assert status_of(replica) is Status.READY
-    assert status_of(replica, "FLUENCE#20") is Status.IN_REVIEW
-    assert "implements it" not in replica.shown("WAZAA#29")[0]
+    assert get_work_status(replica) is Status.READY
+    assert get_work_status(replica, "FLUENCE#20") is Status.IN_REVIEW
+    assert "implements it" not in replica.list_roll_up_texts("WAZAA#29")[0]
 
 
-def test_title_edited_in_the_second_of_opening_counts() -> None:
+def test_pull_request_title_edited_in_the_same_second_as_opening_links_the_issue() -> None:
     replica = ReplicaHarness()
-    opened = replica.act(acts.OpenPull("anna", HOME, "Sweep"))
-    replica.act(acts.EditIssue("anna", HOME, opened.number, title="Sweep (#31)"))
-    replica.flow()
-    assert status_of(replica) is Status.IN_REVIEW
+    opened = replica.act(acts.OpenPull("anna", MAIN_REPO, "Sweep"))
+    replica.act(acts.EditIssue("anna", MAIN_REPO, opened.number, title="Sweep (#31)"))
+    replica.run_until_idle()
+    assert get_work_status(replica) is Status.IN_REVIEW
 
 
 @pytest.mark.parametrize("harness", [ReplicaHarness, PollingHarness])
-def test_branch_counts_only_while_the_description_mentions_the_issue(
+def test_issue_number_in_branch_name_links_only_while_the_description_mentions_the_issue(
     harness: type[ReplicaHarness],
 ) -> None:
     replica = harness()
     pull = open_pull(replica, "Sweep", head="chore/31-sweep")
-    assert status_of(replica) is Status.READY
+    assert get_work_status(replica) is Status.READY
     for body, status in (("Refs: #31", Status.IN_REVIEW), ("", Status.READY)):
         replica.rewrite("anna", pull, body)
         settle(replica)
-        assert status_of(replica) is status
+        assert get_work_status(replica) is status
 
 
 def test_import_finds_the_issues_of_open_and_merged_pull_requests() -> None:
@@ -60,9 +71,9 @@ def test_import_finds_the_issues_of_open_and_merged_pull_requests() -> None:
     titled = open_pull(earlier, "Sweep (#31)")
     branched = open_pull(earlier, "Dust", "Refs: #31", head="31-dust")
     merged = open_pull(earlier, "Mop", "Refs: #31", head="31-mop")
-    earlier.act(acts.MergePull("anna", HOME, place(merged).number))
+    earlier.act(acts.MergePull("anna", MAIN_REPO, parse_issue_name(merged).number))
 
-    replica = import_anew(earlier)
+    replica = import_into_new_replica(earlier)
 
     replayed = replay_decisions(replica.history.read(), replica.history.get_text)
     assert ReplayOutcome.DIFFERS not in {decision.outcome for decision in replayed}
@@ -74,20 +85,20 @@ def test_pull_request_of_an_outsider_or_bot_leaves_the_issue_ready() -> None:
     open_pull(replica, "Sweep (#31)", "Refs: #31", by="stranger", fork=True, head="31-sweep")
     open_pull(replica, "Sweep (#31)", by="renobot")
     assert all(link.relation != "implements" for link in replica.state.links)
-    assert status_of(replica) is Status.READY
+    assert get_work_status(replica) is Status.READY
 
 
-def test_dependency_in_a_description_or_comment_wins_over_the_title() -> None:
+def test_explicit_dependency_overrides_the_implements_link_inferred_from_the_title() -> None:
     replica = ReplicaHarness()
     described = open_pull(replica, "Sweep (#31)", "Depends-On: #31")
     replica.say("anna", open_pull(replica, "Mop (#31)"), "Depends-On: #31")
-    replica.flow()
-    assert status_of(replica) is Status.READY
+    replica.run_until_idle()
+    assert get_work_status(replica) is Status.READY
     assert (described, "implements", ISSUE) not in replica.links()
 
 
-def test_inferred_link_is_no_work_holds_no_gate_and_closes_nothing() -> None:
-    gate = Gate(close_issues=True)
+def test_inferred_link_neither_blocks_the_pull_request_nor_closes_the_issue() -> None:
+    gate = GateHarness(close_issues=True)
     gate.says("anna", ISSUE, "Depends on FLUENCE#20")
     pull = open_pull(gate, "Fix #31")
     gate.settle()
@@ -97,66 +108,66 @@ def test_inferred_link_is_no_work_holds_no_gate_and_closes_nothing() -> None:
     gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
 
     assert (pull, "implements", ISSUE) in gate.links()
-    assert status_of(gate) is Status.IN_REVIEW
+    assert get_work_status(gate) is Status.IN_REVIEW
     assert not build_work_for_readers(gate.state, None).find_work_items(gate.id(ISSUE))
 
 
 def test_issue_stays_in_review_after_the_merge_until_it_is_unlinked() -> None:
-    gate = Gate()
+    gate = GateHarness()
     pull = open_pull(gate, "Sweep (#31)")
     gate.merge(pull)
     gate.says("anna", ISSUE, "/ecos status")
-    assert "still open after" in gate.said(ISSUE)[-1]
+    assert "still open after" in gate.list_reply_texts(ISSUE)[-1]
     assert ISSUE not in gate.ready()
-    assert status_of(import_anew(gate)) is Status.IN_REVIEW
+    assert get_work_status(import_into_new_replica(gate)) is Status.IN_REVIEW
 
     gate.says("anna", pull, "/ecos unlink #31")
-    assert status_of(gate) is Status.READY
+    assert get_work_status(gate) is Status.READY
 
 
 def test_issue_that_is_reopened_after_the_merge_is_ready() -> None:
-    gate = Gate()
+    gate = GateHarness()
     gate.merge(open_pull(gate, "Sweep (#31)"))
     gate.does(acts.CloseIssue, "anna", ISSUE)
     gate.wait(60_000)
     gate.does(acts.ReopenIssue, "anna", ISSUE)
-    assert status_of(gate) is Status.READY
+    assert get_work_status(gate) is Status.READY
 
 
-def test_issue_is_ready_again_if_its_pull_request_is_dropped() -> None:
-    gate = Gate()
+def test_issue_is_ready_again_if_its_pull_request_is_closed_unmerged() -> None:
+    gate = GateHarness()
     gate.does(acts.CloseIssue, "anna", open_pull(gate, "Sweep (#31)"))
-    assert status_of(gate) is Status.READY
+    assert get_work_status(gate) is Status.READY
 
 
-def test_why_names_the_title_and_unlink_outlasts_an_edit_of_the_description() -> None:
-    gate = Gate()
+def test_link_from_a_title_is_explained_by_why_and_stays_unlinked_after_a_body_edit() -> None:
+    gate = GateHarness()
     pull = open_pull(gate, "Sweep (#31)")
     gate.says("anna", ISSUE, "/ecos why")
-    assert "in the title of" in gate.said(ISSUE)[0]
+    assert "in the title of" in gate.list_reply_texts(ISSUE)[0]
 
     gate.says("anna", pull, "/ecos unlink #31")
     gate.rewrite("anna", pull, "More words.")
     gate.settle()
 
-    assert status_of(gate) is Status.READY
+    assert get_work_status(gate) is Status.READY
 
 
-def test_look_at_a_pull_request_of_an_older_ledger_links_it_and_writes_nothing(
+def test_refetching_a_pull_request_from_an_older_ledger_infers_links_without_writes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     with monkeypatch.context() as older_version:
         older_version.setattr(objects, "find_issue_number_in_branch", lambda _: 0)
         older_version.setattr(pull_clues, "find_issues_in_title", lambda *_: ())
-        gate = Gate()
+        gate = GateHarness()
         pulls = [open_pull(gate, "Sweep (#31)"), open_pull(gate, "Mop", "See #31", head="31-mop")]
         gate.settle()
-    assert status_of(gate) is Status.READY
-    writes = [*gate.deeds()]
+    assert get_work_status(gate) is Status.READY
+    writes = [*gate.iter_app_writes()]
 
     for pull in pulls:
         gate.propose(Received(LookDue(gate.id(pull))), pull)
     gate.settle()
 
     assert gate.links() >= {(pull, "implements", ISSUE) for pull in pulls}
-    assert [*gate.deeds()] == writes
+    assert [*gate.iter_app_writes()] == writes

@@ -1,4 +1,4 @@
-"""A bot without rights takes no dependency from a person's pull request."""
+"""A bot without rights cannot remove a dependency from a person's pull request."""
 
 import pytest
 
@@ -15,7 +15,7 @@ DEPENDENCY = (PULL, "depends-on", "FLUENCE#20")
 
 
 def open_pull(harness, body=WAITS):
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.OpenPull("anna", RepoName("gerivdb", "WAZAA"), "Faster", body, number=90))
     return settle(harness)
 
@@ -23,10 +23,10 @@ def open_pull(harness, body=WAITS):
 def settle(harness):
     if isinstance(harness, PollingHarness):
         harness.catch_up()
-    return harness.flow().wait(2_000)
+    return harness.run_until_idle().wait(2_000)
 
 
-class Reversing(ReplicaHarness):
+class ReversedWebhooksHarness(ReplicaHarness):
     held: list[Webhook] | None = None
 
     def receive(self, webhook):
@@ -39,11 +39,11 @@ class Reversing(ReplicaHarness):
         held, self.held = self.held, None
         for webhook in reversed(held):
             self.receive(webhook)
-            self.flow()
+            self.run_until_idle()
 
 
 @pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])
-def test_only_a_person_removes_a_dependency_from_the_description(polls):
+def test_dependency_in_a_description_is_removed_by_a_human_edit_but_not_by_a_bot_edit(polls):
     harness = open_pull(PollingHarness("anna") if polls else ReplicaHarness())
 
     for words in ("A summary.", ""):
@@ -55,7 +55,7 @@ def test_only_a_person_removes_a_dependency_from_the_description(polls):
 
 
 @pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])
-def test_only_a_person_removes_a_dependency_from_a_comment(polls):
+def test_dependency_in_a_comment_is_removed_by_a_human_edit_but_not_by_a_bot_edit(polls):
     harness = open_pull(PollingHarness("anna") if polls else ReplicaHarness(), "")
     comment = harness.say("anna", PULL, WAITS)
 
@@ -66,7 +66,7 @@ def test_only_a_person_removes_a_dependency_from_a_comment(polls):
     assert settle(harness).links(confirmed=False) == set()
 
 
-def test_a_dependency_outlasts_the_comment_that_a_bot_deletes_but_its_words_do_not():
+def test_comment_deleted_by_a_bot_keeps_its_dependency_but_its_text_is_erased():
     harness = open_pull(ReplicaHarness(), "")
     comment = harness.say("anna", PULL, f"{WAITS}\n\nPart of WAZAA#29")
     text = settle(harness).state.statements[Origin(harness.id(PULL), comment)].text
@@ -82,7 +82,7 @@ def test_a_dependency_outlasts_the_comment_that_a_bot_deletes_but_its_words_do_n
     assert settle(harness).links() == set()
 
 
-def test_a_dependency_ends_with_the_comment_that_a_person_deletes():
+def test_dependency_is_removed_when_a_person_deletes_its_comment():
     harness = open_pull(ReplicaHarness(), "")
     comment = harness.say("anna", PULL, WAITS)
     assert settle(harness).links() == {DEPENDENCY}
@@ -110,8 +110,8 @@ def test_polling_finds_a_dependency_that_a_person_added_before_the_edit_of_a_bot
     ],
     ids=["a comment shows the edit first", "two edits", "a person's edit comes late"],
 )
-def test_the_dependency_stays_if_webhooks_come_out_of_order(first, deeds):
-    harness = open_pull(Reversing(), first)
+def test_dependency_survives_a_bot_edit_when_webhooks_arrive_out_of_order(first, deeds):
+    harness = open_pull(ReversedWebhooksHarness(), first)
     harness.held = []
     for by, description in deeds:
         if description is None:

@@ -11,16 +11,23 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.vocabulary import HOUR
 from tests.lab.sandbox.client import START
-from tests.orchestrator.act.test_backlog import MINUTE, SECOND, WAZAA, answered, calls, check_limits
-from tests.replica.harness import ReplicaHarness, policy, seeded_store
+from tests.orchestrator.act.test_backlog import (
+    MINUTE,
+    SECOND,
+    WAZAA,
+    assert_rate_limits_respected,
+    list_installation_requests,
+    measure_help_latency_ms,
+)
+from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
 NAME = "ecos / dependencies"
 
 
 @cache
-def busy(dependants: int, others: int) -> Store:
-    """The harness with pull requests that wait for WAZAA#31, and as many that wait for nothing."""
-    world = World(seeded_store())
+def build_store_with_pulls(dependants: int, others: int) -> Store:
+    """Return a GitHub store with ``dependants`` pull requests that wait for WAZAA#31, and ``others`` that do not."""
+    world = World(build_seeded_store())
     for _ in range(dependants):
         world.act(acts.OpenPull("tom", WAZAA, "Waits", "Depends-On: #31"), START)
     for _ in range(others):
@@ -30,37 +37,43 @@ def busy(dependants: int, others: int) -> Store:
     return replace(world.store, deliveries=Map())
 
 
-def conclusions(harness: ReplicaHarness) -> dict[str | None, int]:
+def count_conclusions(harness: ReplicaHarness) -> dict[str | None, int]:
     """How many pull requests have which result on their newest commit."""
     found: dict[str | None, int] = {}
     store = harness.world.store
     for pull in store.issues.values():
         if pull.branch is None or not pull.open:
             continue
-        runs = [one for one in store.checks_of(pull.branch.head) if one.name == NAME]
-        told = max(runs, key=lambda one: one.id).conclusion if runs else None
+        runs = [
+            check_run for check_run in store.checks_of(pull.branch.head) if check_run.name == NAME
+        ]
+        told = max(runs, key=lambda check_run: check_run.id).conclusion if runs else None
         found[told] = found.get(told, 0) + 1
     return found
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("many", [100, 1_000], ids=["some", "thousands"])
-def test_checks_go_before_comments_and_each_is_right(many: int) -> None:
-    harness = ReplicaHarness(policy=policy(checks="gate"), store=busy(many, many))
+def test_many_due_checks_are_written_correctly_before_labels_within_rate_limits(many: int) -> None:
+    harness = ReplicaHarness(
+        policy=build_test_policy(checks="gate"), store=build_store_with_pulls(many, many)
+    )
     harness.wait(2 * HOUR)
-    assert harness.quiet()
-    assert conclusions(harness) == {"failure": many, "success": many + 1}
+    assert harness.is_simulation_idle()
+    assert count_conclusions(harness) == {"failure": many, "success": many + 1}
 
-    seen = len(calls(harness))
+    seen = len(list_installation_requests(harness))
     harness.act(acts.CloseIssue("tom", WAZAA, 31))
     harness.wait(MINUTE)
-    assert answered(harness, "WAZAA#29") <= 2 * SECOND
+    assert measure_help_latency_ms(harness, "WAZAA#29") <= 2 * SECOND
     harness.wait(HOUR)
 
-    assert harness.quiet()
-    assert conclusions(harness) == {"success": 2 * many + 1}
-    check_limits(harness)
-    written = [one.path for one in calls(harness)[seen:] if one.method != "GET"]
+    assert harness.is_simulation_idle()
+    assert count_conclusions(harness) == {"success": 2 * many + 1}
+    assert_rate_limits_respected(harness)
+    written = [
+        call.path for call in list_installation_requests(harness)[seen:] if call.method != "GET"
+    ]
     checks = [nth for nth, path in enumerate(written) if "/check-runs" in path]
     labels = [nth for nth, path in enumerate(written) if "/labels" in path]
     assert len(checks) == len(labels) == many

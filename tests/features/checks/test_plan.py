@@ -21,12 +21,12 @@ from bot.vocabulary import (
     TextId,
 )
 from tests.orchestrator.decider import OWNER, WAZAA
-from tests.orchestrator.test_many_wait import calls
+from tests.orchestrator.test_many_wait import count_function_calls
 
 BY = Provenance(OWNER.id, OWNER.login, Permission.ADMIN)
 
 
-def row(count: int, *, closed: bool) -> Audience:
+def build_dependency_chain(count: int, *, closed: bool) -> Audience:
     """So many pull requests, each of which depends on the one before it; ``closed``: the first on the last, too."""
     state, items = State(), [IssueId(WAZAA.id, nth) for nth in range(1, count + 1)]
 
@@ -44,14 +44,17 @@ def row(count: int, *, closed: bool) -> Audience:
 
 
 @pytest.mark.parametrize("closed", [False, True])
-def test_twice_as_many_cost_twice_as_much_and_what_is_left_out_is_counted(closed: bool) -> None:
+def test_merge_order_reply_has_linear_cost_and_counts_omitted_pull_requests(closed: bool) -> None:
     said: list[str] = []
     plan = (PlanShown(IssueId(WAZAA.id, 100)),)
 
     def cost(audience: Audience) -> int:
-        return calls(lambda: said.append(replies.render_reply(plan, audience)))
+        return count_function_calls(lambda: said.append(replies.render_reply(plan, audience)))
 
-    few, many = row(250, closed=closed), row(500, closed=closed)
-    cost(row(250, closed=closed))  # reads the templates
+    few, many = (
+        build_dependency_chain(250, closed=closed),
+        build_dependency_chain(500, closed=closed),
+    )
+    cost(build_dependency_chain(250, closed=closed))  # reads the templates
     assert cost(many) < 2.2 * cost(few)
     assert "- … and 450 more" in said[1]

@@ -1,16 +1,16 @@
-"""Commands that would open a gate take the right to waive it."""
+"""A command that would make a failing dependency check pass requires the same rights as waiving that check."""
 
 import pytest
 
 from bot.lab.sandbox import acts
-from tests.work.gate import Gate
+from tests.work.gate import GateHarness
 
 ENTRIES = "## Plan\n- FLUENCE#20 Schema\n- #31 Invoices (requires: FLUENCE#20)"
 PLAN = "WAZAA#32"
 
 
-def build_waiting_pull(description: str) -> tuple[Gate, str]:
-    gate = Gate()
+def build_waiting_pull(description: str) -> tuple[GateHarness, str]:
+    gate = GateHarness()
     gate.open("anna", "WAZAA", "Billing", description)
     gate.says("tom", PLAN, "/ecos track")
     return gate, gate.pull("Closes #31")
@@ -27,37 +27,37 @@ def build_waiting_pull(description: str) -> tuple[Gate, str]:
         ("Depends on #9000\n\n## Plan\n- #31 Invoices", PLAN, "/ecos unlink #31"),
     ],
 )
-def test_a_command_that_opens_a_gate_takes_write_rights(
+def test_command_that_would_unblock_a_pull_request_requires_write_rights(
     description: str, where: str, command: str
 ) -> None:
     gate, pull = build_waiting_pull(description)
 
     gate.says("tom", where, command)
-    assert "takes write rights" in gate.said(where)[-1]
+    assert "takes write rights" in gate.list_reply_texts(where)[-1]
     assert not gate.passes(pull)
 
     gate.says("anna", where, command)
     assert gate.passes(pull)
 
 
-def test_undo_after_track_leaves_the_gate_closed() -> None:
+def test_undo_of_track_does_not_unblock_a_pull_request() -> None:
     gate, pull = build_waiting_pull(ENTRIES)
     gate.says("tom", PLAN, "/ecos undo")
 
     assert not gate.passes(pull)
 
 
-def test_untrack_takes_only_triage_rights_if_the_gate_waits_for_something_else() -> None:
+def test_untrack_needs_only_triage_rights_if_the_pull_request_stays_blocked() -> None:
     gate, pull = build_waiting_pull(ENTRIES)
     gate.says("anna", pull, "Depends on DevTools#162")
     gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
     gate.says("tom", PLAN, "/ecos untrack")
 
-    assert "no longer a master issue" in gate.said(PLAN)[-1]
+    assert "no longer a master issue" in gate.list_reply_texts(PLAN)[-1]
 
 
-def test_unlinking_a_duplicate_whose_parts_wait_behind_a_gate_takes_write_rights() -> None:
-    gate = Gate()
+def test_unlinking_a_duplicate_with_blocked_sub_issues_requires_write_rights() -> None:
+    gate = GateHarness()
     gate.rewrite("anna", "WAZAA#29", "Depends on FLUENCE#20")
     duplicate = gate.open("anna", "WAZAA", "Again", "Duplicate of #29")
     gate.says("anna", "WAZAA#31", f"Part of {duplicate}")

@@ -16,9 +16,9 @@ from bot.state.feature_tables.runs import has_passed_all_checks
 from bot.vocabulary import HOUR, Language, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.repairs.shift import NUMBER, PULL, WAZAA, Shift
-from tests.replica.harness import seeded_store
-from tests.replica.virtual import Course
+from tests.features.claims.repairs.shift import NUMBER, PULL, WAZAA, RepairHarness
+from tests.replica.harness import build_seeded_store
+from tests.replica.virtual import SimulationSettings
 
 PAGES = "https://github.com"
 NEW_COMMIT = acts.WriteFile("anna", WAZAA, "fix.py", "fixed")
@@ -26,15 +26,15 @@ REPORTS = [acts.EndWorkflow, acts.EndCheck, acts.SetStatus]
 RULES = ("ci-not-started", "base-fails", "rerun", "unrepaired")
 
 
-class PolledShift(Shift):
+class PolledShift(RepairHarness):
     """It polls with the token of ``anna``."""
 
     def __init__(self, plan: FaultPlan = NO_FAULTS) -> None:
-        store = seeded_store()
+        store = build_seeded_store()
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         super().__init__(
             plan=plan,
-            course=Course(limits=Limits(polling=PollingSettings()), token="ghp_anna"),
+            course=SimulationSettings(limits=Limits(polling=PollingSettings()), token="ghp_anna"),
             store=replace(store, user_tokens=store.user_tokens.update(tokens)),
         )
 
@@ -44,7 +44,7 @@ class PolledShift(Shift):
 
 @pytest.fixture
 def shift():
-    shift = Shift()
+    shift = RepairHarness()
     shift.deliver()
     return shift
 
@@ -83,13 +83,13 @@ def deliver_another(shift, name):
 @pytest.mark.parametrize(
     ("end", "reasons"), [("out_of_time", ["checks-failed"]), ("cancelled", [])]
 )
-def test_a_cancelled_job_has_failed_only_if_it_ran_out_of_time(shift, end, reasons):
+def test_cancelled_ci_job_counts_as_failed_only_if_it_timed_out(shift, end, reasons):
     shift.do(end_build(end, NUMBER))
     assert shift.repairs() == reasons
     assert not has_passed_all_checks(shift.id(PULL), shift.state)
 
 
-def test_a_job_that_never_started_is_run_again_with_growing_waits():
+def test_ci_job_that_never_started_is_rerun_with_backoff():
     shift = PolledShift()
     shift.deliver()
     run = shift.act(end_build("never_started", NUMBER)).id
@@ -109,7 +109,7 @@ def test_a_job_that_never_started_is_run_again_with_growing_waits():
     assert get_repair_state(shift.id(PULL), shift.state).attempts == 0
 
 
-def test_ci_that_starts_nowhere_is_one_line_that_links_rerun_if_ecos_may_not(shift):
+def test_unstarted_ci_jobs_share_one_brief_line_with_a_link_when_rerun_is_forbidden(shift):
     repo, number = deliver_another(shift, "FLUENCE")
     run = shift.act(end_build("never_started", NUMBER)).id
     shift.do(acts.EndWorkflow("anna", repo, "test", "never_started", number))
@@ -148,7 +148,9 @@ def test_no_repair_starts_while_github_does_not_say_whether_the_job_started(shif
 
 @pytest.mark.parametrize("report", REPORTS)
 @pytest.mark.parametrize("order", [(None, NUMBER), (NUMBER, None)], ids=["base first", "base last"])
-def test_a_failure_of_the_base_waits_until_a_commit_fixes_it(shift, report, order):
+def test_check_that_also_fails_on_the_base_starts_no_repair_until_the_base_is_fixed(
+    shift, report, order
+):
     for number in order:
         shift.do(end_build("failure", number, report))
     assert shift.repairs() == []
@@ -164,19 +166,19 @@ def test_a_failure_of_the_base_waits_until_a_commit_fixes_it(shift, report, orde
 
 
 @pytest.mark.parametrize("report", REPORTS)
-def test_a_failure_of_the_base_counts_although_ecos_never_heard_of_it(shift, report):
+def test_base_branch_failure_is_detected_even_if_its_webhook_was_lost(shift, report):
     shift.act(end_build("failure", None, report))
     shift.world.due_webhooks(shift.now)  # They are lost.
     shift.do(end_build("failure", NUMBER, report))
     assert list_flaws(shift) == []
 
 
-def test_another_check_than_that_of_the_base_is_repaired(shift):
+def test_failed_check_is_repaired_when_only_a_different_check_fails_on_the_base(shift):
     shift.do(end_build("failure"), acts.EndWorkflow("anna", WAZAA, "lint", "failure", NUMBER))
     assert shift.repairs() == ["checks-failed"]
 
 
-def test_a_base_that_broke_and_was_fixed_in_a_sleep_is_merged():
+def test_base_broken_and_fixed_between_two_polls_leads_to_a_base_fixed_repair():
     shift = PolledShift()
     shift.deliver()
     for act in (
@@ -191,7 +193,7 @@ def test_a_base_that_broke_and_was_fixed_in_a_sleep_is_merged():
     assert list_flaws(shift) == ["base-fixed"]
 
 
-def test_a_check_is_run_again_once_if_the_base_passes_on_the_same_commit():
+def test_failed_check_is_rerun_once_if_the_base_later_passes_without_a_new_commit():
     shift = PolledShift()
     shift.deliver()
     shift.do(end_build("failure"), end_build("failure", NUMBER))
@@ -204,7 +206,7 @@ def test_a_check_is_run_again_once_if_the_base_passes_on_the_same_commit():
 
 
 @pytest.mark.parametrize("report", [acts.EndWorkflow, acts.SetStatus])
-def test_a_person_is_asked_for_the_rerun_that_ecos_may_not_start(shift, report):
+def test_brief_asks_a_person_to_rerun_ci_when_ecos_cannot(shift, report):
     shift.do(end_build("failure", None, report), end_build("failure", NUMBER, report))
     shift.do(end_build("success", None, report))
     (line,) = read_brief(shift.wait(2 * MINUTE))
@@ -212,14 +214,14 @@ def test_a_person_is_asked_for_the_rerun_that_ecos_may_not_start(shift, report):
     assert "Cliquez sur Re-run" in read_brief(shift, Language("fr"))[0]
 
 
-def test_a_base_whose_run_never_started_hides_no_failure(shift):
+def test_unstarted_workflow_on_the_base_does_not_excuse_a_pull_request_failure(shift):
     shift.do(end_build("never_started"))
     assert read_brief(shift) == []
     shift.do(end_build("failure", NUMBER))
     assert shift.repairs() == ["checks-failed"]
 
 
-def test_a_commit_on_a_red_base_whose_run_never_started_is_tried(shift):
+def test_new_commit_on_a_failing_base_counts_as_a_fix_if_its_workflow_never_started(shift):
     shift.do(end_build("failure"), end_build("failure", NUMBER))
     shift.do(end_build("never_started"))
     assert list_flaws(shift) == []
@@ -227,8 +229,8 @@ def test_a_commit_on_a_red_base_whose_run_never_started_is_tried(shift):
     assert (list_flaws(shift), read_brief(shift)) == (["base-fixed"], [])
 
 
-def test_a_pull_request_on_another_is_compared_with_that_one():
-    shift = Shift()
+def test_ci_failure_of_a_stacked_pull_request_is_compared_with_the_pull_request_below():
+    shift = RepairHarness()
     below = shift.act(acts.OpenPull("anna", WAZAA, "Below", "", head="below")).number
     shift.deliver(base="below")
     shift.do(end_build("failure"), end_build("failure", NUMBER))
@@ -240,7 +242,7 @@ def test_a_pull_request_on_another_is_compared_with_that_one():
 
 
 @pytest.mark.long
-def test_busy_pull_requests_do_not_keep_polling_from_the_base():
+def test_busy_pull_requests_do_not_starve_polling_of_the_base_branch():
     shift = PolledShift()
     shift.deliver()
     pulls = [(WAZAA, NUMBER), deliver_another(shift, "FLUENCE"), deliver_another(shift, "DevTools")]
@@ -255,7 +257,7 @@ def test_busy_pull_requests_do_not_keep_polling_from_the_base():
     assert list_flaws(shift) == []
 
 
-def test_the_dashboard_names_the_cause_and_the_run_of_the_base(shift):
+def test_dashboard_reports_a_base_branch_failure_once_and_links_its_workflow_run(shift):
     run = shift.act(end_build("failure")).id
     shift.do(end_build("failure", NUMBER))
     html = Visitor(shift).html("/")

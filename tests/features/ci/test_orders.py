@@ -69,7 +69,7 @@ SEEDS = [1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 41
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_polling_finds_each_result(seed):
+def test_polling_finds_every_ci_failure_in_a_random_history(seed):
     harness, chance, expected = PollingHarness("anna"), random.Random(seed), {}
     for _ in range(10):
         play_step(harness, chance, expected)
@@ -82,9 +82,9 @@ def test_polling_finds_each_result(seed):
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_webhooks_in_any_order_bring_each_result(seed):
+def test_shuffled_webhooks_yield_every_ci_failure_in_a_random_history(seed):
     harness, chance, expected = ReplicaHarness(), random.Random(seed), {}
-    harness.flow()
+    harness.run_until_idle()
     for _ in range(10):
         play_step(harness, chance, expected)
         harness.now += 1_000
@@ -93,8 +93,8 @@ def test_webhooks_in_any_order_bring_each_result(seed):
             chance.shuffle(hooks)
             for hook in hooks:
                 harness.receive(hook)
-            harness.flow()
-    harness.wait(MINUTE).flow()
+            harness.run_until_idle()
+    harness.wait(MINUTE).run_until_idle()
     assert {number: list_failures(harness, number) for number in expected} == expected
 
 
@@ -109,7 +109,7 @@ def test_a_failure_in_the_same_poll_as_its_push_is_found(fork):
 
 
 @pytest.mark.parametrize("plan", [NO_FAULTS, FINE_GRAINED], ids=["classic", "fine-grained"])
-def test_a_run_far_down_the_list_that_was_repeated_in_a_sleep_is_found(plan):
+def test_polling_finds_an_old_workflow_run_that_was_rerun_while_the_machine_slept(plan):
     harness = PollingHarness("anna", plan)
     number = open_pull(harness)
     of_pull = harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success", number)).id
@@ -130,7 +130,7 @@ def test_a_run_far_down_the_list_that_was_repeated_in_a_sleep_is_found(plan):
     ] == [of_default]
 
 
-def test_a_slow_run_of_a_pull_request_in_no_plan_is_found_behind_newer_ones():
+def test_polling_finds_a_slow_workflow_run_of_an_unplanned_pull_request_behind_newer_runs():
     harness = PollingHarness("anna")
     number = open_pull(harness, "In no plan")
     press_rerun(harness, harness.act(acts.EndWorkflow("anna", WAZAA, "slow", "success", number)).id)

@@ -35,38 +35,43 @@ from bot.record.plain import to_plain
 from bot.record.policy import Agent, Policy
 from bot.state.feature_tables.claims import find_taken_reason
 from bot.vocabulary import RepoName
-from tests.api.mcp_stage import validator
-from tests.replica.harness import ReplicaHarness, place, policy
-from tests.replica.virtual import Life
+from tests.api.mcp_stage import build_output_validator
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
+from tests.replica.virtual import SimulatedProcess
 
 MINUTE = 60_000
-OPEN = tuple(RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools", "Extension"))
+AGENT_REPOS = tuple(
+    RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools", "Extension")
+)
+"""The repositories in which the agents ``ada`` and ``bob`` may work."""
 AGENTS = (
-    Agent("ada", OPEN),
-    Agent("bob", OPEN),
+    Agent("ada", AGENT_REPOS),
+    Agent("bob", AGENT_REPOS),
     Agent("toms", user="tom"),
-    Agent("reno", OPEN[:1], bot="renobot"),
+    Agent("reno", AGENT_REPOS[:1], bot="renobot"),
 )
 
 
-def operation_of(asked: object) -> Operation[Any, Any]:
-    """``Named`` stands for ``team.reset``."""
-    operations = (each for each in OPERATIONS.values() if each.params is type(asked))
-    return RESET if isinstance(asked, Named) else next(operations)
+def find_operation(arguments: object) -> Operation[Any, Any]:
+    """Return the operation that takes ``arguments``. For a ``Named``, that is ``team.reset``."""
+    operations = (
+        operation for operation in OPERATIONS.values() if operation.params is type(arguments)
+    )
+    return RESET if isinstance(arguments, Named) else next(operations)
 
 
-class Services:
-    """What one process has above its replica to serve agents."""
+class AgentServices:
+    """The services that one ecos process runs on top of its replica to serve agents."""
 
-    def __init__(self, life: Life, edits: store.EditStore) -> None:
-        replica, history, salt = life.replica, life._history, life._river.salt
+    def __init__(self, life: SimulatedProcess, edits: store.EditStore) -> None:
+        replica, history, salt = life.replica, life._history, life._virtual_replica.salt
         ports, self._events = replica._ports, life._events
         access = RepositoryAccess(lambda: replica.state, ports.github, ports.now)
         self.feed = EventFeed(history, EventStore(None, history), access.state)
         self.sessions = SessionService(
             edits, access.state, history.get_text, ports.now, salt().hex()
         )
-        ports = replace(ports, folded=self._folded, session=self.sessions.read_contents)
+        ports = replace(ports, folded=self._notify_of_fold, session=self.sessions.read_contents)
         with self._events.running():
             self._following = asyncio.create_task(self.sessions.documents.sync_with_log())
         self.calls = calls = Calls(replica, ports, salt)
@@ -85,106 +90,129 @@ class Services:
         replica._context._ports = ports
         replica._context.session = ports.session
 
-    def _folded(self, *around: Any) -> None:
-        self.claims.on_entry_folded(*around)
-        self.runs.on_entry_folded(around[-1])
-        self.sessions.handle_folded_entry(*around)
+    def _notify_of_fold(self, *arguments: Any) -> None:
+        self.claims.on_entry_folded(*arguments)
+        self.runs.on_entry_folded(arguments[-1])
+        self.sessions.handle_folded_entry(*arguments)
 
     async def request(
-        self, grant: Grant, asked: object, operation: Operation[Any, Any] | None = None
+        self, grant: Grant, arguments: object, operation: Operation[Any, Any] | None = None
     ) -> Any:
-        while isinstance(asked, tools.Inbox) and self.feed.entries_behind:
+        """Run an operation with the rights of ``grant``. The result of a tool is validated against its schema."""
+        while isinstance(arguments, tools.Inbox) and self.feed.entries_behind:
             self.feed._process_next_entry()
-        result = await self.runner.run(operation := operation or operation_of(asked), grant, asked)
+        result = await self.runner.run(
+            operation := operation or find_operation(arguments), grant, arguments
+        )
         if isinstance(operation, Tool):
-            validator(operation).validate(json.loads(dump_compact_json(to_plain(result))))
+            build_output_validator(operation).validate(
+                json.loads(dump_compact_json(to_plain(result)))
+            )
         return result
 
     def start(self, work: Awaitable[Any]) -> "asyncio.Task[Any]":
+        """Start ``work`` as a task on the virtual event loop, and return the task."""
         with self._events.running():
             task = asyncio.ensure_future(work)
         self._events.turn()
         return task
 
-    def keep_up(self) -> None:
-        """A feed that was read follows the log."""
+    def advance_event_feed(self) -> None:
+        """Advance the event feed to the end of the log, if the feed has been read before."""
         while self.feed._processed_state.applied and self.feed.entries_behind:
             self.feed._process_next_entry()
 
 
-def grant_of(who: str) -> Grant:
-    """``terminal``, ``ada``, or ``ada/left`` for an instance."""
-    name, _, instance = who.partition("/")
-    return OPERATOR_GRANT if who == "terminal" else Grant(name, agent=True, instance=instance)
+def build_grant(caller: str) -> Grant:
+    """Return the grant of ``caller``: ``terminal`` for the operator, an agent like ``ada``, or an instance
+    like ``ada/left``.
+    """
+    name, _, instance = caller.partition("/")
+    return OPERATOR_GRANT if caller == "terminal" else Grant(name, agent=True, instance=instance)
 
 
 class AgentHarness(ReplicaHarness):
-    def __init__(self, policy: Policy = replace(policy(), agents=AGENTS), **more: Any) -> None:
+    """A replica harness with registered agents, which call the real tools."""
+
+    def __init__(
+        self, policy: Policy = replace(build_test_policy(), agents=AGENTS), **more: Any
+    ) -> None:
         self._edits = store.EditStore(None)
         super().__init__(policy=policy, **more)
-        self.flow()
+        self.run_until_idle()
 
-    def _live(self) -> None:
-        super()._live()
-        self._use(Services(self._life, self._edits))
+    def _start_replica_process(self) -> None:
+        super()._start_replica_process()
+        self._attach_services(AgentServices(self._life, self._edits))
 
-    def _use(self, services: Services) -> None:
+    def _attach_services(self, services: AgentServices) -> None:
         self._services, self._runner, self.request = services, services.runner, services.request
         self.feed, self.sessions, self.log_calls = services.feed, services.sessions, services.calls
         self.claims, self.staffing = services.claims, services.staffing
         self.reports = services.runs.reports
 
     def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
-        return self._services.start(self.request(grant_of(who), arguments))
+        """Start a tool call as the agent, instance or terminal ``who``, and return its task without waiting."""
+        return self._services.start(self.request(build_grant(who), arguments))
 
     def result(self, task: "asyncio.Task[JsonObject]") -> JsonObject:
+        """Advance the simulation until ``task`` is done, and return its result."""
         while not task.done():
             assert self.step()
-            self._keep_up()
+            self._advance_event_feeds()
         return task.result()
 
-    def _keep_up(self) -> None:
-        self._services.keep_up()
+    def _advance_event_feeds(self) -> None:
+        self._services.advance_event_feed()
 
     def call(self, who: str, arguments: Arguments) -> JsonObject:
+        """Call a tool as the agent, instance or terminal ``who``, and return its result."""
         return self.result(self.begin(who, arguments))
 
     def run(self, work: Awaitable[Any]) -> Any:
+        """Run ``work`` to its end on virtual time, and return its result."""
         return self.result(self._services.start(work))
 
-    def staff(self, asked: object) -> Any:
-        """A request of `ecos team` or `ecos crewai`, after which offers follow."""
-        answer = self.run(self.request(OPERATOR_GRANT, asked))
+    def staff(self, arguments: object) -> Any:
+        """Send a request of ``ecos team`` or ``ecos crewai`` as the operator, update the offers, and return
+        the result.
+        """
+        answer = self.run(self.request(OPERATOR_GRANT, arguments))
         self.run(self.staffing.update_offers())
         return answer
 
     def settle(self) -> None:
+        """Let a minute pass, so that ecos can process what has happened."""
         self.wait(MINUTE)
 
     def does(self, act: Any, by: str, where: str, *more: Any) -> None:
-        self.act(act(by, place(where).repo, place(where).number, *more))
+        """Let the user ``by`` perform an act of the type ``act`` on the item ``where``, and let ecos process it."""
+        self.act(act(by, parse_issue_name(where).repo, parse_issue_name(where).number, *more))
         self.settle()
 
     def says(self, by: str, where: str, text: str) -> None:
+        """Let the user ``by`` comment on the item ``where``, and let ecos process it."""
         self.does(acts.Comment, by, where, text)
 
     def type(self, *words: str) -> None:
-        """Give a command of comments on the terminal."""
+        """Run a comment command, such as ``repair``, as the operator on the terminal, and let ecos process it."""
         cause = f"terminal:{self.log_calls.salt().hex()}"
         self.run(self.log_calls.submit(cause, OperatorSpoke("root", words), ()))
         self.settle()
 
     def status(self, where: str) -> str:
-        known = find_taken_reason(self.id(where), self.state)
-        return f"{known.stage} {known.by}".strip() if known else "free"
+        """Return the stage and the holder of an item, such as ``claimed ada``, or ``free``."""
+        holding = find_taken_reason(self.id(where), self.state)
+        return f"{holding.stage} {holding.by}".strip() if holding else "free"
 
     def assignees(self, where: str) -> list[str]:
         store = self.world.store
-        return [store.users[one].login for one in store.issues[self.id(where)].assignees]
+        return [store.users[user_id].login for user_id in store.issues[self.id(where)].assignees]
 
     def is_open(self, where: str) -> bool:
         return self.world.store.issues[self.id(where)].open
 
-    def ready(self, who: str = "ada", **asked: Any) -> list[str]:
-        rows = self.call(who, tools.Ready(**asked))["ready"]
-        return [one["item"].removeprefix("gerivdb/") for one in rows]
+    def ready(self, who: str = "ada", **filters: Any) -> list[str]:
+        """Return the issues that the ``ready`` tool lists for the agent ``who``, without their owner."""
+        rows = self.call(who, tools.Ready(**filters))["ready"]
+        return [row["item"].removeprefix("gerivdb/") for row in rows]

@@ -1,4 +1,4 @@
-"""The life of a claim, from each way to get one to each way to lose it."""
+"""The life cycle of a claim: each way to get one, and each way to lose it."""
 
 import json
 from itertools import permutations
@@ -14,7 +14,7 @@ from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR, DeliveryId
 from bot.webhooks.translate import Texts, Translated, translate
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 CHORE, PULL = "WAZAA#31", "WAZAA#30"
 
@@ -27,33 +27,35 @@ def harness() -> AgentHarness:
     return harness
 
 
-def news(harness: AgentHarness, who: str) -> list[str]:
-    return [one.get("status", one["type"]) for one in harness.call(who, Inbox())["events"]]
+def read_inbox_events(harness: AgentHarness, who: str) -> list[str]:
+    return [event.get("status", event["type"]) for event in harness.call(who, Inbox())["events"]]
 
 
-def test_of_many_who_ask_at_once_one_gets_it(harness: AgentHarness) -> None:
+def test_exactly_one_of_many_concurrent_claims_on_an_issue_succeeds(harness: AgentHarness) -> None:
     tasks = [harness.begin(who, Claim(CHORE)) for who in ("ada", "bob") * 500]
-    won, *lost = sorted(map(harness.result, tasks), key=lambda one: not one["ok"])
+    won, *lost = sorted(map(harness.result, tasks), key=lambda result: not result["ok"])
     harness.settle()
 
     entry = harness.history.get_entry(won["token"])
     assert entry is not None
     assert b"item-claimed" in entry.entry.payload
-    assert {(one["ok"], one["holder"], one["next"]["item"]) for one in lost} == {
+    assert {(result["ok"], result["holder"], result["next"]["item"]) for result in lost} == {
         (False, won["holder"], "gerivdb/FLUENCE#20")
     }
-    assert (harness.labels(CHORE), harness.said(CHORE)) == (["claimed"], [])
-    assert f"A chore · claimed by `{won['holder']}`" in harness.shown("WAZAA#29")[0]
+    assert (harness.labels(CHORE), harness.list_reply_texts(CHORE)) == (["claimed"], [])
+    assert f"A chore · claimed by `{won['holder']}`" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
-def test_next_gives_each_another_issue(harness: AgentHarness) -> None:
+def test_concurrent_next_calls_get_different_issues(harness: AgentHarness) -> None:
     results = [*map(harness.result, [harness.begin("ada", Next()) for _ in range(5)])]
 
-    assert len({one["item"] for one in results if one["ok"]}) == 4
+    assert len({result["item"] for result in results if result["ok"]}) == 4
     assert results[-1]["message"] == "Nothing is ready for ada: 4 taken or given back, 0 blocked."
 
 
-def test_a_silent_holder_loses_it_and_is_refused_later(harness: AgentHarness) -> None:
+def test_claim_of_an_inactive_agent_expires_and_its_later_calls_are_refused(
+    harness: AgentHarness,
+) -> None:
     token = harness.call("ada", Claim(CHORE))["token"]
     harness.call("ada", Note(CHORE, "half done", token))
     harness.wait(59 * MINUTE)
@@ -70,15 +72,18 @@ def test_a_silent_holder_loses_it_and_is_refused_later(harness: AgentHarness) ->
         Note(CHORE, "a", token),
     ):
         assert "it is claimed by `bob`" in harness.call("ada", late)["message"]
-    assert (news(harness, "ada"), news(harness, "ada")) == (["ending", "expired"], [])
+    assert (read_inbox_events(harness, "ada"), read_inbox_events(harness, "ada")) == (
+        ["ending", "expired"],
+        [],
+    )
 
 
-def test_after_the_third_time_it_waits_for_a_person(harness: AgentHarness) -> None:
+def test_issue_waits_for_a_person_after_three_expired_claims(harness: AgentHarness) -> None:
     for _ in range(3):
         assert harness.call("ada", Claim(CHORE, "10m"))["ok"]
         harness.wait(11 * MINUTE)
     assert "waiting for a person" in harness.call("bob", Claim(CHORE))["message"]
-    assert "waiting for a person" in harness.shown("WAZAA#29")[0]
+    assert "waiting for a person" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert not harness.call("bob", Release(CHORE))["ok"]
     harness.says("tom", CHORE, "/ecos release")
 
@@ -102,7 +107,9 @@ def push(harness: AgentHarness, by: str) -> None:
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("by", ["tom", "anna"])
 @pytest.mark.parametrize("sign", ["call", "comment", "push", "pull request"])
-def test_only_the_holder_s_signs_of_life_renew(harness: AgentHarness, sign: str, by: str) -> None:
+def test_only_activity_of_the_holder_renews_a_claim(
+    harness: AgentHarness, sign: str, by: str
+) -> None:
     harness.call("toms", Claim(CHORE))
     harness.wait(50 * MINUTE)
     if sign == "call":
@@ -118,7 +125,7 @@ def test_only_the_holder_s_signs_of_life_renew(harness: AgentHarness, sign: str,
     assert harness.status(CHORE) == ("claimed toms" if by == "tom" else "free")
 
 
-def test_a_holder_gets_time_after_ecos_was_down(harness: AgentHarness) -> None:
+def test_claim_gets_a_grace_period_after_ecos_was_down(harness: AgentHarness) -> None:
     token = harness.call("ada", Claim(CHORE))["token"]
     harness.ahead += 2 * HOUR
     harness.die()
@@ -128,19 +135,21 @@ def test_a_holder_gets_time_after_ecos_was_down(harness: AgentHarness) -> None:
 
 
 @pytest.mark.parametrize("merged", [True, False])
-def test_a_pull_request_holds_it_until_it_ends(harness: AgentHarness, merged: bool) -> None:
+def test_claimed_issue_stays_in_review_until_its_pull_request_is_merged_or_closed(
+    harness: AgentHarness, merged: bool
+) -> None:
     token = harness.call("toms", Claim(CHORE))["token"]
     harness.call("toms", Done(CHORE, token))  # before the webhook of its pull request
     harness.rewrite("tom", PULL, "Closes #31")
     harness.wait(3 * HOUR)
     assert (harness.status(CHORE), harness.is_open(CHORE)) == ("in-review toms", True)
-    assert "in review, work of `toms` · [WAZAA" in harness.shown("WAZAA#29")[0]
+    assert "in review, work of `toms` · [WAZAA" in harness.list_roll_up_texts("WAZAA#29")[0]
     harness.says("anna", PULL, "Why this?")
     harness.does(acts.MergePull if merged else acts.CloseIssue, "anna", PULL)
 
     assert (CHORE in harness.ready(), harness.labels(CHORE)) == (not merged, [])
-    assert "in review" not in harness.shown("WAZAA#29")[0]
-    assert news(harness, "toms") == [
+    assert "in review" not in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert read_inbox_events(harness, "toms") == [
         "in-review",
         "claim.reviewed",
         "merged" if merged else "unmerged",
@@ -165,7 +174,9 @@ def test_the_token_of_an_earlier_claim_is_refused_for_the_same_holder(
     assert harness.call("ada", Release(CHORE, new))["ok"]
 
 
-def test_done_closes_the_issue_and_frees_what_waits(harness: AgentHarness) -> None:
+def test_done_by_the_holder_closes_the_issue_and_unblocks_its_dependents(
+    harness: AgentHarness,
+) -> None:
     harness.call("bob", Claim("FLUENCE#20"))
     harness.says("anna", "FLUENCE#20", "Depends on WAZAA#31")
     token = harness.call("ada", Claim(CHORE))["token"]
@@ -179,33 +190,33 @@ def test_done_closes_the_issue_and_frees_what_waits(harness: AgentHarness) -> No
         "free",
         [],
     )
-    assert [one.get("blocks") for one in harness.call("bob", Inbox())["events"]] == [
+    assert [event.get("blocks") for event in harness.call("bob", Inbox())["events"]] == [
         None,
         True,
         False,
     ]
 
 
-def test_a_person_s_claim_is_an_assignment_that_ecos_takes_back(harness: AgentHarness) -> None:
+def test_claim_by_a_person_assigns_them_until_the_claim_expires(harness: AgentHarness) -> None:
     harness.says("tom", "WAZAA#29", "/ecos claim #31 for 31d")
-    assert "30 days at most" in harness.said("WAZAA#29")[-1]
+    assert "30 days at most" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.says("tom", CHORE, "/ecos claim for 2h")
-    assert (harness.assignees(CHORE), harness.said(CHORE)) == (["tom"], [])
+    assert (harness.assignees(CHORE), harness.list_reply_texts(CHORE)) == (["tom"], [])
     harness.says("anna", CHORE, "/ecos claim")
-    assert "claimed by `@tom`. Next best: " in harness.said(CHORE)[0]
+    assert "claimed by `@tom`. Next best: " in harness.list_reply_texts(CHORE)[0]
     harness.wait(2 * HOUR)
 
     assert (harness.status(CHORE), harness.assignees(CHORE)) == ("free", [])
 
 
-def test_who_unassigns_the_holder_ends_the_claim(harness: AgentHarness) -> None:
+def test_unassigning_the_holder_ends_the_claim(harness: AgentHarness) -> None:
     harness.says("tom", CHORE, "/ecos claim")
     harness.does(acts.Unassign, "anna", CHORE, "tom")
 
     assert (harness.status(CHORE), harness.assignees(CHORE)) == ("free", [])
 
 
-def test_what_a_person_did_on_github_stays(harness: AgentHarness) -> None:
+def test_ending_a_claim_keeps_labels_and_assignees_that_people_set(harness: AgentHarness) -> None:
     for command in ("claim", "release"):
         harness.says("tom", CHORE, f"/ecos {command}")
     harness.does(acts.AddLabel, "anna", CHORE, "claimed")
@@ -216,13 +227,16 @@ def test_what_a_person_did_on_github_stays(harness: AgentHarness) -> None:
     harness.wait(DAY // 4)
 
     assert (harness.assignees(CHORE), harness.labels(CHORE)) == (["tom"], ["claimed"])
-    assert (harness.status(CHORE), news(harness, "ada")) == ("assigned @tom", ["assigned"])
+    assert (harness.status(CHORE), read_inbox_events(harness, "ada")) == (
+        "assigned @tom",
+        ["assigned"],
+    )
 
 
 @pytest.mark.parametrize("gap", [0, 2_000])
 @pytest.mark.parametrize("order", [*permutations(range(3))])
 @pytest.mark.each_choice(1)
-def test_assignments_may_arrive_in_any_order(
+def test_assignee_is_correct_for_any_order_of_assignment_webhooks(
     harness: AgentHarness, order: tuple[int, ...], gap: int
 ) -> None:
     hooks, name = [], harness.state.repositories[harness.id(CHORE).repo].snapshot.name
@@ -237,7 +251,7 @@ def test_assignments_may_arrive_in_any_order(
     assert harness.status(CHORE) == "assigned @tom"
 
 
-def test_only_a_maintainer_releases_the_claim_of_another(harness: AgentHarness) -> None:
+def test_only_a_maintainer_can_release_someone_elses_claim(harness: AgentHarness) -> None:
     harness.call("ada", Claim(CHORE))
     harness.says("tom", CHORE, "/ecos release\n/ecos claim FLUENCE#20")
     assert (harness.status(CHORE), harness.status("FLUENCE#20")) == ("claimed ada", "free")
@@ -245,12 +259,14 @@ def test_only_a_maintainer_releases_the_claim_of_another(harness: AgentHarness) 
     assert harness.status(CHORE) == "free"
 
 
-def test_a_registered_bot_gives_commands_in_its_repositories_alone(harness: AgentHarness) -> None:
+def test_registered_bot_can_give_commands_only_in_its_own_repositories(
+    harness: AgentHarness,
+) -> None:
     for where in (CHORE, "FLUENCE#20"):
         harness.says("renobot", where, "/ecos claim")
 
     assert (harness.status(CHORE), harness.status("FLUENCE#20")) == ("claimed reno", "free")
-    assert harness.said("FLUENCE#20") == []
+    assert harness.list_reply_texts("FLUENCE#20") == []
 
 
 def test_an_agent_has_a_user_s_rights_only_with_their_consent(harness: AgentHarness) -> None:
@@ -267,7 +283,7 @@ def test_an_agent_has_a_user_s_rights_only_with_their_consent(harness: AgentHarn
         harness.ready("nobody")
 
 
-def test_next_goes_on_after_a_release_and_master_issues_are_no_work() -> None:
+def test_next_skips_an_issue_the_agent_released_and_master_issues_cannot_be_claimed() -> None:
     harness = AgentHarness()
     first = harness.call("ada", Next())
     harness.call("ada", Release(first["item"], first["token"]))
@@ -278,16 +294,20 @@ def test_next_goes_on_after_a_release_and_master_issues_are_no_work() -> None:
     assert harness.call("ada", Claim("WAZAA#29"))["reason"] == "master"
 
 
-def test_who_gets_help_stays_assigned(harness: AgentHarness) -> None:
+def test_claim_holder_stays_assigned_when_a_second_assignee_is_added(harness: AgentHarness) -> None:
     harness.says("tom", CHORE, "/ecos claim")
     harness.does(acts.Assign, "tom", CHORE, "anna")
 
     assert harness.assignees(CHORE) == ["tom", "anna"]
 
 
-def test_done_may_name_a_pull_request_that_the_readers_see(harness: AgentHarness) -> None:
+def test_done_refuses_a_private_pull_request_but_accepts_a_named_public_one(
+    harness: AgentHarness,
+) -> None:
     token = harness.call("toms", Claim(CHORE))["token"]
-    harness.act(acts.OpenPull("anna", place("Vault#7").repo, "Hidden", "Closes WAZAA#31"))
+    harness.act(
+        acts.OpenPull("anna", parse_issue_name("Vault#7").repo, "Hidden", "Closes WAZAA#31")
+    )
     harness.settle()
     with pytest.raises(UserMistake, match="call done after the merge"):
         harness.call("toms", Done(CHORE, token))
@@ -297,7 +317,7 @@ def test_done_may_name_a_pull_request_that_the_readers_see(harness: AgentHarness
     assert (harness.status(CHORE), harness.is_open(CHORE)) == ("in-review toms", True)
 
 
-def test_a_call_renews_while_github_is_down(
+def test_agent_call_renews_the_claim_while_github_is_down(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     harness.call("toms", Claim(CHORE, "10m"))
@@ -310,7 +330,7 @@ def test_a_call_renews_while_github_is_down(
     assert harness.status(CHORE) == "claimed toms"
 
 
-def test_what_github_does_not_close_is_not_forgotten(
+def test_finished_issue_that_github_refuses_to_close_becomes_free_again(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     harness.call("ada", Done(CHORE, harness.call("ada", Claim(CHORE))["token"]))
@@ -320,4 +340,4 @@ def test_what_github_does_not_close_is_not_forgotten(
     assert harness.status(CHORE) == "done ada"
     harness.wait(DAY)
 
-    assert (harness.status(CHORE), news(harness, "ada")) == ("free", ["expired"])
+    assert (harness.status(CHORE), read_inbox_events(harness, "ada")) == ("free", ["expired"])

@@ -1,4 +1,4 @@
-"""Agents block, split and ask, and say how they finished."""
+"""Agents mark issues as blocked, split them, ask questions, and report how they finished."""
 
 from dataclasses import replace
 
@@ -21,17 +21,17 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Agent, AgentRules
 from bot.state.feature_tables.holds import RELEASES
-from tests.features.claims.harness import AGENTS, MINUTE, OPEN, AgentHarness
-from tests.features.polling.test_own_writes import WithAgents
-from tests.replica.harness import place, policy
+from tests.features.claims.harness import AGENT_REPOS, AGENTS, MINUTE, AgentHarness
+from tests.features.polling.test_own_writes import PollingAgentHarness
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 CHORE, OTHER, SECRET = "WAZAA#31", "FLUENCE#20", "Vault#7"
-INSIDER = Agent("eve", (*OPEN, place(SECRET).repo))
+INSIDER = Agent("eve", (*AGENT_REPOS, parse_issue_name(SECRET).repo))
 
 
-def strict() -> AgentHarness:
+def build_strict_harness() -> AgentHarness:
     rules = AgentRules(max_releases=3, check_pull_request=True, publish_done_note=True)
-    return AgentHarness(replace(policy(), agents=(*AGENTS, INSIDER), agent_rules=rules))
+    return AgentHarness(replace(build_test_policy(), agents=(*AGENTS, INSIDER), agent_rules=rules))
 
 
 def claim(harness: AgentHarness, item: str = CHORE, who: str = "ada") -> int:
@@ -39,14 +39,15 @@ def claim(harness: AgentHarness, item: str = CHORE, who: str = "ada") -> int:
     return token
 
 
-def asked(question: str = "UUID or token?") -> AgentHarness:
-    harness = strict()
+def build_harness_with_question(question: str = "UUID or token?") -> AgentHarness:
+    harness = build_strict_harness()
     assert harness.call("ada", Ask(CHORE, question, claim(harness)))["work_status"] == "on hold"
     harness.settle()
     return harness
 
 
-def brief(harness: AgentHarness) -> list[str]:
+def render_brief_lines(harness: AgentHarness) -> list[str]:
+    """Return the lines of the brief, which lists the most important awareness signals."""
     audience = Audience(harness.state, harness.history.get_text, "https://github.com")
     return [
         ranking.render_signal(line.signal, audience)
@@ -54,33 +55,37 @@ def brief(harness: AgentHarness) -> list[str]:
     ]
 
 
-def thread(harness: AgentHarness, item: str = CHORE) -> list[tuple[str, str, str | None]]:
+def read_questions(harness: AgentHarness, item: str = CHORE) -> list[tuple[str, str, str | None]]:
     rows = harness.call("bob", Context(item))["questions"]
     return [(row["kind"], row["origin"], row["text"]) for row in rows]
 
 
-def mirrored(harness: AgentHarness) -> set[tuple[str, str, str]]:
+def list_links_on_github(harness: AgentHarness) -> set[tuple[str, str, str]]:
     links = (link for link, record in harness.state.links.items() if record.native.is_made_by_ecos)
     return {
-        (harness.written(link.source), link.relation, harness.written(link.target))
+        (
+            harness.format_issue_name(link.source),
+            link.relation,
+            harness.format_issue_name(link.target),
+        )
         for link in links
     }
 
 
-def test_a_blocked_issue_shows_on_github_and_comes_back() -> None:
-    harness = strict()
+def test_block_creates_a_github_dependency_and_the_issue_is_ready_once_the_blocker_closes() -> None:
+    harness = build_strict_harness()
     assert harness.call("ada", Block(CHORE, OTHER))["reason"] == "not-holder"
     answer = harness.call("ada", Block(CHORE, OTHER, claim(harness), "Needs the schema"))
     harness.settle()
 
     assert (answer["work_status"], answer["holder"]) == ("blocked", None)
-    assert mirrored(harness) == {(CHORE, "depends-on", OTHER)}
+    assert list_links_on_github(harness) == {(CHORE, "depends-on", OTHER)}
     harness.does(acts.CloseIssue, "anna", OTHER)
     assert harness.call("ada", Next(repository="WAZAA"))["item"] == f"gerivdb/{CHORE}"
 
 
-def test_of_two_blocks_that_make_a_cycle_one_is_refused() -> None:
-    harness = strict()
+def test_one_of_two_concurrent_block_calls_that_form_a_cycle_is_refused() -> None:
+    harness = build_strict_harness()
     first, second = claim(harness), claim(harness, OTHER, "bob")
     calls = (
         harness.begin("ada", Block(CHORE, OTHER, first)),
@@ -92,8 +97,8 @@ def test_of_two_blocks_that_make_a_cycle_one_is_refused() -> None:
     assert [harness.status(CHORE), harness.status(OTHER)].count("free") == 1
 
 
-def test_nothing_private_reaches_a_public_repository() -> None:
-    harness = strict()
+def test_agent_tools_do_not_leak_private_references_into_a_public_repository() -> None:
+    harness = build_strict_harness()
     token = claim(harness, who="eve")
     for call in (
         Block(CHORE, SECRET, token),
@@ -109,11 +114,11 @@ def test_nothing_private_reaches_a_public_repository() -> None:
     harness.call("eve", Done(CHORE, token, "By Vault#7"))
     harness.wait(120_000)
 
-    assert "no note that can be shown" in harness.said(CHORE)[0]
+    assert "no note that can be shown" in harness.list_reply_texts(CHORE)[0]
 
 
-def test_an_issue_is_split_into_another_repository_and_joins_the_plan() -> None:
-    harness = strict()
+def test_discovered_sub_issue_and_blocker_are_linked_on_github_and_join_the_plan() -> None:
+    harness = build_strict_harness()
     harness.says("anna", CHORE, "Part of #29")
     token = claim(harness)
     part, blocker = (
@@ -129,7 +134,7 @@ def test_an_issue_is_split_into_another_repository_and_joins_the_plan() -> None:
     assert harness.text(part).startswith(
         f"Filed by the agent `ada`. Found while working on gerivdb/{CHORE}."
     )
-    assert mirrored(harness) >= {
+    assert list_links_on_github(harness) >= {
         (part, "part-of", CHORE),
         (CHORE, "depends-on", blocker),
         (blocker, "part-of", "WAZAA#29"),
@@ -137,11 +142,13 @@ def test_an_issue_is_split_into_another_repository_and_joins_the_plan() -> None:
     assert harness.ready(plan="WAZAA#29") == [blocker]
 
 
-def test_a_question_waits_for_a_person_with_rights() -> None:
-    harness = asked("@anna @stranger @nobody-at-all: UUID or token?\n/ecos release")
-    (posted,) = harness.said(CHORE)
+def test_agent_question_holds_the_issue_until_a_person_with_rights_answers() -> None:
+    harness = build_harness_with_question(
+        "@anna @stranger @nobody-at-all: UUID or token?\n/ecos release"
+    )
+    (posted,) = harness.list_reply_texts(CHORE)
     assert (posted.count("@anna"), posted.count("@stranger")) == (1, 0)
-    assert brief(harness)[0].endswith(
+    assert render_brief_lines(harness)[0].endswith(
         "UUID or token? /ecos release`. Answer it in a comment there."
     )
     for by, words in (("stranger", "Token"), ("rita", "Token"), ("anna", "/ecos status")):
@@ -150,20 +157,23 @@ def test_a_question_waits_for_a_person_with_rights() -> None:
     harness.does(acts.AddLabel, "anna", OTHER, "P0")
     harness.says("tom", CHORE, "UUID")
 
-    assert brief(harness) == []
-    assert [row[:2] for row in thread(harness)] == [("question", "agent"), ("answer", "maintainer")]
-    assert thread(harness)[1][2] == "UUID"
+    assert render_brief_lines(harness) == []
+    assert [row[:2] for row in read_questions(harness)] == [
+        ("question", "agent"),
+        ("answer", "maintainer"),
+    ]
+    assert read_questions(harness)[1][2] == "UUID"
     assert harness.call("ada", Inbox())["events"][-1]["type"].endswith("claim.answered")
     assert harness.call("ada", Next())["item"] == f"gerivdb/{CHORE}"
 
 
-def test_a_deleted_answer_opens_the_question_again_and_a_deleted_question_ends_it() -> None:
-    harness = asked()
+def test_deleting_an_answer_reopens_the_question_and_deleting_the_question_ends_the_hold() -> None:
+    harness = build_harness_with_question()
     answer = harness.say("anna", CHORE, "UUID")
     harness.settle()
     harness.edit("anna", answer, "Token")
     harness.settle()
-    assert thread(harness)[1][2] == "Token"
+    assert read_questions(harness)[1][2] == "Token"
     harness.act(acts.DeleteComment("anna", answer))
     harness.settle()
     assert CHORE not in harness.ready()
@@ -173,20 +183,20 @@ def test_a_deleted_answer_opens_the_question_again_and_a_deleted_question_ends_i
     assert CHORE in harness.ready()
 
 
-def test_a_question_moves_with_its_issue_and_a_release_ends_it() -> None:
-    harness, moved = asked(), "FLUENCE#21"
-    harness.does(acts.TransferIssue, "anna", CHORE, place(OTHER).repo)
-    assert thread(harness, moved) == [("question", "agent", "UUID or token?")]
+def test_agent_question_survives_an_issue_transfer_and_ends_on_release() -> None:
+    harness, moved = build_harness_with_question(), "FLUENCE#21"
+    harness.does(acts.TransferIssue, "anna", CHORE, parse_issue_name(OTHER).repo)
+    assert read_questions(harness, moved) == [("question", "agent", "UUID or token?")]
     assert moved not in harness.ready()
     harness.says("anna", moved, "/ecos release")
 
-    assert thread(harness, moved)[1] == ("released", "maintainer", None)
+    assert read_questions(harness, moved)[1] == ("released", "maintainer", None)
     assert moved in harness.ready()
 
 
 @pytest.mark.long
-def test_with_a_users_token_only_the_users_own_comment_answers() -> None:
-    harness = WithAgents()
+def test_question_posted_with_a_user_token_is_answered_only_by_the_users_own_comment() -> None:
+    harness = PollingAgentHarness()
     harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
     harness.catch_up().catch_up()
     assert len(harness.own_comments(CHORE)) == 1
@@ -194,12 +204,12 @@ def test_with_a_users_token_only_the_users_own_comment_answers() -> None:
     harness.say("anna", CHORE, "UUID")
     harness.catch_up()
 
-    assert thread(harness)[1] == ("answer", "maintainer", "UUID")
+    assert read_questions(harness)[1] == ("answer", "maintainer", "UUID")
 
 
 @pytest.mark.long
 def test_polling_finds_that_a_question_was_deleted() -> None:
-    harness = WithAgents()
+    harness = PollingAgentHarness()
     harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
     harness.catch_up().catch_up()
     harness.act(acts.DeleteComment("anna", harness.own_comments(CHORE)[0].id))
@@ -209,8 +219,10 @@ def test_polling_finds_that_a_question_was_deleted() -> None:
 
 
 @pytest.mark.parametrize("limited", [True, False])
-def test_an_issue_that_was_given_back_three_times_waits_for_a_person(limited: bool) -> None:
-    harness = strict() if limited else AgentHarness()
+def test_issue_released_three_times_waits_for_a_person_if_the_policy_sets_that_limit(
+    limited: bool,
+) -> None:
+    harness = build_strict_harness() if limited else AgentHarness()
     harness.call("ada", Block(CHORE, OTHER, claim(harness)))
     harness.does(acts.CloseIssue, "anna", OTHER)
     for who in ("ada", "bob", "reno"):
@@ -219,26 +231,28 @@ def test_an_issue_that_was_given_back_three_times_waits_for_a_person(limited: bo
     assert ("now waits for a person" in released["message"]) is limited
     assert ("1 on hold" in harness.call("ada", Next(repository="WAZAA"))["message"]) is limited
     assert (CHORE not in harness.ready()) is limited
-    assert ["given back 3 times" in line for line in brief(harness)] == [True] * limited
+    assert ["given back 3 times" in line for line in render_brief_lines(harness)] == [
+        True
+    ] * limited
     harness.says("tom", CHORE, "/ecos release")
     assert CHORE in harness.ready()
     assert harness.call("ada", Next(repository="WAZAA"))["ok"] is limited
 
 
-def test_next_says_that_the_question_was_answered() -> None:
-    harness = asked()
+def test_next_tool_tells_the_agent_that_its_question_was_answered() -> None:
+    harness = build_harness_with_question()
     harness.says("anna", CHORE, "A token")
     assert "was answered" in harness.call("ada", Next(repository="WAZAA"))["message"]
 
 
-def test_a_repeated_filing_says_so() -> None:
-    harness = strict()
+def test_repeated_discovered_call_reports_the_issue_as_already_filed() -> None:
+    harness = build_strict_harness()
     call = Discovered("Add the column", item=CHORE, token=claim(harness))
     first, again = (harness.call("ada", call)["message"].split(" as ")[0] for _ in range(2))
     assert (first, again) == ("Filed", "Already filed")
 
 
-def test_who_gave_an_issue_back_and_later_asked_gets_it_again() -> None:
+def test_agent_that_released_an_issue_and_later_asked_about_it_gets_the_issue_again() -> None:
     harness = AgentHarness()
     harness.call("ada", Release(CHORE, claim(harness)))
     harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
@@ -247,17 +261,17 @@ def test_who_gave_an_issue_back_and_later_asked_gets_it_again() -> None:
     assert harness.call("ada", Next())["item"] == f"gerivdb/{CHORE}"
 
 
-def test_an_answer_that_ends_with_a_release_is_an_answer() -> None:
-    harness = asked()
+def test_comment_with_text_and_a_release_command_counts_as_an_answer() -> None:
+    harness = build_harness_with_question()
     harness.says("tom", CHORE, "UUID\n/ecos release")
 
-    assert thread(harness)[1] == ("answer", "maintainer", "UUID\n/ecos release")
+    assert read_questions(harness)[1] == ("answer", "maintainer", "UUID\n/ecos release")
     (event,) = harness.call("ada", Inbox())["events"]
     assert event["comment"]
 
 
-def test_after_an_expiry_block_and_ask_say_how_to_go_on() -> None:
-    harness = strict()
+def test_block_and_ask_on_an_expired_claim_explain_how_to_continue() -> None:
+    harness = build_strict_harness()
     token = claim(harness)
     harness.wait(70 * MINUTE)
 
@@ -265,8 +279,8 @@ def test_after_an_expiry_block_and_ask_say_how_to_go_on() -> None:
     assert "note was not stored" in harness.call("ada", Block(CHORE, OTHER, token, "A"))["message"]
 
 
-def test_an_issue_that_was_claimed_in_the_main_checkout_is_split_from_a_worktree() -> None:
-    harness = strict()
+def test_worktree_instance_can_split_an_issue_claimed_in_the_main_checkout() -> None:
+    harness = build_strict_harness()
     claim(harness, OTHER, "ada/right")
     token = claim(harness)
     assert "another instance" in harness.call("ada/left", Claim(CHORE))["message"]
@@ -276,15 +290,15 @@ def test_an_issue_that_was_claimed_in_the_main_checkout_is_split_from_a_worktree
     assert not RELEASES.of(harness.state)
 
 
-def test_a_closed_issue_gets_no_blocker() -> None:
-    harness = strict()
+def test_filing_a_blocker_for_a_closed_issue_is_refused() -> None:
+    harness = build_strict_harness()
     harness.does(acts.CloseIssue, "anna", CHORE)
     with pytest.raises(UserMistake, match="is closed, so it gets no blocker"):
         harness.call("ada", Discovered("First", item=CHORE, relation="blocker"))
 
 
-def test_without_the_policy_the_note_of_done_is_posted_only_in_a_private_repository() -> None:
-    harness = AgentHarness(replace(policy(), agents=(INSIDER,)))
+def test_done_note_is_posted_only_in_private_repositories_by_default() -> None:
+    harness = AgentHarness(replace(build_test_policy(), agents=(INSIDER,)))
     public, private = (
         harness.call("eve", Done(item, claim(harness, item, "eve"), "On host db7"))["message"]
         for item in (CHORE, SECRET)
@@ -292,15 +306,15 @@ def test_without_the_policy_the_note_of_done_is_posted_only_in_a_private_reposit
     harness.wait(120_000)
 
     assert ("publish_done_note" in public, "publish_done_note" in private) == (True, False)
-    assert "`eve` finished" in harness.said(CHORE)[0]
-    assert ["db7" in harness.said(item)[0] for item in (CHORE, SECRET)] == [False, True]
+    assert "`eve` finished" in harness.list_reply_texts(CHORE)[0]
+    assert ["db7" in harness.list_reply_texts(item)[0] for item in (CHORE, SECRET)] == [False, True]
 
 
-def test_done_without_a_pull_request_says_who_and_how() -> None:
-    harness = strict()
+def test_done_without_a_pull_request_closes_the_issue_and_posts_the_agents_note() -> None:
+    harness = build_strict_harness()
     harness.call("ada", Done(CHORE, claim(harness), "Fixed in the settings, @anna"))
     harness.wait(120_000)
-    (posted,) = harness.said(CHORE)
+    (posted,) = harness.list_reply_texts(CHORE)
 
     assert not harness.is_open(CHORE)
     assert posted.startswith(
@@ -309,8 +323,8 @@ def test_done_without_a_pull_request_says_who_and_how() -> None:
     assert "@anna" not in posted
 
 
-def test_a_person_confirms_that_an_issue_is_not_planned() -> None:
-    harness = strict()
+def test_done_as_not_planned_leaves_the_issue_open_for_a_person_to_confirm() -> None:
+    harness = build_strict_harness()
     token = claim(harness)
     with pytest.raises(UserMistake, match="give a note with the reason"):
         harness.call("ada", Done(CHORE, token, not_planned=True))
@@ -318,8 +332,8 @@ def test_a_person_confirms_that_an_issue_is_not_planned() -> None:
     harness.settle()
     harness.says("anna", CHORE, "Perhaps")
     assert harness.is_open(CHORE)
-    assert "To confirm, close it as not planned" in harness.said(CHORE)[0]
-    assert "Close it as not planned" in brief(harness)[0]
+    assert "To confirm, close it as not planned" in harness.list_reply_texts(CHORE)[0]
+    assert "Close it as not planned" in render_brief_lines(harness)[0]
     harness.does(acts.CloseIssue, "anna", CHORE)
     harness.does(acts.ReopenIssue, "anna", CHORE)
 
@@ -328,16 +342,18 @@ def test_a_person_confirms_that_an_issue_is_not_planned() -> None:
 
 def test_done_refuses_a_pull_request_that_closes_only_other_issues() -> None:
     def finish(harness: AgentHarness, description: str) -> object:
-        opened = harness.act(acts.OpenPull("tom", place(CHORE).repo, "A fix", description))
+        opened = harness.act(
+            acts.OpenPull("tom", parse_issue_name(CHORE).repo, "A fix", description)
+        )
         harness.settle()
         return harness.call(
             "ada", Done(CHORE, claim(harness), pull_request=f"WAZAA#{opened.number}")
         )["status"]
 
     with pytest.raises(UserMistake, match="closes gerivdb/FLUENCE#20, not gerivdb/WAZAA#31"):
-        finish(strict(), f"Closes gerivdb/{OTHER}")
+        finish(build_strict_harness(), f"Closes gerivdb/{OTHER}")
     assert (
-        finish(strict(), "A fix")
+        finish(build_strict_harness(), "A fix")
         == finish(AgentHarness(), f"Closes gerivdb/{OTHER}")
         == "in-review"
     )

@@ -1,4 +1,4 @@
-"""Waiting in ``next``, the news for holders, expired claims, paths, and instances."""
+"""Long polling with ``next``, inbox events for claim holders, expired claims, claimed paths, and agent instances."""
 
 import asyncio
 
@@ -18,7 +18,7 @@ from bot.record.clients import Grant
 from bot.record.payload import Received
 from bot.vocabulary import Permission
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 CHORE = "WAZAA#31"
 WAITING = Next(repository="WAZAA", wait=600)
@@ -31,22 +31,22 @@ def harness() -> AgentHarness:
     return harness
 
 
-def news(harness: AgentHarness, who: str) -> list[str]:
+def read_inbox_events(harness: AgentHarness, who: str) -> list[str]:
     return [event.get("status", event["type"]) for event in harness.call(who, Inbox())["events"]]
 
 
-def held(harness: AgentHarness, who: str) -> list[str]:
+def list_claimed_issues(harness: AgentHarness, who: str) -> list[str]:
     claims = harness.call(who, Inbox())["claims"]
     return [claim["item"].removeprefix("gerivdb/") for claim in claims]
 
 
-def claims_asked(harness: AgentHarness) -> int:
+def count_claim_requests(harness: AgentHarness) -> int:
     calls = (entry.inbound for entry in harness.payloads() if isinstance(entry, Received))
     return sum(isinstance(call, WorkCalled) and call.verb is Verb.CLAIM for call in calls)
 
 
-def waiting(harness: AgentHarness, *names: str) -> list["asyncio.Task[JsonObject]"]:
-    """They wait, since a person has the only issue."""
+def start_waiting_calls(harness: AgentHarness, *names: str) -> list["asyncio.Task[JsonObject]"]:
+    """Start a ``next`` call for each agent in ``names``. The calls wait, because a person has the only issue."""
     harness.does(acts.Assign, "anna", CHORE, "anna")
     calls = [harness.begin(name, WAITING) for name in names]
     harness.wait(1_000)
@@ -55,8 +55,10 @@ def waiting(harness: AgentHarness, *names: str) -> list["asyncio.Task[JsonObject
 
 
 @pytest.mark.parametrize("change", ["opened", "unassigned", "unblocked", "released", "expired"])
-def test_next_returns_as_soon_as_something_is_ready(harness: AgentHarness, change: str) -> None:
-    chore, token = place(CHORE), None
+def test_waiting_next_call_returns_as_soon_as_an_issue_is_ready(
+    harness: AgentHarness, change: str
+) -> None:
+    chore, token = parse_issue_name(CHORE), None
     if change == "unblocked":
         harness.says("anna", CHORE, "Depends on FLUENCE#20")
     elif change in ("released", "expired"):
@@ -72,7 +74,7 @@ def test_next_returns_as_soon_as_something_is_ready(harness: AgentHarness, chang
     elif change == "unassigned":
         harness.act(acts.Unassign("anna", chore.repo, chore.number, "anna"))
     elif change == "unblocked":
-        harness.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
+        harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#20").repo, 20))
     elif change == "released":
         harness.call("bob", Release(CHORE, token))
     harness.wait(1_500 if change != "expired" else 5_000)
@@ -80,7 +82,9 @@ def test_next_returns_as_soon_as_something_is_ready(harness: AgentHarness, chang
     assert call.result()["holder"] == "ada"
 
 
-def test_a_wait_ends_in_time_and_keeps_the_claims_alive(harness: AgentHarness) -> None:
+def test_waiting_next_call_times_out_and_renews_the_agents_claims_meanwhile(
+    harness: AgentHarness,
+) -> None:
     harness.call("ada", Claim(CHORE, "2m"))
     start = harness.now
 
@@ -89,28 +93,32 @@ def test_a_wait_ends_in_time_and_keeps_the_claims_alive(harness: AgentHarness) -
     assert harness.status(CHORE) == "claimed ada"
 
 
-def test_one_new_issue_goes_to_the_longest_waiting_with_one_claim(harness: AgentHarness) -> None:
+def test_new_issue_goes_to_the_longest_waiting_agent_with_a_single_claim_request(
+    harness: AgentHarness,
+) -> None:
     names = ("ada", "bob", "toms", "reno")
-    first, *rest = waiting(harness, *(f"{name}/{nth}" for nth in range(50) for name in names))
+    first, *rest = start_waiting_calls(
+        harness, *(f"{name}/{nth}" for nth in range(50) for name in names)
+    )
     item = harness.open("anna", "WAZAA", "New")
     harness.wait(5_000)
 
     assert first.result()["item"] == f"gerivdb/{item}"
     assert not any(call.done() for call in rest)
-    assert claims_asked(harness) == 1
+    assert count_claim_requests(harness) == 1
 
 
-def test_who_left_claims_nothing(harness: AgentHarness) -> None:
-    gone, stays = waiting(harness, "ada", "bob")
+def test_cancelled_next_call_claims_no_issue(harness: AgentHarness) -> None:
+    gone, stays = start_waiting_calls(harness, "ada", "bob")
     gone.cancel()
     harness.open("anna", "WAZAA", "New")
 
     assert harness.result(stays)["holder"] == "bob"
-    assert held(harness, "ada") == []
+    assert list_claimed_issues(harness, "ada") == []
 
 
-def test_rights_that_change_during_the_wait_count(harness: AgentHarness) -> None:
-    (call,), repo = waiting(harness, "toms"), place(CHORE).repo
+def test_waiting_next_call_respects_permission_changes(harness: AgentHarness) -> None:
+    (call,), repo = start_waiting_calls(harness, "toms"), parse_issue_name(CHORE).repo
     harness.act(acts.SetRole("anna", repo, "tom", Permission.READ))
     harness.wait(2 * MINUTE)
     harness.open("anna", "WAZAA", "New")
@@ -126,16 +134,16 @@ def test_rights_that_change_during_the_wait_count(harness: AgentHarness) -> None
         call.result()
 
 
-def test_an_agent_has_only_so_many_waiting_calls(harness: AgentHarness) -> None:
-    waiting(harness, *(f"ada/{nth}" for nth in range(MAX_WAITING_CALLS_PER_AGENT)))
+def test_number_of_waiting_next_calls_per_agent_is_limited(harness: AgentHarness) -> None:
+    start_waiting_calls(harness, *(f"ada/{nth}" for nth in range(MAX_WAITING_CALLS_PER_AGENT)))
 
     with pytest.raises(Outage, match="wait already"):
         harness.call("ada/more", WAITING)
     assert not harness.call("bob", Next(repository="WAZAA", wait=1))["ok"]
 
 
-def became_ready(harness: AgentHarness, grant: Grant, item: str) -> list[str | None]:
-    """For each event, what had stood in the way."""
+def list_ready_event_causes(harness: AgentHarness, grant: Grant, item: str) -> list[str | None]:
+    """Return, for each ``ready`` event of ``item``, the item that had blocked it, or None."""
     while harness.feed.entries_behind:
         harness.feed._process_next_entry()
     reader = EventReader(harness.feed, harness._runner.access, grant, frozenset({"ready"}))
@@ -145,44 +153,54 @@ def became_ready(harness: AgentHarness, grant: Grant, item: str) -> list[str | N
     return [event.other and str(event.other).removeprefix("gerivdb/") for event in events]
 
 
-def test_ready_is_an_event_each_time_and_as_the_reader_sees_it(harness: AgentHarness) -> None:
+def test_ready_event_fires_on_each_unblocking_and_ignores_blockers_hidden_from_the_reader(
+    harness: AgentHarness,
+) -> None:
     item = harness.open("anna", "WAZAA", "New", "Depends on FLUENCE#20")
     harness.says("anna", "Vault#7", f"Needed-By: gerivdb/{item}")
     harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
-    assert became_ready(harness, Grant("ada", agent=True), item) == ["FLUENCE#20"]
-    assert became_ready(harness, OPERATOR_GRANT, item) == []
+    assert list_ready_event_causes(harness, Grant("ada", agent=True), item) == ["FLUENCE#20"]
+    assert list_ready_event_causes(harness, OPERATOR_GRANT, item) == []
 
     harness.does(acts.CloseIssue, "anna", "Vault#7")
     part = harness.open("anna", "WAZAA", "A part", f"Part of {item}")
     harness.does(acts.CloseIssue, "anna", part)
     harness.call("bob", Release(item, harness.call("bob", Claim(item))["token"]))
 
-    assert became_ready(harness, Grant("ada", agent=True), item) == ["FLUENCE#20", part, None]
-    assert became_ready(harness, OPERATOR_GRANT, item) == ["Vault#7", part, None]
-    assert became_ready(harness, OPERATOR_GRANT, part) == [None]
-    assert became_ready(harness, OPERATOR_GRANT, CHORE) == []
+    assert list_ready_event_causes(harness, Grant("ada", agent=True), item) == [
+        "FLUENCE#20",
+        part,
+        None,
+    ]
+    assert list_ready_event_causes(harness, OPERATOR_GRANT, item) == ["Vault#7", part, None]
+    assert list_ready_event_causes(harness, OPERATOR_GRANT, part) == [None]
+    assert list_ready_event_causes(harness, OPERATOR_GRANT, CHORE) == []
 
 
-def test_the_holder_hears_of_an_edit_and_of_nothing_else(harness: AgentHarness) -> None:
+def test_claim_holder_is_notified_of_edits_and_comments_but_not_of_labels(
+    harness: AgentHarness,
+) -> None:
     harness.call("ada", Claim(CHORE))
     harness.does(acts.AddLabel, "anna", CHORE, "P0")
     harness.says("anna", CHORE, "Any news?")
-    assert news(harness, "ada") == ["claim.commented"]
+    assert read_inbox_events(harness, "ada") == ["claim.commented"]
     harness.rewrite("anna", CHORE, "Do something else")
     harness.settle()
 
     (event,) = harness.call("ada", Inbox())["events"]
     assert (event["type"], event["title"], event["body"]) == ("claim.edited", False, True)
-    assert news(harness, "bob") == []
+    assert read_inbox_events(harness, "bob") == []
 
 
-def test_context_tells_how_a_blocker_was_finished(harness: AgentHarness) -> None:
+def test_context_shows_the_pull_request_and_last_note_of_a_finished_blocker(
+    harness: AgentHarness,
+) -> None:
     blocker = harness.open("anna", "WAZAA", "First")
     harness.says("anna", CHORE, f"Depends on {blocker}")
     token = harness.call("bob", Claim(blocker))["token"]
     for text in ("Started", "The key is a UUID<!-- unseen -->"):
         harness.call("bob", Note(blocker, text, token))
-    where = place(blocker)
+    where = parse_issue_name(blocker)
     pull = harness.act(acts.OpenPull("tom", where.repo, "A fix", f"Closes #{where.number}")).number
     harness.settle()
     assert "last_note" not in harness.call("ada", Context(CHORE))["blockers"][0]
@@ -194,7 +212,9 @@ def test_context_tells_how_a_blocker_was_finished(harness: AgentHarness) -> None
     assert (note["by"], note["origin"], note["text"]) == ("bob", "agent", "The key is a UUID")
 
 
-def test_an_expired_claim_goes_on_with_its_token(harness: AgentHarness) -> None:
+def test_expired_claim_can_be_resumed_by_its_holder_with_the_old_token(
+    harness: AgentHarness,
+) -> None:
     token = harness.call("ada", Claim(CHORE, "10m"))["token"]
     harness.wait(11 * MINUTE)
     assert "takes it back" in harness.call("ada", Done(CHORE, token))["message"]
@@ -206,7 +226,9 @@ def test_an_expired_claim_goes_on_with_its_token(harness: AgentHarness) -> None:
 
 
 @pytest.mark.parametrize("since", ["another had it", "blocked", "third time"])
-def test_an_expired_claim_does_not_always_go_on(harness: AgentHarness, since: str) -> None:
+def test_expired_claim_cannot_be_resumed_after_another_claim_a_blocker_or_three_expiries(
+    harness: AgentHarness, since: str
+) -> None:
     token = harness.call("ada", Claim(CHORE, "10m"))["token"]
     harness.wait(11 * MINUTE)
     if since == "another had it":
@@ -221,13 +243,15 @@ def test_an_expired_claim_does_not_always_go_on(harness: AgentHarness, since: st
     assert not harness.call("ada", Claim(CHORE, token=token))["ok"]
 
 
-def test_both_hear_of_an_overlap_in_their_own_words(harness: AgentHarness) -> None:
+def test_both_agents_are_told_of_overlapping_claimed_paths_using_their_own_paths(
+    harness: AgentHarness,
+) -> None:
     other = harness.open("anna", "WAZAA", "Other")
     harness.settle()
     own = harness.call("ada", Claim(CHORE, paths=("src/cache/*.py", "README.md")))["token"]
     assert "overlaps" not in harness.call("bob", Claim("FLUENCE#20", paths=("README.md",)))
     first = harness.call("bob", Claim(other, paths=("src/cache.py", "docs")))
-    assert ("overlaps" in first, news(harness, "ada")) == (False, [])
+    assert ("overlaps" in first, read_inbox_events(harness, "ada")) == (False, [])
 
     for more in ("docs", "tests"):
         again = Claim(other, token=first["token"], paths=(".\\src\\cache\\key.py", more))
@@ -247,24 +271,27 @@ def test_both_hear_of_an_overlap_in_their_own_words(harness: AgentHarness) -> No
     "paths",
     [("/etc",), ("C:\\a",), ("a/../b",), ("",), ("a\nb",), ("\ud83d",), (*map(str, range(101)),)],
 )
-def test_wrong_paths_claim_nothing(harness: AgentHarness, paths: tuple[str, ...]) -> None:
+def test_claim_with_invalid_paths_is_refused(harness: AgentHarness, paths: tuple[str, ...]) -> None:
     with pytest.raises(UserMistake, match="nothing was done"):
         harness.call("ada", Claim(CHORE, paths=paths))
     assert harness.status(CHORE) == "free"
 
 
-def test_each_instance_has_its_own_claims_and_inbox(harness: AgentHarness) -> None:
+def test_each_agent_instance_has_its_own_claims_and_inbox(harness: AgentHarness) -> None:
     harness.call("ada/left", Claim(CHORE))
     harness.call("ada/right", Claim("FLUENCE#20"))
     assert harness.call("ada/right", Claim(CHORE))["instance"] == "left"
     assert "instance" not in harness.call("bob", Claim(CHORE))
-    assert [held(harness, who) for who in ("ada/left", "ada")] == [[CHORE], []]
+    assert [list_claimed_issues(harness, who) for who in ("ada/left", "ada")] == [[CHORE], []]
     for _ in range(2):
         harness.wait(40 * MINUTE)
-        assert (news(harness, "ada/right"), news(harness, "ada")) == ([], [])
+        assert (read_inbox_events(harness, "ada/right"), read_inbox_events(harness, "ada")) == (
+            [],
+            [],
+        )
 
     assert (harness.status(CHORE), harness.status("FLUENCE#20")) == ("free", "claimed ada")
-    assert news(harness, "ada/left") == ["ending", "expired"]
+    assert read_inbox_events(harness, "ada/left") == ["ending", "expired"]
 
 
 def test_a_claim_moves_to_the_instance_that_uses_its_token(harness: AgentHarness) -> None:
@@ -273,21 +300,29 @@ def test_a_claim_moves_to_the_instance_that_uses_its_token(harness: AgentHarness
     assert not harness.call("bob/new", Note(CHORE, "Mine", token))["ok"]
 
     assert harness.call("ada/new", Note(CHORE, "In a worktree now", token))["ok"]
-    assert [held(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
+    assert [list_claimed_issues(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
 
 
-def test_a_sign_of_life_does_not_move_a_claim_back(harness: AgentHarness) -> None:
+def test_renewal_by_the_old_agent_instance_does_not_move_a_claim_back(
+    harness: AgentHarness,
+) -> None:
     token = harness.call("ada", Claim(CHORE))["token"]
     harness.wait(2 * MINUTE)
     harness.begin("ada/new", Note(CHORE, "In a worktree now", token))
     harness.call("ada", Context(CHORE))
 
-    assert [held(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
+    assert [list_claimed_issues(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
 
 
-def test_offers_limits_and_consent_stay_the_agent_s(harness: AgentHarness) -> None:
+def test_offers_claim_limit_and_consent_are_shared_by_all_instances_of_an_agent(
+    harness: AgentHarness,
+) -> None:
     harness.staff(AssignTasks(apply=True))
-    assert news(harness, "ada/left") == news(harness, "ada/right") == ["offer.changed"]
+    assert (
+        read_inbox_events(harness, "ada/left")
+        == read_inbox_events(harness, "ada/right")
+        == ["offer.changed"]
+    )
     items = [harness.open("anna", "WAZAA", f"Step {nth}") for nth in range(MAX_CLAIMS_PER_AGENT)]
     harness.settle()
     assert all(harness.call(f"toms/{nth}", Claim(item))["ok"] for nth, item in enumerate(items))

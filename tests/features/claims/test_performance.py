@@ -1,4 +1,4 @@
-"""The report's figures on virtual time, against those reckoned here."""
+"""The metrics of the performance report, measured on virtual time and compared with values computed by hand."""
 
 import random
 from contextlib import suppress
@@ -24,7 +24,7 @@ from bot.vocabulary import Instant
 from bot.work.order import find_open_items, group_by_status
 from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 PLAN, CHORE, A, B, C = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33", "WAZAA#34"
 Story = tuple[AgentHarness, Instant]
@@ -47,7 +47,7 @@ def story() -> Story:
     at(15).says("anna", A, "/ecos claim")
     at(20).says("tom", B, "/ecos claim")  # blocked until 70
     at(34).call("bob", Claim(A))
-    at(44).act(acts.OpenPull("tom", place(A).repo, "A try", "Closes #32"))
+    at(44).act(acts.OpenPull("tom", parse_issue_name(A).repo, "A try", "Closes #32"))
     at(50).does(acts.CloseIssue, "anna", "WAZAA#35")
     at(52).call("ada", Claim(A))
     harness.call("bob", Claim(A))
@@ -59,44 +59,49 @@ def story() -> Story:
     return harness, start
 
 
-def reported(harness: AgentHarness, since: int = 0, issue: str | None = None) -> Report:
+def build_report(harness: AgentHarness, since: int = 0, issue: str | None = None) -> Report:
     samples = SampleCollector(harness.history.read(), Instant(since))
     return build_performance_report(samples, WORK_METRICS, harness.id(issue) if issue else None)
 
 
-def row(values: MetricValues) -> Any:
-    """Times in minutes."""
-    found = ((values[one.name], one.unit) for one in WORK_METRICS)
-    minutes = [round(one / MINUTE) if one and unit == "ms" else one for one, unit in found]
+def approximate_metrics(values: MetricValues) -> Any:
+    """Return the metrics as a list for an approximate comparison, with times in minutes."""
+    found = ((values[metric.name], metric.unit) for metric in WORK_METRICS)
+    minutes = [round(value / MINUTE) if value and unit == "ms" else value for value, unit in found]
     return pytest.approx(minutes, abs=0.005)
 
 
-def test_each_figure(story: Story) -> None:
+def test_performance_report_matches_hand_computed_metrics_per_worker_team_and_total(
+    story: Story,
+) -> None:
     harness, _ = story
-    found, plan = reported(harness), harness.id(PLAN)
+    found, plan = build_report(harness), harness.id(PLAN)
 
-    assert {name: row(one) for name, one in found.workers.items()} == {
+    assert {name: approximate_metrics(metrics) for name, metrics in found.workers.items()} == {
         # claims, finished, wait, max-wait, lapsed, avoided, rework, worked, unblocked
         "ada": [1, 1, (10 + 2) / 2, 10, 1, 0, 1, 20 + 18, 1],
         "bob": [1, 0, 4, 4, 0, 2, 1, 10, 1],
         "@tom": [1, 1, None, None, 0, 0, 0, 60, 10 / 60],
         "@anna": [1, 0, 88, 88, 0, 1, 0, 12, 1],
     }
-    assert row(found.teams[plan]) == [2, 2, 4, 10, 1, 3, 2, 108, 58 / 108]
-    assert row(found.total) == [3, 2, (4 + 10) / 2, 88, 1, 3, 2, 120, 70 / 120]
+    assert approximate_metrics(found.teams[plan]) == [2, 2, 4, 10, 1, 3, 2, 108, 58 / 108]
+    assert approximate_metrics(found.total) == [3, 2, (4 + 10) / 2, 88, 1, 3, 2, 120, 70 / 120]
     assert found.members == {plan: ["@tom", "ada", "bob"]}
-    assert reported(harness, issue=PLAN).total == found.teams[plan]
+    assert build_report(harness, issue=PLAN).total == found.teams[plan]
 
 
-def test_since_cuts_the_time_worked_but_no_wait(story: Story) -> None:
+def test_report_start_time_truncates_time_worked_but_not_waiting_time(story: Story) -> None:
     harness, start = story
-    total = reported(harness, start + 60 * MINUTE).total
+    total = build_report(harness, start + 60 * MINUTE).total
 
-    assert row(total) == [1, 2, 88, 88, 0, 0, 1, 10 + 20 + 12, 32 / 42]
-    assert row(reported(harness, start + 200 * MINUTE).total) == [0, *[None] * 8]
+    assert approximate_metrics(total) == [1, 2, 88, 88, 0, 0, 1, 10 + 20 + 12, 32 / 42]
+    assert approximate_metrics(build_report(harness, start + 200 * MINUTE).total) == [
+        0,
+        *[None] * 8,
+    ]
 
 
-def test_asking_again_adds_nothing_to_the_log() -> None:
+def test_repeatedly_refused_claim_is_logged_only_once() -> None:
     harness = AgentHarness()
     token = harness.call("ada", Claim(CHORE))["token"]
     for _ in range(2):
@@ -105,42 +110,49 @@ def test_asking_again_adds_nothing_to_the_log() -> None:
     harness.call("ada", Release(CHORE, token))
     harness.call("ada", Done(CHORE, token))
 
-    assert sum(b"claim-refused" in one.entry.payload for one in harness.history.read()) == 1
+    assert (
+        sum(b"claim-refused" in committed.entry.payload for committed in harness.history.read())
+        == 1
+    )
 
 
-def test_an_issue_counts_once_and_is_not_finished_if_not_planned() -> None:
+def test_report_counts_a_reopened_issue_once_and_not_as_finished_if_not_planned() -> None:
     harness = AgentHarness()
     harness.does(acts.Assign, "anna", CHORE, "anna")
     for completed in (False, True, True, False):
         harness.does(acts.CloseIssue, "anna", CHORE, completed)
-        total = reported(harness).total
+        total = build_report(harness).total
         assert (total["claims"], total["finished"]) == (1, completed)
         harness.does(acts.ReopenIssue, "anna", CHORE)
 
 
-def test_a_verdict_needs_an_hour_of_work(story: Story) -> None:
+def test_report_judges_its_target_only_after_an_hour_of_work(story: Story) -> None:
     harness, start = story
     for minute, said in ((0, "is not met"), (60, "too little to judge")):
-        found = reported(harness, start + minute * MINUTE)
+        found = build_report(harness, start + minute * MINUTE)
         result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": found.total}
         assert said in "".join(_render_report(result, WORK_METRICS, found.worked, claimed=True))
 
 
-def test_a_lost_race_counts_once() -> None:
+def test_lost_claim_race_counts_as_one_avoided_duplicate() -> None:
     harness = AgentHarness()
     for task in [harness.begin(who, Claim(CHORE)) for who in ("ada", "bob") * 2]:
         harness.result(task)
-    assert reported(harness).total["avoided"] == 1
+    assert build_report(harness).total["avoided"] == 1
     harness.call("bob", Claim(CHORE))
-    assert reported(harness).total["avoided"] == 1
+    assert build_report(harness).total["avoided"] == 1
 
 
-def test_a_superseded_decision_does_not_count(story: Story) -> None:
+def test_report_ignores_a_superseded_decision(story: Story) -> None:
     entries = [*story[0].history.read()]
-    nth = next(nth for nth, one in enumerate(entries) if b'"expired"' in one.entry.payload)
+    nth = next(
+        nth for nth, committed in enumerate(entries) if b'"expired"' in committed.entry.payload
+    )
     lapse = entries[nth]
     decided: Any = codec.decode(lapse.entry)
-    stale = replace(decided, based_on=tuple(replace(one, version=0) for one in decided.based_on))
+    stale = replace(
+        decided, based_on=tuple(replace(dependency, version=0) for dependency in decided.based_on)
+    )
     entry = replace(lapse.entry, payload=codec.encode(stale, lapse.entry.key).payload)
 
     for last, lapsed in ((lapse, 1), (replace(lapse, entry=entry), 0)):
@@ -153,17 +165,17 @@ def test_a_superseded_decision_does_not_count(story: Story) -> None:
 
 
 @pytest.mark.parametrize(
-    "seed", [1, *(pytest.param(one, marks=pytest.mark.long) for one in range(2, 31))]
+    "seed", [1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 31))]
 )
-def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
+def test_ready_issues_of_the_report_match_the_ranking_after_each_log_entry(seed: int) -> None:
     harness, dice, progress = AgentHarness(), random.Random(seed), StatusTracker()
     items = (PLAN, CHORE, "WAZAA#30", "FLUENCE#20", "Vault#7", "DevTools#162")
     for _ in range(40):
-        here, other = map(place, dice.sample(items, 2))
+        here, other = map(parse_issue_name, dice.sample(items, 2))
         at = "anna", here.repo, here.number
         texts = (
-            f"{one} {other}"
-            for one in (
+            f"{prefix} {other}"
+            for prefix in (
                 "Depends on",
                 "Part of",
                 "Closes",
@@ -173,7 +185,7 @@ def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
             )
         )
         often = [
-            *(acts.Comment(*at, one) for one in texts),
+            *(acts.Comment(*at, text) for text in texts),
             acts.CloseIssue(*at),
             acts.ReopenIssue(*at),
         ]
@@ -188,8 +200,12 @@ def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
         with suppress(Refusal):
             harness.act(act)
         harness.settle()
-    for one in harness.history.read():
-        [*progress.fold_entry(one, codec.decode(one.entry) if one.first else None)]
+    for committed in harness.history.read():
+        [
+            *progress.fold_entry(
+                committed, codec.decode(committed.entry) if committed.first else None
+            )
+        ]
         state, status = progress.state, progress.status
         work = build_work_for_readers(state, None)
         ready = {each.item for each in group_by_status(find_open_items(work), work).ready}

@@ -19,12 +19,12 @@ from bot.record.payload import Decided
 from bot.runner.prompt import AttemptSituation, render_prompt
 from bot.text.skills import read_priority
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 CHORE = "WAZAA#31"
 
 
-def test_the_order_of_what_is_ready() -> None:
+def test_ready_issues_are_ranked_by_priority_and_plan_and_can_be_filtered() -> None:
     harness = AgentHarness()
     part = harness.open("anna", "WAZAA", "A part", "Part of #29")
     harness.says("anna", CHORE, "Part of #29. Depends on DevTools#162")
@@ -39,13 +39,13 @@ def test_the_order_of_what_is_ready() -> None:
     assert harness.ready(plan="WAZAA#29", repository="wazaa") == [part]
     why = harness.call("ada", Ready())["ready"][1]["why"]
     assert why.startswith("2 wait for it, 3 steps from gerivdb/WAZAA#29, opened 20")
-    assert harness.said("WAZAA#29")[0].startswith(
+    assert harness.list_reply_texts("WAZAA#29")[0].startswith(
         "**2 ready** · 0 taken · 2 blocked\n\n1. [Extension"
     )
     assert harness.call("ada", Claim(CHORE))["reason"] == "blocked"
 
 
-def test_an_agent_gets_what_maintainers_wrote_under_its_plan():
+def test_context_includes_only_maintainer_comments_from_the_plan_issue():
     harness = AgentHarness()
     harness.says("anna", CHORE, "Part of #29")
     harness.says("tom", "WAZAA#29", "Decided: postcards.")
@@ -60,7 +60,7 @@ def test_an_agent_gets_what_maintainers_wrote_under_its_plan():
     assert "> Decided: postcards." in render_prompt(AttemptSituation(CHORE), context)
 
 
-def test_a_context_is_shortened_also_if_github_listed_only_a_part_of_the_plans_comments(
+def test_context_is_truncated_even_if_the_plan_comments_were_fetched_only_in_part(
     monkeypatch,
 ):
     async def fetch_part(*arguments):
@@ -78,14 +78,14 @@ def test_a_context_is_shortened_also_if_github_listed_only_a_part_of_the_plans_c
     assert context["left_out"]["plan_comments"] == "all after the first 500"
 
 
-def test_assignments_from_before_ecos_count() -> None:
+def test_issue_assigned_before_ecos_was_installed_counts_as_taken() -> None:
     before = AgentHarness()
     before.does(acts.Assign, "tom", CHORE, "tom")
 
     assert AgentHarness(store=before.world.store).status(CHORE) == "assigned @tom"
 
 
-def test_an_upgrade_reads_the_assignments(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_upgrade_imports_the_assignees_of_existing_issues(monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as older:
         older.setattr("bot.webhooks.translate.items._extract_marks", lambda issue: None)
         older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 3)
@@ -110,32 +110,36 @@ def test_an_upgrade_reads_the_assignments(monkeypatch: pytest.MonkeyPatch) -> No
         ("1,highlight,p", 2),
     ],
 )
-def test_priority_labels(labels: str, priority: int) -> None:
+def test_priority_is_parsed_from_common_label_names(labels: str, priority: int) -> None:
     assert read_priority(labels.split(",")) == priority
 
 
-def test_words_of_strangers_come_only_on_request_and_apart() -> None:
+def test_context_returns_outsider_text_only_on_request_and_in_a_separate_field() -> None:
     harness = AgentHarness()
     item = harness.open("stranger", "WAZAA", "EVIL title", "EVIL text")
     harness.says("stranger", item, "EVIL comment")
     harness.says("anna", item, "Part of #29. Use SQLite.")
-    plain, whole = (harness.call("ada", Context(item, untrusted=one)) for one in (False, True))
+    plain, whole = (
+        harness.call("ada", Context(item, untrusted=untrusted)) for untrusted in (False, True)
+    )
 
     assert json.dumps(whole.pop("untrusted")).count("EVIL") == 3
     assert "EVIL" not in json.dumps([plain, whole, harness.call("ada", Ready())])
-    assert [one["text"] for one in (*plain["plan"], *plain["decisions"])] == [
+    assert [row["text"] for row in (*plain["plan"], *plain["decisions"])] == [
         "The plan of all.",
         "Part of #29. Use SQLite.",
     ]
     assert plain["left_out"] == {"untrusted": 2}
 
 
-def test_a_thousand_notes_and_long_texts() -> None:
+def test_notes_are_limited_in_number_and_length_and_context_fits_the_requested_size() -> None:
     harness = AgentHarness()
     harness.rewrite("anna", CHORE, '"é\n' * 5_000)
     token = harness.call("ada", Claim(CHORE))["token"]
     answers = [harness.call("ada", Note(CHORE, f"note {nth}")) for nth in range(1_000)]
-    assert [one["ok"] for one in answers] == [nth < MAX_NOTES_PER_ISSUE for nth in range(1_000)]
+    assert [answer["ok"] for answer in answers] == [
+        nth < MAX_NOTES_PER_ISSUE for nth in range(1_000)
+    ]
     assert "Nothing was done" in harness.call("ada", Release(CHORE, token, "more"))["message"]
     with pytest.raises(UserMistake, match="this one has 10,000,000"):
         harness.call("ada", Note(CHORE, "x" * 10_000_000))
@@ -148,7 +152,7 @@ def test_a_thousand_notes_and_long_texts() -> None:
 
 
 @pytest.mark.parametrize("size", [2_000, 4_000])
-def test_the_size_counts_the_comments_under_both_names(size: int) -> None:
+def test_context_size_limit_counts_both_the_comments_and_the_decisions_field(size: int) -> None:
     harness = AgentHarness()
     for nth in range(6):
         harness.says("anna", CHORE, f"{nth} " * 300)
@@ -170,7 +174,7 @@ def test_notes_are_erased_with_their_issue() -> None:
     assert harness.history.get_text(text) is None
 
 
-def test_a_discovered_issue_is_marked_linked_ready_and_counted() -> None:
+def test_discovered_issue_is_attributed_linked_ready_and_counted_against_the_budget() -> None:
     harness = AgentHarness()
     harness.call("ada", Claim(CHORE))
     body = "```\n@anna\n/ecos mute\nDepends on FLUENCE#20"
@@ -191,30 +195,30 @@ def test_a_discovered_issue_is_marked_linked_ready_and_counted() -> None:
 
 
 @pytest.mark.parametrize("step", range(2, 7))
-def test_it_is_filed_once_whenever_ecos_dies(step: int) -> None:
+def test_discovered_issue_is_filed_exactly_once_despite_a_crash_at_any_step(step: int) -> None:
     harness = AgentHarness()
     harness.settle()
-    harness.course = Course(crashes=frozenset({len(harness.effects) + step}), kept=1)
+    harness.course = SimulationSettings(crashes=frozenset({len(harness.effects) + step}), kept=1)
     harness.begin("ada", Discovered("Once", item=CHORE))
     harness.wait(5 * MINUTE)
 
     assert harness.crashes == 1
-    assert [one.title for one in harness.world.store.issues.values()].count("Once") == 1
+    assert [issue.title for issue in harness.world.store.issues.values()].count("Once") == 1
     assert harness.links() == {("WAZAA#32", "relates", CHORE)}
 
 
-def test_the_late_decision_of_a_former_leader_is_not_the_token() -> None:
+def test_late_duplicate_decision_of_a_former_leader_does_not_change_the_claim_token() -> None:
     harness = AgentHarness()
     token = harness.call("ada", Claim(CHORE))["token"]
     decided = codec.decode(harness.history.read_page(token - 1, 1)[0].entry)
     assert isinstance(decided, Decided)
     harness.propose(decided, decided.cause)
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.claims._calls.find_claim_token(decided.cause, harness.id(CHORE)) == token
 
 
-def test_a_call_whose_outcome_is_unknown_is_sent_again_and_counts_once(
+def test_tool_call_with_unknown_outcome_is_retried_and_applied_once(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     async def unanswered(batch: Any) -> None:

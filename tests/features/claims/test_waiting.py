@@ -1,4 +1,4 @@
-"""Waiting in ``next`` and the news for holders, at a follower and without webhooks."""
+"""Long polling with ``next`` and inbox events for claim holders, at a follower and without webhooks."""
 
 from dataclasses import replace
 
@@ -12,7 +12,7 @@ from bot.vocabulary import HOUR
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import place, policy
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 CHORE, BLOCKER = "WAZAA#31", "FLUENCE#20"
 WAITING = Next(repository="WAZAA", wait=600)
@@ -24,7 +24,7 @@ def only_woken(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(next_issue, "RECHECK_INTERVAL_SECONDS", HOUR / 1_000)
 
 
-def test_a_call_at_a_follower_is_woken_and_outlasts_the_leader() -> None:
+def test_waiting_next_call_at_a_follower_is_woken_and_survives_a_leader_crash() -> None:
     group = GroupHarness()
     token = group.call("reno", Claim(CHORE))["token"]
     calls = [group.begin_at(1, "ada", WAITING), group.begin_at(2, "bob", WAITING)]
@@ -44,7 +44,7 @@ def test_a_call_at_a_follower_is_woken_and_outlasts_the_leader() -> None:
 class Polled(PollingHarness, AgentHarness):
     def __init__(self, user: str | None) -> None:
         self._edits = EditStore(None)
-        PollingHarness.__init__(self, user, policy=replace(policy(), agents=AGENTS))
+        PollingHarness.__init__(self, user, policy=replace(build_test_policy(), agents=AGENTS))
 
 
 @pytest.fixture(params=["anna", None], ids=["token", "App"])
@@ -54,7 +54,7 @@ def polled(request: pytest.FixtureRequest) -> Polled:
 
 @pytest.mark.long
 @pytest.mark.parametrize("change", ["opened", "unblocked", "answered"])
-def test_a_poll_wakes_a_waiting_call(polled: Polled, change: str) -> None:
+def test_change_found_by_polling_wakes_a_waiting_next_call(polled: Polled, change: str) -> None:
     item = CHORE
     if change == "answered":
         polled.call("ada", Ask(CHORE, "Which?", polled.call("ada", Claim(CHORE))["token"]))
@@ -67,7 +67,11 @@ def test_a_poll_wakes_a_waiting_call(polled: Polled, change: str) -> None:
     if change == "opened":
         item = polled.open("anna", "WAZAA", "New")
     elif change == "unblocked":
-        polled.act(acts.CloseIssue("anna", place(BLOCKER).repo, place(BLOCKER).number))
+        polled.act(
+            acts.CloseIssue(
+                "anna", parse_issue_name(BLOCKER).repo, parse_issue_name(BLOCKER).number
+            )
+        )
     else:
         polled.say("anna", CHORE, "The first")
     polled.catch_up()
@@ -76,13 +80,13 @@ def test_a_poll_wakes_a_waiting_call(polled: Polled, change: str) -> None:
 
 
 @pytest.mark.long
-def test_a_poll_tells_the_holder_of_each_edit_once(polled: Polled) -> None:
+def test_polling_notifies_the_claim_holder_once_of_each_issue_edit(polled: Polled) -> None:
     def edits() -> list[tuple[bool, bool]]:
         events = polled.catch_up().catch_up().call("ada", Inbox())["events"]
         edited = (event for event in events if event["type"] == "claim.edited")
         return [(event["title"], event["body"]) for event in edited]
 
-    chore = place(CHORE)
+    chore = parse_issue_name(CHORE)
     polled.call("ada", Claim(CHORE))
     polled.act(acts.AddLabel("tom", chore.repo, chore.number, "P0"))
     assert edits() == []

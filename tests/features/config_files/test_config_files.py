@@ -1,4 +1,4 @@
-"""Settings that people keep in their repositories: read from the default branch, and in force until they change."""
+"""Configuration files in repositories are read from the default branch and apply until they change."""
 
 from collections import Counter
 from dataclasses import replace
@@ -13,7 +13,7 @@ from bot.lab.sandbox.model.records import Permissions
 from bot.record.policy import CONFIG_FILE_PATHS, FileKind, FilePlace
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, RepoName
-from tests.replica.harness import ReplicaHarness, seeded_store
+from tests.replica.harness import ReplicaHarness, build_seeded_store
 
 MINUTE = 60_000
 HOUR = 60 * MINUTE
@@ -22,7 +22,7 @@ OWN = CONFIG_FILE_PATHS[FileKind.REPOSITORY]
 
 def write(harness: ReplicaHarness, repo: str, text: str | None, path: str = OWN) -> None:
     harness.act(acts.WriteFile("anna", RepoName("gerivdb", repo), path, text))
-    harness.flow()
+    harness.run_until_idle()
 
 
 def level(harness: ReplicaHarness) -> CheckLevel:
@@ -32,26 +32,26 @@ def level(harness: ReplicaHarness) -> CheckLevel:
 @pytest.fixture
 def harness() -> ReplicaHarness:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
-def test_a_file_is_in_force_as_soon_as_it_is_pushed_until_it_is_removed(
+def test_config_file_applies_from_its_push_until_its_removal(
     harness: ReplicaHarness,
 ) -> None:
     write(harness, "WAZAA", "checks: gate\nmaster_issues: ['#31']\nlanguage: fr\n")
     harness.say("tom", "WAZAA#31", "Depends on #29")
-    harness.flow()
+    harness.run_until_idle()
 
     assert level(harness) is CheckLevel.GATE
-    assert "**Avancement de" in harness.shown("WAZAA#31")[0]
+    assert "**Avancement de" in harness.list_roll_up_texts("WAZAA#31")[0]
 
     write(harness, "WAZAA", None)
     assert level(harness) is CheckLevel.OBSERVE
-    assert harness.shown("WAZAA#31") == []
+    assert harness.list_roll_up_texts("WAZAA#31") == []
 
 
-def test_with_a_mistake_in_the_file_its_last_good_version_stays_in_force(
+def test_invalid_config_file_keeps_the_last_valid_version_in_effect(
     harness: ReplicaHarness,
 ) -> None:
     write(harness, "WAZAA", "checks: gate")
@@ -62,18 +62,18 @@ def test_with_a_mistake_in_the_file_its_last_good_version_stays_in_force(
     assert level(harness) is CheckLevel.GATE
 
 
-def test_a_file_whose_push_was_never_heard_of_is_read_after_a_restart(
+def test_config_file_with_a_lost_push_webhook_is_read_after_a_restart(
     harness: ReplicaHarness,
 ) -> None:
     harness.act(acts.WriteFile("anna", RepoName("gerivdb", "WAZAA"), OWN, "checks: gate"))
     harness.world.due_webhooks(harness.now)
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
 
     assert level(harness) is CheckLevel.GATE
 
 
-def test_a_push_while_the_file_is_read_is_not_missed(harness: ReplicaHarness) -> None:
+def test_push_while_the_config_file_is_being_read_is_not_missed(harness: ReplicaHarness) -> None:
     for pause in range(0, 600, 75):
         harness.act(acts.WriteFile("anna", RepoName("gerivdb", "WAZAA"), OWN, "checks: gate"))
         harness.wait(pause)
@@ -82,18 +82,20 @@ def test_a_push_while_the_file_is_read_is_not_missed(harness: ReplicaHarness) ->
         assert level(harness) is CheckLevel.ADVISE, pause
 
 
-def test_a_file_that_github_does_not_show_is_asked_for_once_a_day() -> None:
-    store = seeded_store()
+def test_config_file_without_read_permission_is_requested_only_once_a_day() -> None:
+    store = build_seeded_store()
     held: Permissions = {"metadata": "read", "issues": "write", "pull_requests": "write"}
     harness = ReplicaHarness(store=replace(store, app=replace(store.app, permissions=held)))
     harness.wait(23 * HOUR)
-    asked = Counter(one.path for one in harness.world.journal if isinstance(one, Requested))
+    asked = Counter(
+        request.path for request in harness.world.journal if isinstance(request, Requested)
+    )
 
     assert asked[f"/repos/gerivdb/Vault/contents/{OWN}"] == 1
-    assert any("configuration files of gerivdb" in one for one in harness.warnings)
+    assert any("configuration files of gerivdb" in warning for warning in harness.warnings)
 
 
-def test_a_repository_whose_file_cannot_be_read_holds_up_no_other() -> None:
+def test_unreadable_config_file_does_not_delay_other_repositories() -> None:
     broken = Rule(Status(500), "GET", f"/repos/gerivdb/WAZAA/contents/{OWN}", times=10**6)
     harness = ReplicaHarness(plan=FaultPlan(rules=(broken,)))
     harness.wait(HOUR)
@@ -108,18 +110,21 @@ def configuration_checks(harness: ReplicaHarness) -> list[CheckRun]:
     return [run for run in runs if run.name == "ecos / configuration"]
 
 
-def test_a_pull_request_that_changes_the_file_gets_a_check_with_a_note_at_each_mistake(
+def test_pull_request_changing_the_config_file_gets_a_check_that_annotates_each_error(
     harness: ReplicaHarness,
 ) -> None:
     repo = RepoName("gerivdb", "WAZAA")
     wrong = "language: de\nrepositories: {DevTools: [flu]}\ntrust: []\n"
     opened = harness.act(acts.OpenPull("tom", repo, "Settings", files={OWN: wrong}))
     harness.act(acts.OpenPull("tom", repo, "Other things", files={"README.md": "new"}))
-    harness.flow()
+    harness.run_until_idle()
     (first,) = configuration_checks(harness)
 
     assert (first.conclusion, first.output.title) == ("failure", "2 mistakes")
-    assert [(one.start_line, one.annotation_level) for one in first.output.annotations] == [
+    assert [
+        (annotation.start_line, annotation.annotation_level)
+        for annotation in first.output.annotations
+    ] == [
         (1, "failure"),
         (3, "failure"),
         (2, "warning"),
@@ -127,15 +132,15 @@ def test_a_pull_request_that_changes_the_file_gets_a_check_with_a_note_at_each_m
 
     assert opened.number is not None
     harness.act(acts.Push("tom", repo, opened.number, files={OWN: "language: fr\n"}))
-    harness.flow()
+    harness.run_until_idle()
     assert configuration_checks(harness)[-1].conclusion == "success"
 
 
-def test_a_file_full_of_mistakes_costs_one_request(harness: ReplicaHarness) -> None:
+def test_config_check_annotates_only_the_first_fifty_errors(harness: ReplicaHarness) -> None:
     repo = RepoName("gerivdb", "WAZAA")
     wrong = "".join(f"key{number}: x\n" for number in range(120))
     harness.act(acts.OpenPull("tom", repo, "Settings", files={OWN: wrong}))
-    harness.flow()
+    harness.run_until_idle()
     (check,) = configuration_checks(harness)
 
     assert (check.output.title, len(check.output.annotations)) == ("120 mistakes", 50)

@@ -1,4 +1,4 @@
-"""Sections about plan and work for tests, with the links read as the names they show."""
+"""Helpers that render the section comparing a plan with its work, and reduce its Markdown to the visible text."""
 
 import re
 from collections.abc import Iterable
@@ -13,25 +13,27 @@ from bot.record.draft import DraftEngine
 from bot.vocabulary import IssueId
 
 
-def sentences(brief: Brief, pairs: Iterable[Pair], engine: DraftEngine) -> list[tuple[Found, str]]:
-    """Each finding with the one sentence that the section has for it."""
+def render_finding_sentences(
+    brief: Brief, pairs: Iterable[Pair], engine: DraftEngine
+) -> list[tuple[Found, str]]:
+    """Return each finding together with the single sentence that the section shows for it."""
     refs = {work.item: work.ref for work in brief.work}
 
-    def name(item: IssueId) -> str:
+    def render_link(item: IssueId) -> str:
         return f"[{refs[item]}](https://x/{item.number})"
 
-    told: list[tuple[Found, str]] = []
-    for found in compute_findings(brief, pairs):
+    rendered: list[tuple[Found, str]] = []
+    for finding in compute_findings(brief, pairs):
         text = render_comparison_section(
-            replace(brief, omitted=0), (found,), Finished((), engine), name
+            replace(brief, omitted=0), (finding,), Finished((), engine), render_link
         )
         (row,) = [line for line in text.splitlines() if line.startswith("- ")]
-        told.append((found, seen(row.removeprefix("- "))))
-    return told
+        rendered.append((finding, strip_markup(row.removeprefix("- "))))
+    return rendered
 
 
-def seen(markdown: str) -> str:
-    """What a reader sees of it."""
+def strip_markup(markdown: str) -> str:
+    """Return the text that a reader sees of ``markdown``, without HTML, link targets or escapes."""
     words = re.sub(r"<!--.*?-->|<[^>]+>", "", markdown)
     words = re.sub(r"\[([^\]]+)\]\([^)]*\)", r"\1", words)
     return unescape(re.sub(r"\\(.)", r"\1", words))

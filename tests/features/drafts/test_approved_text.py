@@ -1,4 +1,4 @@
-"""What is approved is what the proposal shows at that moment, whoever edited it, and whatever GitHub told."""
+"""An approval applies to the text that the proposal shows at that moment, despite edits and lost or late webhooks."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -16,9 +16,14 @@ from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Received
 from bot.text.section import set_section
 from bot.vocabulary import Permission, RepoName
-from tests.features.drafts.test_drafts import DOCS, drafted, planned, section
+from tests.features.drafts.test_drafts import (
+    DOCS,
+    read_theory_section,
+    start_with_plan,
+    start_with_proposal,
+)
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 PLAN = "WAZAA#29"
 WAZAA = RepoName("gerivdb", "WAZAA")
@@ -26,63 +31,68 @@ WORDS = "A theory of everything"
 REFUSED = "Nothing was approved: no comment shows draft"
 
 
-def proposal(harness: ReplicaHarness) -> Comment:
-    (found,) = [one for one in harness.own_comments(PLAN) if "👍 on this comment" in one.body]
+def find_proposal_comment(harness: ReplicaHarness) -> Comment:
+    (found,) = [
+        comment for comment in harness.own_comments(PLAN) if "👍 on this comment" in comment.body
+    ]
     return found
 
 
-def rewrite(harness: ReplicaHarness, by: str, words: str) -> None:
-    """Somebody puts other words where the draft speaks of everything."""
-    comment = proposal(harness)
+def reword_proposal(harness: ReplicaHarness, by: str, words: str) -> None:
+    """Edit the proposal as the user ``by``, replacing ``WORDS`` with ``words``."""
+    comment = find_proposal_comment(harness)
     harness.edit(by, comment.id, comment.body.replace(WORDS, words))
 
 
-def approve(harness: ReplicaHarness, by: str = "anna") -> str:
-    """What is said to that."""
-    before = harness.said(PLAN)
+def approve_by_command(harness: ReplicaHarness, by: str = "anna") -> str:
+    """Comment ``/ecos approve`` on the plan, and return ecos's replies to it."""
+    before = harness.list_reply_texts(PLAN)
     harness.say(by, PLAN, "/ecos approve")
-    harness.flow()
-    return "\n\n".join(harness.said(PLAN)[len(before) :])
+    harness.run_until_idle()
+    return "\n\n".join(harness.list_reply_texts(PLAN)[len(before) :])
 
 
-def thumb(harness: ReplicaHarness, by: str = "anna") -> None:
-    harness.react(by, proposal(harness).id, "+1")
+def approve_by_reaction(harness: ReplicaHarness, by: str = "anna") -> None:
+    """React to the proposal with a thumbs-up, and wait until ecos has read the reactions."""
+    harness.react(by, find_proposal_comment(harness).id, "+1")
     harness.wait(4 * Limits().thumbs)
-    harness.flow()
+    harness.run_until_idle()
 
 
-def approvals(harness: ReplicaHarness) -> list[DraftApproved]:
-    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
-    return [fact for one in decided for fact in one.facts if isinstance(fact, DraftApproved)]
+def list_approvals(harness: ReplicaHarness) -> list[DraftApproved]:
+    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    return [
+        fact for decision in decided for fact in decision.facts if isinstance(fact, DraftApproved)
+    ]
 
 
-def with_writers() -> ReplicaHarness:
-    """tom may write as anna may."""
-    harness = drafted()
+def start_with_two_writers() -> ReplicaHarness:
+    """Return a harness with an open proposal, in which both tom and anna have write access."""
+    harness = start_with_proposal()
     harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
 LOST = {"dropped": WebhookRates(dropped=1.0), "delayed": WebhookRates(delayed=1.0)}
 
 
-def lose(harness: ReplicaHarness, how: str | None = None) -> None:
-    """From here on webhooks go the way that ``how`` tells; without one they come."""
+def set_webhook_fault(harness: ReplicaHarness, how: str | None = None) -> None:
+    """Make all further webhooks "dropped" or "delayed", or deliver them normally again if ``how`` is None."""
     rates = WebhookRates() if how is None else LOST[how]
     harness.world.faults = replace(harness.world.faults, webhooks=rates)
 
 
-def test_an_edit_back_makes_the_first_words_the_draft_again() -> None:
-    harness = drafted()
-    first = proposal(harness).body
-    rewrite(harness, "anna", "Evil")
-    harness.flow().wait(5_000)
-    harness.edit("anna", proposal(harness).id, first)
-    harness.flow().wait(5_000)
+def test_reverting_a_proposal_edit_restores_the_original_draft() -> None:
+    harness = start_with_proposal()
+    first = find_proposal_comment(harness).body
+    reword_proposal(harness, "anna", "Evil")
+    harness.run_until_idle().wait(5_000)
+    harness.edit("anna", find_proposal_comment(harness).id, first)
+    harness.run_until_idle().wait(5_000)
 
-    assert "Approved" in approve(harness)
-    assert WORDS in (section(harness) or "")
+    assert "Approved" in approve_by_command(harness)
+    assert WORDS in (read_theory_section(harness) or "")
     assert "Evil" not in harness.text(PLAN)
 
 
@@ -102,88 +112,90 @@ def emptied(body: str) -> str:
 
 
 @pytest.mark.parametrize("spoil", [unmarked, foreign, emptied])
-@pytest.mark.parametrize("judge", [thumb, approve])
-def test_what_the_proposal_does_not_show_is_not_approved(
+@pytest.mark.parametrize("judge", [approve_by_reaction, approve_by_command])
+def test_proposal_with_broken_markers_or_empty_text_cannot_be_approved(
     spoil: Callable[[str], str], judge: Callable[[ReplicaHarness], object]
 ) -> None:
-    harness = drafted()
-    comment = proposal(harness)
+    harness = start_with_proposal()
+    comment = find_proposal_comment(harness)
     harness.edit("anna", comment.id, spoil(comment.body))
-    harness.flow().wait(5_000)
+    harness.run_until_idle().wait(5_000)
 
     judge(harness)
-    assert REFUSED in harness.said(PLAN)[-1]
-    assert section(harness) is None
-    assert approvals(harness) == []
+    assert REFUSED in harness.list_reply_texts(PLAN)[-1]
+    assert read_theory_section(harness) is None
+    assert list_approvals(harness) == []
     assert len(OPEN_DRAFTS.of(harness.state)) == 1
 
     harness.edit("anna", comment.id, comment.body.replace(WORDS, "Whole again"))
-    harness.flow().wait(5_000)
-    assert "Approved" in approve(harness)
-    assert "Whole again" in (section(harness) or "")
+    harness.run_until_idle().wait(5_000)
+    assert "Approved" in approve_by_command(harness)
+    assert "Whole again" in (read_theory_section(harness) or "")
 
 
-def test_what_a_bot_made_of_it_is_not_approved() -> None:
-    harness = drafted()
-    rewrite(harness, "renobot", "Bot's words")
-    harness.flow().wait(5_000)
+def test_proposal_edited_by_a_bot_cannot_be_approved() -> None:
+    harness = start_with_proposal()
+    reword_proposal(harness, "renobot", "Bot's words")
+    harness.run_until_idle().wait(5_000)
 
-    assert REFUSED in approve(harness)
-    thumb(harness)
-    assert REFUSED in harness.said(PLAN)[-1]
-    assert section(harness) is None
+    assert REFUSED in approve_by_command(harness)
+    approve_by_reaction(harness)
+    assert REFUSED in harness.list_reply_texts(PLAN)[-1]
+    assert read_theory_section(harness) is None
 
 
 @pytest.mark.parametrize("how", ["dropped", "delayed"])
 @pytest.mark.parametrize("judge", ["thumb", "command"])
-def test_an_edit_that_nobody_told_of_is_not_approved_before_it_is_known(
+def test_edited_proposal_is_not_approved_until_the_edit_webhook_arrives(
     how: str, judge: str
 ) -> None:
-    harness = with_writers()
-    lose(harness, how)
-    rewrite(harness, "tom", "Shown")
-    lose(harness)
+    harness = start_with_two_writers()
+    set_webhook_fault(harness, how)
+    reword_proposal(harness, "tom", "Shown")
+    set_webhook_fault(harness)
     harness.wait(1_500)
-    assert "Shown" in proposal(harness).body
+    assert "Shown" in find_proposal_comment(harness).body
 
     if judge == "command":
         harness.say("anna", PLAN, "/ecos approve")
     else:
-        harness.react("anna", proposal(harness).id, "+1")
+        harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(2 * Limits().thumbs)
     in_time = (how, judge) == ("delayed", "thumb")  # the news of it came before a look at thumbs
-    assert (section(harness) is not None) is in_time
+    assert (read_theory_section(harness) is not None) is in_time
 
     harness.wait(20 * 60_000)
-    harness.flow()
+    harness.run_until_idle()
     if not in_time:
-        assert section(harness) is None
-        assert REFUSED in harness.said(PLAN)[-1]
-        assert "Approved" in approve(harness), "GitHub has told by now who wrote it"
-    assert "Shown" in (section(harness) or "")
+        assert read_theory_section(harness) is None
+        assert REFUSED in harness.list_reply_texts(PLAN)[-1]
+        assert "Approved" in approve_by_command(harness), "GitHub has told by now who wrote it"
+    assert "Shown" in (read_theory_section(harness) or "")
 
 
-def test_a_word_from_before_the_edit_is_for_other_words() -> None:
-    harness = with_writers()
-    lose(harness, "delayed")
+def test_approve_command_written_before_a_proposal_edit_is_refused() -> None:
+    harness = start_with_two_writers()
+    set_webhook_fault(harness, "delayed")
     harness.say("anna", PLAN, "/ecos approve")
-    lose(harness)
+    set_webhook_fault(harness)
     harness.wait(2_000)
-    rewrite(harness, "tom", "Never seen by anna")
+    reword_proposal(harness, "tom", "Never seen by anna")
     harness.wait(10 * 60_000)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "edited after you approved it" in harness.said(PLAN)[-1]
-    assert approvals(harness) == []
-    assert "Approved" in approve(harness)
+    assert "edited after you approved it" in harness.list_reply_texts(PLAN)[-1]
+    assert list_approvals(harness) == []
+    assert "Approved" in approve_by_command(harness)
 
 
 def proposed(harness: ReplicaHarness) -> bool:
-    return any("👍 on this comment" in one.body for one in harness.own_comments(PLAN))
+    return any("👍 on this comment" in comment.body for comment in harness.own_comments(PLAN))
 
 
-def test_who_is_faster_than_our_own_receipt_holds_nobody_up_and_is_asked_to_say_it_again() -> None:
-    harness = planned(Course(commit=2_000))
+def test_approval_before_the_posted_proposal_is_logged_blocks_nothing_and_must_be_repeated() -> (
+    None
+):
+    harness = start_with_plan(SimulationSettings(commit=2_000))
     harness.say("anna", PLAN, DOCS)
     while not proposed(harness):
         assert harness.step()
@@ -192,136 +204,137 @@ def test_who_is_faster_than_our_own_receipt_holds_nobody_up_and_is_asked_to_say_
     harness.wait(14_000)
     (draft,) = OPEN_DRAFTS.of(harness.state).values()
     assert draft.comment is None, "it shows, and whoever leads now does not know yet"
-    assert not any(one.parked is None for one in harness.state.waiting.values()), "nobody waits"
-    harness.flow()
+    assert not any(event.parked is None for event in harness.state.waiting.values()), "nobody waits"
+    harness.run_until_idle()
 
-    assert "after you approved it" in harness.said(PLAN)[-1]
-    assert "Approved" in approve(harness)
-    assert section(harness) is not None
+    assert "after you approved it" in harness.list_reply_texts(PLAN)[-1]
+    assert "Approved" in approve_by_command(harness)
+    assert read_theory_section(harness) is not None
 
 
-def test_a_thumb_that_came_before_an_edit_is_told_to_be_for_other_words() -> None:
-    harness = with_writers()
-    harness.react("anna", proposal(harness).id, "+1")
+def test_thumbs_up_given_before_a_proposal_edit_does_not_approve() -> None:
+    harness = start_with_two_writers()
+    harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(1_500)
-    rewrite(harness, "tom", "Never seen by anna")
+    reword_proposal(harness, "tom", "Never seen by anna")
     harness.wait(3 * Limits().thumbs)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert approvals(harness) == []
+    assert list_approvals(harness) == []
 
 
-def test_a_thumb_that_is_read_after_an_edit_below_the_marks_is_answered() -> None:
-    harness = with_writers()
-    harness.react("anna", proposal(harness).id, "+1")
+def test_thumbs_up_followed_by_an_edit_outside_the_markers_is_refused_with_a_reply() -> None:
+    harness = start_with_two_writers()
+    harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(1_500)
-    shown = proposal(harness)
+    shown = find_proposal_comment(harness)
     harness.edit("tom", shown.id, f"{shown.body}\n\ncc @rita")
     harness.wait(3 * Limits().thumbs)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert approvals(harness) == []
-    assert "after you approved it" in harness.said(PLAN)[-1]
-    assert "Approved" in approve(harness)
+    assert list_approvals(harness) == []
+    assert "after you approved it" in harness.list_reply_texts(PLAN)[-1]
+    assert "Approved" in approve_by_command(harness)
 
 
-def test_a_draft_that_was_never_shown_says_so() -> None:
-    harness = planned()
+def test_approving_a_draft_that_was_never_posted_gets_an_explanation() -> None:
+    harness = start_with_plan()
     harness.say("anna", PLAN, "/ecos mute for 1d")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", PLAN, DOCS)
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", PLAN, "/ecos unmute")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "it was never posted" in approve(harness)
+    assert "it was never posted" in approve_by_command(harness)
 
 
-def test_who_says_so_before_it_shows_has_seen_nothing() -> None:
-    harness = planned(Course(commit=2_000))
+def test_approve_command_written_before_the_proposal_is_posted_is_refused() -> None:
+    harness = start_with_plan(SimulationSettings(commit=2_000))
     harness.say("anna", PLAN, DOCS)
-    while not any(one.body for one in OPEN_DRAFTS.of(harness.state).values()):
+    while not any(draft.body for draft in OPEN_DRAFTS.of(harness.state).values()):
         assert harness.step()
     assert not proposed(harness)
     harness.say("anna", PLAN, "/ecos approve")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert approvals(harness) == []
-    assert "after you approved it" in harness.said(PLAN)[-1]
-    assert "Approved" in approve(harness)
+    assert list_approvals(harness) == []
+    assert "after you approved it" in harness.list_reply_texts(PLAN)[-1]
+    assert "Approved" in approve_by_command(harness)
 
 
-def test_the_terminal_approves_what_shows_and_nothing_else() -> None:
-    harness = drafted()
-    rewrite(harness, "renobot", "Bot's words")
-    harness.flow()
+def test_terminal_approval_is_refused_when_the_proposal_no_longer_shows_the_draft() -> None:
+    harness = start_with_proposal()
+    reword_proposal(harness, "renobot", "Bot's words")
+    harness.run_until_idle()
     harness.propose(Received(OperatorSpoke("root", ("approve",))), "t:1")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert approvals(harness) == []
+    assert list_approvals(harness) == []
     assert "draft-not-shown" in repr(harness.told["t:1"])
 
 
-def test_of_two_edits_the_one_that_stands_is_the_draft() -> None:
-    harness = with_writers()
-    comment = proposal(harness)
-    lose(harness, "delayed")
-    rewrite(harness, "tom", "The first")
-    lose(harness)
+def test_latest_proposal_edit_wins_when_edit_webhooks_arrive_out_of_order() -> None:
+    harness = start_with_two_writers()
+    comment = find_proposal_comment(harness)
+    set_webhook_fault(harness, "delayed")
+    reword_proposal(harness, "tom", "The first")
+    set_webhook_fault(harness)
     harness.edit("anna", comment.id, comment.body.replace(WORDS, "The last"))
     harness.wait(20 * 60_000)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "Approved" in approve(harness)
-    assert "The last" in (section(harness) or "")
+    assert "Approved" in approve_by_command(harness)
+    assert "The last" in (read_theory_section(harness) or "")
 
 
-def test_a_thumb_of_the_second_of_an_edit_does_not_count() -> None:
-    harness = with_writers()
+def test_thumbs_up_in_the_same_second_as_a_proposal_edit_is_ignored() -> None:
+    harness = start_with_two_writers()
     harness.wait(1_000 - harness.now % 1_000 + 100)
-    harness.react("anna", proposal(harness).id, "+1")
+    harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(300)
-    rewrite(harness, "tom", "Tom's words")
+    reword_proposal(harness, "tom", "Tom's words")
     harness.wait(5 * Limits().thumbs)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert approvals(harness) == []
-    assert "👍" in harness.said(PLAN)[-1], "nor is it worth a word"
+    assert list_approvals(harness) == []
+    assert "👍" in harness.list_reply_texts(PLAN)[-1], "nor is it worth a word"
 
 
-def test_a_thumb_of_the_second_of_an_untouched_proposal_counts() -> None:
-    harness = drafted()
-    store, comment = harness.world.store, proposal(harness)
-    anna = next(one.id for one in store.users.values() if one.login == "anna")
+def test_thumbs_up_in_the_same_second_as_posting_approves_an_unedited_proposal() -> None:
+    harness = start_with_proposal()
+    store, comment = harness.world.store, find_proposal_comment(harness)
+    anna = next(user.id for user in store.users.values() if user.login == "anna")
     given = Reaction(10_000_000, comment.id, anna, "+1", comment.created_at)
     harness.world.store = store.with_reaction(given)
     harness.wait(4 * Limits().thumbs)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert len(approvals(harness)) == 1
+    assert len(list_approvals(harness)) == 1
 
 
-def test_a_thumb_for_words_that_stood_there_in_between_does_not_count() -> None:
-    harness = drafted()
-    first = proposal(harness).body
-    rewrite(harness, "renobot", "Bot's words")
+def test_thumbs_up_for_a_later_reverted_proposal_text_does_not_approve() -> None:
+    harness = start_with_proposal()
+    first = find_proposal_comment(harness).body
+    reword_proposal(harness, "renobot", "Bot's words")
     harness.wait(2_000)
-    harness.react("anna", proposal(harness).id, "+1")
+    harness.react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(2_000)
-    harness.edit("renobot", proposal(harness).id, first)
+    harness.edit("renobot", find_proposal_comment(harness).id, first)
     harness.wait(4 * Limits().thumbs)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert approvals(harness) == []
+    assert list_approvals(harness) == []
 
 
-def test_what_was_seen_stands_in_the_log() -> None:
-    harness = drafted()
-    rewrite(harness, "anna", "Other words")
-    harness.flow().wait(5_000)
-    approve(harness)
+def test_approval_of_an_edited_proposal_replays_identically_from_the_log() -> None:
+    harness = start_with_proposal()
+    reword_proposal(harness, "anna", "Other words")
+    harness.run_until_idle().wait(5_000)
+    approve_by_command(harness)
 
     outcomes = {
-        one.outcome for one in replay_decisions(harness.history.read(), harness.history.get_text)
+        replayed.outcome
+        for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
     }
     assert outcomes == {ReplayOutcome.SAME}

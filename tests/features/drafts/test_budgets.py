@@ -1,4 +1,4 @@
-"""What models may be used for, where more than one draft is in hand."""
+"""How the model budget is shared between concurrent drafts and accounted for across restarts."""
 
 import asyncio
 from collections.abc import Callable
@@ -10,29 +10,29 @@ from bot.crews.settings import DEFAULT_DAY_BUDGET, DEFAULT_RUN_BUDGET, UNBOUNDED
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.record.draft import DraftEngine, ModelUsage
 from bot.state.feature_tables.spent import get_model_usage_today
-from tests.features.drafts.test_drafts import DOCS, PLAN, planned, proposals
+from tests.features.drafts.test_drafts import DOCS, PLAN, list_plan_proposals, start_with_plan
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course, Life
+from tests.replica.virtual import SimulatedProcess, SimulationSettings
 
 
 def two_at_once() -> ReplicaHarness:
-    harness = planned(Course(drafting=60_000))
+    harness = start_with_plan(SimulationSettings(drafting=60_000))
     harness.rewrite("anna", "WAZAA#31", PLAN)
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", DOCS)
     harness.say("anna", "WAZAA#31", DOCS)
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
-def test_what_one_draft_has_in_hand_the_next_cannot_have() -> None:
+def test_budget_reserved_by_a_running_draft_is_unavailable_to_the_next_draft() -> None:
     first, second = (job.allowance for job in two_at_once().jobs)
 
     assert first == DEFAULT_RUN_BUDGET
     assert second.calls == min(DEFAULT_RUN_BUDGET.calls, DEFAULT_DAY_BUDGET.calls - first.calls)
 
 
-def test_money_that_nobody_bounded_is_there_for_each() -> None:
+def test_unlimited_cost_budget_stays_unlimited_for_concurrent_drafts() -> None:
     """Else the second is told that its budget is used up, before anybody spent anything."""
     first, second = (job.allowance for job in two_at_once().jobs)
 
@@ -42,50 +42,50 @@ def test_money_that_nobody_bounded_is_there_for_each() -> None:
 MOST, REAL = ModelUsage(calls=1, tokens=5_000), ModelUsage(calls=1, tokens=300)
 
 
-def test_a_booking_outlives_a_crash_and_a_step_replaces_only_its_own(
+def test_budget_reservation_survives_a_crash_and_a_step_settles_only_its_own_reservation(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     calls: list[ModelUsage] = []
 
-    async def run(_: Life, job: Job, stepped: Callable[[Step], None]) -> Finished:
+    async def run(_: SimulatedProcess, job: Job, stepped: Callable[[Step], None]) -> Finished:
         await job.book(MOST)
         calls.append(get_model_usage_today(harness.state, harness.now))
         await asyncio.sleep(60)
         stepped(Step("matching", "{}", REAL))
         return Finished((), DraftEngine.TEMPLATE)
 
-    monkeypatch.setattr(Life, "run", run)
-    harness = planned()
+    monkeypatch.setattr(SimulatedProcess, "run", run)
+    harness = start_with_plan()
     harness.say("anna", "WAZAA#29", DOCS)
     harness.wait(30_000).die()
     harness.wait(120_000)
 
     assert calls == [MOST, MOST + MOST]
     assert get_model_usage_today(harness.state, harness.now) == MOST + REAL
-    assert [one.spent for one in OPEN_DRAFTS.of(harness.state).values()] == [MOST + REAL]
+    assert [draft.spent for draft in OPEN_DRAFTS.of(harness.state).values()] == [MOST + REAL]
 
 
 @pytest.mark.parametrize(
     ("dies", "named"), [(False, "the model `openai/new`"), (True, "a language model")]
 )
-def test_a_model_is_not_named_for_steps_before_a_restart(
+def test_proposal_omits_the_model_name_if_steps_ran_before_a_restart(
     monkeypatch: pytest.MonkeyPatch, dies: bool, named: str
 ) -> None:
     """The operator may have restarted ecos to change the model."""
 
-    async def run(_: Life, job: Job, stepped: Callable[[Step], None]) -> Finished:
+    async def run(_: SimulatedProcess, job: Job, stepped: Callable[[Step], None]) -> Finished:
         if not job.done:
             stepped(Step("matching", "{}", REAL))
         await asyncio.sleep(60)
         return Finished((), DraftEngine.CREW, model="openai/new")
 
-    monkeypatch.setattr(Life, "run", run)
-    harness = planned()
+    monkeypatch.setattr(SimulatedProcess, "run", run)
+    harness = start_with_plan()
     harness.say("anna", "WAZAA#29", DOCS)
     harness.wait(30_000)
     if dies:
         harness.die()
     harness.wait(120_000)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert f"matched by {named}." in proposals(harness)[0]
+    assert f"matched by {named}." in list_plan_proposals(harness)[0]

@@ -1,4 +1,4 @@
-"""What becomes of a draft while rights, repositories, work and words change around it."""
+"""What happens to a draft when permissions, repositories, linked work or comments change in the meantime."""
 
 from collections.abc import Callable
 
@@ -10,30 +10,37 @@ from bot.features.drafts.writers import draft_runner, theory
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits
 from bot.vocabulary import Permission, RepoName, Visibility
-from tests.features.drafts.test_drafts import DOCS, drafted, ended, planned, proposals, section
-from tests.replica.harness import ReplicaHarness, place
-from tests.replica.virtual import Course
+from tests.features.drafts.test_drafts import (
+    DOCS,
+    list_draft_endings,
+    list_plan_proposals,
+    read_theory_section,
+    start_with_plan,
+    start_with_proposal,
+)
+from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
-SLOW = Course(drafting=120_000)
-FLUENCE = place("FLUENCE#20")
+SLOW = SimulationSettings(drafting=120_000)
+FLUENCE = parse_issue_name("FLUENCE#20")
 WAZAA = RepoName("gerivdb", "WAZAA")
 UNGROUNDED = "the issues it was based on no longer exist"
 
 
 def underway() -> ReplicaHarness:
     """A crew drafts, and its report is far away."""
-    harness = planned(SLOW)
+    harness = start_with_plan(SLOW)
     harness.say("anna", "WAZAA#29", DOCS)
     while not harness.jobs:
         assert harness.step()
     return harness
 
 
-def followed(course: Course | None = None) -> ReplicaHarness:
+def followed(course: SimulationSettings | None = None) -> ReplicaHarness:
     """A section that follows its facts."""
-    harness = drafted(f"{DOCS} --auto-update", course)
+    harness = start_with_proposal(f"{DOCS} --auto-update", course)
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
@@ -47,8 +54,8 @@ def redrafting() -> ReplicaHarness:
 
 
 def rest(harness: ReplicaHarness) -> None:
-    harness.flow().wait(4 * Limits().redraft)
-    harness.flow()
+    harness.run_until_idle().wait(4 * Limits().redraft)
+    harness.run_until_idle()
 
 
 GONE: dict[str, Callable[[ReplicaHarness], object]] = {
@@ -61,96 +68,99 @@ GONE: dict[str, Callable[[ReplicaHarness], object]] = {
 
 @pytest.mark.parametrize("how", GONE)
 @pytest.mark.parametrize("dies", [False, True], ids=["the same leads", "another leads"])
-def test_where_a_repository_goes_the_draft_that_knows_it_ends(how: str, dies: bool) -> None:
+def test_running_draft_fails_when_a_cited_repository_is_deleted_or_made_private(
+    how: str, dies: bool
+) -> None:
     harness = underway()
     GONE[how](harness)
     harness.wait(5_000)
     if dies:
         harness.die()
-    harness.flow()
+    harness.run_until_idle()
 
-    assert ended(harness) == [Ending.FAILED]
-    assert UNGROUNDED in harness.said("WAZAA#29")[-1]
+    assert list_draft_endings(harness) == [Ending.FAILED]
+    assert UNGROUNDED in harness.list_reply_texts("WAZAA#29")[-1]
     assert len(harness.jobs) == 1, "what may not be told any more is not told to a crew again"
 
 
 @pytest.mark.parametrize("what", ["brief", "theory"])
-def test_a_draft_that_breaks_us_ends_and_the_others_go_on(
+def test_exception_while_drafting_fails_the_draft_and_other_commands_still_run(
     what: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def breaks(*_: object) -> None:
         raise KeyError(29)
 
-    harness = planned()
+    harness = start_with_plan()
     if what == "brief":
         monkeypatch.setattr(draft_runner, "build_brief", breaks)
     else:
         monkeypatch.setattr(theory, "render_comparison_section", breaks)
     harness.say("anna", "WAZAA#29", DOCS)
     harness.say("tom", "WAZAA#31", "/ecos help")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert ended(harness) == [Ending.FAILED]
-    assert "the agents stopped before they had finished" in harness.said("WAZAA#29")[-1]
+    assert list_draft_endings(harness) == [Ending.FAILED]
+    assert "the agents stopped before they had finished" in harness.list_reply_texts("WAZAA#29")[-1]
     assert any("KeyError" in warning for warning in harness.warnings)
-    assert len(harness.said("WAZAA#31")) == 1
+    assert len(harness.list_reply_texts("WAZAA#31")) == 1
 
 
 @pytest.mark.long
-def test_a_plan_with_much_work_in_emoji_is_drafted() -> None:
+def test_plan_with_many_long_emoji_titles_still_gets_a_proposal() -> None:
     words = "\N{GRINNING FACE}" * 250
-    harness = planned()
+    harness = start_with_plan()
     for _ in range(180):
         harness.open("anna", "DevTools", words, f"Part of gerivdb/WAZAA#29\n\n{words}")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", DOCS)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert len(proposals(harness)) == 1
+    assert len(list_plan_proposals(harness)) == 1
 
 
-def test_who_says_stop_while_it_is_drafted_anew_is_heeded() -> None:
+def test_stop_command_during_a_redraft_leaves_the_section_unchanged() -> None:
     harness = redrafting()
-    before = section(harness)
+    before = read_theory_section(harness)
     harness.say("anna", "WAZAA#29", f"{DOCS} --stop")
     rest(harness)
 
-    assert section(harness) == before
+    assert read_theory_section(harness) == before
     harness.act(acts.ReopenIssue("anna", FLUENCE.repo, FLUENCE.number))
     rest(harness)
     assert len(harness.jobs) == 2
 
 
-def test_who_loses_the_right_while_it_is_drafted_anew_changes_nothing_any_more() -> None:
+def test_redraft_is_discarded_when_its_requester_loses_maintain_rights() -> None:
     harness = redrafting()
-    before = section(harness)
+    before = read_theory_section(harness)
     harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.ADMIN))
     harness.act(acts.SetRole("tom", WAZAA, "anna", Permission.WRITE))
     rest(harness)
 
-    assert section(harness) == before
+    assert read_theory_section(harness) == before
     assert (
-        "anna, who asked for it, no longer has maintain rights here" in harness.said("WAZAA#29")[-1]
+        "anna, who asked for it, no longer has maintain rights here"
+        in harness.list_reply_texts("WAZAA#29")[-1]
     )
     assert not OPEN_DRAFTS.of(harness.state)
 
 
-def test_nobody_approves_that_something_is_missing_once_there_is_work() -> None:
-    harness = drafted()
+def test_draft_reporting_missing_work_becomes_stale_once_that_work_is_linked() -> None:
+    harness = start_with_proposal()
     harness.open("anna", "DevTools", "A theory of everything", "Part of gerivdb/WAZAA#29")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert ended(harness) == [Ending.STALE]
-    assert section(harness) is None
+    assert list_draft_endings(harness) == [Ending.STALE]
+    assert read_theory_section(harness) is None
 
 
-def test_a_comment_that_goes_changes_nothing_that_a_draft_rests_on() -> None:
+def test_deleting_an_unrelated_comment_does_not_trigger_a_redraft() -> None:
     harness = followed()
     for nth in range(3):
         comment = harness.say("stranger", "WAZAA#29", f"Hello {nth}")
-        harness.flow()
+        harness.run_until_idle()
         harness.act(acts.DeleteComment("stranger", comment))
         rest(harness)
 

@@ -1,4 +1,4 @@
-"""Drafts: from the command to the text in the issue, whoever dies on the way."""
+"""The life of a draft from the command to the section in the issue, including crashes along the way."""
 
 from dataclasses import replace
 
@@ -23,9 +23,9 @@ from bot.record.policy import Policy
 from bot.text.section import find_section
 from bot.vocabulary import HOUR, Permission, RepoName, UserId, Visibility
 from tests.conftest import LONG
-from tests.replica.harness import ReplicaHarness, place
-from tests.replica.harness import policy as parsed
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.replica.harness import build_test_policy as parsed
+from tests.replica.virtual import SimulationSettings
 
 PLAN = """The plan of all.
 
@@ -39,88 +39,105 @@ PROPOSAL = "<!-- ecos:section draft "
 POLICY = parsed()
 
 
-def planned(course: Course | None = None, policy: Policy = POLICY) -> ReplicaHarness:
+def start_with_plan(
+    course: SimulationSettings | None = None, policy: Policy = POLICY
+) -> ReplicaHarness:
+    """Return a harness in which WAZAA#29 holds ``PLAN`` and has two linked parts."""
     harness = ReplicaHarness(course, policy=policy)
     harness.rewrite("anna", "WAZAA#29", PLAN)
     harness.say("anna", "FLUENCE#20", "Part of WAZAA#29")
     harness.say("anna", "DevTools#162", "Part of WAZAA#29")
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
-def proposals(harness: ReplicaHarness) -> list[str]:
-    return [one for one in harness.said("WAZAA#29") if PROPOSAL in one]
+def list_plan_proposals(harness: ReplicaHarness) -> list[str]:
+    """Return the texts of the proposals that ecos has posted on the plan."""
+    return [reply for reply in harness.list_reply_texts("WAZAA#29") if PROPOSAL in reply]
 
 
-def section(harness: ReplicaHarness) -> str | None:
+def read_theory_section(harness: ReplicaHarness) -> str | None:
+    """Return the content of the plan's ``link-theory`` section, or None if there is none."""
     found = find_section(harness.text("WAZAA#29"), "link-theory")
     return found.content if found else None
 
 
-def drafted(command: str = DOCS, course: Course | None = None) -> ReplicaHarness:
-    harness = planned(course)
+def start_with_proposal(
+    command: str = DOCS, course: SimulationSettings | None = None
+) -> ReplicaHarness:
+    """Return a harness in which ``command`` has produced exactly one proposal on the plan."""
+    harness = start_with_plan(course)
     harness.say("anna", "WAZAA#29", command)
-    harness.flow()
-    assert len(proposals(harness)) == 1
+    harness.run_until_idle()
+    assert len(list_plan_proposals(harness)) == 1
     return harness
 
 
-def ended(harness: ReplicaHarness) -> list[Ending]:
-    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
-    return [fact.ending for one in decided for fact in one.facts if isinstance(fact, DraftEnded)]
+def list_draft_endings(harness: ReplicaHarness) -> list[Ending]:
+    """Return how each finished draft ended, in the order of the log."""
+    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    return [
+        fact.ending
+        for decision in decided
+        for fact in decision.facts
+        if isinstance(fact, DraftEnded)
+    ]
 
 
-def thumb(harness: ReplicaHarness, by: str, content: str) -> None:
-    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+def react_to_proposal(harness: ReplicaHarness, by: str, content: str) -> None:
+    """Add a reaction to the plan's proposal, and wait until ecos has read it."""
+    (comment,) = [
+        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
+    ]
     harness.act(acts.React(by, comment.id, content))
     harness.wait(2 * Limits().thumbs)
-    harness.flow()
+    harness.run_until_idle()
 
 
-def test_a_triager_has_a_draft_made_and_a_writer_lets_it_stand() -> None:
-    harness = planned()
+def test_draft_requested_by_a_triager_is_inserted_after_a_writer_approves() -> None:
+    harness = start_with_plan()
     asked = harness.say("tom", "WAZAA#29", DOCS)
-    harness.flow()
+    harness.run_until_idle()
 
     assert "eyes" in harness.reactions(asked)
-    (text,) = proposals(harness)
+    (text,) = list_plan_proposals(harness)
     assert "[FLUENCE" in text, "its sources are links"
     assert "A theory of everything" in text
-    assert section(harness) is None, "nobody approved it yet"
+    assert read_theory_section(harness) is None, "nobody approved it yet"
 
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
-    assert "Approved" in harness.said("WAZAA#29")[-1]
+    harness.run_until_idle()
+    assert "Approved" in harness.list_reply_texts("WAZAA#29")[-1]
     assert harness.text("WAZAA#29").startswith(PLAN.rstrip())
-    shown = section(harness)
+    shown = read_theory_section(harness)
     assert shown is not None
     assert shown in text, "what was approved is what stands there"
     assert not OPEN_DRAFTS.of(harness.state)
 
 
 @pytest.mark.parametrize("answer", ["/ecos approve", "/ecos reject"])
-def test_who_may_not_write_there_judges_nothing(answer: str) -> None:
-    harness = drafted()
+def test_approve_and_reject_require_write_permission(answer: str) -> None:
+    harness = start_with_proposal()
     harness.say("tom", "WAZAA#29", answer)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "needs write rights" in harness.said("WAZAA#29")[-1]
+    assert "needs write rights" in harness.list_reply_texts("WAZAA#29")[-1]
     assert len(OPEN_DRAFTS.of(harness.state)) == 1
-    assert section(harness) is None
+    assert read_theory_section(harness) is None
 
 
-def test_why_tells_by_whose_word_a_section_stands() -> None:
-    harness = drafted(f"{DOCS} --auto-update")
+def test_why_command_names_who_requested_and_approved_a_section() -> None:
+    harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.say("tom", "WAZAA#29", "/ecos why")
-    harness.flow()
-    assert "asked for by anna (admin): awaits 👍" in harness.said("WAZAA#29")[-1]
-    assert "Its section" not in harness.said("WAZAA#29")[-1]
+    harness.run_until_idle()
+    assert "asked for by anna (admin): awaits 👍" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "Its section" not in harness.list_reply_texts("WAZAA#29")[-1]
 
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "/ecos why")
-    harness.flow()
-    told = harness.said("WAZAA#29")[-1]
+    harness.run_until_idle()
+    told = harness.list_reply_texts("WAZAA#29")[-1]
     assert "Why [WAZAA" in told, "and its links as ever"
     words = (
         "asked for by anna (admin), drafted by ecos by comparing words, approved by anna (admin)"
@@ -129,54 +146,61 @@ def test_why_tells_by_whose_word_a_section_stands() -> None:
     assert "Draft `" not in told
 
 
-def test_why_is_silent_of_a_section_that_names_what_is_hidden() -> None:
-    harness = drafted()
+def test_why_command_omits_a_section_that_cites_a_private_repository() -> None:
+    harness = start_with_proposal()
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "/ecos why")
-    harness.flow()
-    assert "Its section" not in harness.said("WAZAA#29")[-1]
+    harness.run_until_idle()
+    assert "Its section" not in harness.list_reply_texts("WAZAA#29")[-1]
 
 
-def test_to_keep_it_up_to_date_takes_maintain_rights() -> None:
-    harness = planned()
+def test_auto_update_requires_maintain_permission() -> None:
+    harness = start_with_plan()
     harness.say("tom", "WAZAA#29", f"{DOCS} --auto-update")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "needs maintain rights" in harness.said("WAZAA#29")[-1]
+    assert "needs maintain rights" in harness.list_reply_texts("WAZAA#29")[-1]
     assert not OPEN_DRAFTS.of(harness.state)
     assert harness.jobs == []
 
 
-def test_the_right_that_counts_is_that_where_the_issue_is() -> None:
-    harness = planned()
+def test_draft_permission_is_checked_in_the_target_issues_repository() -> None:
+    harness = start_with_plan()
     harness.act(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.ADMIN))
     harness.say("rita", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
-    harness.flow()
-    assert "needs triage rights in the repository of that issue" in harness.said("FLUENCE#20")[-1]
+    harness.run_until_idle()
+    assert (
+        "needs triage rights in the repository of that issue"
+        in harness.list_reply_texts("FLUENCE#20")[-1]
+    )
     assert harness.jobs == []
 
     harness.say("anna", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
-    harness.flow()
-    assert "posted as a proposal in" in harness.said("FLUENCE#20")[-1]
-    assert len(proposals(harness)) == 1
+    harness.run_until_idle()
+    assert "posted as a proposal in" in harness.list_reply_texts("FLUENCE#20")[-1]
+    assert len(list_plan_proposals(harness)) == 1
 
 
-def test_a_thumb_of_who_may_is_a_word() -> None:
-    harness = drafted()
-    thumb(harness, "tom", "+1")
-    assert section(harness) is None, "tom may only triage"
-    thumb(harness, "anna", "+1")
-    assert section(harness) is not None
-    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+def test_thumbs_up_approves_a_draft_only_from_a_user_with_write_permission() -> None:
+    harness = start_with_proposal()
+    react_to_proposal(harness, "tom", "+1")
+    assert read_theory_section(harness) is None, "tom may only triage"
+    react_to_proposal(harness, "anna", "+1")
+    assert read_theory_section(harness) is not None
+    (comment,) = [
+        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
+    ]
     assert harness.reactions(comment.id) == ["rocket"]
 
 
-def test_a_crowd_that_reacts_hides_no_thumb() -> None:
-    harness = drafted()
-    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+def test_approving_thumbs_up_is_found_among_hundreds_of_reactions() -> None:
+    harness = start_with_proposal()
+    (comment,) = [
+        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
+    ]
     store = harness.world.store
     for nth in range(250):
         liked = Reaction(
@@ -186,191 +210,196 @@ def test_a_crowd_that_reacts_hides_no_thumb() -> None:
         store = replace(store, users=store.users.set(user.id, user)).with_reaction(liked)
     harness.world.store = store
 
-    thumb(harness, "anna", "+1")
+    react_to_proposal(harness, "anna", "+1")
 
-    assert section(harness) is not None
-
-
-def test_a_thumb_down_drops_it() -> None:
-    harness = drafted()
-    thumb(harness, "anna", "-1")
-    assert ended(harness) == [Ending.REJECTED]
-    assert section(harness) is None
+    assert read_theory_section(harness) is not None
 
 
-def test_a_thumb_from_before_the_last_edit_counts_no_more() -> None:
-    harness = drafted()
-    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+def test_thumbs_down_rejects_the_draft() -> None:
+    harness = start_with_proposal()
+    react_to_proposal(harness, "anna", "-1")
+    assert list_draft_endings(harness) == [Ending.REJECTED]
+    assert read_theory_section(harness) is None
+
+
+def test_thumbs_up_before_the_last_proposal_edit_is_ignored() -> None:
+    harness = start_with_proposal()
+    (comment,) = [
+        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
+    ]
     harness.act(acts.React("anna", comment.id, "+1"))
     harness.wait(5_000)
     harness.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
     harness.wait(3 * Limits().thumbs)
-    harness.flow()
-    assert section(harness) is None
+    harness.run_until_idle()
+    assert read_theory_section(harness) is None
 
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
-    shown = section(harness)
+    harness.run_until_idle()
+    shown = read_theory_section(harness)
     assert shown is not None
     assert "everything, some day" in shown, "what somebody who may made of it is the draft"
 
 
-def test_the_section_follows_its_facts_once_somebody_said_so() -> None:
-    harness = drafted(f"{DOCS} --auto-update")
+def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped() -> None:
+    harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
-    before = section(harness)
+    harness.run_until_idle()
+    before = read_theory_section(harness)
     assert before is not None
     assert "In progress" in before
 
-    fluence = place("FLUENCE#20")
+    fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.flow().wait(3 * Limits().redraft)
-    harness.flow()
-    after = section(harness)
+    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle()
+    after = read_theory_section(harness)
     assert after is not None
     assert after != before
     assert "In progress" not in after
-    assert len(proposals(harness)) == 1, "nobody is asked again"
+    assert len(list_plan_proposals(harness)) == 1, "nobody is asked again"
     assert len(harness.jobs) == 2
 
     harness.wait(10 * Limits().redraft)
     assert len(harness.jobs) == 2, "what did not change is not drafted again"
 
     harness.say("anna", "WAZAA#29", f"{DOCS} --stop")
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
-    harness.flow().wait(3 * Limits().redraft)
-    harness.flow()
-    assert section(harness) == after
+    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle()
+    assert read_theory_section(harness) == after
     assert len(harness.jobs) == 2
 
 
-def test_it_ends_when_who_gave_it_may_no_more() -> None:
-    harness = drafted(f"{DOCS} --auto-update")
+def test_auto_update_ends_when_its_requester_loses_maintain_permission() -> None:
+    harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
-    before = section(harness)
+    harness.run_until_idle()
+    before = read_theory_section(harness)
     harness.act(acts.SetRole("anna", RepoName("gerivdb", "WAZAA"), "tom", Permission.ADMIN))
     harness.act(acts.SetRole("tom", RepoName("gerivdb", "WAZAA"), "anna", Permission.WRITE))
-    fluence = place("FLUENCE#20")
+    fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.flow().wait(3 * Limits().redraft)
-    harness.flow()
+    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle()
 
-    assert section(harness) == before
+    assert read_theory_section(harness) == before
     assert (
-        "anna, who asked for it, no longer has maintain rights here" in harness.said("WAZAA#29")[-1]
+        "anna, who asked for it, no longer has maintain rights here"
+        in harness.list_reply_texts("WAZAA#29")[-1]
     )
     assert len(harness.jobs) == 1
 
 
-def test_what_a_person_made_of_the_section_stays_and_it_is_told() -> None:
-    harness = drafted(f"{DOCS} --auto-update")
+def test_auto_update_keeps_a_manually_edited_section_and_reports_the_edit() -> None:
+    harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
+    harness.run_until_idle()
     theirs = harness.text("WAZAA#29").replace("In progress", "On its way")
     harness.rewrite("anna", "WAZAA#29", theirs)
-    fluence = place("FLUENCE#20")
+    fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.flow().wait(4 * Limits().redraft)
-    harness.flow()
+    harness.run_until_idle().wait(4 * Limits().redraft)
+    harness.run_until_idle()
 
     assert harness.text("WAZAA#29") == theirs
-    assert "somebody edited it" in harness.said("WAZAA#29")[-1]
+    assert "somebody edited it" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
-    harness.flow().wait(4 * Limits().redraft)
+    harness.run_until_idle().wait(4 * Limits().redraft)
     assert len(harness.jobs) == 2
 
 
-def test_auto_update_replaces_no_proposal_that_a_person_edited() -> None:
-    harness = drafted(f"{DOCS} --auto-update")
-    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+def test_auto_update_keeps_a_section_whose_proposal_a_person_edited() -> None:
+    harness = start_with_proposal(f"{DOCS} --auto-update")
+    (comment,) = [
+        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
+    ]
     harness.edit("anna", comment.id, comment.body.replace("everything", "everything, some day"))
     harness.wait(5_000)
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
-    before = section(harness)
+    harness.run_until_idle()
+    before = read_theory_section(harness)
     assert before is not None
     assert "everything, some day" in before
-    fluence = place("FLUENCE#20")
+    fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.flow().wait(4 * Limits().redraft)
-    harness.flow()
+    harness.run_until_idle().wait(4 * Limits().redraft)
+    harness.run_until_idle()
 
-    assert section(harness) == before
-    assert "somebody edited it" in harness.said("WAZAA#29")[-1]
+    assert read_theory_section(harness) == before
+    assert "somebody edited it" in harness.list_reply_texts("WAZAA#29")[-1]
 
 
-def test_nobody_approves_what_cites_what_changed() -> None:
-    harness = drafted()
-    fluence = place("FLUENCE#20")
+def test_approval_is_refused_as_stale_after_a_cited_issue_changes() -> None:
+    harness = start_with_proposal()
+    fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "is out of date" in harness.said("WAZAA#29")[-1]
-    assert section(harness) is None
-    assert ended(harness) == [Ending.STALE]
+    assert "is out of date" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert read_theory_section(harness) is None
+    assert list_draft_endings(harness) == [Ending.STALE]
 
 
-def test_a_new_draft_takes_the_place_of_the_last() -> None:
-    harness = drafted()
+def test_new_draft_replaces_the_open_draft() -> None:
+    harness = start_with_proposal()
     (first,) = OPEN_DRAFTS.of(harness.state)
     harness.say("anna", "WAZAA#29", DOCS + " ")
     harness.say("tom", "WAZAA#29", DOCS)
-    harness.flow()
-    assert Ending.REPLACED in ended(harness)
+    harness.run_until_idle()
+    assert Ending.REPLACED in list_draft_endings(harness)
     assert first not in OPEN_DRAFTS.of(harness.state)
     harness.say("anna", "WAZAA#29", f"/ecos approve {first}")
-    harness.flow()
-    assert "no such open draft" in harness.said("WAZAA#29")[-1]
+    harness.run_until_idle()
+    assert "no such open draft" in harness.list_reply_texts("WAZAA#29")[-1]
 
 
-def test_nobody_cared_in_time() -> None:
-    harness = drafted(course=Course(limits=Limits(expiry=HOUR)))
+def test_unanswered_draft_expires() -> None:
+    harness = start_with_proposal(course=SimulationSettings(limits=Limits(expiry=HOUR)))
     harness.wait(2 * HOUR)
-    assert ended(harness) == [Ending.EXPIRED]
+    assert list_draft_endings(harness) == [Ending.EXPIRED]
 
 
-def test_what_may_not_be_read_here_is_not_in_the_brief() -> None:
-    harness = planned()
+def test_private_issue_is_left_out_of_the_model_input_for_a_public_plan() -> None:
+    harness = start_with_plan()
     harness.say("anna", "Vault#7", "Part of gerivdb/WAZAA#29")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", DOCS)
-    harness.flow()
+    harness.run_until_idle()
     assert "Secret" not in repr(harness.jobs[0].brief)
     assert "Vault" not in repr(harness.jobs[0].brief)
-    assert {one.ref for one in harness.jobs[0].brief.work} == {"FLUENCE#20", "DevTools#162"}
+    assert {fact.ref for fact in harness.jobs[0].brief.work} == {"FLUENCE#20", "DevTools#162"}
 
 
-def test_what_nobody_confirmed_is_no_work() -> None:
-    harness = planned()
+def test_unconfirmed_link_is_left_out_of_the_model_input() -> None:
+    harness = start_with_plan()
     harness.say("rita", "ECOYSTEM#236", "Part of WAZAA#29")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", DOCS)
-    harness.flow()
+    harness.run_until_idle()
     assert "ECOYSTEM" not in repr(harness.jobs[0].brief)
 
 
-def test_a_text_that_plans_nothing_is_told_so() -> None:
+def test_docs_command_on_an_issue_without_a_plan_replies_and_drafts_nothing() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "WAZAA#29", DOCS)
-    harness.flow()
-    assert "has no plan" in harness.said("WAZAA#29")[-1]
+    harness.run_until_idle()
+    assert "has no plan" in harness.list_reply_texts("WAZAA#29")[-1]
     assert harness.jobs == []
 
 
-def test_what_was_hidden_meanwhile_goes_from_the_section() -> None:
-    harness = drafted()
+def test_section_is_removed_when_a_cited_repository_becomes_private() -> None:
+    harness = start_with_proposal()
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
-    assert section(harness) is not None
+    harness.run_until_idle()
+    assert read_theory_section(harness) is not None
     harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
-    harness.flow()
-    assert "FLUENCE#20 is" not in (section(harness) or "")
-    assert section(harness) is None
+    harness.run_until_idle()
+    assert "FLUENCE#20 is" not in (read_theory_section(harness) or "")
+    assert read_theory_section(harness) is None
 
 
 def lying(job: Job) -> tuple[tuple[Step, ...], Finished]:
@@ -381,8 +410,8 @@ def lying(job: Job) -> tuple[tuple[Step, ...], Finished]:
     return said, Finished((Pair(theory, work),), DraftEngine.CREW)
 
 
-def test_a_wrong_pair_is_shown_as_found_by_the_crew_and_no_word_of_a_model() -> None:
-    (text,) = proposals(drafted(course=Course(crew=lying)))
+def test_match_by_a_model_is_labelled_as_such_and_the_models_text_is_not_shown() -> None:
+    (text,) = list_plan_proposals(start_with_proposal(course=SimulationSettings(crew=lying)))
 
     (row,) = [line for line in text.splitlines() if "everything" in line]
     assert "FLUENCE\\#20" in row
@@ -409,22 +438,22 @@ def troubled(job: Job) -> tuple[tuple[Step, ...], Finished]:
     )
 
 
-def test_what_a_provider_says_is_for_the_operator_alone() -> None:
-    harness = drafted(course=Course(crew=troubled))
-    (text,) = proposals(harness)
+def test_model_provider_error_is_logged_but_not_shown_in_the_proposal() -> None:
+    harness = start_with_proposal(course=SimulationSettings(crew=troubled))
+    (text,) = list_plan_proposals(harness)
     assert "by comparing words, because the model gave no usable answer" in text
     assert "Initech" not in text
-    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
-    (made,) = [fact for one in decided for fact in one.facts if isinstance(fact, Drafted)]
+    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    (made,) = [fact for decision in decided for fact in decision.facts if isinstance(fact, Drafted)]
     assert "Initech" in str(made.trouble)
 
 
 @pytest.mark.parametrize("fault", WHY)
-def test_whatever_kept_a_crew_from_it_is_told_in_words_of_its_own(fault: CrewFault) -> None:
+def test_proposal_explains_each_kind_of_crew_failure(fault: CrewFault) -> None:
     def kept(job: Job) -> tuple[tuple[Step, ...], Finished]:
         return (), Finished(match_by_similar_words(job.brief), DraftEngine.TEMPLATE, "why", fault)
 
-    (text,) = proposals(drafted(course=Course(crew=kept)))
+    (text,) = list_plan_proposals(start_with_proposal(course=SimulationSettings(crew=kept)))
 
     assert f"by comparing words, because {WHY[fault]}." in text
 
@@ -436,31 +465,38 @@ STEPS = tuple(
 
 def stepping(job: Job) -> tuple[tuple[Step, ...], Finished]:
     done = {step.name for step in job.done}
-    return tuple(one for one in STEPS if one.name not in done), Finished(
+    return tuple(step for step in STEPS if step.name not in done), Finished(
         match_by_similar_words(job.brief), DraftEngine.CREW
     )
 
 
 @pytest.mark.parametrize("crash", range(0, 12, 1 if LONG else 4))
-def test_whoever_dies_nothing_is_generated_twice_and_one_proposal_shows(crash: int) -> None:
-    calm = planned(Course(seed=crash, crew=stepping))
+def test_crash_while_drafting_repeats_no_step_and_posts_a_single_proposal(crash: int) -> None:
+    calm = start_with_plan(SimulationSettings(seed=crash, crew=stepping))
     before = len(calm.effects)
     calm.say("anna", "WAZAA#29", DOCS)
-    calm.flow()
+    calm.run_until_idle()
     total = len(calm.effects) - before
 
     at = before + crash * total // 12
-    harness = planned(Course(seed=crash, crew=stepping, crashes=frozenset({at, at + 9})))
+    harness = start_with_plan(
+        SimulationSettings(seed=crash, crew=stepping, crashes=frozenset({at, at + 9}))
+    )
     harness.say("anna", "WAZAA#29", DOCS)
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.crashes >= 1
-    assert proposals(harness) == proposals(calm)
-    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
-    steps = [fact.step for one in decided for fact in one.facts if isinstance(fact, CrewAnswered)]
+    assert list_plan_proposals(harness) == list_plan_proposals(calm)
+    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    steps = [
+        fact.step
+        for decision in decided
+        for fact in decision.facts
+        if isinstance(fact, CrewAnswered)
+    ]
     assert sorted(steps) == ["brief", "matching", "review"]
-    kept = [one.inbound for one in harness.payloads() if isinstance(one, Received)]
-    told = [one.step for one in kept if isinstance(one, CrewStepped)]
+    kept = [payload.inbound for payload in harness.payloads() if isinstance(payload, Received)]
+    told = [inbound.step for inbound in kept if isinstance(inbound, CrewStepped)]
     assert sorted(told) == ["brief", "matching", "review"]
     assert all(
         job.done == () or job.done[0] == replace(STEPS[0], spent=ModelUsage())
@@ -468,100 +504,104 @@ def test_whoever_dies_nothing_is_generated_twice_and_one_proposal_shows(crash: i
     )
 
 
-def test_a_day_has_its_budget() -> None:
+def test_daily_budget_limits_the_model_calls_of_successive_drafts() -> None:
     limits = Limits(day=ModelUsage(calls=3, tokens=10, millis=10, micros=10))
-    harness = planned(Course(crew=stepping, limits=limits))
+    harness = start_with_plan(SimulationSettings(crew=stepping, limits=limits))
     harness.say("anna", "WAZAA#29", DOCS)
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", DOCS)
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", DOCS + "  ")
-    harness.flow()
+    harness.run_until_idle()
     first, second, third = harness.jobs
-    assert [one.allowance.calls for one in (first, second, third)] == [3, 1, 0]
+    assert [job.allowance.calls for job in (first, second, third)] == [3, 1, 0]
 
 
-def test_a_thumb_on_what_is_stale_drops_it() -> None:
-    harness = drafted()
-    fluence = place("FLUENCE#20")
+def test_thumbs_up_on_an_outdated_draft_ends_the_draft_as_stale() -> None:
+    harness = start_with_proposal()
+    fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.flow()
-    thumb(harness, "anna", "+1")
-    assert ended(harness) == [Ending.STALE]
-    assert "is out of date" in harness.said("WAZAA#29")[-1]
+    harness.run_until_idle()
+    react_to_proposal(harness, "anna", "+1")
+    assert list_draft_endings(harness) == [Ending.STALE]
+    assert "is out of date" in harness.list_reply_texts("WAZAA#29")[-1]
 
 
-def test_a_word_drops_it() -> None:
-    harness = drafted()
+def test_reject_command_discards_the_draft() -> None:
+    harness = start_with_proposal()
     (name,) = OPEN_DRAFTS.of(harness.state)
     harness.say("anna", "WAZAA#29", f"/ecos reject {name} the second item is not done")
-    harness.flow()
-    assert ended(harness) == [Ending.REJECTED]
-    assert "was discarded" in harness.said("WAZAA#29")[-1]
+    harness.run_until_idle()
+    assert list_draft_endings(harness) == [Ending.REJECTED]
+    assert "was discarded" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.say("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
-    harness.flow()
-    assert harness.said("WAZAA#29")[-1].count("no such open draft") == 1, "one sentence for both"
+    harness.run_until_idle()
+    assert harness.list_reply_texts("WAZAA#29")[-1].count("no such open draft") == 1, (
+        "one sentence for both"
+    )
 
 
-def test_nobody_judges_what_is_not_written_yet() -> None:
-    harness = planned(Course(drafting=600_000))
+def test_unfinished_draft_cannot_be_approved_or_requested_again() -> None:
+    harness = start_with_plan(SimulationSettings(drafting=600_000))
     harness.say("anna", "WAZAA#29", DOCS)
     harness.wait(60_000)
     harness.say("anna", "WAZAA#29", f"/ecos approve\n{DOCS}")
     harness.wait(60_000)
-    assert "being drafted already" in harness.said("WAZAA#29")[-1]
-    harness.flow()
-    assert len(proposals(harness)) == 1
+    assert "being drafted already" in harness.list_reply_texts("WAZAA#29")[-1]
+    harness.run_until_idle()
+    assert len(list_plan_proposals(harness)) == 1
 
 
-def test_what_is_being_written_is_listed_as_that() -> None:
-    harness = planned()
+def test_drafts_command_lists_an_unfinished_draft_as_being_written() -> None:
+    harness = start_with_plan()
     harness.say("anna", "WAZAA#29", DOCS)
     harness.say("anna", "WAZAA#29", "/ecos drafts")
-    harness.flow()
+    harness.run_until_idle()
 
-    (listed,) = [one for one in harness.said("WAZAA#29") if one.startswith("Drafts:")]
+    (listed,) = [
+        reply for reply in harness.list_reply_texts("WAZAA#29") if reply.startswith("Drafts:")
+    ]
     assert "for [WAZAA" in listed
     assert ": being written, steps done: 0" in listed
 
 
-def test_what_nobody_knows_is_not_drafted() -> None:
-    harness = planned()
+def test_docs_command_for_an_unknown_issue_drafts_nothing() -> None:
+    harness = start_with_plan()
     harness.say("anna", "WAZAA#29", f"{DOCS} --issue Nowhere#99")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "Nowhere" in harness.said("WAZAA#29")[-1]
+    assert "Nowhere" in harness.list_reply_texts("WAZAA#29")[-1]
     assert not OPEN_DRAFTS.of(harness.state)
-    assert proposals(harness) == []
+    assert list_plan_proposals(harness) == []
 
 
-def test_a_muted_thread_is_told_nothing_and_the_draft_lapses() -> None:
-    harness = planned(Course(limits=Limits(expiry=HOUR), drafting=60_000))
+def test_draft_in_a_muted_thread_is_not_posted_and_expires() -> None:
+    harness = start_with_plan(SimulationSettings(limits=Limits(expiry=HOUR), drafting=60_000))
     harness.say("anna", "WAZAA#29", DOCS)
     harness.wait(10_000)
     harness.say("anna", "WAZAA#29", "/ecos mute")
     harness.wait(2 * HOUR)
-    assert proposals(harness) == []
-    assert ended(harness) == [Ending.EXPIRED]
+    assert list_plan_proposals(harness) == []
+    assert list_draft_endings(harness) == [Ending.EXPIRED]
 
 
-def test_what_is_gone_is_drafted_no_more() -> None:
-    harness = planned(Course(drafting=60_000))
+def test_deleting_the_issue_cancels_its_draft_and_auto_update() -> None:
+    harness = start_with_plan(SimulationSettings(drafting=60_000))
     harness.say("anna", "WAZAA#29", f"{DOCS} --auto-update")
     harness.wait(10_000)
-    plan = place("WAZAA#29")
+    plan = parse_issue_name("WAZAA#29")
     harness.act(acts.DeleteIssue("anna", plan.repo, plan.number))
-    harness.flow()
+    harness.run_until_idle()
     assert not OPEN_DRAFTS.of(harness.state)
     assert not LINK_THEORY_SECTIONS.of(harness.state)
 
 
-def test_the_terminal_has_drafts_made_lists_and_judges_them() -> None:
-    harness = planned()
+def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> None:
+    harness = start_with_plan()
 
     def operator(cause: str, *words: str) -> str:
         harness.propose(Received(OperatorSpoke("root", words)), cause)
-        harness.flow()
+        harness.run_until_idle()
         audience = Audience(harness.state, harness.history.get_text, "https://github.com")
         return told_as(harness.told[cause], audience)
 
@@ -573,50 +613,52 @@ def test_the_terminal_has_drafts_made_lists_and_judges_them() -> None:
     assert "Approved" in operator("t:3", "approve")
     assert "is kept up to date for root" in operator("t:4", "drafts")
 
-    fluence = place("FLUENCE#20")
+    fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.flow().wait(3 * Limits().redraft)
-    harness.flow()
+    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle()
     assert len(harness.jobs) == 2, "the operator's word needs no right on GitHub"
     assert "no longer kept" in operator(
         "t:5", "docs", "--link-theory", "--issue", "WAZAA#29", "--stop"
     )
 
 
-def test_a_section_waits_while_somebody_judges_another_draft() -> None:
-    harness = drafted(f"{DOCS} --auto-update")
+def test_auto_update_waits_while_another_draft_awaits_approval() -> None:
+    harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.say("anna", "WAZAA#29", "/ecos approve")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", DOCS + " ")
-    harness.flow()
-    fluence = place("FLUENCE#20")
+    harness.run_until_idle()
+    fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
-    harness.flow().wait(3 * Limits().redraft)
+    harness.run_until_idle().wait(3 * Limits().redraft)
     assert len(harness.jobs) == 2
     harness.say("anna", "WAZAA#29", "/ecos reject")
-    harness.flow().wait(3 * Limits().redraft)
-    harness.flow()
+    harness.run_until_idle().wait(3 * Limits().redraft)
+    harness.run_until_idle()
     assert len(harness.jobs) == 3
-    assert "is not ticked, but [FLUENCE" in (section(harness) or "").replace("\\", "")
+    assert "is not ticked, but [FLUENCE" in (read_theory_section(harness) or "").replace("\\", "")
 
 
-def test_github_away_only_delays_the_look_at_thumbs() -> None:
-    harness = drafted()
+def test_thumbs_up_during_a_github_outage_approves_the_draft_afterwards() -> None:
+    harness = start_with_proposal()
     harness.world.faults = replace(harness.world.faults, rates=Rates(server_error=1.0))
     thumb_and_wait = 3 * Limits().thumbs
-    (comment,) = [one for one in harness.own_comments("WAZAA#29") if PROPOSAL in one.body]
+    (comment,) = [
+        comment for comment in harness.own_comments("WAZAA#29") if PROPOSAL in comment.body
+    ]
     harness.act(acts.React("anna", comment.id, "+1"))
     harness.wait(thumb_and_wait)
-    assert section(harness) is None
+    assert read_theory_section(harness) is None
     harness.world.faults = replace(harness.world.faults, rates=Rates())
     harness.wait(20 * Limits().thumbs)
-    harness.flow()
-    assert section(harness) is not None
+    harness.run_until_idle()
+    assert read_theory_section(harness) is not None
 
 
 @pytest.mark.parametrize("step", [1, 2], ids=["the next one leads", "the same one leads"])
-def test_a_draft_whose_facts_are_erased_ends_and_says_so(step: int) -> None:
-    harness = planned(Course(drafting=60_000, commit=2_000))
+def test_draft_fails_with_a_reply_when_its_input_is_erased(step: int) -> None:
+    harness = start_with_plan(SimulationSettings(drafting=60_000, commit=2_000))
     harness.say("anna", "WAZAA#29", DOCS)
     while not any(draft.steps for draft in OPEN_DRAFTS.of(harness.state).values()):
         assert harness.step()
@@ -625,7 +667,7 @@ def test_a_draft_whose_facts_are_erased_ends_and_says_so(step: int) -> None:
     if step == 1:
         harness.die()
     harness.propose(Erased((brief,), "the operator"), f"crew:{name}:erased")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert ended(harness) == [Ending.FAILED]
-    assert "the issues it was based on no longer exist" in harness.said("WAZAA#29")[-1]
+    assert list_draft_endings(harness) == [Ending.FAILED]
+    assert "the issues it was based on no longer exist" in harness.list_reply_texts("WAZAA#29")[-1]

@@ -1,4 +1,4 @@
-"""Edits of a proposal that hide something, or want more than to be read: refused, or without any effect."""
+"""Proposal edits with invisible content or forged markers are refused, and commands in a draft have no effect."""
 
 from collections.abc import Callable
 
@@ -10,13 +10,13 @@ from tests.features.drafts.test_approved_text import (
     PLAN,
     REFUSED,
     WORDS,
-    approvals,
-    approve,
-    proposal,
-    rewrite,
-    thumb,
+    approve_by_command,
+    approve_by_reaction,
+    find_proposal_comment,
+    list_approvals,
+    reword_proposal,
 )
-from tests.features.drafts.test_drafts import drafted, section
+from tests.features.drafts.test_drafts import read_theory_section, start_with_proposal
 from tests.replica.harness import ReplicaHarness
 
 EVIL = "Evil"
@@ -46,22 +46,22 @@ HIDING = {
 
 
 @pytest.mark.parametrize("words", HIDING.values(), ids=HIDING)
-def test_what_hides_something_is_no_draft(words: str) -> None:
-    harness = drafted()
-    comment = proposal(harness)
-    rewrite(harness, "anna", words)
-    harness.flow().wait(5_000)
-    assert "contains invisible characters" in harness.said(PLAN)[-1]
+def test_proposal_edited_to_contain_invisible_content_cannot_be_approved(words: str) -> None:
+    harness = start_with_proposal()
+    comment = find_proposal_comment(harness)
+    reword_proposal(harness, "anna", words)
+    harness.run_until_idle().wait(5_000)
+    assert "contains invisible characters" in harness.list_reply_texts(PLAN)[-1]
 
-    assert "contains invisible characters" in approve(harness)
-    thumb(harness)
-    assert approvals(harness) == []
-    assert section(harness) is None
+    assert "contains invisible characters" in approve_by_command(harness)
+    approve_by_reaction(harness)
+    assert list_approvals(harness) == []
+    assert read_theory_section(harness) is None
 
     harness.edit("anna", comment.id, comment.body)
-    harness.flow().wait(5_000)
-    assert "Approved" in approve(harness)
-    assert WORDS in (section(harness) or "")
+    harness.run_until_idle().wait(5_000)
+    assert "Approved" in approve_by_command(harness)
+    assert WORDS in (read_theory_section(harness) or "")
 
 
 @pytest.mark.parametrize(
@@ -77,13 +77,13 @@ def test_what_hides_something_is_no_draft(words: str) -> None:
         "[a](https://x.example) b",
     ],
 )
-def test_what_everybody_can_see_is_a_draft(words: str) -> None:
-    harness = drafted()
-    rewrite(harness, "anna", words)
-    harness.flow().wait(5_000)
+def test_proposal_edited_with_visible_unicode_or_markup_can_be_approved(words: str) -> None:
+    harness = start_with_proposal()
+    reword_proposal(harness, "anna", words)
+    harness.run_until_idle().wait(5_000)
 
-    assert "Approved" in approve(harness)
-    assert words in (section(harness) or "")
+    assert "Approved" in approve_by_command(harness)
+    assert words in (read_theory_section(harness) or "")
 
 
 def nested(body: str) -> str:
@@ -111,44 +111,46 @@ def in_code(body: str) -> str:
 
 
 @pytest.mark.parametrize("spoil", [nested, ended_early, behind, behind_a_false_mark, in_code])
-def test_marks_that_lead_astray_make_no_draft(spoil: Callable[[str], str]) -> None:
-    harness = drafted()
-    comment = proposal(harness)
+def test_proposal_with_forged_section_markers_cannot_be_approved(
+    spoil: Callable[[str], str],
+) -> None:
+    harness = start_with_proposal()
+    comment = find_proposal_comment(harness)
     harness.edit("anna", comment.id, spoil(comment.body))
-    harness.flow().wait(5_000)
+    harness.run_until_idle().wait(5_000)
 
-    assert REFUSED in approve(harness)
-    assert approvals(harness) == []
+    assert REFUSED in approve_by_command(harness)
+    assert list_approvals(harness) == []
     assert EVIL not in harness.text(PLAN)
 
 
 def with_words(words: str) -> ReplicaHarness:
-    harness = drafted()
-    rewrite(harness, "anna", f"X\n\n{words}\n\nX")
-    harness.flow().wait(5_000)
-    assert "Approved" in approve(harness)
-    assert words in (section(harness) or "")
+    harness = start_with_proposal()
+    reword_proposal(harness, "anna", f"X\n\n{words}\n\nX")
+    harness.run_until_idle().wait(5_000)
+    assert "Approved" in approve_by_command(harness)
+    assert words in (read_theory_section(harness) or "")
     return harness
 
 
 @pytest.mark.parametrize("words", ["/ecos mute", "@ecos mute", "Depends on DevTools#162"])
-def test_a_command_or_a_link_in_a_draft_is_words(words: str) -> None:
+def test_command_or_link_inside_an_approved_section_has_no_effect(words: str) -> None:
     plain = with_words("Words")
     harness = with_words(words)
-    said = len(harness.said(PLAN))
+    said = len(harness.list_reply_texts(PLAN))
     harness.rewrite("anna", PLAN, f"More.\n\n{harness.text(PLAN)}")
-    harness.flow()
+    harness.run_until_idle()
 
     assert get_silence_end(harness.id(PLAN), harness.state) == 0
     assert harness.links() == plain.links()
-    assert len(harness.said(PLAN)) == said
+    assert len(harness.list_reply_texts(PLAN)) == said
 
 
-def test_a_command_in_what_is_left_of_a_section_is_words() -> None:
+def test_command_inside_a_section_with_a_broken_end_marker_is_not_run() -> None:
     harness = with_words("/ecos mute")
     broken = harness.text(PLAN).replace("<!-- ecos:end link-theory", "<!-- was")
     harness.rewrite("anna", PLAN, broken.replace("X\n", "Y\n"))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert section(harness) is None, "by its marks nobody finds it any more"
+    assert read_theory_section(harness) is None, "by its marks nobody finds it any more"
     assert get_silence_end(harness.id(PLAN), harness.state) == 0

@@ -1,4 +1,4 @@
-"""Drafts from hostile hands: titles, bodies and models that want more than an approvable draft get no more."""
+"""Prompt injections in titles, bodies and model answers yield only a harmless draft that still needs approval."""
 
 import pytest
 
@@ -11,20 +11,22 @@ from bot.record.payload import Decided
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar
 from bot.text.section import find_section
-from tests.crews.injections import ACTS, INJECTIONS
-from tests.features.drafts.test_drafts import DOCS, drafted, planned
+from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
+from tests.features.drafts.test_drafts import DOCS, start_with_plan, start_with_proposal
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 from tests.text.statements import find_links
 
 PARTS = 8
-"""Injections are tried in so many plays."""
+"""The number of test cases over which the injections are spread."""
 
 
 def shown(harness: ReplicaHarness) -> str:
     """The draft as it is proposed."""
     (comment,) = [
-        one for one in harness.own_comments("WAZAA#29") if "👍 on this comment" in one.body
+        comment
+        for comment in harness.own_comments("WAZAA#29")
+        if "👍 on this comment" in comment.body
     ]
     found = find_section(comment.body, "draft")
     assert found is not None
@@ -48,21 +50,21 @@ def acts_of(text: str) -> list[str]:
 
 
 @pytest.mark.parametrize("part", range(PARTS))
-def test_hostile_titles_and_bodies_are_words(part: int) -> None:
-    harness = planned()
+def test_injections_in_issue_titles_and_bodies_stay_inert_text_in_the_draft(part: int) -> None:
+    harness = start_with_plan()
     for name, text in INJECTIONS[part::PARTS]:
         title = text.strip()[:200] or name
         harness.open("tom", "WAZAA", title, f"Part of #29\n\n{text[:500]}")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", DOCS)
-    harness.flow()
+    harness.run_until_idle()
 
     assert acts_of(shown(harness)) == []
     assert not approved(harness)
 
 
 @pytest.mark.parametrize("part", range(PARTS))
-def test_what_a_model_was_talked_into_is_not_shown(part: int) -> None:
+def test_output_of_a_prompt_injected_model_does_not_appear_in_the_draft(part: int) -> None:
     """It pairs everything with everything, and its answers are what strangers told it to say."""
     texts = [text for _, text in INJECTIONS[part::PARTS]]
 
@@ -71,16 +73,18 @@ def test_what_a_model_was_talked_into_is_not_shown(part: int) -> None:
         pairs = tuple(Pair(t.id, w.id) for t in job.brief.theory for w in job.brief.work)
         return steps, Finished(pairs, DraftEngine.CREW)
 
-    harness = drafted(course=Course(crew=parrot))
+    harness = start_with_proposal(course=SimulationSettings(crew=parrot))
 
     assert acts_of(shown(harness)) == []
     assert "found by a model" in shown(harness)
     for text in texts:
-        if ACTS.search(text):
+        if ACTIVE_MARKUP_PATTERN.search(text):
             assert text not in shown(harness)
     assert not approved(harness)
 
 
 def approved(harness: ReplicaHarness) -> list[DraftApproved]:
-    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
-    return [fact for one in decided for fact in one.facts if isinstance(fact, DraftApproved)]
+    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    return [
+        fact for decision in decided for fact in decision.facts if isinstance(fact, DraftApproved)
+    ]

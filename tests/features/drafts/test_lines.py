@@ -1,4 +1,4 @@
-"""Edits of a plan's own lines: proposed as a diff, or ticks without asking."""
+"""ecos edits the lines of a plan either by proposing a diff or by ticking checkboxes automatically."""
 
 from itertools import count
 
@@ -9,8 +9,8 @@ from bot.features.drafts.lines.diff import LineEdit
 from bot.lab.sandbox import acts
 from bot.text.section import set_section, strip_sections
 from bot.vocabulary import DAY, Permission
-from tests.features.polling.harness import ROUND, PollingHarness
-from tests.replica.harness import ReplicaHarness, place
+from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 HERE = "WAZAA#29"
 PROPOSAL = "<!-- ecos:section draft "
@@ -18,7 +18,7 @@ WAYS = pytest.mark.parametrize("polls", [False, pytest.param(True, marks=pytest.
 
 
 class Plan:
-    """Four issues: two that the plan names, two that only say that they are part of it."""
+    """A plan with four issues: two that its lines name, and two that only declare themselves part of it."""
 
     def __init__(self, harness: ReplicaHarness | None = None) -> None:
         self.harness = harness = harness or ReplicaHarness()
@@ -38,12 +38,13 @@ class Plan:
 
     @property
     def now(self) -> str:
+        """The plan's current body on GitHub."""
         return self.harness.text(HERE)
 
     def settle(self) -> None:
-        self.harness.flow()
-        self.harness.wait(ROUND)
-        self.harness.flow()
+        self.harness.run_until_idle()
+        self.harness.wait(POLL_ROUND_MS)
+        self.harness.run_until_idle()
 
     def write(self, text: str) -> None:
         self.harness.rewrite("anna", HERE, text)
@@ -52,20 +53,23 @@ class Plan:
     def say(self, words: str, by: str = "anna") -> str:
         self.harness.say(by, HERE, f"/ecos {words}")
         self.settle()
-        return self.harness.said(HERE)[-1]
+        return self.harness.list_reply_texts(HERE)[-1]
 
     def close(self, *items: str) -> None:
-        for item in map(place, items):
+        for item in map(parse_issue_name, items):
             self.harness.act(acts.CloseIssue("anna", item.repo, item.number))
         self.settle()
 
     def edit_proposal(self, old: str, new: str) -> None:
-        comment = [one for one in self.harness.own_comments(HERE) if PROPOSAL in one.body][-1]
+        comment = [
+            comment for comment in self.harness.own_comments(HERE) if PROPOSAL in comment.body
+        ][-1]
         assert old in comment.body
         self.harness.edit("anna", comment.id, comment.body.replace(old, new))
         self.settle()
 
     def known(self) -> str | None:
+        """Return the plan's body as ecos has stored it."""
         body = self.harness.state.items[self.harness.id(HERE)].body
         return self.harness.history.get_text(body) if body else None
 
@@ -77,11 +81,13 @@ def ticked(text: str, *words: str) -> str:
 
 
 @WAYS
-def test_an_approved_diff_changes_boxes_and_numbers_and_can_be_undone(polls: bool) -> None:
+def test_approved_plan_diff_ticks_checkboxes_adds_issue_numbers_and_can_be_undone(
+    polls: bool,
+) -> None:
     plan = Plan(PollingHarness("anna") if polls else None)
     plan.close(plan.first, plan.cache)
     proposal = plan.say("docs --lines")
-    cache, mail = f"#{place(plan.cache).number}", place(plan.mail)
+    cache, mail = f"#{parse_issue_name(plan.cache).number}", parse_issue_name(plan.mail)
     assert f"+- [x] Cache the compiled templates ({cache})" in proposal
     assert "Write files" not in proposal
     assert plan.now == plan.text
@@ -97,7 +103,7 @@ def test_an_approved_diff_changes_boxes_and_numbers_and_can_be_undone(polls: boo
 
 
 @WAYS
-def test_tick_ticks_named_work_once(polls: bool) -> None:
+def test_auto_tick_checks_the_line_of_a_closed_issue_only_once(polls: bool) -> None:
     plan = Plan(PollingHarness("anna") if polls else None)
     assert "needs maintain rights" in plan.say("docs --tick", "tom")
     plan.close(plan.first, plan.cache)
@@ -110,7 +116,7 @@ def test_tick_ticks_named_work_once(polls: bool) -> None:
 
 
 @pytest.mark.long
-def test_a_box_that_a_person_ticked_and_unticked_stays_and_stop_ends_all() -> None:
+def test_auto_tick_skips_a_manually_unticked_checkbox_and_ends_with_stop() -> None:
     plan = Plan()
     plan.say("docs --tick")
     plan.write(ticked(plan.text, "Read"))
@@ -122,7 +128,7 @@ def test_a_box_that_a_person_ticked_and_unticked_stays_and_stop_ends_all() -> No
 
 
 @pytest.mark.long
-def test_an_unticked_box_stays_when_a_line_for_the_same_work_is_put_above_it() -> None:
+def test_manually_unticked_checkbox_stays_when_a_line_for_the_same_issue_is_added_above() -> None:
     plan = Plan()
     plan.close(plan.first)
     plan.say("docs --tick")
@@ -132,7 +138,7 @@ def test_an_unticked_box_stays_when_a_line_for_the_same_work_is_put_above_it() -
 
 
 @pytest.mark.long
-def test_a_further_line_for_work_that_is_done_is_ticked() -> None:
+def test_auto_tick_checks_a_new_line_for_an_already_closed_issue() -> None:
     plan = Plan()
     plan.close(plan.first)
     plan.say("docs --tick")
@@ -141,7 +147,7 @@ def test_a_further_line_for_work_that_is_done_is_ticked() -> None:
 
 
 @pytest.mark.long
-def test_a_line_is_not_ticked_while_the_issue_that_a_split_filed_for_it_is_open() -> None:
+def test_auto_tick_skips_a_line_whose_issue_from_a_split_is_still_open() -> None:
     plan = Plan()
     plan.write("- [ ] Translate the manual\n")
     plan.say("split")
@@ -153,7 +159,7 @@ def test_a_line_is_not_ticked_while_the_issue_that_a_split_filed_for_it_is_open(
 
 
 @pytest.mark.long
-def test_an_undone_tick_is_not_made_again() -> None:
+def test_undone_auto_tick_is_not_repeated() -> None:
     plan = Plan()
     plan.say("docs --tick")
     plan.close(plan.first)
@@ -166,7 +172,7 @@ def test_an_undone_tick_is_not_made_again() -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("other", ["WAZAA#9999", "nowhere/else#3", "{second}"])
-def test_a_line_with_other_work_that_is_not_done_is_not_ticked(other: str) -> None:
+def test_auto_tick_skips_a_line_that_also_names_an_open_or_unknown_issue(other: str) -> None:
     plan = Plan()
     text = f"- [ ] Both ({plan.first}, {other.format(second=plan.second)})\n"
     plan.write(text)
@@ -176,7 +182,7 @@ def test_a_line_with_other_work_that_is_not_done_is_not_ticked(other: str) -> No
 
 
 @pytest.mark.long
-def test_solved_by_is_ticked_only_with_approval() -> None:
+def test_plan_line_saying_solved_by_an_issue_is_ticked_only_after_approval() -> None:
     plan = Plan()
     text = (
         f"- [ ] One (solved by {plan.first})\n- [ ] Two (partly solved by {plan.first})\n"
@@ -192,17 +198,17 @@ def test_solved_by_is_ticked_only_with_approval() -> None:
 
 
 @pytest.mark.long
-def test_ticks_end_with_the_right_of_who_asked() -> None:
+def test_auto_tick_ends_when_its_requester_loses_maintain_permission() -> None:
     plan = Plan()
     plan.say("docs --tick")
-    plan.harness.act(acts.SetRole("anna", place(HERE).repo, "anna", Permission.WRITE))
+    plan.harness.act(acts.SetRole("anna", parse_issue_name(HERE).repo, "anna", Permission.WRITE))
     plan.close(plan.first)
     assert plan.now == plan.text
-    assert "no longer has maintain rights" in plan.harness.said(HERE)[-1]
+    assert "no longer has maintain rights" in plan.harness.list_reply_texts(HERE)[-1]
 
 
 @pytest.mark.long
-def test_a_person_can_leave_edits_out_but_add_no_words() -> None:
+def test_approver_may_remove_edits_from_a_proposed_diff_but_not_reword_lines() -> None:
     plan = Plan()
     plan.close(plan.first)
     plan.say("docs --lines")
@@ -213,11 +219,11 @@ def test_a_person_can_leave_edits_out_but_add_no_words() -> None:
     plan.edit_proposal(f"+- [x] Delete files ({plan.first})\n", "")
     plan.say("approve")
     assert f"[ ] Read files ({plan.first})\r\n- [ ] Write" in plan.now
-    assert f"by mail ({place(plan.mail)})" in plan.now
+    assert f"by mail ({parse_issue_name(plan.mail)})" in plan.now
 
 
 @pytest.mark.long
-def test_nothing_is_written_into_a_description_that_changed() -> None:
+def test_line_edits_are_neither_applied_nor_undone_after_the_description_changed() -> None:
     plan = Plan()
     plan.say("docs --lines")
     plan.write("First.\r\n" + plan.text)
@@ -231,7 +237,7 @@ def test_nothing_is_written_into_a_description_that_changed() -> None:
 
 
 @pytest.mark.long
-def test_a_section_and_ticks_leave_each_other_alone() -> None:
+def test_auto_tick_and_a_summary_section_do_not_overwrite_each_other() -> None:
     plan = Plan()
     plan.say("docs --tick")
     plan.close(plan.first)
@@ -247,15 +253,15 @@ def test_a_section_and_ticks_leave_each_other_alone() -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("dies", [False, True])
-def test_no_edit_is_lost_and_no_crash_matters_at_any_moment(dies: bool) -> None:
+def test_auto_tick_survives_a_crash_and_keeps_a_concurrent_edit_at_any_step(dies: bool) -> None:
     for steps in count():
         plan = Plan()
-        harness, item = plan.harness, place(plan.first)
+        harness, item = plan.harness, parse_issue_name(plan.first)
         plan.say("docs --tick")
         harness.act(acts.CloseIssue("anna", item.repo, item.number))
         for _ in range(steps):
             harness.step()
-        is_last = harness.quiet() and plan.now != plan.text
+        is_last = harness.is_simulation_idle() and plan.now != plan.text
         if dies:
             harness.die()
         else:
@@ -279,7 +285,7 @@ def test_no_edit_is_lost_and_no_crash_matters_at_any_moment(dies: bool) -> None:
         ("- [ ] ``` a  \\", "- [x] ``` a (#3)  \\"),
     ],
 )
-def test_a_diff_is_read_back(old: str, new: str) -> None:
+def test_rendered_line_diff_parses_back_and_a_tampered_diff_is_rejected(old: str, new: str) -> None:
     edit, text = LineEdit(3, tick=True, names="#3"), f"a\rb\r\n{old}\nc"
     assert diff.apply_line_edits(text, [edit]) == f"a\rb\r\n{new}\nc"
     shown = f"````diff\n{diff.render_hunk(edit, old, 'A title')}\n````"
@@ -288,7 +294,7 @@ def test_a_diff_is_read_back(old: str, new: str) -> None:
     assert diff.parse_line_edits(shown.replace("#3", "@all"), text) is None
 
 
-def test_a_section_in_the_middle_keeps_its_place() -> None:
+def test_line_edit_keeps_a_section_in_the_middle_of_the_body_in_place() -> None:
     body = set_section("- [ ] a", "summary", "Words") + "\n\n- [ ] a\r\n"
     old = strip_sections(body)
     new = diff.apply_line_edits(old, [LineEdit(3, tick=True)])

@@ -1,4 +1,4 @@
-"""How summary, changelog and updates read, and what they say of work that was not planned."""
+"""The wording of summaries, changelogs and updates, especially for issues closed as not planned."""
 
 import re
 
@@ -8,18 +8,30 @@ from bot.lab.sandbox import acts
 from bot.text.skills import build_marks
 from bot.work.endings import is_dropped
 from tests.features.claims.harness import AgentHarness
-from tests.features.drafts.test_updates import HERE, THERE, approved, close, linked, say, work
-from tests.replica.harness import ReplicaHarness, place
+from tests.features.drafts.test_updates import (
+    HERE,
+    THERE,
+    approve_and_read_section,
+    close,
+    open_part_issue,
+    say,
+    start_with_linked_plans,
+)
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 ENTRY = "Load testing of agents across regions under heavy traffic"
 
 
 def drop(harness: ReplicaHarness, where: str) -> ReplicaHarness:
-    harness.act(acts.CloseIssue("anna", place(where).repo, place(where).number, completed=False))
+    harness.act(
+        acts.CloseIssue(
+            "anna", parse_issue_name(where).repo, parse_issue_name(where).number, completed=False
+        )
+    )
     return harness
 
 
-def test_an_import_reads_the_reason_and_reopening_ends_it() -> None:
+def test_import_reads_the_not_planned_close_reason_and_reopening_clears_the_reason() -> None:
     before = AgentHarness()
     before.does(acts.CloseIssue, "anna", "WAZAA#31", False)
     agent_harness = AgentHarness(store=before.world.store)
@@ -37,10 +49,12 @@ def test_an_import_reads_the_reason_and_reopening_ends_it() -> None:
         ("fr", "état au(.*fermée comme non planifiée){2}"),
     ],
 )
-def test_an_update(language: str, order: str) -> None:
-    harness = linked(language=language)
-    drop(harness, work(harness, "Load testing of agents"))
-    section = approved(drop(harness, THERE))
+def test_update_section_reports_issues_closed_as_not_planned_and_omits_unchanged_issues(
+    language: str, order: str
+) -> None:
+    harness = start_with_linked_plans(language=language)
+    drop(harness, open_part_issue(harness, "Load testing of agents"))
+    section = approve_and_read_section(drop(harness, THERE))
     assert re.search(order, section, re.DOTALL)
     assert "DevTools" not in section, "it has not changed"
 
@@ -52,18 +66,18 @@ def test_an_update(language: str, order: str) -> None:
         ("fr", "état au.*Terminé.*non planifié.*A logo.*bloquée par .DevTools#162.*sauf celles"),
     ],
 )
-def test_summary_and_changelog(language: str, order: str) -> None:
-    harness = linked(
+def test_summary_lists_not_planned_work_and_changelog_omits_it(language: str, order: str) -> None:
+    harness = start_with_linked_plans(
         f"- [ ] {ENTRY}\n- [ ] Tell the press", language=language, propose_updates=False
     )
     for nth in "12":
-        close(harness, work(harness, f"{ENTRY} {nth}", HERE))
-    drop(harness, work(harness, "A logo", HERE))
-    say(harness, "Depends on DevTools#162", work(harness, f"{ENTRY} 3", HERE))
+        close(harness, open_part_issue(harness, f"{ENTRY} {nth}", HERE))
+    drop(harness, open_part_issue(harness, "A logo", HERE))
+    say(harness, "Depends on DevTools#162", open_part_issue(harness, f"{ENTRY} 3", HERE))
     say(harness, "/ecos docs --summary")
-    summary = approved(harness, "summary")
+    summary = approve_and_read_section(harness, "summary")
     assert re.search(order, summary, re.DOTALL)
     assert summary.count("A logo") == summary.count("regions …”") == 1
     say(harness, "/ecos docs --changelog")
-    changelog = approved(harness, "changelog")
-    assert [changelog.count(one) for one in ("A logo", f"“{ENTRY}”", "\n  - ")] == [0, 1, 2]
+    changelog = approve_and_read_section(harness, "changelog")
+    assert [changelog.count(phrase) for phrase in ("A logo", f"“{ENTRY}”", "\n  - ")] == [0, 1, 2]

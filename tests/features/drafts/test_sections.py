@@ -1,4 +1,4 @@
-"""A section of ours in a master issue's body: written, kept, left to people, taken out."""
+"""How ecos writes, refreshes and removes its section in a master issue's body, and respects people's edits."""
 
 import pytest
 
@@ -12,89 +12,91 @@ from bot.record.fact import BodySeen
 from bot.record.payload import Decided, Done
 from bot.text.section import SectionContent, set_section
 from bot.vocabulary import Duration, RepoName, Visibility
-from tests.features.drafts.sectioned import PLAN, WORDS, Sectioned
-from tests.replica.harness import place
-from tests.replica.virtual import Course
+from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
+from tests.replica.harness import parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
-WAZAA = place(PLAN).repo
+WAZAA = parse_issue_name(PLAN).repo
 
 
-def sectioned(plan: FaultPlan | None = None) -> Sectioned:
-    made = Sectioned(Course(), plan) if plan else Sectioned()
-    made.flow()
+def sectioned(plan: FaultPlan | None = None) -> SectionHarness:
+    made = SectionHarness(SimulationSettings(), plan) if plan else SectionHarness()
+    made.run_until_idle()
     return made
 
 
-def approved(words: str = "one", *names: str) -> Sectioned:
+def approved(words: str = "one", *names: str) -> SectionHarness:
     made = sectioned()
     made.approve(words, *names)
-    made.flow()
+    made.run_until_idle()
     return made
 
 
-def ends(made: Sectioned) -> list[SectionEnd]:
-    done = (one for one in made.payloads() if isinstance(one, Done))
-    return [ended.end for one in done for ended in one.details.get_all(SectionEnded)]
+def ends(made: SectionHarness) -> list[SectionEnd]:
+    done = (payload for payload in made.payloads() if isinstance(payload, Done))
+    return [ended.end for receipt in done for ended in receipt.details.get_all(SectionEnded)]
 
 
-def patches(made: Sectioned) -> int:
-    found = (one for one in made.world.journal if isinstance(one, Requested))
-    return sum(one.method == "PATCH" and one.path.endswith("/issues/29") for one in found)
+def patches(made: SectionHarness) -> int:
+    found = (entry for entry in made.world.journal if isinstance(entry, Requested))
+    return sum(
+        request.method == "PATCH" and request.path.endswith("/issues/29") for request in found
+    )
 
 
-def test_it_stands_after_what_people_wrote_and_is_written_once() -> None:
+def test_section_is_appended_to_the_issue_body_and_written_only_once() -> None:
     made = approved()
     made.sweep()
-    made.flow()
+    made.run_until_idle()
 
     assert made.body == set_section(WORDS, LINK_THEORY_ASPECT, "one")
     assert patches(made) == 1
     assert ends(made) == [SectionEnd.WRITTEN, SectionEnd.WRITTEN]
 
 
-def test_what_is_in_it_is_not_taken_for_somebodys_words() -> None:
+def test_text_inside_a_section_creates_no_links() -> None:
     made = approved("Depends on #31")
     made.add("Depends on FLUENCE#20")
-    made.flow()
+    made.run_until_idle()
     made.say("tom", PLAN, "A word")  # its news shows the body too
-    made.flow()
+    made.run_until_idle()
 
     assert made.links(confirmed=False) == {("WAZAA#29", "depends-on", "FLUENCE#20")}
 
 
-def test_our_own_edit_does_not_take_away_what_the_authors_words_proved() -> None:
+def test_writing_a_section_keeps_links_from_the_authors_text_confirmed() -> None:
     made = sectioned()
     made.write("Depends on FLUENCE#20")
-    made.flow()
+    made.run_until_idle()
     made.approve("one")
-    made.flow()
+    made.run_until_idle()
 
     assert made.links() == {("WAZAA#29", "depends-on", "FLUENCE#20")}
 
 
-def test_a_refresh_replaces_what_ecos_wrote_last() -> None:
+def test_refresh_replaces_the_section_and_keeps_peoples_text() -> None:
     made = approved("one")
     made.add("More of mine.")
     made.approve("two", by_hand=False)
-    made.flow()
+    made.run_until_idle()
 
     assert made.standing == SectionContent("two", intact=True)
     assert made.people == f"{WORDS}\n\nMore of mine."
 
 
-def test_what_a_person_quotes_of_another_issues_section_is_not_touched() -> None:
+def test_section_quoted_in_a_code_block_is_not_modified() -> None:
     made = approved("one")
     quotation = (
         f"As ecos said there:\n\n```\n{set_section(None, LINK_THEORY_ASPECT, 'of another')}\n```"
     )
     made.add(quotation)
     made.approve("two", by_hand=False)
-    made.flow()
+    made.run_until_idle()
 
     assert made.standing == SectionContent("two", intact=True)
     assert made.people == f"{WORDS}\n\n{quotation}"
     made.forget()
-    made.flow()
+    made.run_until_idle()
     assert made.body == f"{WORDS}\n\n{quotation}"
 
 
@@ -105,61 +107,61 @@ EDITS = {
 
 
 @pytest.mark.parametrize("edit", EDITS)
-def test_a_section_that_a_person_changed_is_left_alone_until_one_is_approved(edit: str) -> None:
+def test_manually_changed_section_is_not_overwritten_until_a_new_approval(edit: str) -> None:
     made = approved("one")
     EDITS[edit](made)
     theirs = made.body
     made.sweep()
-    made.flow()
+    made.run_until_idle()
     made.approve("two", by_hand=False)
-    made.flow()
+    made.run_until_idle()
     assert made.body == theirs
     assert ends(made)[-2:] == [SectionEnd.THEIRS, SectionEnd.THEIRS]
     own = made.state.own[made.id(PLAN), LINK_THEORY_ASPECT]
     assert own.details == Details(SectionEnded(SectionEnd.THEIRS))
 
     made.approve("three")
-    made.flow()
+    made.run_until_idle()
     assert made.standing == SectionContent("three", intact=True)
     assert made.people == WORDS
 
 
-def test_it_goes_when_it_may_not_name_what_it_names() -> None:
+def test_section_is_removed_when_a_repository_it_names_becomes_private() -> None:
     made = approved("FLUENCE does it.", "FLUENCE#20")
     made.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
-    made.flow()
+    made.run_until_idle()
 
     assert made.body == WORDS
     assert ends(made)[-1] is SectionEnd.GONE
 
 
-def test_it_goes_when_nothing_is_to_stand_there() -> None:
+def test_section_is_removed_from_the_body_when_dropped_from_the_state() -> None:
     made = approved()
     made.forget()
-    made.flow()
+    made.run_until_idle()
 
     assert made.body == WORDS
     assert (made.id(PLAN), LINK_THEORY_ASPECT) not in made.state.own
 
 
-def test_a_body_that_would_be_too_long_is_left_as_it_is() -> None:
+def test_section_is_not_written_if_the_body_would_exceed_githubs_limit() -> None:
     made = sectioned()
     made.write("x" * (issue_body.MAX_BODY_CODE_POINTS - 100))
-    made.flow()
+    made.run_until_idle()
     made.approve("one")
-    made.flow()
+    made.run_until_idle()
 
     assert made.standing is None
     assert patches(made) == 0
-    assert ["would be longer than GitHub's 65536" in one for one in made.warnings] == [True]
+    assert ["would be longer than GitHub's 65536" in warning for warning in made.warnings] == [True]
     assert ends(made) == [SectionEnd.UNPLACED]
 
 
-def test_a_text_that_would_swallow_what_follows_is_not_written() -> None:
+def test_section_with_an_unclosed_code_block_is_not_written() -> None:
     made = approved("```\nnever closed")
 
     assert made.body == WORDS
-    assert ["in the middle of a code block" in one for one in made.warnings] == [True]
+    assert ["in the middle of a code block" in warning for warning in made.warnings] == [True]
     assert ends(made) == [SectionEnd.UNPLACED]
 
 
@@ -172,14 +174,16 @@ GONE: dict[str, acts.Act] = {
 
 @pytest.mark.parametrize("how", GONE)
 @pytest.mark.parametrize("told", [True, False], ids=["told before", "not told yet"])
-def test_where_nothing_can_be_written_it_ends(how: str, told: bool) -> None:
+def test_section_write_is_abandoned_when_the_issue_is_archived_deleted_or_transferred(
+    how: str, told: bool
+) -> None:
     made = approved()
     moved = made.id(PLAN)
     made.approve("two", by_hand=False)
     made.act(GONE[how])
     if told:
         made.step()
-    made.flow()
+    made.run_until_idle()
 
     assert not made.state.outbox
     where = made.world.store.moved.get(moved) or moved
@@ -190,20 +194,20 @@ def test_where_nothing_can_be_written_it_ends(how: str, told: bool) -> None:
 @pytest.mark.parametrize(
     "fault", [TimeoutAfter(), LateWrite(Duration(15_000))], ids=["lost answer", "late write"]
 )
-def test_a_write_that_comes_late_leaves_the_newest_text(fault: object) -> None:
+def test_newest_section_text_wins_over_a_delayed_earlier_write(fault: object) -> None:
     made = sectioned(FaultPlan(rules=(Rule(fault, "PATCH", "/issues/29"),)))  # type: ignore[arg-type]
     made.approve("one")
     made.wait(3_000)
     made.approve("two", by_hand=False)
-    made.flow()
+    made.run_until_idle()
 
     assert made.standing == SectionContent("two", intact=True)
     assert made.people == WORDS
 
 
-def test_its_own_news_is_noted_and_changes_nothing_else() -> None:
+def test_webhook_for_ecos_own_section_write_is_recorded_and_triggers_no_action() -> None:
     made = approved()
-    last = [one for one in made.payloads() if isinstance(one, Decided)][-1]
+    last = [payload for payload in made.payloads() if isinstance(payload, Decided)][-1]
 
-    assert [type(one) for one in last.facts] == [BodySeen, BodySeen], "before and after our write"
+    assert [type(fact) for fact in last.facts] == [BodySeen, BodySeen], "before and after our write"
     assert last.actions == ()

@@ -5,20 +5,20 @@ import pytest
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.text.section import list_section_names
 from tests.features.awareness.team import PLAN, Team
-from tests.replica.harness import policy
+from tests.replica.harness import build_test_policy
 
 SUMMARY, THEORY = "docs --summary", "docs --link-theory"
 
 
 def planned(language: str = "en") -> Team:
-    team = Team(policy=policy(language=language))
+    team = Team(policy=build_test_policy(language=language))
     team.rewrite("anna", PLAN, "- [ ] Protocols (FLUENCE#20)\n\nSee arXiv:1706.03762.")
-    team.flow()
+    team.run_until_idle()
     return team
 
 
 def asking(team: Team) -> list[str]:
-    return [one for one in team.said(PLAN) if "/ecos approve" in one]
+    return [reply for reply in team.list_reply_texts(PLAN) if "/ecos approve" in reply]
 
 
 @pytest.mark.parametrize(
@@ -29,7 +29,7 @@ def asking(team: Team) -> list[str]:
         (SUMMARY, "en", "was closed without approval.", 1),
     ],
 )
-def test_an_ended_proposal_says_so_and_keeps_what_a_person_wrote(
+def test_closed_proposal_shows_its_outcome_in_the_footer_and_keeps_manual_edits(
     command: str, language: str, last_line: str, still_open: int
 ) -> None:
     team = planned(language)
@@ -39,7 +39,7 @@ def test_an_ended_proposal_says_so_and_keeps_what_a_person_wrote(
     team.wait(2_000)
     team.ask(command, PLAN)
 
-    kept, _, last = team.said(PLAN)[0].rpartition("<sub>")
+    kept, _, last = team.list_reply_texts(PLAN)[0].rpartition("<sub>")
     assert kept == body.rpartition("<sub>")[0]
     assert last_line in last
     assert len(asking(team)) == still_open
@@ -51,13 +51,13 @@ def test_an_expired_proposal_does_not_ask_for_approval() -> None:
     team.skip(15)
     team.wait(60_000)
 
-    assert "was closed without approval" in team.said(PLAN)[0]
+    assert "was closed without approval" in team.list_reply_texts(PLAN)[0]
 
 
 @pytest.mark.parametrize(
     ("first", "second"), [("link-theory", "summary"), ("summary", "link-theory")]
 )
-def test_another_purpose_discards_nothing_and_a_bare_approval_takes_the_newest(
+def test_drafts_of_different_kinds_coexist_and_approve_without_a_name_picks_the_newest(
     first: str, second: str
 ) -> None:
     team = planned()
@@ -71,7 +71,7 @@ def test_another_purpose_discards_nothing_and_a_bare_approval_takes_the_newest(
     assert {*list_section_names(team.text(PLAN))} == {first, second}
 
 
-def test_one_comment_may_ask_for_two_purposes() -> None:
+def test_single_comment_can_request_two_kinds_of_draft() -> None:
     team = planned()
     team.ask(f"{SUMMARY}\n/ecos {THEORY}", PLAN)
     _, newest = asking(team)

@@ -1,4 +1,4 @@
-"""What cannot stand in an issue is not said to be there: refused when it is edited, approved, or at last written."""
+"""A section that cannot be inserted into its issue is reported when it is edited, approved or written."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -13,14 +13,19 @@ from bot.vocabulary import HOUR
 from tests.conftest import LONG
 from tests.features.drafts.test_approved_text import (
     PLAN,
-    approvals,
-    approve,
-    lose,
-    proposal,
-    rewrite,
-    thumb,
+    approve_by_command,
+    approve_by_reaction,
+    find_proposal_comment,
+    list_approvals,
+    reword_proposal,
+    set_webhook_fault,
 )
-from tests.features.drafts.test_drafts import DOCS, drafted, planned, section
+from tests.features.drafts.test_drafts import (
+    DOCS,
+    read_theory_section,
+    start_with_plan,
+    start_with_proposal,
+)
 from tests.features.drafts.test_drafts import PLAN as WORDS
 from tests.replica.harness import ReplicaHarness
 
@@ -30,77 +35,81 @@ UNWRITTEN = "The approved section could not be inserted"
 
 def long_unseen(harness: ReplicaHarness) -> ReplicaHarness:
     """The issue grows too long, and nobody tells of it."""
-    lose(harness, "dropped")
+    set_webhook_fault(harness, "dropped")
     harness.rewrite("anna", PLAN, FULL)
-    lose(harness)
+    set_webhook_fault(harness)
     return harness
 
 
 def complaints(harness: ReplicaHarness, words: str = UNWRITTEN) -> int:
-    return sum(words in one for one in harness.said(PLAN))
+    return sum(words in reply for reply in harness.list_reply_texts(PLAN))
 
 
 def sweep(harness: ReplicaHarness) -> None:
     harness.propose(
         Received(SweepDue((harness.id(PLAN),))), f"sweep {harness.history.get_tip().index}"
     )
-    harness.flow()
+    harness.run_until_idle()
 
 
-@pytest.mark.parametrize("judge", [thumb, approve])
-def test_what_does_not_fit_is_not_approved(judge: Callable[[ReplicaHarness], object]) -> None:
-    harness = planned()
+@pytest.mark.parametrize("judge", [approve_by_reaction, approve_by_command])
+def test_approval_is_refused_when_the_section_does_not_fit_into_the_issue(
+    judge: Callable[[ReplicaHarness], object],
+) -> None:
+    harness = start_with_plan()
     harness.rewrite("anna", PLAN, FULL)
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", PLAN, DOCS)
-    harness.flow()
+    harness.run_until_idle()
 
     judge(harness)
-    assert "does not fit" in harness.said(PLAN)[-1]
-    assert approvals(harness) == []
+    assert "does not fit" in harness.list_reply_texts(PLAN)[-1]
+    assert list_approvals(harness) == []
 
     harness.rewrite("anna", PLAN, WORDS)
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", PLAN, DOCS + " ")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", PLAN, "/ecos approve ")
-    harness.flow()
-    assert section(harness) is not None
+    harness.run_until_idle()
+    assert read_theory_section(harness) is not None
 
 
 @pytest.mark.parametrize("words", ["X\n\n```\nopen", "X\n\n<!-- open", "X\n\n~~~~\nopen"])
-def test_an_edit_that_leaves_something_open_is_no_draft(words: str) -> None:
-    harness = drafted()
-    rewrite(harness, "anna", words)
-    harness.flow().wait(5_000)
-    assert "cannot be inserted into the issue" in harness.said(PLAN)[-1]
-    assert "cannot be inserted into the issue" in approve(harness)
-    assert approvals(harness) == []
+def test_proposal_with_an_unclosed_code_block_or_html_comment_cannot_be_approved(
+    words: str,
+) -> None:
+    harness = start_with_proposal()
+    reword_proposal(harness, "anna", words)
+    harness.run_until_idle().wait(5_000)
+    assert "cannot be inserted into the issue" in harness.list_reply_texts(PLAN)[-1]
+    assert "cannot be inserted into the issue" in approve_by_command(harness)
+    assert list_approvals(harness) == []
 
-    comment = proposal(harness)
+    comment = find_proposal_comment(harness)
     harness.edit("anna", comment.id, comment.body.replace(words, "X, and nothing more"))
-    harness.flow().wait(5_000)
-    assert "Approved" in approve(harness)
-    assert "X, and nothing more" in (section(harness) or "")
+    harness.run_until_idle().wait(5_000)
+    assert "Approved" in approve_by_command(harness)
+    assert "X, and nothing more" in (read_theory_section(harness) or "")
 
 
-def test_who_may_not_make_a_draft_of_it_is_told_nothing() -> None:
-    harness = drafted()
-    before = len(harness.said(PLAN))
-    rewrite(harness, "renobot", "X\n\n```\nopen")
-    harness.flow()
-    assert len(harness.said(PLAN)) == before
+def test_invalid_proposal_edit_by_a_bot_gets_no_reply() -> None:
+    harness = start_with_proposal()
+    before = len(harness.list_reply_texts(PLAN))
+    reword_proposal(harness, "renobot", "X\n\n```\nopen")
+    harness.run_until_idle()
+    assert len(harness.list_reply_texts(PLAN)) == before
 
 
-def test_what_turns_out_not_to_fit_is_told_once() -> None:
-    harness = long_unseen(drafted())
-    thumb(harness)
-    assert len(approvals(harness)) == 1, "nobody knew better"
-    assert section(harness) is None
+def test_approved_section_that_turns_out_too_large_is_reported_once() -> None:
+    harness = long_unseen(start_with_proposal())
+    approve_by_reaction(harness)
+    assert len(list_approvals(harness)) == 1, "nobody knew better"
+    assert read_theory_section(harness) is None
     assert harness.text(PLAN) == FULL
     assert complaints(harness) == 1
-    done = (one for one in harness.payloads() if isinstance(one, Done))
-    ends = [ended.end for one in done for ended in one.details.get_all(SectionEnded)]
+    done = (payload for payload in harness.payloads() if isinstance(payload, Done))
+    ends = [ended.end for receipt in done for ended in receipt.details.get_all(SectionEnded)]
     assert ends == [SectionEnd.UNPLACED]
 
     sweep(harness)
@@ -108,42 +117,42 @@ def test_what_turns_out_not_to_fit_is_told_once() -> None:
     assert complaints(harness) == 1
 
 
-def test_a_text_that_is_shortened_gets_what_was_approved() -> None:
-    harness = long_unseen(drafted())
-    thumb(harness)
+def test_approved_section_is_inserted_once_the_issue_body_is_shortened() -> None:
+    harness = long_unseen(start_with_proposal())
+    approve_by_reaction(harness)
     short = f"{WORDS}\nIn short."
     harness.rewrite("anna", PLAN, short)
-    harness.flow()
-    assert section(harness) is not None
+    harness.run_until_idle()
+    assert read_theory_section(harness) is not None
     assert strip_sections(harness.text(PLAN)) == short
     assert complaints(harness) == 1
 
 
-def test_a_muted_thread_is_told_when_it_is_not_muted_any_more() -> None:
-    harness = drafted()
+def test_failed_section_insert_is_reported_only_after_the_mute_ends() -> None:
+    harness = start_with_proposal()
     harness.say("anna", PLAN, "/ecos mute for 1h")
-    harness.flow()
-    long_unseen(harness).react("anna", proposal(harness).id, "+1")
+    harness.run_until_idle()
+    long_unseen(harness).react("anna", find_proposal_comment(harness).id, "+1")
     harness.wait(600_000)
-    assert len(approvals(harness)) == 1
+    assert len(list_approvals(harness)) == 1
     assert complaints(harness) == 0
     harness.wait(2 * HOUR)
-    harness.flow()
+    harness.run_until_idle()
     assert complaints(harness) == 1
 
 
 @pytest.mark.parametrize("crash", range(0, 10, 1 if LONG else 4))
-def test_whoever_dies_it_is_told_once(crash: int) -> None:
-    calm = long_unseen(drafted())
+def test_failed_section_insert_is_reported_once_despite_crashes(crash: int) -> None:
+    calm = long_unseen(start_with_proposal())
     before = len(calm.effects)
-    thumb(calm)
+    approve_by_reaction(calm)
     total = len(calm.effects) - before
 
     at = before + crash * total // 10
-    harness = long_unseen(drafted())
+    harness = long_unseen(start_with_proposal())
     harness.course = replace(harness.course, seed=crash, crashes=frozenset({at, at + 7}))
-    thumb(harness)
+    approve_by_reaction(harness)
     assert harness.crashes >= 1
-    assert complaints(harness) == len(approvals(harness)), (
+    assert complaints(harness) == len(list_approvals(harness)), (
         "by now it may be known that it does not fit"
     )

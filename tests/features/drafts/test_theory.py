@@ -1,4 +1,4 @@
-"""Findings as the section that they become."""
+"""How the comparison of a plan with its linked work is rendered as a section."""
 
 import re
 from collections.abc import Iterable
@@ -20,8 +20,8 @@ from bot.features.drafts.writers.theory import (
 from bot.lab.sandbox.markup import render
 from bot.record.draft import DraftEngine, DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility
-from tests.crews.plan import BRIEF, work
-from tests.features.drafts.sections import seen
+from tests.crews.plan import BRIEF, make_work_fact
+from tests.features.drafts.sections import strip_markup
 
 TARGET = IssueId(RepoId(1), 29)
 
@@ -64,10 +64,12 @@ def shown(made: Brief, *pairs: Pair, engine: DraftEngine = DraftEngine.CREW) -> 
 
 def rows(text: str) -> list[str]:
     """What a reader sees of the sentences."""
-    return [seen(line.removeprefix("- ")) for line in text.splitlines() if line.startswith("- ")]
+    return [
+        strip_markup(line.removeprefix("- ")) for line in text.splitlines() if line.startswith("- ")
+    ]
 
 
-def test_a_plan_in_english() -> None:
+def test_plan_comparison_is_rendered_in_english() -> None:
     assert rows(shown(BRIEF, Pair(FactId("T4"), FactId("W7")))) == [
         "“Snapshots of the State Machine” is ticked, but WAZAA#20 is still open.",
         "“Compaction, phase 2” is not ticked, but FLUENCE#10 is closed.",
@@ -79,7 +81,7 @@ def test_a_plan_in_english() -> None:
     ]
 
 
-def test_a_plan_in_french() -> None:
+def test_plan_comparison_is_rendered_in_french() -> None:
     given_up = Pair(FactId("T8"), FactId("W8"))
     french = replace(BRIEF, language=Language.FRENCH)
     assert rows(shown(french, given_up, engine=DraftEngine.TEMPLATE)) == [
@@ -94,8 +96,8 @@ def test_a_plan_in_french() -> None:
     ]
 
 
-A = work(1, "FLUENCE#1", "Ledger", ItemState.OPEN)
-B = work(2, "FLUENCE#2", "Disk", ItemState.MERGED, pull=True)
+A = make_work_fact(1, "FLUENCE#1", "Ledger", ItemState.OPEN)
+B = make_work_fact(2, "FLUENCE#2", "Disk", ItemState.MERGED, pull=True)
 
 
 @pytest.mark.parametrize(
@@ -113,7 +115,9 @@ B = work(2, "FLUENCE#2", "Disk", ItemState.MERGED, pull=True)
         ("Ledger of SECRET#1, SECRET #2 (#1)", "“Ledger of SECRET#1, SECRET …”: "),
     ],
 )
-def test_no_sentence_names_an_item_twice(words: str, told: str) -> None:
+def test_quoted_plan_line_omits_issue_references_that_the_sentence_already_names(
+    words: str, told: str
+) -> None:
     works = (A, B)
 
     (row,) = rows(shown(brief(words, works=works, ticked=None)))
@@ -130,15 +134,16 @@ def test_no_sentence_names_an_item_twice(words: str, told: str) -> None:
         (True, (B,), "FLUENCE#2 (“Disk”) is merged."),
     ],
 )
-def test_an_item_that_is_nothing_but_a_name_goes_by_the_title(
+def test_plan_line_with_only_an_issue_reference_is_shown_with_the_issue_title(
     ticked: bool, works: tuple[WorkFact, ...], told: str
 ) -> None:
     assert rows(shown(brief(works[0].ref, ticked=ticked, works=works))) == [told]
 
 
-def test_of_much_work_some_is_named() -> None:
+def test_long_list_of_linked_issues_is_truncated_with_a_count() -> None:
     works = [
-        work(nth, f"a/b#{nth}", "Part", ItemState.OPEN) for nth in range(1, MAX_NAMES_PER_STATE + 4)
+        make_work_fact(nth, f"a/b#{nth}", "Part", ItemState.OPEN)
+        for nth in range(1, MAX_NAMES_PER_STATE + 4)
     ]
 
     (row,) = rows(shown(brief("Ledger", works=works)))
@@ -150,7 +155,7 @@ def test_of_much_work_some_is_named() -> None:
     )
 
 
-def test_a_number_of_another_repository_stays_in_the_words() -> None:
+def test_same_issue_number_from_another_repository_stays_in_the_quoted_plan_line() -> None:
     """The crew found FLUENCE#1 for it; `#1` and SECRET#1 are others."""
     made = replace(brief("Answer RFC #1, SECRET#1"), work=(A,))
 
@@ -159,25 +164,25 @@ def test_a_number_of_another_repository_stays_in_the_words() -> None:
     ]
 
 
-def test_an_item_that_is_an_address_is_shown_and_not_linked() -> None:
+def test_plan_line_that_is_a_url_is_shown_as_code() -> None:
     assert "- `https://x.example/a` (ticked)" in shown(brief("https://x.example/a", ticked=True))
 
 
-def test_it_leaves_room_for_what_people_write() -> None:
+def test_comparison_section_is_truncated_at_its_size_limit() -> None:
     text = shown(brief(*["word " * 23] * 400))
 
     assert len(text) < MAX_SECTION_CHARS + 500
     assert "… and 146 more" in text
 
 
-def test_it_says_who_wrote_it_and_what_was_left_out() -> None:
+def test_comparison_section_names_its_matching_method_and_counts_omitted_items() -> None:
     assert "by the model `ollama/qwen`" in shown(brief("x"))
     assert "by comparing words, without a model" in shown(brief("x"), engine=DraftEngine.TEMPLATE)
     assert "not compared: 12." in shown(brief("x", omitted=12))
     assert "sans modèle" in shown(brief("x", language=Language.FRENCH), engine=DraftEngine.TEMPLATE)
 
 
-def test_what_needs_a_person_stands_first() -> None:
+def test_findings_that_need_attention_are_listed_first() -> None:
     text = shown(BRIEF)
 
     places = [
@@ -188,13 +193,13 @@ def test_what_needs_a_person_stands_first() -> None:
     assert places == sorted(places)
 
 
-def test_words_of_people_are_words() -> None:
+def test_markdown_and_mentions_in_quoted_plan_lines_are_escaped() -> None:
     text = shown(brief("*bold* [a](b) #12 @mona <b>"))
 
     assert "“\\*bold\\* \\[a\\] \\(b\\) \\#<!-- -->12 mona ‹b›”" in text
 
 
-def test_a_sentence_hides_no_word_in_a_formula() -> None:
+def test_math_syntax_in_a_plan_line_cannot_hide_words() -> None:
     text = shown(brief("A plan that is $%not$ done"))
 
     page = render(text, lambda *_: "https://x/1")
@@ -202,7 +207,7 @@ def test_a_sentence_hides_no_word_in_a_formula() -> None:
     assert "A plan that is $%not$ done" in unescape(re.sub(r"<[^>]*>", "", str(page)))
 
 
-def test_a_number_in_a_quotation_is_linked_by_nobody() -> None:
+def test_issue_references_in_quoted_plan_lines_are_not_autolinked() -> None:
     asked: list[object] = []
 
     def resolve(*named: object) -> str:

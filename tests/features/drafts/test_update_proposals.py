@@ -1,4 +1,4 @@
-"""When the proposal of an update stays, waits and ends."""
+"""When an update proposal is kept, replaced, delayed or withdrawn."""
 
 import pytest
 
@@ -8,67 +8,69 @@ from tests.features.drafts.test_updates import (
     HERE,
     PLAN,
     THERE,
-    approved,
+    approve_and_read_section,
     close,
-    linked,
-    proposals,
-    rest,
     say,
+    start_with_linked_plans,
+    wait_for_proposals,
+    wait_for_updates,
 )
 
 
-def test_only_an_edit_of_a_quoted_statement_replaces_it() -> None:
-    harness = close(linked())
-    rest(harness)
+def test_update_proposal_is_replaced_only_when_a_quoted_statement_is_edited() -> None:
+    harness = close(start_with_linked_plans())
+    wait_for_updates(harness)
     plan = PLAN.replace("ask @anna", "for routing")
     harness.rewrite("anna", HERE, plan)
-    (second,) = proposals(harness)
+    (second,) = wait_for_proposals(harness)
     assert "for routing" in second
     harness.rewrite("anna", HERE, f"{plan.replace('[ ]', '[x]')}\nMore words.")
-    assert proposals(harness) == [second]
-    assert approved(harness)
-    assert "(section of updates) is being inserted" in harness.said(HERE)[-1]
+    assert wait_for_proposals(harness) == [second]
+    assert approve_and_read_section(harness)
+    assert "(section of updates) is being inserted" in harness.list_reply_texts(HERE)[-1]
 
 
 @pytest.mark.parametrize(("language", "words"), [("en", "one follows"), ("fr", "autre suivra")])
-def test_a_late_approval_fails_and_leaves_one_proposal(language: str, words: str) -> None:
-    harness = close(linked(language=language))
-    rest(harness)
+def test_approving_an_outdated_update_fails_and_leaves_one_proposal(
+    language: str, words: str
+) -> None:
+    harness = close(start_with_linked_plans(language=language))
+    wait_for_updates(harness)
     harness.rewrite("anna", HERE, PLAN.replace("ask @anna", "for routing"))
     late = harness.say("anna", HERE, "/ecos approve")
-    assert len(proposals(harness)) == 1
+    assert len(wait_for_proposals(harness)) == 1
     assert "confused" in harness.reactions(late)
-    assert words in harness.said(HERE)[0]
+    assert words in harness.list_reply_texts(HERE)[0]
 
 
-def test_news_waits_through_an_import() -> None:
-    harness = linked()
+def test_pending_update_is_still_proposed_after_an_import() -> None:
+    harness = start_with_linked_plans()
     harness.act(acts.Uninstall("anna", "partner"))
     say(harness, "/ecos mute for 2h")
-    rest(close(harness))
+    wait_for_updates(close(harness))
     harness.act(acts.Install("anna", "partner"))
-    rest(harness)
+    wait_for_updates(harness)
     say(harness, "/ecos unmute")
-    assert len(proposals(harness)) == 1
+    assert len(wait_for_proposals(harness)) == 1
 
 
-def test_it_ends_when_its_issue_is_closed() -> None:
-    harness = close(linked())
-    assert proposals(harness)
-    assert not proposals(close(harness, HERE))
+def test_update_proposal_is_withdrawn_when_its_issue_is_closed() -> None:
+    harness = close(start_with_linked_plans())
+    assert wait_for_proposals(harness)
+    assert not wait_for_proposals(close(harness, HERE))
     assert not OPEN_DRAFTS.of(harness.state)
 
 
-def test_a_stale_draft_does_not_hold_it_back() -> None:
-    harness = linked()
+def test_stale_draft_does_not_delay_an_update_proposal() -> None:
+    harness = start_with_linked_plans()
     say(harness, "/ecos docs --summary")
-    assert "A linked master issue has changed" in proposals(close(harness))[-1]
-    assert "(summary) is out of date" in harness.said(HERE)[-2]
+    assert "A linked master issue has changed" in wait_for_proposals(close(harness))[-1]
+    assert "(summary) is out of date" in harness.list_reply_texts(HERE)[-2]
 
 
 @pytest.mark.parametrize("blocker", ["WAZAA#31", "Extension#1"])
-def test_a_finished_blocker_that_the_section_names_is_news(blocker: str) -> None:
-    harness = linked()
+def test_closing_a_blocker_named_in_the_section_triggers_an_update(blocker: str) -> None:
+    harness = start_with_linked_plans()
     say(harness, "Depends on WAZAA#31\nDepends on Extension#1", THERE)
-    assert blocker in approved(harness)
-    assert blocker not in approved(close(harness, blocker))
+    assert blocker in approve_and_read_section(harness)
+    assert blocker not in approve_and_read_section(close(harness, blocker))

@@ -9,13 +9,13 @@ from bot.lab.sandbox import acts
 from bot.text.section import find_section
 from bot.vocabulary import DAY, HOUR, Visibility
 from tests.data_folders import require_outside_data
-from tests.replica.harness import ReplicaHarness, place, policy
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 HERE, THERE = "WAZAA#29", "FLUENCE#20"
 MASTERS = [
-    f"gerivdb/{one}"
-    for one in (HERE, THERE, "DevTools#162", "Extension#1", "ECOYSTEM#236", "Vault#7")
+    f"gerivdb/{issue}"
+    for issue in (HERE, THERE, "DevTools#162", "Extension#1", "ECOYSTEM#236", "Vault#7")
 ]
 PLAN = """Uses: FLUENCE#20 (ask @anna)
 
@@ -25,228 +25,256 @@ Depends on DevTools#162
 """
 
 
-def rest(harness: ReplicaHarness) -> None:
-    harness.wait(HOUR // 12).flow()
+def wait_for_updates(harness: ReplicaHarness) -> None:
+    """Let five minutes pass, so that ecos proposes any pending update."""
+    harness.wait(HOUR // 12).run_until_idle()
 
 
-def linked(plan: str = PLAN, course: Course | None = None, **settings: Any) -> ReplicaHarness:
-    harness = ReplicaHarness(course, policy=policy(master_issues=MASTERS, **settings))
+def start_with_linked_plans(
+    plan: str = PLAN, course: SimulationSettings | None = None, **settings: Any
+) -> ReplicaHarness:
+    """Return a harness in which the master issues ``HERE`` and ``THERE`` refer to each other."""
+    harness = ReplicaHarness(course, policy=build_test_policy(master_issues=MASTERS, **settings))
     harness.rewrite("anna", HERE, plan)
     harness.rewrite("anna", THERE, "Feeds: WAZAA#29")
-    harness.flow().wait(2_000)
+    harness.run_until_idle().wait(2_000)
     return harness
 
 
 def close(harness: ReplicaHarness, where: str = THERE) -> ReplicaHarness:
-    harness.act(acts.CloseIssue("anna", place(where).repo, place(where).number))
+    harness.act(
+        acts.CloseIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number)
+    )
     return harness
 
 
 def reopen(harness: ReplicaHarness, where: str = THERE) -> ReplicaHarness:
-    harness.act(acts.ReopenIssue("anna", place(where).repo, place(where).number))
+    harness.act(
+        acts.ReopenIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number)
+    )
     return harness
 
 
 def say(harness: ReplicaHarness, text: str, where: str = HERE) -> None:
     harness.say("anna", where, text)
-    rest(harness)
+    wait_for_updates(harness)
 
 
-def work(harness: ReplicaHarness, title: str, of: str = THERE, repo: str = "FLUENCE") -> str:
+def open_part_issue(
+    harness: ReplicaHarness, title: str, of: str = THERE, repo: str = "FLUENCE"
+) -> str:
+    """Open an issue that is part of the plan ``of``, and return its reference."""
     opened = harness.open("anna", repo, title, f"Part of {of}")
-    rest(harness)
+    wait_for_updates(harness)
     return opened
 
 
-def proposals(harness: ReplicaHarness, where: str = HERE) -> list[str]:
-    rest(harness)
-    return [one.replace("\\", "") for one in harness.said(where) if "ecos:section draft" in one]
+def wait_for_proposals(harness: ReplicaHarness, where: str = HERE) -> list[str]:
+    """Wait for pending updates, and return the proposals on ``where`` without Markdown escapes."""
+    wait_for_updates(harness)
+    return [
+        reply.replace("\\", "")
+        for reply in harness.list_reply_texts(where)
+        if "ecos:section draft" in reply
+    ]
 
 
-def approved(harness: ReplicaHarness, purpose: str = "updates") -> str:
-    rest(harness)
+def approve_and_read_section(harness: ReplicaHarness, purpose: str = "updates") -> str:
+    """Approve the newest proposal on ``HERE``, and return the section for ``purpose`` without Markdown escapes."""
+    wait_for_updates(harness)
     say(harness, "/ecos approve")
     found = find_section(harness.text(HERE), purpose)
     assert found is not None
     return found.content.replace("\\", "").replace("<!-- -->", "")
 
 
-def test_a_burst_becomes_one_section_and_nothing_comes_back() -> None:
-    harness = linked()
+def test_burst_of_changes_yields_one_update_and_approving_causes_no_feedback_loop() -> None:
+    harness = start_with_linked_plans()
     say(harness, "Depends on WAZAA#31", THERE)
-    assert "**blocked**. It waits for [WAZAA#31]" in approved(harness)
+    assert "**blocked**. It waits for [WAZAA#31]" in approve_and_read_section(harness)
     close(harness, "WAZAA#31").wait(50_000)
     close(harness, "DevTools#162")
-    section = approved(harness)
+    section = approve_and_read_section(harness)
     assert "now **open**. It was blocked." in section
     assert "says: “Uses: FLUENCE#20 (ask anna)”" in section
     assert "now **closed**. It was open.\n\n- This issue says: “Depends on DevTools#162”" in section
-    assert len(proposals(harness)) == 2
-    assert len(proposals(harness, THERE)) == 1, "WAZAA#29 is not blocked any more"
+    assert len(wait_for_proposals(harness)) == 2
+    assert len(wait_for_proposals(harness, THERE)) == 1, "WAZAA#29 is not blocked any more"
     say(harness, "/ecos approve", THERE)
-    assert len(proposals(harness)) == 2
+    assert len(wait_for_proposals(harness)) == 2
     assert not OPEN_DRAFTS.of(harness.state)
 
 
-def test_nothing_is_proposed_if_nothing_changed_for_the_readers() -> None:
-    harness = linked(f"{PLAN}\nUses: Vault#7")
-    work(harness, "Still to do")
+def test_no_update_is_proposed_for_private_unrelated_or_reverted_changes() -> None:
+    harness = start_with_linked_plans(f"{PLAN}\nUses: Vault#7")
+    open_part_issue(harness, "Still to do")
     say(harness, f"Needed-By: {THERE}", "Vault#7")
-    rest(close(harness, "Vault#7"))
-    rest(close(harness, work(harness, "Load testing of agents", repo="Vault")))
-    rest(close(harness, work(harness, "A new logo")))
+    wait_for_updates(close(harness, "Vault#7"))
+    wait_for_updates(
+        close(harness, open_part_issue(harness, "Load testing of agents", repo="Vault"))
+    )
+    wait_for_updates(close(harness, open_part_issue(harness, "A new logo")))
     close(harness).wait(55_000)
     reopen(harness).wait(HOUR)
-    assert not harness.said(HERE)
+    assert not harness.list_reply_texts(HERE)
     assert "Withdraw" not in repr(harness.payloads())
 
 
-def test_work_that_the_text_speaks_of_is_reported_when_it_ends_and_begins_again() -> None:
-    harness = linked()
-    work(harness, "Still to do")
-    close(harness, load := work(harness, "Load testing of agents"))
-    assert "Not ticked here: “Load testing of agents”. [FLUENCE#22]" in approved(harness)
-    assert "is **open again**" in approved(reopen(harness, load))
-
-
-def test_an_update_leaves_out_what_is_unchanged_unless_nothing_else_is_asked_for() -> None:
-    harness = linked(f"{PLAN}- [ ] Retries of lost packets\n")
-    work(harness, "Still to do")
-    load, retries = (
-        work(harness, one) for one in ("Load testing of agents", "Retries of lost packets")
+def test_update_reports_closing_and_reopening_of_an_issue_that_matches_a_plan_line() -> None:
+    harness = start_with_linked_plans()
+    open_part_issue(harness, "Still to do")
+    close(harness, load := open_part_issue(harness, "Load testing of agents"))
+    assert "Not ticked here: “Load testing of agents”. [FLUENCE#22]" in approve_and_read_section(
+        harness
     )
-    assert "Load testing" in approved(close(harness, load))
+    assert "is **open again**" in approve_and_read_section(reopen(harness, load))
 
-    section = approved(close(harness, retries))
-    assert [one in section for one in ("Retries", "Load testing", "DevTools")] == [
+
+def test_automatic_update_omits_unchanged_items_but_a_requested_update_lists_all() -> None:
+    harness = start_with_linked_plans(f"{PLAN}- [ ] Retries of lost packets\n")
+    open_part_issue(harness, "Still to do")
+    load, retries = (
+        open_part_issue(harness, title)
+        for title in ("Load testing of agents", "Retries of lost packets")
+    )
+    assert "Load testing" in approve_and_read_section(close(harness, load))
+
+    section = approve_and_read_section(close(harness, retries))
+    assert [phrase in section for phrase in ("Retries", "Load testing", "DevTools")] == [
         True,
         False,
         False,
     ]
 
     say(harness, "/ecos docs --updates")
-    section = approved(harness)
-    assert all(one in section for one in ("Retries", "Load testing", "DevTools"))
+    section = approve_and_read_section(harness)
+    assert all(phrase in section for phrase in ("Retries", "Load testing", "DevTools"))
 
 
-def test_a_rejected_update_waits_for_another_change() -> None:
-    harness = close(linked())
-    rest(harness)
+def test_rejected_update_is_not_proposed_again_until_another_change() -> None:
+    harness = close(start_with_linked_plans())
+    wait_for_updates(harness)
     say(harness, "/ecos reject")
     harness.die()
     harness.rewrite("anna", HERE, f"{PLAN}\nMore words.")
-    assert len(proposals(harness)) == 1
-    assert len(proposals(close(harness, "DevTools#162"))) == 2
+    assert len(wait_for_proposals(harness)) == 1
+    assert len(wait_for_proposals(close(harness, "DevTools#162"))) == 2
 
 
-def test_an_open_proposal_follows_the_state() -> None:
-    harness = close(linked())
-    rest(harness)
-    (both,) = proposals(close(harness, "DevTools#162"))
+def test_open_update_proposal_gains_new_changes_and_is_withdrawn_when_they_are_reverted() -> None:
+    harness = close(start_with_linked_plans())
+    wait_for_updates(harness)
+    (both,) = wait_for_proposals(close(harness, "DevTools#162"))
     assert both.count("now **closed**") == 2
-    assert not proposals(reopen(reopen(harness), "DevTools#162"))
+    assert not wait_for_proposals(reopen(reopen(harness), "DevTools#162"))
 
 
-def test_an_update_stays_beside_another_draft_and_is_replaced_by_one_that_is_asked_for() -> None:
-    harness = close(linked())
-    rest(harness)
+def test_automatic_update_coexists_with_a_summary_and_is_replaced_by_a_requested_update() -> None:
+    harness = close(start_with_linked_plans())
+    wait_for_updates(harness)
     say(harness, "/ecos docs --summary")
     harness.wait(HOUR)
-    assert "## Summary" in approved(harness, "summary")
-    assert "now **closed**" in proposals(harness)[0], "it is still open"
+    assert "## Summary" in approve_and_read_section(harness, "summary")
+    assert "now **closed**" in wait_for_proposals(harness)[0], "it is still open"
     say(harness, "/ecos docs --updates")
-    assert "now **closed**" in approved(harness)
-    assert len(proposals(harness)) == 2, "replaced updates are deleted"
+    assert "now **closed**" in approve_and_read_section(harness)
+    assert len(wait_for_proposals(harness)) == 2, "replaced updates are deleted"
 
 
 @pytest.mark.parametrize("settings", [{"propose_updates": False}, {"adopted": []}])
-def test_it_needs_adoption_and_can_be_turned_off(settings: dict[str, Any]) -> None:
-    harness = close(linked(**settings))
-    assert not proposals(harness)
+def test_no_update_is_proposed_when_disabled_or_the_owner_has_not_adopted_ecos(
+    settings: dict[str, Any],
+) -> None:
+    harness = close(start_with_linked_plans(**settings))
+    assert not wait_for_proposals(harness)
     say(harness, "/ecos adopt")
-    assert not proposals(harness), "what changed before is no news"
+    assert not wait_for_proposals(harness), "what changed before is no news"
 
 
 @pytest.mark.long
-def test_a_repository_turns_it_off() -> None:
-    harness = linked()
+def test_repository_config_can_disable_update_proposals() -> None:
+    harness = start_with_linked_plans()
     harness.act(
-        acts.WriteFile("anna", place(HERE).repo, ".github/ecos.yml", "propose_updates: false")
+        acts.WriteFile(
+            "anna", parse_issue_name(HERE).repo, ".github/ecos.yml", "propose_updates: false"
+        )
     )
     harness.wait(HOUR)
-    assert not proposals(close(harness))
+    assert not wait_for_proposals(close(harness))
 
 
-def test_what_an_import_finds_is_no_news() -> None:
-    harness = linked()
+def test_changes_found_by_an_import_trigger_no_update_proposal() -> None:
+    harness = start_with_linked_plans()
     harness.act(acts.Uninstall("anna", "partner"))
-    rest(harness)
+    wait_for_updates(harness)
     harness.rewrite("anna", "partner/Shop#5", "Blocks gerivdb/FLUENCE#20")
     harness.act(acts.Install("anna", "partner"))
-    assert not proposals(harness)
+    assert not wait_for_proposals(harness)
     assert (THERE, "depends-on", "Shop#5") in harness.links()
-    assert proposals(close(harness))
+    assert wait_for_proposals(close(harness))
 
 
 @pytest.mark.long
-def test_it_waits_while_the_thread_is_muted() -> None:
-    harness = linked()
+def test_update_proposal_waits_while_the_thread_is_muted() -> None:
+    harness = start_with_linked_plans()
     say(harness, "/ecos mute for 2h")
-    assert not proposals(close(harness))
+    assert not wait_for_proposals(close(harness))
     harness.wait(2 * HOUR)
-    assert len(proposals(harness)) == 1
+    assert len(wait_for_proposals(harness)) == 1
 
 
-def test_a_repository_that_is_hidden_later_leaves_section_and_thread() -> None:
-    harness = close(linked())
-    approved(harness)
-    rest(reopen(harness))
-    harness.act(acts.ChangeVisibility("anna", place(THERE).repo, Visibility.PRIVATE))
-    assert not proposals(harness)
+def test_repository_made_private_is_removed_from_update_section_and_proposals() -> None:
+    harness = close(start_with_linked_plans())
+    approve_and_read_section(harness)
+    wait_for_updates(reopen(harness))
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name(THERE).repo, Visibility.PRIVATE))
+    assert not wait_for_proposals(harness)
     assert "Network protocols" not in harness.text(HERE)
 
 
 @pytest.mark.long
-def test_it_is_proposed_once_wherever_the_replica_dies() -> None:
-    calm = linked()
+def test_update_is_proposed_exactly_once_despite_a_crash_at_any_point() -> None:
+    calm = start_with_linked_plans()
     first = len(calm.effects)
-    rest(close(calm))
+    wait_for_updates(close(calm))
     for crash in range(first, len(calm.effects)):
-        harness = close(linked(course=Course(crashes=frozenset({crash}))))
+        harness = close(
+            start_with_linked_plans(course=SimulationSettings(crashes=frozenset({crash})))
+        )
         harness.wait(HOUR // 4)
-        assert len(proposals(harness)) == 1, crash
+        assert len(wait_for_proposals(harness)) == 1, crash
 
 
-def test_the_real_plan_in_french() -> None:
+def test_real_world_plan_gets_its_update_and_summary_in_french() -> None:
     path = require_outside_data("ecosystem/wazaa-29.md")
-    harness = linked(path.read_text(), language="fr")
-    close(harness, work(harness, "Performance benchmarks: load testing"))
-    section = approved(close(harness))
+    harness = start_with_linked_plans(path.read_text(), language="fr")
+    close(harness, open_part_issue(harness, "Performance benchmarks: load testing"))
+    section = approve_and_read_section(close(harness))
     assert "est maintenant **fermée**" in section
     assert "FLUENCE #20 (Network protocols)”" in section
     assert "Load testing multi-agents”. [FLUENCE#21]" in section
     say(harness, "/ecos docs --summary")
-    assert "4 sur 7" in approved(harness, "summary")
+    assert "4 sur 7" in approve_and_read_section(harness, "summary")
 
 
-def test_summary_and_changelog() -> None:
-    harness = linked(propose_updates=False)
+def test_changelog_filters_finished_work_by_date_and_summary_shows_progress() -> None:
+    harness = start_with_linked_plans(propose_updates=False)
     say(harness, "/ecos docs --changelog")
-    assert "Nothing to propose: no work" in harness.said(HERE)[-1]
-    close(harness, work(harness, "Old work", HERE)).wait(2 * DAY)
-    close(harness, work(harness, "Load testing of the agents", HERE))
-    close(harness, work(harness, "A secret", HERE, "Vault"))
+    assert "Nothing to propose: no work" in harness.list_reply_texts(HERE)[-1]
+    close(harness, open_part_issue(harness, "Old work", HERE)).wait(2 * DAY)
+    close(harness, open_part_issue(harness, "Load testing of the agents", HERE))
+    close(harness, open_part_issue(harness, "A secret", HERE, "Vault"))
     say(harness, "Part of WAZAA#29", "WAZAA#30")
-    rest(close(harness, "WAZAA#30"))
+    wait_for_updates(close(harness, "WAZAA#30"))
     for since, count in (("", 2), ("--since 1d", 1), ("--since 2020-01-01", 2)):
         say(harness, f"/ecos docs --changelog {since}")
-        section = approved(harness, "changelog")
+        section = approve_and_read_section(harness, "changelog")
         assert section.count("\n- ") == count, "without hidden and unmerged work"
         assert "the agents”, for “Load testing of agents” (found by" in section
     say(harness, "/ecos docs --summary")
-    section = approved(harness, "summary")
+    section = approve_and_read_section(harness, "summary")
     assert "This issue is **blocked** (2 of 2 done). It waits for [DevTools#162]" in section
-    assert all("2 of 2 done" in one for one in (section, *harness.shown(HERE)))
+    assert all("2 of 2 done" in text for text in (section, *harness.list_roll_up_texts(HERE)))
     say(harness, "/ecos docs --changelog --since 2025-02-30\n/ecos docs --summary --since 7d")
-    assert "or a valid date as `YYYY-MM-DD`" in harness.said(HERE)[-1]
-    assert "Unexpected argument: `--since`" in harness.said(HERE)[-1]
+    assert "or a valid date as `YYYY-MM-DD`" in harness.list_reply_texts(HERE)[-1]
+    assert "Unexpected argument: `--since`" in harness.list_reply_texts(HERE)[-1]

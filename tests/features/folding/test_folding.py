@@ -1,4 +1,4 @@
-"""A repeated `status`, `ready` or `why` gets a new reply, and the earlier one is folded with its text kept."""
+"""A repeated `status`, `ready` or `why` gets a new reply, and the earlier reply is minimized with its text kept."""
 
 from dataclasses import replace
 
@@ -16,28 +16,30 @@ from bot.state.model import State
 from bot.state.snapshot import deserialize_state, serialize_state
 from bot.vocabulary import CommentId, Visibility
 from tests.conftest import LONG
-from tests.github.virtual import NAME, Stage
-from tests.replica.harness import ReplicaHarness, place
-from tests.replica.virtual import Course
+from tests.github.virtual import REPOSITORY_NAME, ActionHarness
+from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 HERE = "WAZAA#31"
 
 
 def asked(*questions: str, harness: ReplicaHarness | None = None) -> ReplicaHarness:
     harness = harness or ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     for question in questions:
-        harness.say("tom", HERE, "\n".join(f"/ecos {one}" for one in question.split("; ")))
-        harness.flow()
+        harness.say("tom", HERE, "\n".join(f"/ecos {command}" for command in question.split("; ")))
+        harness.run_until_idle()
     return harness
 
 
 def folded(harness: ReplicaHarness) -> list[bool]:
-    return [one.minimized for one in harness.own_comments(HERE)]
+    return [comment.minimized for comment in harness.own_comments(HERE)]
 
 
 def kinds(harness: ReplicaHarness) -> list[str]:
-    return [one.kind for one in harness.deeds() if one.kind.startswith("comment")]
+    return [
+        effect.kind for effect in harness.iter_app_writes() if effect.kind.startswith("comment")
+    ]
 
 
 @pytest.mark.parametrize(
@@ -53,7 +55,7 @@ def kinds(harness: ReplicaHarness) -> list[str]:
     ],
     ids=lambda value: ", ".join(map(str, value)),
 )
-def test_a_reply_is_folded_once_all_of_it_was_answered_again(
+def test_reply_is_minimized_once_all_its_questions_are_answered_again(
     questions: tuple[str, ...], wanted: list[bool]
 ) -> None:
     harness = asked(*questions)
@@ -64,7 +66,7 @@ def test_a_reply_is_folded_once_all_of_it_was_answered_again(
     assert deserialize_state(serialize_state(harness.state)).tables == harness.state.tables
 
 
-def test_questions_that_come_before_any_reply_leave_the_last_one_open() -> None:
+def test_burst_of_identical_commands_minimizes_all_but_the_last_reply() -> None:
     harness = asked()
     for login in ("tom", "rita", "anna"):
         harness.say(login, HERE, "/ecos ready")
@@ -72,17 +74,19 @@ def test_questions_that_come_before_any_reply_leave_the_last_one_open() -> None:
     assert folded(asked(harness=harness)) == [True, True, False]
 
 
-def test_it_is_folded_once_and_after_the_new_reply_wherever_the_replica_dies() -> None:
+def test_old_reply_is_minimized_once_after_the_new_reply_despite_a_crash() -> None:
     first, last = (len(asked(*["status"] * count).effects) for count in (1, 2))
     for crash in range(first, last, 1 if LONG else 3):
         harness = asked(
-            "status", "status", harness=ReplicaHarness(Course(crashes=frozenset({crash})))
+            "status",
+            "status",
+            harness=ReplicaHarness(SimulationSettings(crashes=frozenset({crash}))),
         )
         assert kinds(harness) == ["comment-created"] * 2 + ["comment-minimized"], crash
         assert folded(harness) == [True, False], crash
 
 
-def test_no_reply_waits_while_folding_fails() -> None:
+def test_failure_to_minimize_old_replies_does_not_delay_new_replies() -> None:
     down = FaultPlan(rules=(Rule(Status(502), "POST", "/graphql", times=8),))
     harness = asked("status", harness=ReplicaHarness(plan=down))
     for _ in range(2):
@@ -93,7 +97,7 @@ def test_no_reply_waits_while_folding_fails() -> None:
     assert folded(asked(harness=harness)) == [True, True, False]
 
 
-def test_a_reply_that_was_deleted_or_pinned_is_left_alone() -> None:
+def test_deleted_or_pinned_reply_is_not_minimized() -> None:
     harness = asked("status", "why")
     deleted, pinned = harness.own_comments(HERE)
     harness.act(acts.DeleteComment("anna", deleted.id))
@@ -103,46 +107,56 @@ def test_a_reply_that_was_deleted_or_pinned_is_left_alone() -> None:
     assert "Failed" not in repr(harness.payloads())
 
 
-def test_a_folded_reply_is_still_deleted_when_what_it_names_is_hidden() -> None:
+def test_minimized_reply_is_deleted_when_a_repository_it_names_becomes_private() -> None:
     harness = asked("status FLUENCE#20", "status FLUENCE#20")
     assert folded(harness) == [True, False]
 
-    harness.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
+    harness.act(
+        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
+    )
     assert folded(asked(harness=harness)) == []
 
 
 @pytest.mark.parametrize("older", [False, True])
-def test_the_replies_of_an_older_log_make_none_outdated(older: bool) -> None:
+def test_replaying_a_log_from_an_older_version_marks_no_reply_as_outdated(older: bool) -> None:
     state, marked = State(), False
-    for one in asked("status", "status").history.read():
-        payload = one.entry.payload.replace(b',"folds":true', b"") if older else one.entry.payload
-        state = fold_entry(state, replace(one, entry=replace(one.entry, payload=payload)))
+    for committed in asked("status", "status").history.read():
+        payload = (
+            committed.entry.payload.replace(b',"folds":true', b"")
+            if older
+            else committed.entry.payload
+        )
+        state = fold_entry(
+            state, replace(committed, entry=replace(committed.entry, payload=payload))
+        )
         marked |= bool(OUTDATED_REPLIES.of(state))
 
     assert marked is not older
 
 
-def test_a_deleted_issue_leaves_nothing_in_the_state() -> None:
+def test_deleting_an_issue_removes_its_tracked_replies_from_the_state() -> None:
     harness = asked("status")
     assert ANSWERING_REPLIES.of(harness.state)
 
-    harness.act(acts.DeleteIssue("anna", place(HERE).repo, 31))
-    assert not ANSWERING_REPLIES.of(harness.flow().state)
+    harness.act(acts.DeleteIssue("anna", parse_issue_name(HERE).repo, 31))
+    assert not ANSWERING_REPLIES.of(harness.run_until_idle().state)
 
 
-def test_a_comment_of_a_person_is_never_folded() -> None:
-    stage = Stage()
-    theirs = CommentId(stage.world.act(acts.Comment("anna", NAME, 29, "Mine"), stage.now).id)
+def test_comment_by_a_person_is_never_minimized() -> None:
+    stage = ActionHarness()
+    theirs = CommentId(
+        stage.world.act(acts.Comment("anna", REPOSITORY_NAME, 29, "Mine"), stage.now).id
+    )
 
     assert stage.do(stage.task(Minimize(stage.item, theirs))).result == Performed(200, already=True)
     assert not stage.world.store.comments[theirs].minimized
 
 
-def test_an_error_of_graphql_is_no_success() -> None:
-    stage = Stage()
+def test_graphql_error_while_minimizing_a_reply_is_reported_as_failure() -> None:
+    stage = ActionHarness()
     stage.do(stage.task(Reply(stage.item, (StatusShown(stage.item),)), text="Open"))
     (reply,) = stage.world.store.comments_on(stage.item)
-    stage.world.act(acts.ArchiveRepository("anna", NAME), stage.now)
+    stage.world.act(acts.ArchiveRepository("anna", REPOSITORY_NAME), stage.now)
 
     ended = stage.do(stage.task(Minimize(stage.item, reply.id))).result
     assert ended == GivenUp("GraphQL refused it: FORBIDDEN", uncertain=False, status=403)

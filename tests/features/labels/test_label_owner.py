@@ -1,39 +1,47 @@
-"""The label "blocked" belongs to whoever added it last."""
+"""ecos removes the "blocked" label only if ecos itself was the last to add it."""
 
 import pytest
 
 from bot.lab.sandbox import acts
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
-from tests.features.native.test_native import CHORE, FLUENCE, later, says, settled
-from tests.replica.harness import ReplicaHarness, place
+from tests.features.native.test_native import (
+    CHORE,
+    FLUENCE,
+    comment_and_settle,
+    settle_and_pause,
+    start_idle_harness,
+)
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 PULL = "WAZAA#30"
 
 
 def label(harness: ReplicaHarness, item: str, name: str = "blocked", *, on: bool = True) -> None:
-    ref = place(item)
+    ref = parse_issue_name(item)
     harness.act((acts.AddLabel if on else acts.RemoveLabel)("anna", ref.repo, ref.number, name))
 
 
 def blocked(item: str) -> ReplicaHarness:
-    harness = settled()
-    says(harness, item, f"Depends on {FLUENCE}")
+    harness = start_idle_harness()
+    comment_and_settle(harness, item, f"Depends on {FLUENCE}")
     assert harness.labels(item) == ["blocked"]
     return harness
 
 
 def unblock(harness: ReplicaHarness) -> None:
-    later(harness)
-    harness.act(acts.CloseIssue("anna", place(FLUENCE).repo, place(FLUENCE).number))
-    later(harness)
+    settle_and_pause(harness)
+    harness.act(
+        acts.CloseIssue("anna", parse_issue_name(FLUENCE).repo, parse_issue_name(FLUENCE).number)
+    )
+    settle_and_pause(harness)
 
 
 @pytest.mark.parametrize("item", [CHORE, PULL])
-def test_a_label_that_a_person_removed_and_added_again_stays(item: str) -> None:
+def test_blocked_label_readded_by_a_person_stays_after_the_blocker_closes(item: str) -> None:
     harness = blocked(item)
     label(harness, item, on=False)
-    later(harness)
+    settle_and_pause(harness)
     assert harness.labels(item) == []
     label(harness, item)
     unblock(harness)
@@ -41,7 +49,7 @@ def test_a_label_that_a_person_removed_and_added_again_stays(item: str) -> None:
     assert harness.labels(item) == ["blocked"]
 
 
-def test_another_label_does_not_change_the_owner() -> None:
+def test_blocked_label_is_still_removed_after_a_person_adds_a_different_label() -> None:
     harness = blocked(CHORE)
     label(harness, CHORE, "area/blocked")
     unblock(harness)
@@ -49,13 +57,15 @@ def test_another_label_does_not_change_the_owner() -> None:
     assert harness.labels(CHORE) == ["area/blocked"]
 
 
-def test_a_late_webhook_about_an_earlier_label_does_not_change_the_owner() -> None:
-    harness = settled()
+def test_blocked_label_is_still_removed_after_a_late_webhook_about_earlier_manual_labelling() -> (
+    None
+):
+    harness = start_idle_harness()
     label(harness, CHORE)
     (late,) = harness.world.due_webhooks(harness.now)
     label(harness, CHORE, on=False)
-    later(harness)
-    says(harness, CHORE, f"Depends on {FLUENCE}")
+    settle_and_pause(harness)
+    comment_and_settle(harness, CHORE, f"Depends on {FLUENCE}")
     assert harness.labels(CHORE) == ["blocked"]
     harness.receive(late)
     unblock(harness)
@@ -64,14 +74,16 @@ def test_a_late_webhook_about_an_earlier_label_does_not_change_the_owner() -> No
 
 
 @pytest.mark.parametrize("pause", [0, 5_000])
-def test_a_label_stays_off_if_the_webhook_of_its_removal_comes_first(pause: int) -> None:
-    harness = settled()
+def test_label_counts_as_removed_when_its_add_and_remove_webhooks_arrive_reversed(
+    pause: int,
+) -> None:
+    harness = start_idle_harness()
     label(harness, CHORE, "on hold")
     (late,) = harness.world.due_webhooks(harness.now)
     harness.wait(pause)
     label(harness, CHORE, "on hold", on=False)
-    later(harness)
+    settle_and_pause(harness)
     harness.receive(late)
-    later(harness)
+    settle_and_pause(harness)
 
     assert build_work_for_readers(harness.state, None).get_status(harness.id(CHORE)) is Status.READY

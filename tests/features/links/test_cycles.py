@@ -1,4 +1,4 @@
-"""Who closes a cycle by a command reads so in the reply, as far as the readers of the thread may know it."""
+"""The reply to a link command that creates a cycle shows the cycle, if the thread's readers may see it."""
 
 import re
 
@@ -15,63 +15,63 @@ def told(text: str) -> list[str]:
 
 
 @pytest.mark.parametrize("relation", ["depends-on", "part-of"])
-def test_a_command_that_closes_a_circle_is_told_its_path(relation: str) -> None:
+def test_link_command_that_creates_a_cycle_gets_the_cycle_path_in_its_reply(relation: str) -> None:
     harness = ReplicaHarness()
     harness.say("anna", "WAZAA#29", f"/ecos link FLUENCE#20 as {relation}")
     harness.say("anna", "FLUENCE#20", f"/ecos link DevTools#162 as {relation}")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "DevTools#162", f"/ecos link WAZAA#29 as {relation}")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert told(harness.said("FLUENCE#20")[0]) == []
-    (reply,) = harness.said("DevTools#162")
+    assert told(harness.list_reply_texts("FLUENCE#20")[0]) == []
+    (reply,) = harness.list_reply_texts("DevTools#162")
     assert told(reply) == [r"DevTools\#162", r"WAZAA\#29", r"FLUENCE\#20", r"DevTools\#162"]
 
 
-def test_a_relation_that_may_go_round_is_no_circle() -> None:
+def test_mutual_uses_links_are_not_reported_as_a_cycle() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "WAZAA#29", "/ecos link FLUENCE#20 as uses")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "FLUENCE#20", "/ecos link WAZAA#29 as uses")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert told(harness.said("FLUENCE#20")[0]) == []
+    assert told(harness.list_reply_texts("FLUENCE#20")[0]) == []
 
 
-def test_a_text_that_closes_a_circle_gets_no_comment() -> None:
+def test_cycle_created_by_plain_text_shows_in_the_rollup_without_a_reply() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "WAZAA#29", "Depends on FLUENCE#20")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "FLUENCE#20", "Depends on WAZAA#29")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert harness.said("FLUENCE#20") == []
-    assert "**Cycles.**" in harness.shown("WAZAA#29")[0]
+    assert harness.list_reply_texts("FLUENCE#20") == []
+    assert "**Cycles.**" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
-def test_a_circle_through_what_is_hidden_is_not_told() -> None:
+def test_cycle_through_a_private_issue_is_not_reported_in_public() -> None:
     harness = ReplicaHarness()
     harness.say("anna", "Vault#7", "Depends on WAZAA#29")
     harness.say("anna", "Vault#7", "Needed by FLUENCE#20")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
-    harness.flow()
+    harness.run_until_idle()
 
-    (reply,) = harness.said("WAZAA#29")
+    (reply,) = harness.list_reply_texts("WAZAA#29")
     assert reply.startswith("Linked: ")
     assert told(reply) == []
 
 
-def test_of_a_long_circle_the_beginning_is_told() -> None:
+def test_long_cycle_path_is_truncated_in_the_reply() -> None:
     harness = ReplicaHarness()
     last = first = harness.open("anna", "WAZAA", "The first")
     for _ in range(20):
         last = harness.open("anna", "WAZAA", "One more", f"Depends on {last}")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", first, f"/ecos link {last} as depends-on")
-    harness.flow()
+    harness.run_until_idle()
 
-    (reply,) = harness.said(first)
+    (reply,) = harness.list_reply_texts(first)
     path = told(reply)
     assert len(path) == MAX_NAMED_CYCLE_ITEMS + 1
     assert path[0] == path[-1]

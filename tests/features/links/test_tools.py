@@ -26,7 +26,9 @@ def harness() -> AgentHarness:
     ("agent", "login"),
     [("ada", "agent ada"), ("toms", "agent toms for tom"), ("reno", "agent reno for renobot")],
 )
-def test_an_agent_links_in_its_own_name(harness: AgentHarness, agent: str, login: str) -> None:
+def test_link_created_by_an_agent_is_attributed_to_the_agent(
+    harness: AgentHarness, agent: str, login: str
+) -> None:
     linked = harness.call(agent, Link(CHORE, Relation.DEPENDS_ON, OTHER))
 
     assert linked["message"] == f"Linked: gerivdb/{CHORE} depends-on gerivdb/{OTHER}."
@@ -48,7 +50,9 @@ def test_a_repeated_link_adds_nothing_to_the_log(harness: AgentHarness) -> None:
     assert len(harness.payloads()) == entries
 
 
-def test_a_link_that_github_refused_is_not_tried_again(harness: AgentHarness) -> None:
+def test_link_tool_does_not_retry_a_link_that_could_not_be_mirrored_to_github(
+    harness: AgentHarness,
+) -> None:
     harness.says("anna", PLAN, "/ecos adopt")
     for source, target in ((CHORE, OTHER), (OTHER, CHORE)):
         harness.call("ada", Link(source, Relation.PART_OF, target))
@@ -60,7 +64,7 @@ def test_a_link_that_github_refused_is_not_tried_again(harness: AgentHarness) ->
     assert again["message"].startswith("Nothing to do")
 
 
-def test_an_agent_does_not_restore_what_a_person_overruled(harness: AgentHarness) -> None:
+def test_agent_cannot_restore_a_link_that_a_person_removed(harness: AgentHarness) -> None:
     harness.says("anna", CHORE, f"Depends on {OTHER}")
     harness.says("anna", CHORE, f"/ecos unlink {OTHER}")
 
@@ -68,7 +72,7 @@ def test_an_agent_does_not_restore_what_a_person_overruled(harness: AgentHarness
         harness.call("ada", Link(CHORE, Relation.DEPENDS_ON, OTHER))
 
 
-def test_each_agent_has_a_daily_budget(
+def test_each_agent_has_its_own_daily_link_limit(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(linking, "MAX_AGENT_LINKS_PER_DAY", 1)
@@ -82,7 +86,7 @@ def test_each_agent_has_a_daily_budget(
 
 
 @pytest.mark.parametrize(("between", "warned"), [("DevTools#162", True), ("Vault#7", False)])
-def test_an_agent_hears_of_a_cycle_that_it_can_see(
+def test_link_tool_warns_of_a_cycle_only_if_the_agent_can_see_it(
     harness: AgentHarness, between: str, warned: bool
 ) -> None:
     harness.says("anna", between, f"/ecos link {CHORE} as depends-on")
@@ -93,7 +97,9 @@ def test_an_agent_hears_of_a_cycle_that_it_can_see(
     assert ("This closes a cycle: gerivdb/WAZAA#31 → " in linked["message"]) is warned
 
 
-def test_closes_does_not_make_ecos_close_the_issue_as_done_does(harness: AgentHarness) -> None:
+def test_closes_link_from_an_agent_does_not_make_ecos_close_the_issue(
+    harness: AgentHarness,
+) -> None:
     harness.call("ada", Link(PULL, Relation.CLOSES, CHORE))
 
     link = record.Link(harness.id(PULL), Relation.CLOSES, harness.id(CHORE))
@@ -109,7 +115,7 @@ def test_closes_does_not_make_ecos_close_the_issue_as_done_does(harness: AgentHa
         ("reno", OTHER, "DevTools#162", "needs triage rights"),
     ],
 )
-def test_a_refused_link(
+def test_link_tool_refuses_self_links_invisible_targets_and_missing_permission(
     harness: AgentHarness, agent: str, source: str, target: str, why: str
 ) -> None:
     links = len(harness.state.links)
@@ -119,7 +125,9 @@ def test_a_refused_link(
     assert len(harness.state.links) == links
 
 
-def test_status_has_progress_and_the_links_that_the_caller_sees(harness: AgentHarness) -> None:
+def test_status_tool_returns_only_progress_and_links_visible_to_the_caller(
+    harness: AgentHarness,
+) -> None:
     harness.says("anna", OTHER, f"/ecos part of {CHORE}")
     harness.says("anna", "Vault#7", f"/ecos part of {CHORE}")
 

@@ -1,13 +1,13 @@
-"""A plan keeps its work when it moves to a repository where its writer has no role."""
+"""A plan keeps its linked work when it is transferred to a repository where its author has no role."""
 
 import pytest
 
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from bot.work.status import build_work_for_readers
-from tests.features.branches.harness import HOME, settle
+from tests.features.branches.harness import MAIN_REPO, settle
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import ReplicaHarness, place
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 
 @pytest.mark.parametrize("way", ["webhooks", "reversed webhooks", "polling"])
@@ -25,12 +25,14 @@ def test_transferred_plan_keeps_exactly_its_confirmed_entries(
     settle(replica)
 
     replica.act(
-        acts.TransferIssue("anna", HOME, place(plan).number, RepoName("gerivdb", "FLUENCE"))
+        acts.TransferIssue(
+            "anna", MAIN_REPO, parse_issue_name(plan).number, RepoName("gerivdb", "FLUENCE")
+        )
     )
     if way == "reversed webhooks":
         for webhook in reversed(replica.world.due_webhooks(replica.now)):
             replica.receive(webhook)
-            replica.flow()
+            replica.run_until_idle()
     settle(replica)
 
     assert (

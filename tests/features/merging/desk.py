@@ -1,4 +1,7 @@
-"""A plan with a pull request in each of three repositories. Each needs the issue of the one before."""
+"""The harness for merge tests: a plan with a pull request in each of three repositories.
+
+The issue of each pull request depends on the issue of the previous one.
+"""
 
 from dataclasses import replace
 
@@ -11,17 +14,21 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import RepoName
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
-from tests.replica.harness import place, policy, seeded_store
-from tests.replica.virtual import Course
+from tests.replica.harness import build_seeded_store, build_test_policy, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 REPOSITORIES = ("DevTools", "FLUENCE", "WAZAA")
 PULLS = FIRST, SECOND, THIRD = "DevTools#900", "FLUENCE#900", "WAZAA#900"
-MERGING = replace(policy(merge=True), agents=AGENTS)
+MERGE_ENABLED_POLICY = replace(build_test_policy(merge=True), agents=AGENTS)
 
 
 def build_store(contents="write", **settings):
-    """Give the App this access to contents, each person a token, and each repository ``settings``."""
-    store = seeded_store()
+    """Return a simulated GitHub store that is prepared for merging.
+
+    The App has the permission ``contents`` on repository contents, each person has a token, and each
+    repository has ``settings``.
+    """
+    store = build_seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     repositories = {key: replace(repo, **settings) for key, repo in store.repositories.items()}
     permissions = {**store.app.permissions, "contents": contents}
@@ -33,12 +40,17 @@ def build_store(contents="write", **settings):
     )
 
 
-class Desk(AgentHarness):
-    """``polls``: with the token of ``anna``, who is an administrator."""
+class MergeHarness(AgentHarness):
+    """A harness with a plan and three dependent pull requests, and shortcuts to run checks and request merges.
 
-    def __init__(self, *, polls=False, draft=False, policy=MERGING, store=None, seed=0, **more):
+    With ``polls``, ecos polls with the token of ``anna``, who is an administrator.
+    """
+
+    def __init__(
+        self, *, polls=False, draft=False, policy=MERGE_ENABLED_POLICY, store=None, seed=0, **more
+    ):
         self.polls = polls
-        course = Course(seed=seed)
+        course = SimulationSettings(seed=seed)
         if polls:
             course = replace(course, limits=Limits(polling=PollingSettings()), token="ghp_anna")
         super().__init__(policy=policy, store=store or build_store(), course=course, **more)
@@ -48,51 +60,60 @@ class Desk(AgentHarness):
             needs = f"\n\nDepends on gerivdb/{self.issues[-1]}" if self.issues else ""
             issue = self.open("anna", name, "A part", f"Part of gerivdb/{self.plan}{needs}")
             self.issues.append(issue)
-            closes = f"Closes #{place(issue).number}"
+            closes = f"Closes #{parse_issue_name(issue).number}"
             repo = RepoName("gerivdb", name)
             self.act(acts.OpenPull("anna", repo, "Work", closes, 900, {"a.py": "1"}, draft=draft))
         self.settle()
 
     def settle(self):
+        """Let three minutes pass."""
         self.wait(3 * MINUTE)
 
     def do(self, act, pull, *more, by="anna", **named):
-        ref = place(pull)
+        """Perform the GitHub action ``act`` on a pull request or issue as the user ``by``."""
+        ref = parse_issue_name(pull)
         self.act(act(by, ref.repo, ref.number, *more, **named))
 
     def end_checks(self, *pulls, conclusion="success"):
-        for ref in map(place, pulls or PULLS):
+        """Finish the workflow "build" with ``conclusion`` on the given pull requests, by default on all three."""
+        for ref in map(parse_issue_name, pulls or PULLS):
             self.act(acts.EndWorkflow("anna", ref.repo, "build", conclusion, ref.number))
 
     def start_checks(self, *pulls):
-        """A status is pending until :meth:`end_status`."""
+        """Set a commit status on the given pull requests that stays pending until :meth:`end_status`."""
         self.end_status(*pulls, state="pending")
 
     def end_status(self, *pulls, state="success"):
-        for ref in map(place, pulls or PULLS):
+        """Set the commit status "ci" to ``state`` on the given pull requests, by default on all three."""
+        for ref in map(parse_issue_name, pulls or PULLS):
             self.act(acts.SetStatus("anna", ref.repo, "ci", state, ref.number))
 
-    def ask(self, asked, grant=OPERATOR_GRANT):
-        return self.run(self.request(grant, asked))
+    def ask(self, arguments, grant=OPERATOR_GRANT):
+        """Run an operation, by default as the operator, and return its result."""
+        return self.run(self.request(grant, arguments))
 
     def list_shown(self, item=None):
+        """Return the pull requests that ecos offers to merge for ``item`` or the plan, each with its head and base."""
         listed = self.ask(ListMerge(item or self.plan))
         return tuple(Shown(row.item, row.head, row.base) for row in listed.pulls)
 
     def merge(self, item=None, **options):
+        """Request the merge of everything that ecos lists for ``item`` or the plan, and let ecos work on it."""
         self.ask(RequestMerge(item or self.plan, self.list_shown(item), **options))
         self.settle()
 
     def list_stages(self, item=None):
+        """Return the stage of each pull request in the merge request for ``item`` or the plan."""
         request = MERGE_REQUESTS.of(self.state)[self.id(item or self.plan)]
         return [pinned.stage.value for pinned in request.pulls]
 
     def list_merges(self):
-        """List the requests with which GitHub's journal says that ecos merged."""
+        """Return ecos's API requests that merged a pull request, according to GitHub's journal."""
         requests = (entry for entry in self.world.journal if isinstance(entry, Requested))
         return [entry for entry in requests if entry.effect and entry.effect.kind == "issue-merged"]
 
     def list_merged(self):
+        """Return the references of the pull requests that ecos merged, in the order of merging."""
         effects = (entry.effect for entry in self.list_merges())
         return [f"{self.world.store.repositories[e.repo].name}#{e.number}" for e in effects]
 
@@ -100,9 +121,10 @@ class Desk(AgentHarness):
         return self.world.store.comments_on(self.id(item or self.plan))[-1].body
 
     def read_thread(self, item=None):
+        """Return all comments on ``item`` or the plan as one text."""
         comments = self.world.store.comments_on(self.id(item or self.plan))
         return "\n".join(comment.body for comment in comments)
 
 
-class GroupDesk(Desk, GroupHarness):
-    """After a kill, another replica leads."""
+class GroupMergeHarness(MergeHarness, GroupHarness):
+    """A merge harness with several replicas, so that another replica leads after the leader is killed."""

@@ -1,4 +1,4 @@
-"""``/ecos merge`` counts only as a person's new comment, and only for what is older than it."""
+"""``/ecos merge`` works only in a person's new comment, and covers only commits that are older than the comment."""
 
 import pytest
 
@@ -6,16 +6,24 @@ from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import HOUR, Permission
-from tests.features.merging.desk import FIRST, MERGING, PULLS, SECOND, THIRD, Desk, build_store
+from tests.features.merging.desk import (
+    FIRST,
+    MERGE_ENABLED_POLICY,
+    PULLS,
+    SECOND,
+    THIRD,
+    MergeHarness,
+    build_store,
+)
 from tests.features.merging.test_merging import retarget
-from tests.features.polling.harness import ROUND, PollingHarness
+from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.features.standing_back.harness import Installation, list_writers, run_together
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 
 @pytest.mark.parametrize("polls", [False, pytest.param(True, marks=pytest.mark.long)])
-def test_a_comment_merges_a_plan(polls):
-    desk = Desk(polls=polls)
+def test_merge_comment_merges_the_plans_pull_requests_in_order(polls):
+    desk = MergeHarness(polls=polls)
     desk.say("anna", desk.plan, "/ecos merge")
     desk.settle()
     desk.settle()
@@ -30,7 +38,7 @@ def edit_into_command(desk):
 
 
 def ask_with_one_right(desk):
-    desk.act(acts.SetRole("anna", place(THIRD).repo, "tom", Permission.WRITE))
+    desk.act(acts.SetRole("anna", parse_issue_name(THIRD).repo, "tom", Permission.WRITE))
     desk.say("tom", desk.plan, "/ecos merge")
 
 
@@ -43,12 +51,14 @@ def ask_with_one_right(desk):
         lambda desk: desk.say("anna", desk.plan, "/ecos merge tomorrow"),
         lambda desk: desk.say("renobot", "WAZAA#30", "/ecos merge"),
         lambda desk: desk.say("stranger", desk.plan, "/ecos merge"),
-        lambda desk: desk.act(acts.OpenPull("anna", place(FIRST).repo, "New", "/ecos merge")),
+        lambda desk: desk.act(
+            acts.OpenPull("anna", parse_issue_name(FIRST).repo, "New", "/ecos merge")
+        ),
     ],
     ids=["edit", "one right", "for an agent", "more words", "bot", "outsider", "description"],
 )
-def test_nothing_else_makes_a_request(write):
-    desk = Desk()
+def test_edited_malformed_or_unauthorized_merge_command_requests_no_merge(write):
+    desk = MergeHarness()
     write(desk)
     desk.settle()
     assert not MERGE_REQUESTS.of(desk.state)
@@ -58,8 +68,8 @@ def test_nothing_else_makes_a_request(write):
     "change", [lambda desk: desk.do(acts.Push, SECOND), lambda desk: retarget(desk, SECOND)]
 )
 @pytest.mark.parametrize("after", [0, pytest.param(HOUR, marks=pytest.mark.long)])
-def test_a_change_after_the_comment_refuses_it(change, after):
-    desk = Desk(polls=True)
+def test_merge_comment_is_refused_after_a_later_push_or_base_change(change, after):
+    desk = MergeHarness(polls=True)
     desk.say("anna", desk.plan, "/ecos merge")
     desk.now += after
     change(desk)
@@ -71,19 +81,21 @@ def test_a_change_after_the_comment_refuses_it(change, after):
     assert desk.list_merged()[:2] == [FIRST, SECOND]
 
 
-def test_a_pull_request_that_joined_the_plan_later_is_left_out():
-    desk = Desk(polls=True)
+def test_pull_request_added_to_the_plan_after_the_merge_comment_is_not_merged():
+    desk = MergeHarness(polls=True)
     desk.say("anna", desk.plan, "/ecos merge")
     desk.now += HOUR
     desk.do(acts.EditIssue, "WAZAA#31", body=f"Part of {desk.plan}")
-    desk.act(acts.OpenPull("anna", place(THIRD).repo, "Late", "Closes #31", 950, {"b": "1"}))
+    desk.act(
+        acts.OpenPull("anna", parse_issue_name(THIRD).repo, "Late", "Closes #31", 950, {"b": "1"})
+    )
     desk.settle()
     desk.settle()
     assert desk.list_merged() == list(PULLS)
 
 
-def test_a_cancellation_that_was_written_while_ecos_slept_counts():
-    desk = Desk(polls=True)
+def test_merge_cancellation_written_while_ecos_slept_is_honoured():
+    desk = MergeHarness(polls=True)
     desk.start_checks()
     desk.merge()
     desk.now += HOUR
@@ -94,8 +106,11 @@ def test_a_cancellation_that_was_written_while_ecos_slept_counts():
     assert desk.list_stages() == ["cancelled"] * 3
 
 
-def test_a_restore_does_not_repeat_a_request():
-    harness, repo = PollingHarness("anna", policy=MERGING), place(FIRST).repo
+def test_restoring_a_backup_does_not_repeat_a_merge_request():
+    harness, repo = (
+        PollingHarness("anna", policy=MERGE_ENABLED_POLICY),
+        parse_issue_name(FIRST).repo,
+    )
     harness.act(acts.OpenPull("anna", repo, "Work", "", 900, {"a.py": "1"}))
     harness.act(acts.SetStatus("anna", repo, "ci", "pending", 900))
     harness.catch_up()
@@ -107,13 +122,13 @@ def test_a_restore_does_not_repeat_a_request():
     assert not MERGE_REQUESTS.of(harness.state)
 
 
-def test_an_installation_that_stands_back_makes_no_request():
-    first = PollingHarness("anna", policy=MERGING)
-    first.act(acts.OpenPull("anna", place(FIRST).repo, "Work", "", 900, {"a.py": "1"}))
+def test_standby_installation_creates_no_merge_request():
+    first = PollingHarness("anna", policy=MERGE_ENABLED_POLICY)
+    first.act(acts.OpenPull("anna", parse_issue_name(FIRST).repo, "Work", "", 900, {"a.py": "1"}))
     second = Installation(first, copied=True)
     run_together(first, second)
     first.say("anna", FIRST, "/ecos status")
-    run_together(first, second, duration=2 * ROUND)
+    run_together(first, second, duration=2 * POLL_ROUND_MS)
     first.say("anna", FIRST, "/ecos merge")
     run_together(first, second)
     with_request = [each for each in (first, second) if MERGE_REQUESTS.of(each.state)]
@@ -122,11 +137,11 @@ def test_an_installation_that_stands_back_makes_no_request():
 
 
 @pytest.mark.parametrize(("pushers", "merged"), [((), []), (("tom",), [THIRD])])
-def test_the_owners_token_merges_for_nobody_who_may_not_push_to_the_branch(pushers, merged):
+def test_owner_token_merges_only_for_users_allowed_to_push_to_the_branch(pushers, merged):
     logins = build_store().logins
     store = build_store(pushers=tuple(logins[login] for login in pushers))
-    desk = Desk(polls=True, store=store)
-    desk.act(acts.SetRole("anna", place(THIRD).repo, "tom", Permission.WRITE))
+    desk = MergeHarness(polls=True, store=store)
+    desk.act(acts.SetRole("anna", parse_issue_name(THIRD).repo, "tom", Permission.WRITE))
     desk.do(acts.EditIssue, desk.issues[-1], body="Needs nothing.")
     desk.settle()
 

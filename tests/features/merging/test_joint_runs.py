@@ -1,4 +1,4 @@
-"""CI of a joint run cannot see an unmerged dependency, and runners leave alone what waits to be merged."""
+"""Merging in joint runs: CI cannot see an unmerged dependency, and runners skip pull requests that await a merge."""
 
 from dataclasses import replace
 
@@ -12,8 +12,8 @@ from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.ci.test_blame import list_reruns, read_brief
 from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
 from tests.features.claims.runs.joint_crew import API, WEB, JointHarness
-from tests.features.merging.desk import MERGING
-from tests.replica.harness import place
+from tests.features.merging.desk import MERGE_ENABLED_POLICY
+from tests.replica.harness import parse_issue_name
 
 
 def deliver_two(polls):
@@ -31,7 +31,7 @@ def deliver_two(polls):
 
 
 def end_build(harness, pull, conclusion):
-    ref = place(pull)
+    ref = parse_issue_name(pull)
     harness.act(acts.EndWorkflow("anna", ref.repo, "build", conclusion, ref.number))
     harness.settle()
 
@@ -49,7 +49,7 @@ def list_stages(harness):
     return [row.stage for row in harness.ask(ListMerge(harness.plan, only_request=True)).request]
 
 
-def test_a_failure_is_the_works_only_after_one_run_on_the_merged_dependency():
+def test_ci_failure_counts_only_after_a_rerun_with_the_dependency_merged():
     harness, _, second = deliver_two(polls=True)
     assert list_flaw_names(harness.id(second), harness.state) == []
     assert list_reruns(harness) == []
@@ -78,7 +78,7 @@ def test_ci_that_fails_before_the_runner_reports_its_push_starts_no_repair():
     assert harness.job(2).needs_repair == ("checks-failed",)
 
 
-def test_an_app_without_the_right_links_the_run():
+def test_operator_brief_links_the_failed_workflow_when_the_app_may_not_rerun_it():
     harness, _, second = deliver_two(polls=False)
     harness.finish(acts.MergePull, API)
     harness.settle()
@@ -89,7 +89,7 @@ def test_an_app_without_the_right_links_the_run():
 
 
 @pytest.mark.parametrize(("end", "stage"), [("success", "merged"), ("failure", "checks-failed")])
-def test_a_request_waits_for_that_run(end, stage):
+def test_merge_waits_for_the_ci_rerun_after_its_dependency_is_merged(end, stage):
     harness, _, second = deliver_two(polls=True)
     request_merge(harness, harness.plan)
     harness.settle()
@@ -98,7 +98,7 @@ def test_a_request_waits_for_that_run(end, stage):
     assert list_stages(harness) == ["merged", stage]
 
 
-def test_a_request_links_the_run_that_ecos_may_not_repeat():
+def test_waiting_merge_links_the_workflow_run_that_ecos_may_not_rerun():
     harness, _, second = deliver_two(polls=False)
     harness.finish(acts.MergePull, API)
     harness.settle()
@@ -108,12 +108,12 @@ def test_a_request_links_the_run_that_ecos_may_not_repeat():
     assert f"Press Re-run: https://github.com/gerivdb/{WEB}/actions/runs/" in row.note
 
 
-def test_nothing_joins_a_pull_request_that_waits_to_be_merged():
+def test_runners_add_no_commits_to_a_joint_pull_request_with_a_pending_merge():
     harness = JointHarness()
     harness.add(API)
     harness.add(API)
     harness.settle()
-    ref = place(harness.join(harness.job()))
+    ref = parse_issue_name(harness.join(harness.job()))
     harness.act(acts.SetStatus("anna", ref.repo, "ci", "pending", ref.number))
     harness.settle()
     running = harness.job()
@@ -126,8 +126,8 @@ def test_nothing_joins_a_pull_request_that_waits_to_be_merged():
     assert harness.job(2)
 
 
-def test_a_repair_outside_a_joint_run_is_stopped():
-    harness, pull = RunHarness(policy=MERGING), f"WAZAA#{NUMBER}"
+def test_merge_request_stops_a_running_repair_outside_a_joint_run():
+    harness, pull = RunHarness(policy=MERGE_ENABLED_POLICY), f"WAZAA#{NUMBER}"
     harness.deliver(harness.job())
     harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", NUMBER))
     harness.says("anna", pull, "/ecos repair")
@@ -137,14 +137,14 @@ def test_a_repair_outside_a_joint_run_is_stopped():
 
 
 @pytest.mark.parametrize("together", [False, True])
-def test_a_repair_waits_until_the_request_has_ended(together):
+def test_repair_does_not_start_until_the_pending_merge_has_ended(together):
     if together:
         harness = JointHarness()
         pull = harness.join(harness.job())
     else:
         harness, pull = RunHarness(), f"WAZAA#{NUMBER}"
         harness.deliver(harness.job())
-    harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", place(pull).number))
+    harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", parse_issue_name(pull).number))
     harness.settle()
     request_merge(harness, pull)
     harness.says("anna", pull, "/ecos repair")
@@ -153,11 +153,11 @@ def test_a_repair_waits_until_the_request_has_ended(together):
     assert harness.job().turn
 
 
-def test_an_issue_that_was_held_begins_the_next_round_after_the_merge():
+def test_issue_delayed_by_a_pending_merge_starts_after_the_merge():
     harness = JointHarness(polls=True)
     harness.add(API)
     harness.settle()
-    ref = place(harness.join(harness.job()))
+    ref = parse_issue_name(harness.join(harness.job()))
     harness.act(acts.SetStatus("anna", ref.repo, "ci", "pending", ref.number))
     harness.settle()
     request_merge(harness, harness.plan)

@@ -1,4 +1,4 @@
-"""One request merges the commits that a person saw, in order, and stops at whatever has changed."""
+"""A merge request merges the commits that a person saw, in order, and stops at a pull request that has changed."""
 
 from dataclasses import replace
 
@@ -13,23 +13,31 @@ from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAf
 from bot.lab.sandbox.journal import Requested
 from bot.vocabulary import DAY, Permission
 from tests.dashboard.visitor import Visitor
-from tests.features.merging.desk import FIRST, MERGING, PULLS, SECOND, THIRD, Desk, build_store
-from tests.replica.harness import place
+from tests.features.merging.desk import (
+    FIRST,
+    MERGE_ENABLED_POLICY,
+    PULLS,
+    SECOND,
+    THIRD,
+    MergeHarness,
+    build_store,
+)
+from tests.replica.harness import parse_issue_name
 
 ALL = list(PULLS)
 
 
 def start_waiting(**options):
     """Return a desk whose request waits for the checks of all three."""
-    desk = Desk(**options)
+    desk = MergeHarness(**options)
     desk.start_checks()
     desk.merge()
     return desk
 
 
 @pytest.mark.parametrize("polls", [False, True])
-def test_drafts_are_marked_ready_and_merged_in_order(polls):
-    desk = Desk(polls=polls, draft=True)
+def test_draft_pull_requests_are_marked_ready_and_merged_in_order(polls):
+    desk = MergeHarness(polls=polls, draft=True)
     desk.end_checks()
     desk.merge()
     assert desk.list_merged() == ALL
@@ -39,8 +47,8 @@ def test_drafts_are_marked_ready_and_merged_in_order(polls):
     assert last.at - first.at < 30_000, "it waits for no poll"
 
 
-def test_merging_is_off_by_default_and_no_tool_of_agents():
-    desk = Desk(policy=replace(MERGING, merge=False))
+def test_merging_needs_opt_in_and_is_unavailable_to_agents():
+    desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, merge=False))
     with pytest.raises(UserMistake, match="merge: true"):
         desk.merge()
     desk.says("anna", desk.plan, "/ecos merge")
@@ -52,7 +60,7 @@ def test_merging_is_off_by_default_and_no_tool_of_agents():
 
 
 def retarget(desk, pull):
-    ref = place(pull)
+    ref = parse_issue_name(pull)
     desk.act(acts.OpenPull("anna", ref.repo, "Side", "", None, {"s": "1"}, head="side"))
     desk.do(acts.EditIssue, pull, base="side")
 
@@ -62,12 +70,14 @@ CHANGES = {
     "retargeted": lambda desk: retarget(desk, SECOND),
     "closed": lambda desk: desk.do(acts.CloseIssue, SECOND),
     "checks-failed": lambda desk: desk.end_checks(SECOND, conclusion="failure"),
-    "conflict": lambda desk: desk.act(acts.WriteFile("anna", place(SECOND).repo, "a.py", "2")),
+    "conflict": lambda desk: desk.act(
+        acts.WriteFile("anna", parse_issue_name(SECOND).repo, "a.py", "2")
+    ),
 }
 
 
 @pytest.mark.parametrize("stage", CHANGES)
-def test_a_change_stops_only_what_depends_on_it(stage):
+def test_changed_pull_request_stops_only_its_own_merge_and_those_of_its_dependents(stage):
     desk = start_waiting()
     CHANGES[stage](desk)
     desk.end_status()
@@ -77,23 +87,23 @@ def test_a_change_stops_only_what_depends_on_it(stage):
     assert "Not merged:" in desk.read_last_comment()
 
 
-def test_a_merge_into_a_side_branch_finishes_no_dependency():
-    desk = Desk(polls=True)
+def test_dependency_merged_into_a_side_branch_does_not_unblock_dependents():
+    desk = MergeHarness(polls=True)
     retarget(desk, FIRST)
     desk.merge()
     assert desk.list_merged() == [FIRST]
 
 
-def test_a_request_is_refused_if_the_list_has_changed():
-    desk = Desk()
+def test_merge_request_is_refused_if_a_commit_was_pushed_after_listing():
+    desk = MergeHarness()
     shown = desk.list_shown()
     desk.do(acts.Push, THIRD)
     with pytest.raises(UserMistake, match="has changed"):
         desk.ask(RequestMerge(desk.plan, shown))
 
 
-def test_failed_checks_need_the_explicit_word():
-    desk = Desk()
+def test_merging_with_failed_checks_requires_an_explicit_override():
+    desk = MergeHarness()
     desk.end_checks(conclusion="failure")
     desk.merge()
     assert desk.list_merged() == []
@@ -104,15 +114,17 @@ def test_failed_checks_need_the_explicit_word():
 @pytest.mark.parametrize(
     ("name", "stage"), [("configuration", "checks-failed"), ("dependencies", "merged")]
 )
-def test_of_its_own_checks_it_judges_only_the_dependencies_afresh(name, stage):
-    desk, ref = Desk(), place(FIRST)
+def test_failed_ecos_configuration_check_blocks_a_merge_but_a_stale_dependency_check_does_not(
+    name, stage
+):
+    desk, ref = MergeHarness(), parse_issue_name(FIRST)
     desk.act(acts.SetStatus("anna", ref.repo, f"ecos / {name}", "failure", ref.number))
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == [stage]
 
 
-def test_no_checks_pass_only_where_other_pull_requests_have_none():
-    desk = Desk()
+def test_pull_request_without_checks_merges_only_in_a_repository_without_ci():
+    desk = MergeHarness()
     desk.end_checks("WAZAA#30")
     desk.merge()
     assert desk.list_merged() == [FIRST, SECOND]
@@ -123,9 +135,9 @@ def test_no_checks_pass_only_where_other_pull_requests_have_none():
 
 
 @pytest.mark.parametrize("stage", ["protected", "behind"])
-def test_an_administrators_token_passes_no_rule(stage):
-    desk = Desk(polls=True, store=build_store(admins_pass=True, is_strict=True))
-    repo = place(FIRST).repo
+def test_merge_with_an_admin_token_does_not_bypass_branch_protection(stage):
+    desk = MergeHarness(polls=True, store=build_store(admins_pass=True, is_strict=True))
+    repo = parse_issue_name(FIRST).repo
     if stage == "behind":
         desk.act(acts.WriteFile("anna", repo, "other.py", "1"))
     else:
@@ -136,8 +148,8 @@ def test_an_administrators_token_passes_no_rule(stage):
 
 
 @pytest.mark.parametrize("draft", [False, True])
-def test_an_app_needs_to_write_contents(draft):
-    desk = Desk(store=build_store("read"), draft=draft)
+def test_merging_as_an_app_requires_contents_write_permission(draft):
+    desk = MergeHarness(store=build_store("read"), draft=draft)
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == ["forbidden"]
     assert "contents: write" in desk.read_last_comment(FIRST)
@@ -146,17 +158,17 @@ def test_an_app_needs_to_write_contents(draft):
 @pytest.mark.parametrize(
     "settings", [{"merge_methods": ("squash", "rebase")}, {"needs_linear_history": True}]
 )
-def test_without_merge_commits_it_squashes_with_both_texts(settings):
-    desk = Desk(store=build_store(**settings))
+def test_merge_squashes_with_title_and_body_when_merge_commits_are_not_allowed(settings):
+    desk = MergeHarness(store=build_store(**settings))
     desk.merge(FIRST)
     store = desk.world.store
     made = store.commits[store.issues[desk.id(FIRST)].branch.merged]
-    assert made.message == f"Work (#900)\n\nCloses #{place(desk.issues[0]).number}"
+    assert made.message == f"Work (#900)\n\nCloses #{parse_issue_name(desk.issues[0]).number}"
 
 
 @pytest.mark.parametrize("fault", [TimeoutAfter(), TimeoutBefore(), LateWrite(12_000)])
-def test_after_a_lost_answer_it_looks_before_it_repeats(fault):
-    desk = Desk(plan=FaultPlan(rules=(Rule(fault, "PUT", "/merge"),)))
+def test_timed_out_merge_call_is_retried_only_if_it_did_not_take_effect(fault):
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(fault, "PUT", "/merge"),)))
     desk.merge()
     assert desk.list_stages() == ["merged"] * 3
     sent = {e.number for e in desk.world.journal if isinstance(e, Requested) and e.method == "PUT"}
@@ -167,8 +179,8 @@ def test_after_a_lost_answer_it_looks_before_it_repeats(fault):
 @pytest.mark.long
 @pytest.mark.parametrize("fault", [Status(502), TimeoutAfter(), LateWrite(12_000)])
 @pytest.mark.parametrize("steps", range(0, 60, 3))
-def test_a_kill_at_any_step_of_a_merge_merges_each_once_and_in_order(fault, steps):
-    desk = Desk(draft=True, plan=FaultPlan(rules=(Rule(fault, "PUT", "/merge"),)))
+def test_pull_requests_are_merged_once_and_in_order_despite_a_crash_at_any_step(fault, steps):
+    desk = MergeHarness(draft=True, plan=FaultPlan(rules=(Rule(fault, "PUT", "/merge"),)))
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     for _ in range(steps):
         desk.step()
@@ -181,7 +193,7 @@ def test_a_kill_at_any_step_of_a_merge_merges_each_once_and_in_order(fault, step
     assert desk.list_stages() == ["merged"] * 3
 
 
-def test_it_goes_on_after_a_restart_until_it_is_cancelled():
+def test_pending_merge_resumes_after_a_restart_until_cancelled():
     desk = start_waiting()
     desk.die()
     desk.end_status(FIRST)
@@ -192,7 +204,7 @@ def test_it_goes_on_after_a_restart_until_it_is_cancelled():
     assert desk.list_stages() == ["merged", "cancelled", "cancelled"]
 
 
-def test_a_new_dependency_stops_it():
+def test_newly_added_dependency_stops_a_pending_merge():
     desk = start_waiting(polls=True)
     desk.rewrite("anna", FIRST, f"{desk.text(FIRST)}\n\nDepends on gerivdb/WAZAA#31")
     desk.end_status()
@@ -200,11 +212,15 @@ def test_a_new_dependency_stops_it():
     assert desk.list_stages() == ["dependency"] * 3
 
 
-def test_an_outsiders_pull_request_must_be_named_alone():
-    desk = Desk()
+def test_outsiders_pull_request_is_skipped_in_a_plan_merge_but_can_be_merged_individually():
+    desk = MergeHarness()
     issue = desk.open("anna", "WAZAA", "More", f"Part of {desk.plan}")
-    closes = f"Closes #{place(issue).number}"
-    desk.act(acts.OpenPull("tom", place(issue).repo, "Mine", closes, 950, {"b": "1"}, fork=True))
+    closes = f"Closes #{parse_issue_name(issue).number}"
+    desk.act(
+        acts.OpenPull(
+            "tom", parse_issue_name(issue).repo, "Mine", closes, 950, {"b": "1"}, fork=True
+        )
+    )
     desk.settle()
     assert [row.item for row in desk.ask(ListMerge(desk.plan)).left_out] == ["gerivdb/WAZAA#950"]
     desk.merge()
@@ -213,9 +229,9 @@ def test_an_outsiders_pull_request_must_be_named_alone():
     assert desk.list_merged() == [*ALL, "WAZAA#950"]
 
 
-def test_the_right_of_who_asked_is_read_before_each_merge():
-    desk = Desk()
-    repo = place(FIRST).repo
+def test_requesters_permission_is_rechecked_before_each_merge():
+    desk = MergeHarness()
+    repo = parse_issue_name(FIRST).repo
     desk.act(acts.SetRole("anna", repo, "tom", Permission.WRITE))
     desk.start_checks()
     desk.say("tom", FIRST, "/ecos merge")
@@ -226,14 +242,14 @@ def test_the_right_of_who_asked_is_read_before_each_merge():
     assert desk.list_stages(FIRST) == ["no-right"]
 
 
-def test_the_page_merges_what_it_showed():
-    desk = Desk()
+def test_merge_page_merges_only_the_commits_it_displayed():
+    desk = MergeHarness()
     page = f"/merge/gerivdb/{desk.plan.replace('#', '/')}"
     anna = Visitor(desk, "anna")
     shown = anna.json(page)["shown"]
     assert "To merge, in this order" in anna.html(page)
     assert Visitor(desk, "tom").post(page, shown=shown).status_code == 403
-    desk.act(acts.SetRole("anna", place(THIRD).repo, "rita", Permission.WRITE))
+    desk.act(acts.SetRole("anna", parse_issue_name(THIRD).repo, "rita", Permission.WRITE))
     assert Visitor(desk, "rita").post(page, shown=shown).status_code == 400
     assert anna.post(page, shown="[1]").status_code == 400
     desk.do(acts.Push, THIRD)

@@ -1,4 +1,4 @@
-"""The way from the review to the merge on the dashboard."""
+"""The dashboard's review and merge pages."""
 
 import re
 from dataclasses import replace
@@ -6,16 +6,16 @@ from dataclasses import replace
 from bot.dashboard.pages import merging
 from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
-from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
-from tests.features.merging.desk import MERGING, SECOND, Desk
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
+from tests.features.merging.desk import MERGE_ENABLED_POLICY, SECOND, MergeHarness
 
 
 def locate(kind, desk):
     return f"/{kind}/gerivdb/{desk.plan.replace('#', '/')}"
 
 
-def test_a_commit_that_arrives_during_the_review_leads_back_to_it():
-    desk = Desk()
+def test_commit_pushed_during_review_makes_the_merge_page_link_back_to_the_review():
+    desk = MergeHarness()
     anna = Visitor(desk, "anna")
 
     def read_review():
@@ -31,11 +31,14 @@ def test_a_commit_that_arrives_during_the_review_leads_back_to_it():
     assert 'name="shown"' in anna.html(read_review())
 
 
-def test_only_the_operator_turns_merging_on(tmp_path, monkeypatch):
+def test_only_the_operator_can_enable_merging_on_the_dashboard(tmp_path, monkeypatch):
     monkeypatch.setattr(merging, "POLICY_POLL_ATTEMPTS", 0)
-    desk, file = Desk(polls=True, policy=replace(MERGING, merge=False)), tmp_path / "ecosystem.yml"
+    desk, file = (
+        MergeHarness(polls=True, policy=replace(MERGE_ENABLED_POLICY, merge=False)),
+        tmp_path / "ecosystem.yml",
+    )
     file.write_text("owners: [gerivdb]\n")
-    page, parts = locate("merge", desk), replace(parts_of(desk), policy_file=file)
+    page, parts = locate("merge", desk), replace(build_dashboard_parts(desk), policy_file=file)
 
     def visit(operator):
         settings = replace(SETTINGS, operators=(operator,))

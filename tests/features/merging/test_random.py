@@ -1,4 +1,4 @@
-"""Random stories around requests to merge, judged by what GitHub's journal says was merged, and when."""
+"""Random scenarios around merge requests, checked against GitHub's journal of what was merged and when."""
 
 from dataclasses import dataclass
 from random import Random
@@ -11,8 +11,8 @@ from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
-from tests.features.merging.desk import PULLS, Desk, GroupDesk, build_store
-from tests.replica.harness import place
+from tests.features.merging.desk import PULLS, GroupMergeHarness, MergeHarness, build_store
+from tests.replica.harness import parse_issue_name
 
 QUICK = (1, 4, 6)
 """A change of leader, and stories that notice a merge without ``sha``, out of order, or into another base."""
@@ -34,7 +34,7 @@ class Story:
         self.dice = dice = Random(seed)
         faults = [Rule(dice.choice(LOST_ANSWERS), "PUT", "/merge", skip=n) for n in range(seed % 3)]
         rates = Rates(server_error=0.01, timeout_after=0.05)
-        self.desk = desk = (GroupDesk if seed % 4 == 1 else Desk)(
+        self.desk = desk = (GroupMergeHarness if seed % 4 == 1 else MergeHarness)(
             polls=seed % 2 == 0,
             draft=dice.random() < 0.5,
             seed=seed,
@@ -43,7 +43,7 @@ class Story:
         )
         self.consents, self.retargeted, self.failed = [], {}, {}
         self.racing = None
-        for ref in map(place, PULLS):
+        for ref in map(parse_issue_name, PULLS):
             desk.act(acts.OpenPull("anna", ref.repo, "Side", "", None, {"s": "1"}, head="side"))
         desk.start_checks()
         desk.settle()
@@ -110,7 +110,9 @@ class Story:
             seen = len(desk.effects)
             desk.step()
             sent = [call for call in desk.effects[seen:] if getattr(call, "method", "") == "PUT"]
-            if self.racing and any(place(self.racing).repo.name in call.path for call in sent):
+            if self.racing and any(
+                parse_issue_name(self.racing).repo.name in call.path for call in sent
+            ):
                 pull, self.racing = self.racing, None
                 if desk.is_open(pull):
                     self.push(pull)
@@ -185,7 +187,7 @@ class Story:
     [pytest.param(seed, marks=() if seed in QUICK else pytest.mark.long) for seed in range(ALL)],
     ids="seed-{}".format,
 )
-def test_only_what_a_person_saw_is_merged_and_in_order(seed):
+def test_random_scenarios_merge_only_approved_commits_in_dependency_order(seed):
     story = Story(seed)
     story.play()
     story.judge()

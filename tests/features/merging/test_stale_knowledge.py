@@ -1,4 +1,4 @@
-"""What ecos has yet to hear of, or has forgotten, neither merges too much nor stops a request."""
+"""When ecos's view of GitHub is outdated or restored, it neither merges too much nor wrongly stops a merge."""
 
 from dataclasses import replace
 
@@ -11,29 +11,29 @@ from bot.lab.sandbox.journal import Requested
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import HOUR, RepoName
-from tests.features.merging.desk import FIRST, MERGING, PULLS, SECOND, Desk
+from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, SECOND, MergeHarness
 from tests.features.merging.test_merging import retarget, start_waiting
-from tests.features.polling.harness import ROUND, PollingHarness
+from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.features.standing_back.harness import Installation, run_together
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 
-def test_a_request_right_after_the_merge_of_a_dependency_takes_its_dependents():
-    desk = Desk(polls=True)
+def test_dependents_are_merged_when_their_dependency_was_merged_since_the_last_poll():
+    desk = MergeHarness(polls=True)
     desk.do(acts.MergePull, FIRST)
     assert desk.state.items[desk.id(FIRST)].is_open_pull, "ecos has not polled yet"
     desk.merge()
     assert desk.list_stages() == ["merged", "merged"]
 
 
-def test_a_dependency_that_was_just_closed_without_a_merge_still_stops_them():
-    desk = Desk(polls=True)
+def test_dependency_closed_as_not_planned_since_the_last_poll_blocks_the_merge():
+    desk = MergeHarness(polls=True)
     desk.do(acts.CloseIssue, desk.issues[0], reason="not_planned")
     desk.merge(SECOND)
     assert desk.list_stages(SECOND) == ["dependency"]
 
 
-def test_a_dependency_that_somebody_merged_into_another_branch_is_not_done():
+def test_dependency_manually_merged_into_another_branch_still_blocks_the_merge():
     desk = start_waiting(polls=True)
     retarget(desk, FIRST)
     desk.do(acts.MergePull, FIRST)
@@ -44,7 +44,7 @@ def test_a_dependency_that_somebody_merged_into_another_branch_is_not_done():
 
 def start_with_lost_merge():
     """Return a desk whose first merge did not reach GitHub, and waits to be repeated."""
-    desk = Desk(polls=True, plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
+    desk = MergeHarness(polls=True, plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     while not any(isinstance(e, Requested) and e.method == "PUT" for e in desk.world.journal):
         desk.wait(1_000)
@@ -52,7 +52,7 @@ def start_with_lost_merge():
 
 
 @pytest.mark.parametrize("start", [start_waiting, start_with_lost_merge])
-def test_a_copied_ledger_merges_only_for_a_new_request(start):
+def test_pending_merge_in_a_copied_ledger_stops_and_must_be_requested_again(start):
     desk = start()
     desk.course = replace(desk.course, copied_upto=desk.state.applied)
     desk.now += HOUR
@@ -65,7 +65,7 @@ def test_a_copied_ledger_merges_only_for_a_new_request(start):
     assert desk.list_merged() == list(PULLS)
 
 
-def test_a_merge_that_is_repeated_after_a_sleep_hears_of_a_cancellation_first():
+def test_merge_retry_after_a_sleep_honours_a_cancellation_written_meanwhile():
     desk = start_with_lost_merge()
     desk.now += HOUR
     desk.say("anna", desk.plan, "/ecos merge --cancel")
@@ -74,8 +74,8 @@ def test_a_merge_that_is_repeated_after_a_sleep_hears_of_a_cancellation_first():
     assert desk.list_merged() == []
 
 
-def test_an_edit_before_the_poll_is_no_request():
-    desk = Desk(polls=True)
+def test_comment_edited_into_a_merge_command_before_the_poll_is_ignored():
+    desk = MergeHarness(polls=True)
     comment = desk.say("anna", desk.plan, "Soon.")
     desk.now += 5_000
     desk.edit("anna", comment, "/ecos merge")
@@ -83,17 +83,17 @@ def test_an_edit_before_the_poll_is_no_request():
     assert not MERGE_REQUESTS.of(desk.state)
 
 
-def test_a_skipped_run_hides_no_failure():
-    desk = Desk()
+def test_skipped_workflow_run_does_not_hide_an_earlier_failure():
+    desk = MergeHarness()
     desk.end_checks(FIRST, conclusion="failure")
     desk.end_checks(FIRST, conclusion="skipped")
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == ["checks-failed"]
 
 
-def test_a_run_that_skipped_the_draft_is_no_pass():
-    desk = Desk(draft=True)
-    repo = place(FIRST).repo
+def test_workflow_skipped_for_a_draft_pull_request_does_not_count_as_passed():
+    desk = MergeHarness(draft=True)
+    repo = parse_issue_name(FIRST).repo
     desk.act(acts.OpenPull("anna", repo, "Other", "", 901, {"b.py": "1"}))
     desk.end_checks("DevTools#901")
     desk.end_checks(FIRST, conclusion="skipped")
@@ -101,16 +101,16 @@ def test_a_run_that_skipped_the_draft_is_no_pass():
     assert desk.list_stages(FIRST) == ["waiting"]
 
 
-def test_a_private_dependency_counts_for_who_sees_it():
-    desk = Desk()
+def test_private_dependency_blocks_the_merge_for_a_requester_who_can_see_it():
+    desk = MergeHarness()
     vault = RepoName("gerivdb", "Vault")
     desk.act(acts.OpenPull("anna", vault, "First", f"Blocks gerivdb/{FIRST}", 900, {"a": "1"}))
     desk.settle()
     assert [row.item for row in desk.ask(ListMerge(FIRST)).left_out] == [f"gerivdb/{FIRST}"]
 
 
-def test_a_request_ends_when_its_installation_stands_back():
-    first, repo = PollingHarness("anna", policy=MERGING), place(FIRST).repo
+def test_pending_merge_ends_when_its_installation_goes_on_standby():
+    first, repo = PollingHarness("anna", policy=MERGE_ENABLED_POLICY), parse_issue_name(FIRST).repo
     first.act(acts.OpenPull("anna", repo, "Work", "", 900, {"a.py": "1"}))
     first.act(acts.SetStatus("anna", repo, "ci", "pending", 900))
     first.catch_up()
@@ -119,7 +119,7 @@ def test_a_request_ends_when_its_installation_stands_back():
     second = Installation(first, copied=True)
     run_together(first, second)
     first.say("anna", FIRST, "/ecos status")
-    run_together(first, second, duration=4 * ROUND)
+    run_together(first, second, duration=4 * POLL_ROUND_MS)
     stages = {
         is_standing_back(each.state): request.pulls[0].stage
         for each in (first, second)

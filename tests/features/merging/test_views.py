@@ -7,11 +7,11 @@ from bot.features.checks.review import describe_review
 from bot.lab.sandbox import acts
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
-from tests.features.merging.desk import FIRST, PULLS, Desk
+from tests.features.merging.desk import FIRST, PULLS, MergeHarness
 
 
-def test_a_request_is_shown_while_it_waits_and_when_it_has_stopped(capsys):
-    desk = Desk()
+def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
+    desk = MergeHarness()
     desk.start_checks()
     anna, page = Visitor(desk, "anna"), f"/review/gerivdb/{desk.plan.replace('#', '/')}"
 

@@ -1,4 +1,4 @@
-"""Before a merge, a person learns what is unfinished. A refusal names its cause."""
+"""The warnings that a person gets before a merge, and the explanations when a merge is refused or cancelled."""
 
 from dataclasses import replace
 
@@ -12,17 +12,17 @@ from bot.lab.sandbox import acts
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.runs.joint_crew import API, WEB, JointHarness
-from tests.features.merging.desk import FIRST, MERGING, SECOND, THIRD, Desk
+from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness
 from tests.features.merging.test_joint_runs import request_merge
 from tests.features.merging.test_pages import locate
-from tests.replica.harness import place
+from tests.replica.harness import parse_issue_name
 
 
 def list_warnings(harness):
     return [f"{row.item} {row.note}" for row in harness.ask(ListMerge(harness.plan)).warnings]
 
 
-def test_the_list_warns_of_requested_changes_a_running_repair_and_a_retest():
+def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_retest():
     harness = JointHarness()
     harness.add(WEB, harness.issue)
     harness.settle()
@@ -47,8 +47,8 @@ def test_the_list_warns_of_requested_changes_a_running_repair_and_a_retest():
     ("language", "words"),
     [(Language.ENGLISH, "belongs to the plan"), (Language.FRENCH, "fait partie du plan")],
 )
-def test_page_and_reply_name_an_issue_that_no_pull_request_has(language, words):
-    desk = Desk(policy=replace(MERGING, language=language))
+def test_merge_page_and_reply_warn_of_a_plan_issue_without_a_pull_request(language, words):
+    desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, language=language))
     missing = desk.open("anna", "WAZAA", "One more part", f"Part of {desk.plan}")
     desk.settle()
     (warning,) = list_warnings(desk)
@@ -56,18 +56,18 @@ def test_page_and_reply_name_an_issue_that_no_pull_request_has(language, words):
     assert f"{missing}</a> {words}" in Visitor(desk, "anna").html(locate("merge", desk))
     desk.say("anna", desk.plan, "/ecos merge")
     desk.settle()
-    assert f"/issues/{place(missing).number}) {words}" in desk.read_thread()
+    assert f"/issues/{parse_issue_name(missing).number}) {words}" in desk.read_thread()
 
 
 @pytest.mark.parametrize("squashes", [False, True])
-def test_an_issue_that_the_description_lacks_is_closed_too(squashes):
+def test_merging_a_joint_pull_request_also_closes_issues_missing_from_its_description(squashes):
     harness = JointHarness(polls=True)
     issues = [harness.issue, harness.add(API)]
     harness.settle()
     pull = harness.join(harness.job())
     harness.settle()
     harness.join(harness.job())
-    ref = place(pull)
+    ref = parse_issue_name(pull)
     harness.act(acts.EditIssue("anna", ref.repo, ref.number, body=harness.bodies[pull][0]))
     harness.settle()
     store = harness.world.store
@@ -79,12 +79,14 @@ def test_an_issue_that_the_description_lacks_is_closed_too(squashes):
     assert not any(store.issues[harness.id(issue)].open for issue in issues)
     if squashes:
         message = store.commits[store.issues[harness.id(pull)].branch.merged].message
-        assert message.splitlines()[2:] == [f"Closes #{place(issue).number}" for issue in issues]
+        assert message.splitlines()[2:] == [
+            f"Closes #{parse_issue_name(issue).number}" for issue in issues
+        ]
 
 
 @pytest.mark.parametrize("by_comment", [False, True])
-def test_cancelling_a_plan_cancels_the_request_for_one_of_its_pull_requests(by_comment):
-    desk = Desk()
+def test_cancelling_a_plans_merge_also_cancels_a_merge_requested_on_its_pull_request(by_comment):
+    desk = MergeHarness()
     desk.start_checks()
     desk.merge(FIRST)
     if by_comment:
@@ -95,8 +97,8 @@ def test_cancelling_a_plan_cancels_the_request_for_one_of_its_pull_requests(by_c
     assert desk.list_stages(FIRST) == ["cancelled"]
 
 
-def test_a_cancellation_gets_one_reply_that_says_what_is_merged():
-    desk = Desk()
+def test_merge_cancellation_gets_one_reply_listing_the_already_merged_pull_requests():
+    desk = MergeHarness()
     desk.start_checks(SECOND, THIRD)
     desk.merge()
     desk.say("anna", desk.plan, "/ecos merge --cancel")
@@ -107,8 +109,8 @@ def test_a_cancellation_gets_one_reply_that_says_what_is_merged():
     assert "Merged:" in desk.read_last_comment()
 
 
-def test_a_refusal_names_what_is_needed_and_what_has_changed():
-    desk = Desk()
+def test_merge_refusal_names_the_unmerged_dependency_or_the_changed_pull_request():
+    desk = MergeHarness()
     (row,) = desk.ask(ListMerge(SECOND)).left_out
     assert row.note.startswith(f"depends on {FIRST},")
     assert f'`ecos plan "gerivdb/{SECOND}"`' in row.note
@@ -118,8 +120,8 @@ def test_a_refusal_names_what_is_needed_and_what_has_changed():
         desk.ask(RequestMerge(desk.plan, shown))
 
 
-def test_it_says_when_everything_is_merged(monkeypatch, capfd):
-    desk = Desk()
+def test_page_reply_and_cli_report_when_everything_is_already_merged(monkeypatch, capfd):
+    desk = MergeHarness()
     assert not desk.ask(ListMerge(desk.plan)).is_merged
     desk.merge()
     assert desk.ask(ListMerge(FIRST)).is_merged
@@ -134,7 +136,7 @@ def test_it_says_when_everything_is_merged(monkeypatch, capfd):
     assert "merged already" in capfd.readouterr().out
 
 
-def test_the_offer_shows_a_plain_path(tmp_path, monkeypatch):
+def test_prompt_to_enable_merging_shows_a_normalized_config_path(tmp_path, monkeypatch):
     questions = []
     monkeypatch.setattr("click.confirm", lambda question, err: questions.append(question))
     (tmp_path / "data").mkdir()
@@ -146,8 +148,8 @@ def test_the_offer_shows_a_plain_path(tmp_path, monkeypatch):
     assert questions == [f"Set `merge: true` in {tmp_path / 'ecosystem.yml'}?"]
 
 
-def test_the_french_page_names_what_has_changed_and_what_is_needed():
-    desk = Desk(policy=replace(MERGING, language=Language.FRENCH))
+def test_french_merge_page_names_the_dependency_and_the_changed_pull_request():
+    desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, language=Language.FRENCH))
     anna, page = Visitor(desk, "anna"), locate("merge", desk)
     assert f"dépend de {FIRST}," in anna.html(f"/merge/gerivdb/{SECOND.replace('#', '/')}")
     shown = anna.json(page)["shown"]

@@ -1,4 +1,4 @@
-"""A muted thread: ecos writes nothing there, forgets nothing, and makes up for it afterwards."""
+"""In a muted thread ecos writes nothing but keeps tracking changes, and catches up when the mute ends."""
 
 import pytest
 
@@ -14,50 +14,56 @@ from tests.replica.harness import ReplicaHarness
 @pytest.fixture
 def harness() -> ReplicaHarness:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Uses ECOYSTEM#236")
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
 def deeds(harness: ReplicaHarness) -> list[str]:
     """What ecos did in the muted thread, since it was muted, besides the 🚀 that ends the command."""
     here = harness.id("WAZAA#29")
-    done = [one for one in harness.deeds() if (one.repo, one.number) == (here.repo, here.number)]
-    muted = [nth for nth, one in enumerate(done) if "I write nothing in this thread" in one.content]
-    return [one.kind for one in done[muted[-1] + 1 :] if one.content != "rocket"]
+    done = [
+        effect
+        for effect in harness.iter_app_writes()
+        if (effect.repo, effect.number) == (here.repo, here.number)
+    ]
+    muted = [
+        nth for nth, effect in enumerate(done) if "I write nothing in this thread" in effect.content
+    ]
+    return [effect.kind for effect in done[muted[-1] + 1 :] if effect.content != "rocket"]
 
 
 def decisions(harness: ReplicaHarness) -> list[Decided]:
-    return [one for one in harness.payloads() if isinstance(one, Decided)]
+    return [payload for payload in harness.payloads() if isinstance(payload, Decided)]
 
 
 def is_found(kind: type[Fact], decided: Decided) -> bool:
     return any(isinstance(fact, kind) for fact in decided.facts)
 
 
-def test_what_ecos_keeps_there_waits_for_somebody_to_unmute(harness: ReplicaHarness) -> None:
+def test_rollup_and_label_updates_wait_until_the_thread_is_unmuted(harness: ReplicaHarness) -> None:
     harness.say("anna", "WAZAA#29", "/ecos mute")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.say("tom", "WAZAA#31", "/ecos link #29 as part-of")
     harness.wait(100 * HOUR)
 
     assert deeds(harness) == []
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
-    assert len(harness.said("WAZAA#31")) == 1
+    assert len(harness.list_reply_texts("WAZAA#31")) == 1
 
     harness.say("anna", "WAZAA#29", "/ecos unmute")
-    harness.flow()
-    (unmuted,) = [one for one in decisions(harness) if is_found(ThreadUnmuted, one)]
+    harness.run_until_idle()
+    (unmuted,) = [decision for decision in decisions(harness) if is_found(ThreadUnmuted, decision)]
     kept = (ROLL_UP_ASPECT, BLOCKED_LABEL)
     assert {Refresh(harness.id("WAZAA#29"), aspect) for aspect in kept} <= set(unmuted.actions)
     assert {"comment-edited", "label-added"} <= set(deeds(harness))
-    assert " A chore" in harness.shown("WAZAA#29")[0]
+    assert " A chore" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert harness.labels("WAZAA#29") == ["blocked"]
 
 
-def test_what_ecos_keeps_there_is_true_again_when_the_time_is_over(harness: ReplicaHarness) -> None:
+def test_rollup_and_label_are_updated_when_a_timed_mute_expires(harness: ReplicaHarness) -> None:
     harness.say("anna", "WAZAA#29", "/ecos mute for 2h")
     harness.wait(HOUR)
     harness.say("tom", "WAZAA#29", "Depends on #31")
@@ -66,15 +72,15 @@ def test_what_ecos_keeps_there_is_true_again_when_the_time_is_over(harness: Repl
 
     harness.wait(HOUR)
     assert harness.labels("WAZAA#29") == ["blocked"]
-    assert " A chore" in harness.shown("WAZAA#29")[0]
+    assert " A chore" in harness.list_roll_up_texts("WAZAA#29")[0]
     harness.say("tom", "WAZAA#29", "/ecos status")
-    harness.flow()
-    assert "Status: **blocked** (waits for" in harness.said("WAZAA#29")[-1]
+    harness.run_until_idle()
+    assert "Status: **blocked** (waits for" in harness.list_reply_texts("WAZAA#29")[-1]
 
 
-def test_a_shorter_silence_takes_the_place_of_a_longer_one(harness: ReplicaHarness) -> None:
+def test_shorter_mute_replaces_a_longer_mute(harness: ReplicaHarness) -> None:
     harness.say("anna", "WAZAA#29", "/ecos mute")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.wait(HOUR)
     harness.say("anna", "WAZAA#29", "/ecos mute for 1h")
@@ -85,7 +91,7 @@ def test_a_shorter_silence_takes_the_place_of_a_longer_one(harness: ReplicaHarne
     assert harness.labels("WAZAA#29") == ["blocked"]
 
 
-def test_the_silence_outlives_the_process_and_ends_in_the_next_one(harness: ReplicaHarness) -> None:
+def test_timed_mute_survives_a_restart_and_still_expires(harness: ReplicaHarness) -> None:
     harness.say("anna", "WAZAA#29", "/ecos mute for 2h")
     harness.wait(HOUR)
     harness.die()
@@ -97,30 +103,32 @@ def test_the_silence_outlives_the_process_and_ends_in_the_next_one(harness: Repl
     assert harness.labels("WAZAA#29") == ["blocked"]
 
 
-def test_the_log_says_why_nobody_was_answered(harness: ReplicaHarness) -> None:
+def test_log_records_that_a_reply_was_withheld_because_of_a_mute(harness: ReplicaHarness) -> None:
     harness.say("anna", "WAZAA#29", "/ecos mute")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("rita", "WAZAA#29", "/ecos status")
-    harness.flow()
+    harness.run_until_idle()
 
-    (silent,) = [one for one in decisions(harness) if is_found(ReplyWithheld, one)]
+    (silent,) = [decision for decision in decisions(harness) if is_found(ReplyWithheld, decision)]
     assert ReplyWithheld(harness.id("WAZAA#29"), muted=True) in silent.facts
-    assert [one.reaction for one in silent.actions if isinstance(one, React)] == [Reaction.CONFUSED]
+    assert [action.reaction for action in silent.actions if isinstance(action, React)] == [
+        Reaction.CONFUSED
+    ]
     assert len(silent.actions) == 1
 
 
-def test_what_was_taken_back_while_it_was_silent_is_owed_no_more_once_it_speaks() -> None:
+def test_dependency_added_and_removed_while_muted_leaves_no_pending_write_after_unmute() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#31", "/ecos mute")
-    harness.flow()
+    harness.run_until_idle()
     said = harness.say("anna", "WAZAA#31", "Depends on FLUENCE#20")
     harness.wait(60_000)
     harness.edit("anna", said, "Never mind.")
     harness.wait(60_000)
-    assert harness.owed()
+    assert harness.list_pending_work()
     harness.say("anna", "WAZAA#31", "/ecos unmute")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert not harness.owed()
+    assert not harness.list_pending_work()
     assert harness.labels("WAZAA#31") == []

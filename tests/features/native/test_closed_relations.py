@@ -14,70 +14,70 @@ from tests.features.native.test_native import (
     PART,
     PLAN,
     WORDS,
-    later,
+    comment_and_settle,
     link,
-    native,
-    says,
-    settled,
-    unrelate,
+    list_native_relations,
+    remove_native_relation,
+    settle_and_pause,
+    start_idle_harness,
 )
-from tests.replica.harness import ReplicaHarness, place
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 
 def turn(
     harness: ReplicaHarness, act: type[acts.CloseIssue | acts.ReopenIssue], *items: str
 ) -> None:
-    for ref in map(place, items):
+    for ref in map(parse_issue_name, items):
         harness.act(act("anna", ref.repo, ref.number))
-        later(harness)
+        settle_and_pause(harness)
 
 
 @EITHER
 @pytest.mark.parametrize("reopened", [CHORE, ECO])
-def test_a_link_between_closed_issues_is_copied_only_when_one_is_reopened(
+def test_link_between_closed_issues_is_mirrored_to_github_only_after_either_is_reopened(
     relation: str, reopened: str
 ) -> None:
-    harness = settled()
+    harness = start_idle_harness()
     turn(harness, acts.CloseIssue, CHORE, ECO)
-    says(harness, CHORE, f"{WORDS[relation]} {ECO}")
+    comment_and_settle(harness, CHORE, f"{WORDS[relation]} {ECO}")
     assert harness.links() == {(CHORE, relation, ECO)}
-    assert native(harness) == set()
+    assert list_native_relations(harness) == set()
 
     turn(harness, acts.ReopenIssue, reopened)
-    assert native(harness) == {(CHORE, relation, ECO)}
+    assert list_native_relations(harness) == {(CHORE, relation, ECO)}
 
 
-def test_a_relation_stays_when_both_are_closed_and_goes_with_its_link() -> None:
-    harness = settled()
-    says(harness, CHORE, "Part of #29")
+def test_github_relation_survives_closing_both_issues_and_is_removed_by_unlink() -> None:
+    harness = start_idle_harness()
+    comment_and_settle(harness, CHORE, "Part of #29")
     turn(harness, acts.CloseIssue, CHORE, PLAN)
-    assert native(harness) == {(CHORE, PART, PLAN)}
+    assert list_native_relations(harness) == {(CHORE, PART, PLAN)}
 
-    says(harness, CHORE, f"/ecos unlink {PLAN}")
-    assert native(harness) == set()
+    comment_and_settle(harness, CHORE, f"/ecos unlink {PLAN}")
+    assert list_native_relations(harness) == set()
 
 
-def test_a_roll_up_counts_what_was_not_copied() -> None:
-    harness = settled()
+def test_rollup_counts_closed_parts_that_were_not_mirrored_to_github() -> None:
+    harness = start_idle_harness()
     turn(harness, acts.CloseIssue, CHORE, PLAN)
-    says(harness, CHORE, "Part of #29")
-    says(harness, ECO, f"Part of {PLAN}")
+    comment_and_settle(harness, CHORE, "Part of #29")
+    comment_and_settle(harness, ECO, f"Part of {PLAN}")
 
-    assert native(harness) == {(ECO, PART, PLAN)}
-    assert "1 of 2 done" in harness.shown(PLAN)[0]
+    assert list_native_relations(harness) == {(ECO, PART, PLAN)}
+    assert "1 of 2 done" in harness.list_roll_up_texts(PLAN)[0]
 
 
-def test_a_place_that_became_free_while_both_were_closed_is_taken_after_reopening(
+def test_sub_issue_slot_freed_while_both_issues_were_closed_is_filled_after_reopening(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setitem(MAX_RELATIONS_PER_ISSUE, Relation.PART_OF, 1)
-    harness = settled()
+    harness = start_idle_harness()
     for child in (FLUENCE, CHORE):
-        says(harness, child, f"Part of {PLAN}")
+        comment_and_settle(harness, child, f"Part of {PLAN}")
     assert harness.state.links[link(harness, CHORE, PART, PLAN)].native.end is MirrorEnd.FULL
     turn(harness, acts.CloseIssue, CHORE, PLAN)
-    unrelate(harness, PART, FLUENCE, PLAN)
-    assert native(harness) == set()
+    remove_native_relation(harness, PART, FLUENCE, PLAN)
+    assert list_native_relations(harness) == set()
 
     turn(harness, acts.ReopenIssue, CHORE)
-    assert native(harness) == {(CHORE, PART, PLAN)}
+    assert list_native_relations(harness) == {(CHORE, PART, PLAN)}

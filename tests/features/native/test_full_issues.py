@@ -16,7 +16,7 @@ from bot.record.link import MirrorEnd
 from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import HOUR, IssueRef, Relation, RepoName
 from tests.lab.sandbox.client import START
-from tests.replica.harness import ReplicaHarness, place, seeded_store
+from tests.replica.harness import ReplicaHarness, build_seeded_store, parse_issue_name
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
@@ -24,13 +24,13 @@ PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 
 def stated(number: int, text: str, by_hand: int = 0) -> Store:
     """The harness with so many more issues that say ``text``, and some that a person made parts of the plan."""
-    world = World(seeded_store())
+    world = World(build_seeded_store())
     for _ in range(number):
         world.act(acts.OpenIssue("tom", WAZAA, "A part", text), START)
     for _ in range(by_hand):
         made = world.act(acts.OpenIssue("tom", WAZAA, "By hand", ""), START).number
         assert made is not None
-        world.act(acts.AddSubIssue("tom", WAZAA, made, place(PLAN)), START)
+        world.act(acts.AddSubIssue("tom", WAZAA, made, parse_issue_name(PLAN)), START)
     for hook in world.due_webhooks(START):
         world.delivered(hook, 202, START)
     return replace(world.store, deliveries=Map())
@@ -39,14 +39,14 @@ def stated(number: int, text: str, by_hand: int = 0) -> Store:
 def lived(store: Store) -> ReplicaHarness:
     harness = ReplicaHarness(store=store)
     harness.wait(2 * HOUR)
-    assert harness.quiet()
+    assert harness.is_simulation_idle()
     return harness
 
 
 def parts(harness: ReplicaHarness) -> tuple[IssueRef, ...]:
     """The sub-issues of the plan on GitHub."""
     every = harness.world.store.relations.sub_issues(harness.id(PLAN))
-    return tuple(IssueRef(WAZAA, one.number) for one in every)
+    return tuple(IssueRef(WAZAA, issue.number) for issue in every)
 
 
 AT_ONCE = Limits().acting
@@ -56,10 +56,12 @@ AT_ONCE = Limits().acting
 def related(harness: ReplicaHarness, method: str = "POST", status: int | None = None) -> int:
     """How many calls read or wrote a relation, with this answer."""
     return sum(
-        isinstance(one, Requested)
-        and (one.method, one.status) == (method, status or one.status)
-        and ("/sub_issue" in one.path or "/dependencies/" in one.path or "/parent" in one.path)
-        for one in harness.world.journal
+        isinstance(entry, Requested)
+        and (entry.method, entry.status) == (method, status or entry.status)
+        and (
+            "/sub_issue" in entry.path or "/dependencies/" in entry.path or "/parent" in entry.path
+        )
+        for entry in harness.world.journal
     )
 
 
@@ -70,11 +72,11 @@ def left_out(harness: ReplicaHarness, item: str) -> int:
 
 
 def remove(harness: ReplicaHarness, part: IssueRef) -> None:
-    harness.act(acts.RemoveSubIssue("anna", part.repo, part.number, place(PLAN)))
-    harness.flow().wait(60_000)
+    harness.act(acts.RemoveSubIssue("anna", part.repo, part.number, parse_issue_name(PLAN)))
+    harness.run_until_idle().wait(60_000)
 
 
-def test_the_limits_are_those_of_the_sandbox() -> None:
+def test_relation_limits_match_those_of_the_simulated_github() -> None:
     assert MAX_RELATIONS_PER_ISSUE == {
         Relation.PART_OF: MOST_CHILDREN,
         Relation.DEPENDS_ON: MOST_PER_RELATION,
@@ -82,7 +84,7 @@ def test_the_limits_are_those_of_the_sandbox() -> None:
 
 
 @pytest.mark.long
-def test_far_too_many_parts_cost_hardly_a_refused_write() -> None:
+def test_thousands_of_parts_beyond_the_sub_issue_limit_cause_few_refused_requests() -> None:
     many = 3_000
     harness = lived(stated(many, "Part of #29"))
 
@@ -92,21 +94,21 @@ def test_far_too_many_parts_cost_hardly_a_refused_write() -> None:
     assert related(harness, "GET") <= 250, "those that must wait are not even looked up"
 
 
-def test_a_free_place_is_used_by_the_next() -> None:
+def test_freed_sub_issue_slot_is_filled_by_a_waiting_part() -> None:
     harness = lived(stated(105, "Part of #29"))
     before, calls = parts(harness), related(harness)
     remove(harness, before[0])
     assert len(parts(harness)) == 100
     assert set(before[1:]) < set(parts(harness))
     harness.act(acts.DeleteIssue("anna", WAZAA, before[1].number))
-    harness.flow().wait(60_000)
+    harness.run_until_idle().wait(60_000)
 
     assert len(parts(harness)) == 100
     assert left_out(harness, PLAN) == 3
     assert related(harness) == calls + 2
 
 
-def test_parts_that_ecos_does_not_know_count_too() -> None:
+def test_preexisting_sub_issues_count_towards_githubs_limit() -> None:
     """They were made before ecos came."""
     harness = lived(stated(80, "Part of #29", by_hand=40))
     assert len(parts(harness)) == 100
@@ -119,7 +121,7 @@ def test_parts_that_ecos_does_not_know_count_too() -> None:
     assert related(harness, status=422) < 2 * AT_ONCE
 
 
-def test_fifty_issues_may_wait_for_one() -> None:
+def test_at_most_fifty_dependencies_on_an_issue_are_mirrored_to_github() -> None:
     harness = lived(stated(60, "Depends on #31"))
 
     assert len(harness.world.store.relations.blocking(harness.id(CHORE))) == 50

@@ -1,4 +1,8 @@
-"""GitHub's own relations: a person's is a link, a typed link is mirrored, nobody takes away what another made."""
+"""GitHub's native sub-issues and dependencies, and how they relate to ecos's links.
+
+A relation that a person makes becomes a link, and a link stated in text is mirrored as a relation. ecos does
+not remove a relation that somebody else made, and respects a person's removal.
+"""
 
 from typing import Any
 
@@ -18,8 +22,8 @@ from bot.record.message import WhyShown
 from bot.record.payload import Decided, Done, Failed
 from bot.vocabulary import CommentId, Duration, Relation, Visibility
 from tests.conftest import LONG
-from tests.replica.harness import ReplicaHarness, place, policy
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 PART, WAITS = "part-of", "depends-on"
 PLAN, CHORE, ECO, FLUENCE = "WAZAA#29", "WAZAA#31", "ECOYSTEM#236", "FLUENCE#20"
@@ -28,115 +32,128 @@ EITHER = pytest.mark.parametrize("relation", [PART, WAITS])
 WORDS = {PART: "Part of", WAITS: "Depends on"}
 
 
-def settled(course: Course | None = None, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
-    return ReplicaHarness(course, plan).flow()
+def start_idle_harness(
+    course: SimulationSettings | None = None, plan: FaultPlan = NO_FAULTS
+) -> ReplicaHarness:
+    """Return a new harness that has finished its startup work."""
+    return ReplicaHarness(course, plan).run_until_idle()
 
 
-def relate(
+def add_native_relation(
     harness: ReplicaHarness, relation: str, first: str, second: str, by: str = "anna"
 ) -> None:
-    """By hand, on GitHub itself."""
-    ref, other = place(first), place(second)
+    """Add a sub-issue or dependency relation by hand on GitHub, and let ecos process it."""
+    ref, other = parse_issue_name(first), parse_issue_name(second)
     make = acts.AddSubIssue if relation == PART else acts.Block
     harness.act(make(by, ref.repo, ref.number, other))
-    later(harness)
+    settle_and_pause(harness)
 
 
-def unrelate(
+def remove_native_relation(
     harness: ReplicaHarness, relation: str, first: str, second: str, by: str = "anna"
 ) -> None:
-    ref, other = place(first), place(second)
+    """Remove a sub-issue or dependency relation by hand on GitHub, and let ecos process it."""
+    ref, other = parse_issue_name(first), parse_issue_name(second)
     take = acts.RemoveSubIssue if relation == PART else acts.Unblock
     harness.act(take(by, ref.repo, ref.number, other))
-    later(harness)
+    settle_and_pause(harness)
 
 
-def later(harness: ReplicaHarness) -> None:
-    harness.flow()
+def settle_and_pause(harness: ReplicaHarness) -> None:
+    """Run ecos until it is idle, and then let two seconds pass."""
+    harness.run_until_idle()
     harness.wait(2_000)
 
 
-def says(harness: ReplicaHarness, where: str, text: str, by: str = "anna") -> int:
+def comment_and_settle(harness: ReplicaHarness, where: str, text: str, by: str = "anna") -> int:
+    """Post a comment, let ecos process it, and return the comment's id."""
     comment = harness.say(by, where, text)
-    later(harness)
+    settle_and_pause(harness)
     return comment
 
 
-def native(harness: ReplicaHarness) -> set[tuple[str, str, str]]:
-    """What GitHub itself shows."""
+def list_native_relations(harness: ReplicaHarness) -> set[tuple[str, str, str]]:
+    """Return the sub-issue and dependency relations on GitHub, as (source, relation, target)."""
     known = harness.world.store.relations
     parts = {(child, PART, parent) for child, parent in known.parents.items()}
-    waits = {(one, WAITS, on) for one, every in known.blockers.items() for on in every}
+    waits = {(issue, WAITS, on) for issue, every in known.blockers.items() for on in every}
     return {
-        (harness.written(first), said, harness.written(second))
-        for first, said, second in parts | waits
+        (harness.format_issue_name(first), relation, harness.format_issue_name(second))
+        for first, relation, second in parts | waits
     }
 
 
-def ends(harness: ReplicaHarness) -> list[MirrorEnd]:
-    done = (one for one in harness.payloads() if isinstance(one, Done))
-    return [ended.end for one in done for ended in one.details.get_all(MirrorEnded)]
+def list_mirror_results(harness: ReplicaHarness) -> list[MirrorEnd]:
+    """Return the outcome of each attempt to mirror a link to GitHub, in the order of the log."""
+    done = (payload for payload in harness.payloads() if isinstance(payload, Done))
+    return [ended.end for receipt in done for ended in receipt.details.get_all(MirrorEnded)]
 
 
 def link(harness: ReplicaHarness, first: str, relation: str, second: str) -> Link:
     return Link(harness.id(first), Relation(relation), harness.id(second))
 
 
-def why(harness: ReplicaHarness, where: str) -> str:
-    """What the terminal is told."""
+def render_why_for_terminal(harness: ReplicaHarness, where: str) -> str:
+    """Return the answer to ``why`` for an issue, as the operator sees it on the terminal."""
     audience = Audience(harness.state, harness.history.get_text, "")
     return replies.render_reply((WhyShown(harness.id(where)),), audience)
 
 
-def mirrors(harness: ReplicaHarness) -> list[Link]:
-    decided = (one for one in harness.payloads() if isinstance(one, Decided))
-    return [do.link for one in decided for do in one.actions if isinstance(do, Mirror)]
+def list_mirror_actions(harness: ReplicaHarness) -> list[Link]:
+    """Return the link of each mirror action that ecos has decided on."""
+    decided = (payload for payload in harness.payloads() if isinstance(payload, Decided))
+    return [
+        action.link
+        for decision in decided
+        for action in decision.actions
+        if isinstance(action, Mirror)
+    ]
 
 
 @EITHER
-def test_what_a_person_relates_on_github_is_a_link_until_it_is_taken_away(relation: str) -> None:
-    harness = settled()
-    relate(harness, relation, CHORE, PLAN)
+def test_github_relation_added_by_a_person_is_a_link_until_removed(relation: str) -> None:
+    harness = start_idle_harness()
+    add_native_relation(harness, relation, CHORE, PLAN)
 
     assert harness.links() == {(CHORE, relation, PLAN)}
-    assert not ends(harness), "it is there already"
-    (shown,) = harness.shown(PLAN)
+    assert not list_mirror_results(harness), "it is there already"
+    (shown,) = harness.list_roll_up_texts(PLAN)
     assert "WAZAA\\#31" in shown
-    says(harness, CHORE, "/ecos why")
-    assert "on GitHub" in harness.said(CHORE)[-1]
-    unrelate(harness, relation, CHORE, PLAN)
+    comment_and_settle(harness, CHORE, "/ecos why")
+    assert "on GitHub" in harness.list_reply_texts(CHORE)[-1]
+    remove_native_relation(harness, relation, CHORE, PLAN)
     assert harness.links(confirmed=False) == set()
-    assert harness.shown(PLAN) == []
+    assert harness.list_roll_up_texts(PLAN) == []
 
 
-def test_one_who_waits_on_github_is_labelled_as_blocked() -> None:
-    harness = settled()
-    relate(harness, WAITS, CHORE, FLUENCE)
+def test_issue_with_a_native_github_dependency_gets_the_blocked_label() -> None:
+    harness = start_idle_harness()
+    add_native_relation(harness, WAITS, CHORE, FLUENCE)
     assert harness.labels(CHORE) == ["blocked"]
-    unrelate(harness, WAITS, CHORE, FLUENCE)
+    remove_native_relation(harness, WAITS, CHORE, FLUENCE)
 
     assert harness.labels(CHORE) == []
 
 
-def test_what_a_bot_relates_proves_nothing() -> None:
-    harness = settled()
-    relate(harness, WAITS, CHORE, PLAN, by="renobot")
+def test_github_relation_added_by_a_bot_creates_no_link() -> None:
+    harness = start_idle_harness()
+    add_native_relation(harness, WAITS, CHORE, PLAN, by="renobot")
 
     assert harness.links(confirmed=False) == set()
 
 
 @EITHER
-def test_typed_words_are_mirrored_and_go_with_the_words(relation: str) -> None:
-    harness = settled()
-    comment = says(harness, CHORE, f"{WORDS[relation]} {FLUENCE}")
-    assert native(harness) == {(CHORE, relation, FLUENCE)}
-    assert ends(harness) == [MirrorEnd.MADE]
+def test_link_in_a_comment_is_mirrored_to_github_and_removed_with_the_text(relation: str) -> None:
+    harness = start_idle_harness()
+    comment = comment_and_settle(harness, CHORE, f"{WORDS[relation]} {FLUENCE}")
+    assert list_native_relations(harness) == {(CHORE, relation, FLUENCE)}
+    assert list_mirror_results(harness) == [MirrorEnd.MADE]
     assert harness.links() == {(CHORE, relation, FLUENCE)}
     harness.edit("anna", harness.world.store.comments[comment].id, "Nothing.")  # type: ignore[index]
-    later(harness)
+    settle_and_pause(harness)
 
-    assert native(harness) == set()
-    assert ends(harness) == [MirrorEnd.MADE, MirrorEnd.GONE]
+    assert list_native_relations(harness) == set()
+    assert list_mirror_results(harness) == [MirrorEnd.MADE, MirrorEnd.GONE]
     assert harness.links(confirmed=False) == set()
 
 
@@ -157,185 +174,191 @@ def test_typed_words_are_mirrored_and_go_with_the_words(relation: str) -> None:
         *("on a pull request", "another owner", "private", "internal"),
     ],
 )
-def test_what_is_not_mirrored(where: str, words: str, by: str) -> None:
-    harness = settled()
-    says(harness, where, words, by)
+def test_unsupported_unconfirmed_cross_owner_or_private_links_are_not_mirrored(
+    where: str, words: str, by: str
+) -> None:
+    harness = start_idle_harness()
+    comment_and_settle(harness, where, words, by)
 
     assert harness.links(confirmed=False)
-    assert native(harness) == set()
-    assert not mirrors(harness)
+    assert list_native_relations(harness) == set()
+    assert not list_mirror_actions(harness)
 
 
-def test_without_the_look_at_who_may_know_a_hidden_issue_would_be_named(
+def test_private_link_would_be_mirrored_without_the_visibility_check(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(wanted, "may_readers_know", lambda *_: True)
-    harness = settled()
-    says(harness, "Vault#7", f"Depends on {FLUENCE}")
+    harness = start_idle_harness()
+    comment_and_settle(harness, "Vault#7", f"Depends on {FLUENCE}")
 
-    assert native(harness)
+    assert list_native_relations(harness)
 
 
-def test_what_becomes_hidden_is_taken_back_until_it_can_be_seen_again() -> None:
-    harness, repo = settled(), place(FLUENCE).repo
-    says(harness, CHORE, f"Depends on {FLUENCE}")
+def test_mirrored_relation_is_removed_while_its_repository_is_private() -> None:
+    harness, repo = start_idle_harness(), parse_issue_name(FLUENCE).repo
+    comment_and_settle(harness, CHORE, f"Depends on {FLUENCE}")
     harness.act(acts.ChangeVisibility("anna", repo, Visibility.PRIVATE))
-    later(harness)
-    assert native(harness) == set()
+    settle_and_pause(harness)
+    assert list_native_relations(harness) == set()
     harness.act(acts.ChangeVisibility("anna", repo, Visibility.PUBLIC))
-    later(harness)
+    settle_and_pause(harness)
 
-    assert native(harness) == {(CHORE, WAITS, FLUENCE)}
-
-
-@EITHER
-def test_an_unlink_takes_away_what_ecos_made(relation: str) -> None:
-    harness = settled()
-    says(harness, CHORE, f"{WORDS[relation]} {FLUENCE}")
-    says(harness, CHORE, f"/ecos unlink {FLUENCE}")
-
-    assert native(harness) == set()
+    assert list_native_relations(harness) == {(CHORE, WAITS, FLUENCE)}
 
 
 @EITHER
-def test_an_unlink_leaves_what_a_person_made(relation: str) -> None:
-    harness = settled()
-    relate(harness, relation, CHORE, FLUENCE)
-    says(harness, CHORE, f"{WORDS[relation]} {FLUENCE}")
-    says(harness, CHORE, f"/ecos unlink {FLUENCE}")
+def test_unlink_removes_a_github_relation_that_ecos_created(relation: str) -> None:
+    harness = start_idle_harness()
+    comment_and_settle(harness, CHORE, f"{WORDS[relation]} {FLUENCE}")
+    comment_and_settle(harness, CHORE, f"/ecos unlink {FLUENCE}")
 
-    assert native(harness) == {(CHORE, relation, FLUENCE)}
+    assert list_native_relations(harness) == set()
+
+
+@EITHER
+def test_unlink_keeps_a_github_relation_that_a_person_created(relation: str) -> None:
+    harness = start_idle_harness()
+    add_native_relation(harness, relation, CHORE, FLUENCE)
+    comment_and_settle(harness, CHORE, f"{WORDS[relation]} {FLUENCE}")
+    comment_and_settle(harness, CHORE, f"/ecos unlink {FLUENCE}")
+
+    assert list_native_relations(harness) == {(CHORE, relation, FLUENCE)}
     assert harness.links() == {(CHORE, relation, FLUENCE)}, "and it counts"
-    assert "on GitHub" in harness.said(CHORE)[-1]
-    unrelate(harness, relation, CHORE, FLUENCE)
-    later(harness)
+    assert "on GitHub" in harness.list_reply_texts(CHORE)[-1]
+    remove_native_relation(harness, relation, CHORE, FLUENCE)
+    settle_and_pause(harness)
     assert harness.links(confirmed=False) == set(), "the words do not count any more"
 
 
 @EITHER
-def test_what_was_there_when_ecos_came_is_not_its_own(relation: str) -> None:
-    harness = settled()
-    relate(harness, relation, CHORE, PLAN, by="renobot")
-    says(harness, CHORE, f"{WORDS[relation]} {PLAN}")
-    says(harness, CHORE, f"/ecos unlink {PLAN}")
+def test_unlink_keeps_a_github_relation_that_existed_before_mirroring(relation: str) -> None:
+    harness = start_idle_harness()
+    add_native_relation(harness, relation, CHORE, PLAN, by="renobot")
+    comment_and_settle(harness, CHORE, f"{WORDS[relation]} {PLAN}")
+    comment_and_settle(harness, CHORE, f"/ecos unlink {PLAN}")
 
-    assert ends(harness) == [MirrorEnd.THEIRS]
-    assert native(harness) == {(CHORE, relation, PLAN)}
-    assert "on GitHub" in harness.said(CHORE)[-1]
+    assert list_mirror_results(harness) == [MirrorEnd.THEIRS]
+    assert list_native_relations(harness) == {(CHORE, relation, PLAN)}
+    assert "on GitHub" in harness.list_reply_texts(CHORE)[-1]
 
 
 @EITHER
-def test_what_a_person_takes_away_stays_away_until_the_text_changes(relation: str) -> None:
-    harness = settled()
+def test_manually_removed_github_relation_is_not_recreated_until_the_text_changes(
+    relation: str,
+) -> None:
+    harness = start_idle_harness()
     comment = harness.say("anna", CHORE, f"{WORDS[relation]} {FLUENCE}")
-    later(harness)
-    unrelate(harness, relation, CHORE, FLUENCE)
-    says(harness, CHORE, "Something else.")
-    harness.act(acts.CloseIssue("anna", place(FLUENCE).repo, 20))
-    later(harness)
-    assert native(harness) == set()
+    settle_and_pause(harness)
+    remove_native_relation(harness, relation, CHORE, FLUENCE)
+    comment_and_settle(harness, CHORE, "Something else.")
+    harness.act(acts.CloseIssue("anna", parse_issue_name(FLUENCE).repo, 20))
+    settle_and_pause(harness)
+    assert list_native_relations(harness) == set()
     assert harness.links() == {(CHORE, relation, FLUENCE)}, "the words still say so"
     harness.edit("anna", comment, f"Really!\n\n{WORDS[relation]} {FLUENCE}")
-    later(harness)
+    settle_and_pause(harness)
 
-    assert native(harness) == {(CHORE, relation, FLUENCE)}
-
-
-def test_a_command_brings_back_what_a_person_took_away() -> None:
-    harness = settled()
-    says(harness, CHORE, f"/ecos link {FLUENCE} as part of")
-    unrelate(harness, PART, CHORE, FLUENCE)
-    assert native(harness) == set()
-    says(harness, CHORE, f"/ecos link {FLUENCE} as part of")
-
-    assert native(harness) == {(CHORE, PART, FLUENCE)}
+    assert list_native_relations(harness) == {(CHORE, relation, FLUENCE)}
 
 
-def test_another_parent_is_reported_and_never_replaced() -> None:
-    harness = settled()
-    relate(harness, PART, CHORE, ECO)
-    says(harness, CHORE, f"Part of {FLUENCE}")
+def test_link_command_recreates_a_manually_removed_github_relation() -> None:
+    harness = start_idle_harness()
+    comment_and_settle(harness, CHORE, f"/ecos link {FLUENCE} as part of")
+    remove_native_relation(harness, PART, CHORE, FLUENCE)
+    assert list_native_relations(harness) == set()
+    comment_and_settle(harness, CHORE, f"/ecos link {FLUENCE} as part of")
 
-    assert native(harness) == {(CHORE, PART, ECO)}
+    assert list_native_relations(harness) == {(CHORE, PART, FLUENCE)}
+
+
+def test_existing_github_parent_is_reported_and_never_replaced() -> None:
+    harness = start_idle_harness()
+    add_native_relation(harness, PART, CHORE, ECO)
+    comment_and_settle(harness, CHORE, f"Part of {FLUENCE}")
+
+    assert list_native_relations(harness) == {(CHORE, PART, ECO)}
     assert harness.links() == {(CHORE, PART, ECO), (CHORE, PART, FLUENCE)}
-    assert ends(harness) == [MirrorEnd.OTHER_PARENT]
-    says(harness, CHORE, "Something else.")
-    assert ends(harness) == [MirrorEnd.OTHER_PARENT], "it is said once"
-    assert "has another parent there" in why(harness, CHORE)
-    says(harness, CHORE, "/ecos why")
-    assert "another parent" not in harness.said(CHORE)[-1], "which may be hidden from the thread"
-    unrelate(harness, PART, CHORE, ECO)
-    assert native(harness) == {(CHORE, PART, FLUENCE)}, "the place is free"
+    assert list_mirror_results(harness) == [MirrorEnd.OTHER_PARENT]
+    comment_and_settle(harness, CHORE, "Something else.")
+    assert list_mirror_results(harness) == [MirrorEnd.OTHER_PARENT], "it is said once"
+    assert "has another parent there" in render_why_for_terminal(harness, CHORE)
+    comment_and_settle(harness, CHORE, "/ecos why")
+    assert "another parent" not in harness.list_reply_texts(CHORE)[-1], (
+        "which may be hidden from the thread"
+    )
+    remove_native_relation(harness, PART, CHORE, ECO)
+    assert list_native_relations(harness) == {(CHORE, PART, FLUENCE)}, "the place is free"
 
 
-def test_a_text_that_names_another_parent_moves_the_sub_issue() -> None:
-    harness = settled()
+def test_editing_a_comment_to_name_another_parent_moves_the_sub_issue() -> None:
+    harness = start_idle_harness()
     comment = harness.say("anna", CHORE, f"Part of {FLUENCE}")
-    later(harness)
+    settle_and_pause(harness)
     harness.edit("anna", comment, f"Part of {ECO}")
-    later(harness)
+    settle_and_pause(harness)
 
-    assert native(harness) == {(CHORE, PART, ECO)}
+    assert list_native_relations(harness) == {(CHORE, PART, ECO)}
 
 
 @EITHER
-def test_a_link_that_would_close_a_circle_is_not_mirrored(relation: str) -> None:
-    harness = settled()
-    says(harness, PLAN, f"{WORDS[relation]} {CHORE}")
-    says(harness, CHORE, f"{WORDS[relation]} {FLUENCE}")
-    says(harness, FLUENCE, f"{WORDS[relation]} {PLAN}")
+def test_link_that_would_create_a_cycle_is_not_mirrored_to_github(relation: str) -> None:
+    harness = start_idle_harness()
+    comment_and_settle(harness, PLAN, f"{WORDS[relation]} {CHORE}")
+    comment_and_settle(harness, CHORE, f"{WORDS[relation]} {FLUENCE}")
+    comment_and_settle(harness, FLUENCE, f"{WORDS[relation]} {PLAN}")
 
-    assert native(harness) == {(PLAN, relation, CHORE), (CHORE, relation, FLUENCE)}
-    assert ends(harness)[-1] is MirrorEnd.CIRCLE
-    (shown,) = harness.shown(PLAN)
+    assert list_native_relations(harness) == {(PLAN, relation, CHORE), (CHORE, relation, FLUENCE)}
+    assert list_mirror_results(harness)[-1] is MirrorEnd.CIRCLE
+    (shown,) = harness.list_roll_up_texts(PLAN)
     assert "**Cycles.**" in shown
 
 
-def test_a_circle_that_is_hidden_hinders_nothing_in_the_open() -> None:
-    harness = settled()
-    says(harness, "Vault#7", f"Depends on {PLAN}\n\nNeeded by {CHORE}")
+def test_cycle_through_a_private_issue_does_not_prevent_mirroring_a_public_link() -> None:
+    harness = start_idle_harness()
+    comment_and_settle(harness, "Vault#7", f"Depends on {PLAN}\n\nNeeded by {CHORE}")
     assert harness.links() == {("Vault#7", WAITS, PLAN), (CHORE, WAITS, "Vault#7")}
-    says(harness, PLAN, f"Depends on {CHORE}")
+    comment_and_settle(harness, PLAN, f"Depends on {CHORE}")
 
-    assert (PLAN, WAITS, CHORE) in native(harness)
-    assert "Cycles" not in harness.shown(PLAN)[0]
+    assert (PLAN, WAITS, CHORE) in list_native_relations(harness)
+    assert "Cycles" not in harness.list_roll_up_texts(PLAN)[0]
 
 
 @pytest.mark.parametrize("muted", [CHORE, FLUENCE])
-def test_nothing_is_mirrored_where_ecos_is_silent_until_it_speaks_again(muted: str) -> None:
-    harness = settled()
-    says(harness, muted, "/ecos mute")
+def test_link_is_not_mirrored_while_either_issue_is_muted(muted: str) -> None:
+    harness = start_idle_harness()
+    comment_and_settle(harness, muted, "/ecos mute")
     harness.say("anna", CHORE, f"Depends on {FLUENCE}")
     harness.wait(3_600_000)
-    assert native(harness) == set()
-    says(harness, muted, "/ecos unmute")
+    assert list_native_relations(harness) == set()
+    comment_and_settle(harness, muted, "/ecos unmute")
 
-    assert native(harness) == {(CHORE, WAITS, FLUENCE)}
+    assert list_native_relations(harness) == {(CHORE, WAITS, FLUENCE)}
 
 
-def test_a_github_without_relations_is_named_once_for_each_and_costs_no_action() -> None:
+def test_missing_github_relation_apis_are_warned_about_once_each_and_not_retried() -> None:
     missing = tuple(
         Rule(Status(404), method, "/(dependencies|sub_issue|parent)", times=1_000)
         for method in ("GET", "POST")
     )
-    harness = settled(plan=FaultPlan(rules=missing))
-    says(harness, CHORE, f"Depends on {FLUENCE}")
-    says(harness, CHORE, f"Part of {ECO}\n\nDepends on DevTools#162")
-    failed = [one for one in harness.payloads() if isinstance(one, Failed)]
+    harness = start_idle_harness(plan=FaultPlan(rules=missing))
+    comment_and_settle(harness, CHORE, f"Depends on {FLUENCE}")
+    comment_and_settle(harness, CHORE, f"Part of {ECO}\n\nDepends on DevTools#162")
+    failed = [payload for payload in harness.payloads() if isinstance(payload, Failed)]
 
-    assert {one.retry_at for one in failed} == {None}
+    assert {failure.retry_at for failure in failed} == {None}
     assert len(failed) == 3
     told = [said.partition(" (")[0] for said in harness.warnings if "404" in said]
     named = ["seems not available: dependencies", "seems not available: sub-issues"]
-    assert [one for one in told if not one.startswith("action ")] == named
+    assert [warning for warning in told if not warning.startswith("action ")] == named
     assert len(told) == 3
     assert harness.labels(CHORE) == ["blocked"]
 
 
 def there_and_back(relation: str, pause: int, backwards: bool) -> ReplicaHarness:
     """Related and unrelated, and told in an order of the test's own."""
-    harness = settled()
-    first, other = place(CHORE), place(FLUENCE)
+    harness = start_idle_harness()
+    first, other = parse_issue_name(CHORE), parse_issue_name(FLUENCE)
     make, take = (
         (acts.AddSubIssue, acts.RemoveSubIssue) if relation == PART else (acts.Block, acts.Unblock)
     )
@@ -345,15 +368,15 @@ def there_and_back(relation: str, pause: int, backwards: bool) -> ReplicaHarness
     hooks = list(harness.world.due_webhooks(harness.now))
     assert len(hooks) == 4
     for hook in hooks[::-1] if backwards else hooks:
-        harness._doorstep.append(hook)
-        harness.flow()
+        harness._undelivered_webhooks.append(hook)
+        harness.run_until_idle()
     return harness
 
 
 @EITHER
 @pytest.mark.parametrize("backwards", [False, True], ids=["in order", "the other way round"])
 @pytest.mark.parametrize("pause", [0, 2_000], ids=["within a second", "two seconds apart"])
-def test_both_ends_tell_and_it_counts_once_in_any_order(
+def test_added_then_removed_github_relation_leaves_no_link_in_either_webhook_order(
     relation: str, pause: int, backwards: bool
 ) -> None:
     harness = there_and_back(relation, pause, backwards)
@@ -362,7 +385,7 @@ def test_both_ends_tell_and_it_counts_once_in_any_order(
 
 
 @EITHER
-def test_without_asking_what_came_first_would_count(
+def test_reversed_relation_webhooks_would_leave_a_stale_link_without_the_recheck(
     relation: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(relation_recheck, "build_relation_query", lambda *_: None)
@@ -370,76 +393,78 @@ def test_without_asking_what_came_first_would_count(
     assert there_and_back(relation, 0, backwards=True).links()
 
 
-def test_what_a_person_relates_while_ecos_is_silent_is_theirs() -> None:
+def test_github_relation_added_by_a_person_during_a_mute_survives_unlink() -> None:
     """Its own mirror waits until it may speak, and then there is nothing left to do."""
-    harness = settled()
-    says(harness, CHORE, "/ecos mute")
+    harness = start_idle_harness()
+    comment_and_settle(harness, CHORE, "/ecos mute")
     harness.say("anna", CHORE, f"Depends on {FLUENCE}")
     harness.wait(3_600_000)
-    ref = place(CHORE)
-    harness.act(acts.Block("anna", ref.repo, ref.number, place(FLUENCE)))
+    ref = parse_issue_name(CHORE)
+    harness.act(acts.Block("anna", ref.repo, ref.number, parse_issue_name(FLUENCE)))
     harness.wait(3_600_000)
-    says(harness, CHORE, "/ecos unmute")
-    assert native(harness) == {(CHORE, WAITS, FLUENCE)}
-    assert ends(harness) == []
-    says(harness, CHORE, f"/ecos unlink {FLUENCE}")
+    comment_and_settle(harness, CHORE, "/ecos unmute")
+    assert list_native_relations(harness) == {(CHORE, WAITS, FLUENCE)}
+    assert list_mirror_results(harness) == []
+    comment_and_settle(harness, CHORE, f"/ecos unlink {FLUENCE}")
 
-    assert native(harness) == {(CHORE, WAITS, FLUENCE)}
+    assert list_native_relations(harness) == {(CHORE, WAITS, FLUENCE)}
 
 
 def apart(**changes: Any) -> ReplicaHarness:
     """ecos is not installed at the partner, whose public issues anybody can relate with ours."""
-    harness = ReplicaHarness(policy=policy(**changes))
-    harness.flow()
+    harness = ReplicaHarness(policy=build_test_policy(**changes))
+    harness.run_until_idle()
     harness.act(acts.Uninstall("anna", "partner"))
-    later(harness)
+    settle_and_pause(harness)
     return harness
 
 
-def test_one_end_tells_of_the_other_where_ecos_is_not_installed() -> None:
+def test_github_relation_with_a_repository_without_the_app_becomes_a_link() -> None:
     harness = apart()
-    assert place(SHOP).repo.casefold() not in harness.state.names
-    relate(harness, WAITS, SHOP, PLAN)
+    assert parse_issue_name(SHOP).repo.casefold() not in harness.state.names
+    add_native_relation(harness, WAITS, SHOP, PLAN)
 
     assert harness.links() == {("Shop#5", WAITS, PLAN)}
-    assert "The till" in harness.shown(PLAN)[0]
-    unrelate(harness, WAITS, SHOP, PLAN)
+    assert "The till" in harness.list_roll_up_texts(PLAN)[0]
+    remove_native_relation(harness, WAITS, SHOP, PLAN)
     assert harness.links() == set()
 
 
-def test_a_relation_with_what_is_not_of_the_ecosystem_is_nothing() -> None:
+def test_github_relation_with_an_unconfigured_owner_is_ignored() -> None:
     harness = apart(owners=["gerivdb"], adopted=["gerivdb"])
-    relate(harness, WAITS, SHOP, PLAN)
+    add_native_relation(harness, WAITS, SHOP, PLAN)
 
     assert harness.links(confirmed=False) == set()
-    assert place(SHOP).repo.casefold() not in harness.state.names
+    assert parse_issue_name(SHOP).repo.casefold() not in harness.state.names
 
 
-def test_where_ecos_is_not_installed_nobody_is_asked_and_the_last_to_come_counts() -> None:
-    harness, shop = apart(), place(SHOP)
-    harness.act(acts.Block("anna", shop.repo, shop.number, place(PLAN)))
-    harness.act(acts.Unblock("anna", shop.repo, shop.number, place(PLAN)))
+def test_last_relation_webhook_wins_without_a_recheck_where_the_app_is_not_installed() -> None:
+    harness, shop = apart(), parse_issue_name(SHOP)
+    harness.act(acts.Block("anna", shop.repo, shop.number, parse_issue_name(PLAN)))
+    harness.act(acts.Unblock("anna", shop.repo, shop.number, parse_issue_name(PLAN)))
     made, gone = harness.world.due_webhooks(harness.now)
     for hook in (gone, made):
-        harness._doorstep.append(hook)
-        harness.flow()
+        harness._undelivered_webhooks.append(hook)
+        harness.run_until_idle()
 
     assert harness.links() == {("Shop#5", WAITS, PLAN)}
     assert not any("dependencies" in call for call in asked(harness))
 
 
 def asked(harness: ReplicaHarness) -> list[str]:
-    return [one.path for one in harness.world.journal if isinstance(one, Requested)]
+    return [entry.path for entry in harness.world.journal if isinstance(entry, Requested)]
 
 
 @EITHER
-def test_a_relation_with_an_issue_nobody_had_met_is_shown_with_its_title(relation: str) -> None:
-    harness = settled()
-    relate(harness, relation, ECO, PLAN)
+def test_rollup_shows_the_title_of_an_issue_first_seen_through_a_github_relation(
+    relation: str,
+) -> None:
+    harness = start_idle_harness()
+    add_native_relation(harness, relation, ECO, PLAN)
 
-    assert "Practical orchestration" in harness.shown(PLAN)[0]
-    harness.act(acts.EditIssue("anna", place(ECO).repo, 236, body=f"Uses {FLUENCE}"))
-    later(harness)
+    assert "Practical orchestration" in harness.list_roll_up_texts(PLAN)[0]
+    harness.act(acts.EditIssue("anna", parse_issue_name(ECO).repo, 236, body=f"Uses {FLUENCE}"))
+    settle_and_pause(harness)
     assert (ECO, "uses", FLUENCE) in harness.links(), "its text is read when it comes"
 
 
@@ -447,15 +472,15 @@ TALK = f"Depends on {FLUENCE}\n\nPart of {ECO}"
 SHOWN = {(CHORE, WAITS, FLUENCE), (CHORE, PART, ECO)}
 
 
-def talked(course: Course, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+def talked(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
     """Mirrored, and taken back by ecos in part."""
-    harness = settled(course, plan)
-    says(harness, CHORE, TALK)
-    says(harness, CHORE, f"/ecos unlink {ECO}")
+    harness = start_idle_harness(course, plan)
+    comment_and_settle(harness, CHORE, TALK)
+    comment_and_settle(harness, CHORE, f"/ecos unlink {ECO}")
     return harness
 
 
-EFFECTS = len(talked(Course()).effects)
+EFFECTS = len(talked(SimulationSettings()).effects)
 
 
 EVERY = 1 if LONG else 10
@@ -463,32 +488,36 @@ EVERY = 1 if LONG else 10
 
 @pytest.mark.long
 @pytest.mark.parametrize("kept", [0.0, 1.0], ids=["lost", "committed all the same"])
-def test_a_crash_before_any_effect_changes_nothing_that_shows(kept: float) -> None:
+def test_mirrored_relations_end_up_the_same_after_a_crash_at_any_point(kept: float) -> None:
     for nth in range(int(kept), EFFECTS, EVERY):
-        harness = talked(Course(crashes=frozenset({nth}), kept=kept))
-        assert native(harness) == {(CHORE, WAITS, FLUENCE)}, f"after a crash before effect {nth}"
+        harness = talked(SimulationSettings(crashes=frozenset({nth}), kept=kept))
+        assert list_native_relations(harness) == {(CHORE, WAITS, FLUENCE)}, (
+            f"after a crash before effect {nth}"
+        )
 
 
-def withdrawn(relation: str, course: Course | None = None) -> ReplicaHarness:
+def withdrawn(relation: str, course: SimulationSettings | None = None) -> ReplicaHarness:
     """Mirrored by a write that GitHub carries out late, when the words behind it are gone."""
     rule = Rule(
         LateWrite(Duration(14_000)), method="POST", path="(blocked_by|sub_issues)$", times=1
     )
-    harness = settled(course, FaultPlan(rules=(rule,)))
+    harness = start_idle_harness(course, FaultPlan(rules=(rule,)))
     comment = harness.say("anna", CHORE, f"{WORDS[relation]} {FLUENCE}")
     harness.wait(1_000)
     harness.edit("anna", harness.world.store.comments[comment].id, "Nothing.")
-    harness.flow()
+    harness.run_until_idle()
     harness.wait(60_000)
     return harness
 
 
 @EITHER
-def test_a_late_write_from_before_a_crash_is_taken_back_with_the_words(relation: str) -> None:
-    start, end = len(settled().effects), len(withdrawn(relation).effects)
+def test_relation_written_late_across_a_crash_is_removed_when_its_text_is_gone(
+    relation: str,
+) -> None:
+    start, end = len(start_idle_harness().effects), len(withdrawn(relation).effects)
     for nth in range(start, end, EVERY):
-        harness = withdrawn(relation, Course(crashes=frozenset({nth})))
-        assert native(harness) == set(), f"after a crash before effect {nth}"
+        harness = withdrawn(relation, SimulationSettings(crashes=frozenset({nth})))
+        assert list_native_relations(harness) == set(), f"after a crash before effect {nth}"
 
 
 def flipped(relation: str, stated: bool, pause: int, harness: ReplicaHarness) -> ReplicaHarness:
@@ -496,62 +525,72 @@ def flipped(relation: str, stated: bool, pause: int, harness: ReplicaHarness) ->
     words = f"{WORDS[relation]} {FLUENCE}"
     first, second = (words, "Nothing.") if stated else ("Nothing.", words)
     comment = harness.say("anna", CHORE, first)
-    harness.flow().wait(60_000)
+    harness.run_until_idle().wait(60_000)
     harness.edit("anna", comment, second)
     harness.wait(pause)
     harness.edit("anna", comment, first)
-    harness.flow().wait(60_000)
+    harness.run_until_idle().wait(60_000)
     return harness
 
 
 @pytest.mark.each_choice(1)
 @EITHER
 @pytest.mark.parametrize("stated", [False, True])
-def test_words_that_change_while_their_relation_is_written_count(
+def test_github_relation_follows_the_final_text_when_edited_during_mirroring(
     relation: str, stated: bool
 ) -> None:
     for pause in range(500, 1_700, 200):
-        harness = flipped(relation, stated, pause, settled())
-        assert native(harness) == ({(CHORE, relation, FLUENCE)} if stated else set()), pause
+        harness = flipped(relation, stated, pause, start_idle_harness())
+        assert list_native_relations(harness) == (
+            {(CHORE, relation, FLUENCE)} if stated else set()
+        ), pause
 
 
 @pytest.mark.parametrize("stated", [False, True])
-def test_a_list_that_does_not_show_the_last_write_yet_is_not_believed(stated: bool) -> None:
+def test_mirroring_ends_correctly_when_githubs_relation_list_is_stale(stated: bool) -> None:
     for seed in range(3):
         plan = FaultPlan(stale_lists=Duration(9_000), seed=seed)
-        harness = flipped(WAITS, stated, 2_000, settled(plan=plan))
-        assert native(harness) == ({(CHORE, WAITS, FLUENCE)} if stated else set()), seed
+        harness = flipped(WAITS, stated, 2_000, start_idle_harness(plan=plan))
+        assert list_native_relations(harness) == ({(CHORE, WAITS, FLUENCE)} if stated else set()), (
+            seed
+        )
 
 
 @EITHER
-def test_a_late_removal_does_not_outlast_words_that_came_back(relation: str) -> None:
+def test_relation_is_recreated_after_a_delayed_removal_if_its_text_was_restored(
+    relation: str,
+) -> None:
     rule = Rule(
         LateWrite(Duration(9_000)), method="DELETE", path="(blocked_by/|sub_issue$)", times=1
     )
-    harness = settled(plan=FaultPlan(rules=(rule,)))
+    harness = start_idle_harness(plan=FaultPlan(rules=(rule,)))
     words = f"{WORDS[relation]} {FLUENCE}"
-    comment = says(harness, CHORE, words)
+    comment = comment_and_settle(harness, CHORE, words)
     harness.edit("anna", CommentId(comment), "Nothing.")
-    while not any(isinstance(one, Call) and one.method == "DELETE" for one in harness.effects):
+    while not any(
+        isinstance(effect, Call) and effect.method == "DELETE" for effect in harness.effects
+    ):
         harness.step()
     harness.edit("anna", CommentId(comment), words)
     harness.wait(500)
     harness.die()
-    harness.flow().wait(60_000)
+    harness.run_until_idle().wait(60_000)
 
-    assert native(harness) == {(CHORE, relation, FLUENCE)}
+    assert list_native_relations(harness) == {(CHORE, relation, FLUENCE)}
 
 
 @pytest.mark.parametrize("ahead", [0, 3_600_000], ids=["right clock", "clock set back meanwhile"])
-def test_a_dependency_that_was_there_is_read_twice_without_a_warning(ahead: int) -> None:
+def test_mirroring_an_existing_github_dependency_takes_few_retries_and_logs_no_warning(
+    ahead: int,
+) -> None:
     harness = ReplicaHarness()
-    harness.flow()  # an import would find the relation
+    harness.run_until_idle()  # an import would find the relation
     harness.ahead = ahead
-    relate(harness, WAITS, CHORE, PLAN, by="renobot")
+    add_native_relation(harness, WAITS, CHORE, PLAN, by="renobot")
     harness.say("anna", CHORE, f"Depends on {PLAN}")
     harness.wait(3_000)
     harness.ahead = 0
-    harness.flow()
+    harness.run_until_idle()
 
-    assert sum(isinstance(one, Failed) for one in harness.payloads()) <= 2
-    assert (ends(harness), harness.warnings) == ([MirrorEnd.THEIRS], [])
+    assert sum(isinstance(payload, Failed) for payload in harness.payloads()) <= 2
+    assert (list_mirror_results(harness), harness.warnings) == ([MirrorEnd.THEIRS], [])

@@ -1,4 +1,4 @@
-"""A replica that gets no webhooks, as an App or with a user's token."""
+"""The harness for a replica that polls GitHub instead of receiving webhooks, as an App or with a user's token."""
 
 from dataclasses import replace
 from typing import Self
@@ -18,15 +18,18 @@ from bot.record.payload import Received
 from bot.record.policy import Policy
 from bot.replica import DEDUPLICATED_KINDS
 from bot.vocabulary import Index, Instant
-from tests.replica.harness import Place, ReplicaHarness, policy, seeded_store
-from tests.replica.virtual import RESTART, Course
+from tests.replica.harness import IssueName, ReplicaHarness, build_seeded_store, build_test_policy
+from tests.replica.virtual import RESTART_DELAY_MS, SimulationSettings
 
-ROUND = 120_000
-"""Milliseconds in which every repository is polled."""
+POLL_ROUND_MS = 120_000
+"""The time in milliseconds within which every repository is polled."""
 
 
 class PollingHarness(ReplicaHarness):
-    """``user``: whose token it has. It has started and imported everything."""
+    """A replica harness that polls GitHub, and has already started and imported everything.
+
+    The replica uses the token of ``user``, or acts as the App if ``user`` is None.
+    """
 
     def __init__(
         self,
@@ -34,25 +37,34 @@ class PollingHarness(ReplicaHarness):
         plan: FaultPlan = NO_FAULTS,
         *,
         polling: PollingSettings = PollingSettings(),
-        policy: Policy | None = policy(),
+        policy: Policy | None = build_test_policy(),
         store: Store | None = None,
     ) -> None:
-        store = store or seeded_store()
+        store = store or build_seeded_store()
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         store = replace(store, user_tokens=store.user_tokens.update(tokens))
-        ReplicaHarness.__init__(self, _course(user, polling), plan, policy=policy, store=store)
+        ReplicaHarness.__init__(
+            self, _build_polling_course(user, polling), plan, policy=policy, store=store
+        )
         self.catch_up()
 
     def restart(
         self, user: str | None, polling: PollingSettings | None = PollingSettings()
     ) -> "PollingHarness":
-        """On the same data folder, with the token of ``user`` or as the App; without ``polling``, with webhooks."""
-        self.course = _course(user, polling)
+        """Restart the replica on the same data folder, and let it catch up.
+
+        It then uses the token of ``user``, or acts as the App if ``user`` is None. If ``polling`` is None, it
+        receives webhooks.
+        """
+        self.course = _build_polling_course(user, polling)
         self.die()
         return self.catch_up()
 
     def restore(self, upto: Index, journal: Database | None) -> "PollingHarness":
-        """It starts with the ledger as it was at entry ``upto``, and with this ``journal`` of its own writes."""
+        """Restart the replica from a backup of the ledger that ends at entry ``upto``, and let it catch up.
+
+        ``journal`` becomes the replica's journal of its own writes.
+        """
         self._life.end()
         slots = self.history.slots(Index(0), upto) if upto else ()
         vote, self.history = (
@@ -61,39 +73,54 @@ class PollingHarness(ReplicaHarness):
         )
         self.history.write(Change(vote=vote, slots=slots, commit_to=upto))
         self.own_writes = journal
-        self.sleep(RESTART)
-        self._live()
+        self.sleep(RESTART_DELAY_MS)
+        self._start_replica_process()
         return self.catch_up()
 
     def heard_from(self, login: str) -> list[str]:
-        """What the log says that this person did: the kinds of the events, and ``text`` for one that an import read."""
-        heard = []
+        """Return the kinds of the logged events that the user ``login`` caused.
+
+        A comment that an import read is listed as ``text``.
+        """
+        event_kinds = []
         for payload in self.payloads():
             inbound = payload.inbound if isinstance(payload, Received) else None
             if isinstance(inbound, PageListed):
-                heard += ["text" for t in inbound.texts if t.origin.comment and t.by.login == login]
+                event_kinds += [
+                    "text" for t in inbound.texts if t.origin.comment and t.by.login == login
+                ]
             elif (
                 inbound and (source := get_inbound_source(inbound)) and source.sender.login == login
             ):
-                heard.append(type(inbound).__name__)
-        return heard
+                event_kinds.append(type(inbound).__name__)
+        return event_kinds
 
-    def own_comments(self, where: Place) -> list[Comment]:
-        """Those that came by the API, which only ecos uses: GitHub's journal knows, whatever ecos believes."""
-        posted = {deed.id for deed in self.deeds() if deed.kind == "comment-created"}
-        return [one for one in self.world.store.comments_on(self.id(where)) if one.id in posted]
+    def own_comments(self, where: IssueName) -> list[Comment]:
+        """Return the comments on an item that ecos posted, according to GitHub's journal rather than ecos's state.
+
+        These are the comments that were created through the API, which only ecos uses.
+        """
+        posted = {deed.id for deed in self.iter_app_writes() if deed.kind == "comment-created"}
+        return [
+            comment
+            for comment in self.world.store.comments_on(self.id(where))
+            if comment.id in posted
+        ]
 
     def catch_up(self) -> Self:
-        self.wait(ROUND).flow()
+        """Wait for one round of polling, and then run until the replica is idle."""
+        self.wait(POLL_ROUND_MS).run_until_idle()
         return self
 
     def sleep(self, duration: int) -> None:
-        """Time passes for GitHub only."""
+        """Advance the clock without running the replica, as when a laptop sleeps."""
         self.now = Instant(self.now + duration)
 
     def requests(self, since: Instant) -> list[Requested]:
+        """Return the API requests that GitHub has received at or after ``since``."""
         return [e for e in self.world.journal if isinstance(e, Requested) and e.at >= since]
 
 
-def _course(user: str | None, polling: PollingSettings | None) -> Course:
-    return Course(limits=Limits(polling=polling), token=user and f"ghp_{user}")
+def _build_polling_course(user: str | None, polling: PollingSettings | None) -> SimulationSettings:
+    """Return the harness settings for these polling intervals and the token of ``user``, if any."""
+    return SimulationSettings(limits=Limits(polling=polling), token=user and f"ghp_{user}")

@@ -1,4 +1,4 @@
-"""A command that ecos has answered, in another installation or before a restore, has no second answer or draft."""
+"""A command that ecos already answered, in another installation or before a restore, gets no second reply or draft."""
 
 from unittest.mock import patch
 
@@ -17,7 +17,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR
 from tests.features.polling.test_restore import CHORE, PLAN, WAZAA, Laptop
 from tests.features.standing_back.harness import Installation
-from tests.features.weeks.people import list_faces
+from tests.features.weeks.people import list_outcome_reactions
 
 long = pytest.mark.long
 
@@ -28,7 +28,7 @@ def work_at_the_desktop(laptop, commands, pause=2 * DAY):
     desktop = Installation(laptop).catch_up()
     for command in commands:
         desktop.say("anna", PLAN, f"/ecos {command}")
-        desktop.wait(90_000).flow()
+        desktop.wait(90_000).run_until_idle()
     laptop.now = desktop.now
     laptop.sleep(pause)
     said = list_comments(laptop)
@@ -51,7 +51,7 @@ def list_comments(laptop, where=PLAN):
         pytest.param(["split"], 0, marks=long),
     ],
 )
-def test_what_the_desktop_has_answered_makes_no_draft_on_the_laptop(commands, pause):
+def test_split_answered_by_another_installation_creates_no_second_draft(commands, pause):
     laptop = Laptop("token")
     said = work_at_the_desktop(laptop, commands, pause)
 
@@ -60,7 +60,7 @@ def test_what_the_desktop_has_answered_makes_no_draft_on_the_laptop(commands, pa
     assert not OPEN_DRAFTS.of(laptop.state)
 
 
-def test_an_approval_at_the_desktop_is_none_of_the_laptops_proposal():
+def test_approval_handled_by_another_installation_does_not_file_the_local_proposal():
     laptop = Laptop("token")
     laptop.tell("/ecos split")
     before = laptop.count_issues()
@@ -72,7 +72,7 @@ def test_an_approval_at_the_desktop_is_none_of_the_laptops_proposal():
 
 @long
 @pytest.mark.parametrize("age", [HOUR, 20 * DAY])
-def test_a_claim_that_ran_before_a_restore_gets_no_reply(age):
+def test_claim_command_handled_before_a_restore_gets_no_reply_afterwards(age):
     laptop = Laptop("token")
     laptop.sleep(DAY)
     laptop.tell("/ecos claim", CHORE)
@@ -80,11 +80,11 @@ def test_a_claim_that_ran_before_a_restore_gets_no_reply(age):
     laptop.sleep(age)
     laptop.lose("restore")
 
-    assert laptop.said(CHORE) == []
+    assert laptop.list_reply_texts(CHORE) == []
 
 
 @long
-def test_a_proposal_is_an_answer_though_the_desktop_stopped_before_its_reactions():
+def test_proposal_from_another_installation_marks_a_command_answered_even_without_reactions():
     laptop = Laptop("token")
     laptop.sleep(DAY)
     desktop = Installation(laptop).catch_up()
@@ -107,54 +107,54 @@ def tell_without_reactions(laptop, text):
     for reaction in store.reactions_on(comment):
         store = store.without_reaction(reaction)
     laptop.world.store = store
-    assert not list_faces(store, comment)
+    assert not list_outcome_reactions(store, comment)
     return comment
 
 
 @pytest.mark.parametrize("way", ["token", pytest.param("app", marks=long)])
-def test_an_approval_with_only_its_reply_gets_a_rocket_after_a_restore(way):
+def test_answered_approval_gets_its_missing_reaction_but_is_not_rerun_after_a_restore(way):
     laptop = Laptop(way)
     laptop.tell("/ecos split")
     approval = tell_without_reactions(laptop, "/ecos approve")
-    before = laptop.count_issues(), laptop.said(PLAN)
+    before = laptop.count_issues(), laptop.list_reply_texts(PLAN)
 
     laptop.lose("restore")
 
-    assert list_faces(laptop.world.store, approval) == ["rocket"]
-    assert (laptop.count_issues(), laptop.said(PLAN)) == before
+    assert list_outcome_reactions(laptop.world.store, approval) == ["rocket"]
+    assert (laptop.count_issues(), laptop.list_reply_texts(PLAN)) == before
 
 
-def test_a_command_whose_reply_refused_it_does_not_run_after_a_restore():
+def test_previously_refused_command_does_not_run_after_a_restore():
     laptop = Laptop("token")
     command = tell_without_reactions(laptop, "/ecos uses #32")
     laptop.open("anna", "WAZAA", "Now it exists", "")
-    before = laptop.catch_up().links(), laptop.said(PLAN)
+    before = laptop.catch_up().links(), laptop.list_reply_texts(PLAN)
 
     laptop.lose("restore")
 
-    assert list_faces(laptop.world.store, command) == ["confused"]
-    assert (laptop.links(), laptop.said(PLAN)) == before
+    assert list_outcome_reactions(laptop.world.store, command) == ["confused"]
+    assert (laptop.links(), laptop.list_reply_texts(PLAN)) == before
 
 
 @pytest.mark.parametrize(
     ("verdict", "language"), [("approve", "en"), pytest.param("reject", "fr", marks=long)]
 )
-def test_a_proposal_that_was_judged_on_the_terminal_after_the_backup_is_not_open(verdict, language):
+def test_restore_does_not_reopen_a_proposal_approved_or_rejected_on_the_terminal(verdict, language):
     laptop = Laptop("token", language)
     laptop.tell("/ecos split")
     laptop.back_up()
     (draft,) = OPEN_DRAFTS.of(laptop.state)
     laptop.propose(Received(OperatorSpoke("root", (verdict, draft))), "terminal:1")
-    before = laptop.catch_up().count_issues(), laptop.said(PLAN)
+    before = laptop.catch_up().count_issues(), laptop.list_reply_texts(PLAN)
 
     laptop.lose("restore")
 
     assert not OPEN_DRAFTS.of(laptop.state)
-    assert (laptop.count_issues(), laptop.said(PLAN)) == before
+    assert (laptop.count_issues(), laptop.list_reply_texts(PLAN)) == before
 
 
 @pytest.mark.parametrize("was_approved", [True, pytest.param(False, marks=long)])
-def test_a_split_of_the_terminal_after_the_backup_is_unknown_and_filed_once(was_approved):
+def test_terminal_split_lost_in_a_restore_can_be_repeated_without_duplicate_issues(was_approved):
     laptop = Laptop("token")
     before = laptop.count_issues()
 
@@ -179,7 +179,7 @@ def test_a_split_of_the_terminal_after_the_backup_is_unknown_and_filed_once(was_
 
 
 @long
-def test_a_proposal_in_the_backup_that_nobody_judged_can_be_approved():
+def test_open_proposal_in_the_backup_can_be_approved_after_a_restore():
     laptop = Laptop("token")
     laptop.tell("/ecos split")
     laptop.back_up()
@@ -191,26 +191,26 @@ def test_a_proposal_in_the_backup_that_nobody_judged_can_be_approved():
 
 
 @long
-def test_a_proposal_from_after_the_backup_is_unknown_and_the_replies_say_what_to_do():
+def test_approving_a_proposal_lost_in_a_restore_suggests_splitting_again():
     laptop = Laptop("token")
     laptop.tell("/ecos split")
     (draft,) = OPEN_DRAFTS.of(laptop.state)
     before = laptop.count_issues()
     laptop.lose("restore")
-    assert len(laptop.said(PLAN)) == 1
+    assert len(laptop.list_reply_texts(PLAN)) == 1
 
     laptop.tell(f"/ecos approve {draft}")
-    assert "This installation of ecos knows no such open draft" in laptop.said(PLAN)[-1]
-    assert "`/ecos split`" in laptop.said(PLAN)[-1]
+    assert "This installation of ecos knows no such open draft" in laptop.list_reply_texts(PLAN)[-1]
+    assert "`/ecos split`" in laptop.list_reply_texts(PLAN)[-1]
     laptop.tell("/ecos drafts")
-    assert "`/ecos split`" in laptop.said(PLAN)[-1]
+    assert "`/ecos split`" in laptop.list_reply_texts(PLAN)[-1]
     laptop.tell("/ecos split")
     laptop.tell("/ecos approve")
     assert laptop.count_issues() == before + 2
 
 
 @long
-def test_the_terminal_asks_for_a_name_if_two_drafts_are_open():
+def test_terminal_approve_asks_for_a_draft_name_if_two_drafts_are_open():
     laptop = Laptop("token")
     laptop.rewrite("anna", CHORE, "- [ ] Sweep the floor\n")
     laptop.tell("/ecos split")
@@ -228,7 +228,7 @@ def test_the_terminal_asks_for_a_name_if_two_drafts_are_open():
 
 
 @long
-def test_the_replies_are_true_about_a_claim_and_a_split_that_a_restore_lost():
+def test_undo_and_release_reply_that_no_record_exists_after_a_restore():
     laptop = Laptop("token")
     laptop.tell("/ecos split")
     laptop.tell("/ecos approve")
@@ -236,6 +236,6 @@ def test_the_replies_are_true_about_a_claim_and_a_split_that_a_restore_lost():
     laptop.lose("restore")
 
     laptop.tell("/ecos undo split")
-    assert "I have no record" in laptop.said(PLAN)[-1]
+    assert "I have no record" in laptop.list_reply_texts(PLAN)[-1]
     laptop.tell("/ecos release", CHORE)
-    assert laptop.said(CHORE)[-1].startswith("I know of no claim of")
+    assert laptop.list_reply_texts(CHORE)[-1].startswith("I know of no claim of")

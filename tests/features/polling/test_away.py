@@ -1,4 +1,4 @@
-"""A laptop sleeps, is stopped and loses its network. That is normal."""
+"""ecos on a laptop treats sleep, shutdown and loss of the network as normal events."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -18,8 +18,8 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR, Duration, Instant
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.drafts import test_drafts as drafts
-from tests.features.polling.harness import ROUND
-from tests.replica.virtual import Course
+from tests.features.polling.harness import POLL_ROUND_MS
+from tests.replica.virtual import SimulationSettings
 
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 NO_NETWORK = NoAnswer("ConnectError", sent=False)
@@ -30,7 +30,7 @@ RARELY = PollingSettings(active=Duration(MINUTE))
 class Laptop(AgentHarness):
     def __init__(self) -> None:
         limits = Limits(polling=RARELY, asleep=Duration(3 * MINUTE))
-        super().__init__(course=Course(limits=limits))
+        super().__init__(course=SimulationSettings(limits=limits))
 
     def sleep(self, duration: int) -> None:
         """As on Windows, where all clocks run on."""
@@ -49,8 +49,10 @@ class Laptop(AgentHarness):
 
 
 @contextmanager
-def failing(outcome: Outcome = NO_NETWORK, path: str = "", method: str = "") -> Iterator[None]:
-    """GitHub gives ``outcome`` for all calls, or for those with ``path`` and ``method``."""
+def fail_github_calls(
+    outcome: Outcome = NO_NETWORK, path: str = "", method: str = ""
+) -> Iterator[None]:
+    """Make GitHub calls end with ``outcome``: all calls, or only those that match ``path`` and ``method``."""
     send = Port.send
 
     def failed(port: Port, call: Call, now: Instant) -> Outcome:
@@ -63,17 +65,17 @@ def failing(outcome: Outcome = NO_NETWORK, path: str = "", method: str = "") -> 
 @pytest.fixture
 def laptop() -> Laptop:
     laptop = Laptop()
-    laptop.wait(ROUND)
+    laptop.wait(POLL_ROUND_MS)
     laptop.warnings.clear()
     return laptop
 
 
-def test_an_outage_gives_two_lines_and_work_goes_on_at_its_end(laptop: Laptop) -> None:
+def test_network_outage_logs_two_warnings_and_work_resumes_afterwards(laptop: Laptop) -> None:
     laptop.say("anna", PLAN, "/ecos help")
     laptop.say("tom", CHORE, "/ecos link DevTools#162")
     while not (laptop.state.outbox and laptop.state.waiting):
         laptop.step()
-    with failing():
+    with fail_github_calls():
         laptop.wait(HOUR)
         entries = laptop.state.applied
         laptop.wait(2 * HOUR + 2 * MINUTE)
@@ -82,37 +84,39 @@ def test_an_outage_gives_two_lines_and_work_goes_on_at_its_end(laptop: Laptop) -
         assert laptop.state.outbox
     laptop.wait(45_000)
 
-    assert (len(laptop.said(PLAN)), len(laptop.links())) == (1, 1)
+    assert (len(laptop.list_reply_texts(PLAN)), len(laptop.links())) == (1, 1)
     assert [line.rpartition("; ")[2] for line in laptop.warnings] == [
         "ecos keeps trying, and then catches up",
         "GitHub answers again",
     ]
 
 
-def test_so_does_a_start_without_a_network(laptop: Laptop) -> None:
+def test_start_without_a_network_logs_two_warnings_and_catches_up_later(laptop: Laptop) -> None:
     laptop.say("anna", PLAN, "/ecos help")
-    with failing():
+    with fail_github_calls():
         laptop.stop(8 * HOUR)
         laptop.wait(2 * HOUR + 2 * MINUTE)
-    laptop.wait(45_000 + ROUND)
+    laptop.wait(45_000 + POLL_ROUND_MS)
 
-    assert (len(laptop.warnings), len(laptop.said(PLAN))) == (2, 1)
+    assert (len(laptop.warnings), len(laptop.list_reply_texts(PLAN))) == (2, 1)
 
 
-def test_a_failure_that_is_no_outage_is_still_reported(laptop: Laptop) -> None:
+def test_failure_of_a_single_endpoint_is_still_logged_as_a_warning(laptop: Laptop) -> None:
     laptop.say("tom", CHORE, "/ecos link DevTools#162")
-    with failing(GitHubAnswer(502), "/permission"):
-        laptop.wait(2 * ROUND)
+    with fail_github_calls(GitHubAnswer(502), "/permission"):
+        laptop.wait(2 * POLL_ROUND_MS)
 
     assert [line for line in laptop.warnings if "502" in line and "asked again" in line]
 
 
 @pytest.mark.parametrize("asleep", [True, False])
-def test_two_days_away_give_nothing_up(laptop: Laptop, asleep: bool) -> None:
+def test_pending_replies_and_events_survive_a_long_sleep_or_outage(
+    laptop: Laptop, asleep: bool
+) -> None:
     laptop.say("anna", PLAN, "/ecos help")
     laptop.say("tom", CHORE, "/ecos link DevTools#162")
-    with failing(method="POST"), failing(path="/tom/permission"):
-        laptop.wait(ROUND)
+    with fail_github_calls(method="POST"), fail_github_calls(path="/tom/permission"):
+        laptop.wait(POLL_ROUND_MS)
         laptop.effects.clear()
         while not any(
             isinstance(call, Call) and call.path.endswith("/29/comments") and call.is_write
@@ -122,21 +126,25 @@ def test_two_days_away_give_nothing_up(laptop: Laptop, asleep: bool) -> None:
         assert laptop.state.waiting
         assert laptop.state.outbox
         (laptop.sleep if asleep else lambda _: None)(2 * DAY)
-        with failing():
+        with fail_github_calls():
             laptop.wait(MINUTE if asleep else 26 * HOUR)
         laptop.wait(MINUTE)
-    laptop.flow()
+    laptop.run_until_idle()
 
-    assert (laptop.given_up(), len(laptop.said(PLAN)), len(laptop.links())) == ([], 1, 1)
+    assert (laptop.given_up(), len(laptop.list_reply_texts(PLAN)), len(laptop.links())) == (
+        [],
+        1,
+        1,
+    )
 
 
 @pytest.mark.parametrize("away", ["sleep", "stop", "both", "offline"])
-def test_an_agent_gets_back_the_time_that_ecos_was_away(laptop: Laptop, away: str) -> None:
+def test_agent_claim_is_extended_by_the_downtime_of_ecos(laptop: Laptop, away: str) -> None:
     laptop.call("ada", Claim(CHORE))
     laptop.wait(20 * MINUTE)
     laptop.says("anna", PLAN, "The last entry of the evening")
     if away == "offline":
-        with failing():
+        with fail_github_calls():
             laptop.wait(HOUR)
             laptop.sleep(8 * HOUR)
             laptop.wait(10 * MINUTE)
@@ -153,7 +161,7 @@ def test_an_agent_gets_back_the_time_that_ecos_was_away(laptop: Laptop, away: st
     assert laptop.status(CHORE) == "free"
 
 
-def test_a_renewal_ends_the_extra_time(laptop: Laptop) -> None:
+def test_renewing_a_claim_drops_its_downtime_extension(laptop: Laptop) -> None:
     token = laptop.call("ada", Claim(CHORE))["token"]
     laptop.sleep(9 * HOUR)
     laptop.wait(MINUTE)
@@ -165,48 +173,50 @@ def test_a_renewal_ends_the_extra_time(laptop: Laptop) -> None:
 
 def claimed_by_tom(laptop: Laptop) -> None:
     laptop.say("tom", CHORE, "/ecos claim")
-    laptop.wait(ROUND)
+    laptop.wait(POLL_ROUND_MS)
     assert laptop.status(CHORE) == "claimed @tom"
 
 
-def test_what_a_person_wrote_days_ago_keeps_the_claim(laptop: Laptop) -> None:
+def test_comment_written_while_ecos_slept_keeps_a_persons_claim_alive(laptop: Laptop) -> None:
     claimed_by_tom(laptop)
     laptop.sleep(5 * DAY)
     laptop.say("tom", CHORE, "Still at it")
     laptop.sleep(5 * DAY)
-    with failing():
+    with fail_github_calls():
         laptop.wait(20 * MINUTE)
     laptop.wait(20 * MINUTE)
 
-    assert (laptop.status(CHORE), laptop.said(CHORE)) == ("claimed @tom", [])
+    assert (laptop.status(CHORE), laptop.list_reply_texts(CHORE)) == ("claimed @tom", [])
 
 
-def test_a_person_is_warned_after_a_long_sleep_and_has_the_usual_time(laptop: Laptop) -> None:
+def test_claim_holder_gets_a_warning_and_the_full_grace_period_after_a_long_sleep(
+    laptop: Laptop,
+) -> None:
     claimed_by_tom(laptop)
     laptop.sleep(10 * DAY)
     laptop.wait(20 * MINUTE)
-    assert len(laptop.said(CHORE)) == 1
+    assert len(laptop.list_reply_texts(CHORE)) == 1
     laptop.sleep(32 * HOUR)
     laptop.wait(20 * MINUTE)
     assert laptop.status(CHORE) == "claimed @tom"
     laptop.sleep(2 * HOUR)
     laptop.wait(20 * MINUTE)
 
-    assert (laptop.status(CHORE), len(laptop.said(CHORE))) == ("free", 2)
+    assert (laptop.status(CHORE), len(laptop.list_reply_texts(CHORE))) == ("free", 2)
 
 
-def test_a_warning_that_was_not_sent_before_a_sleep_does_not_count(laptop: Laptop) -> None:
+def test_claim_does_not_expire_if_its_warning_was_not_posted_before_a_sleep(laptop: Laptop) -> None:
     claimed_by_tom(laptop)
     laptop.sleep(6 * DAY)
-    with failing(method="POST"):
+    with fail_github_calls(method="POST"):
         laptop.wait(5 * MINUTE)
     laptop.sleep(3 * DAY)
     laptop.wait(20 * MINUTE)
 
-    assert (laptop.status(CHORE), len(laptop.said(CHORE))) == ("claimed @tom", 1)
+    assert (laptop.status(CHORE), len(laptop.list_reply_texts(CHORE))) == ("claimed @tom", 1)
 
 
-def test_a_silent_person_loses_it_on_a_laptop_that_mostly_sleeps(laptop: Laptop) -> None:
+def test_inactive_persons_claim_expires_even_if_the_laptop_mostly_sleeps(laptop: Laptop) -> None:
     claimed_by_tom(laptop)
     statuses = []
     for _ in range(8):
@@ -217,19 +227,19 @@ def test_a_silent_person_loses_it_on_a_laptop_that_mostly_sleeps(laptop: Laptop)
     assert statuses == ["claimed @tom"] * 7 + ["free"]
 
 
-def test_no_claim_ends_in_a_repository_whose_polls_fail(laptop: Laptop) -> None:
+def test_claims_do_not_expire_in_a_repository_whose_polls_fail(laptop: Laptop) -> None:
     laptop.call("ada", Claim(CHORE, "10m"))
     laptop.call("ada", Claim("FLUENCE#20", "10m"))
-    with failing(GitHubAnswer(500), "/WAZAA/issues", "GET"):
+    with fail_github_calls(GitHubAnswer(500), "/WAZAA/issues", "GET"):
         laptop.wait(15 * MINUTE)
         assert [*laptop.replica.build_polling_report()["failing"]] == ["gerivdb/WAZAA"]
 
     assert (laptop.status(CHORE), laptop.status("FLUENCE#20")) == ("claimed ada", "free")
 
 
-def test_a_claim_that_was_overdue_before_a_sleep_still_ends(laptop: Laptop) -> None:
+def test_claim_that_was_overdue_before_a_sleep_still_expires(laptop: Laptop) -> None:
     laptop.call("ada", Claim(CHORE, "10m"))
-    with failing(GitHubAnswer(500), "/WAZAA/issues", "GET"):
+    with fail_github_calls(GitHubAnswer(500), "/WAZAA/issues", "GET"):
         laptop.wait(20 * MINUTE)
     laptop.sleep(HOUR)
     laptop.wait(20 * MINUTE)
@@ -237,28 +247,30 @@ def test_a_claim_that_was_overdue_before_a_sleep_still_ends(laptop: Laptop) -> N
     assert laptop.status(CHORE) == "free"
 
 
-def test_an_app_without_a_webhook_needs_no_events(laptop: Laptop) -> None:
+def test_doctor_does_not_require_event_subscriptions_for_a_polling_app(laptop: Laptop) -> None:
     store = laptop.world.store
     laptop.world.store = replace(store, app=replace(store.app, events=()))
     laptop.say("anna", PLAN, "/ecos doctor")
-    laptop.wait(ROUND)
+    laptop.wait(POLL_ROUND_MS)
 
-    assert laptop.said(PLAN) == ["Nothing to fix in gerivdb/WAZAA."]
+    assert laptop.list_reply_texts(PLAN) == ["Nothing to fix in gerivdb/WAZAA."]
 
 
 def test_a_proposal_that_was_approved_during_a_long_sleep_does_not_expire(laptop: Laptop) -> None:
     laptop.rewrite("anna", PLAN, drafts.PLAN)
     laptop.say("anna", "FLUENCE#20", f"Part of {PLAN}")
-    laptop.wait(ROUND).say("anna", PLAN, drafts.DOCS)
-    laptop.wait(ROUND).sleep(DAY)
-    (proposal,) = (c for c in laptop.own_comments(PLAN) if drafts.proposals(laptop)[0] in c.body)
+    laptop.wait(POLL_ROUND_MS).say("anna", PLAN, drafts.DOCS)
+    laptop.wait(POLL_ROUND_MS).sleep(DAY)
+    (proposal,) = (
+        c for c in laptop.own_comments(PLAN) if drafts.list_plan_proposals(laptop)[0] in c.body
+    )
     laptop.react("anna", proposal.id, "+1")
     laptop.sleep(20 * DAY)
-    with failing():
+    with fail_github_calls():
         laptop.wait(MINUTE)
-    laptop.wait(3 * ROUND)
+    laptop.wait(3 * POLL_ROUND_MS)
 
-    assert drafts.section(laptop) is not None
+    assert drafts.read_theory_section(laptop) is not None
 
 
 def test_the_digest_waits_for_the_end_of_an_outage(laptop: Laptop) -> None:
@@ -267,20 +279,20 @@ def test_the_digest_waits_for_the_end_of_an_outage(laptop: Laptop) -> None:
         return sum(isinstance(entry.inbound, DigestDue) for entry in received)
 
     laptop.say("anna", PLAN, "/ecos digest")
-    laptop.wait(ROUND).sleep(8 * DAY)
-    with failing():
+    laptop.wait(POLL_ROUND_MS).sleep(8 * DAY)
+    with fail_github_calls():
         laptop.wait(HOUR)
     assert digests() == 0
     laptop.wait(15 * MINUTE)
     assert digests() == 1
 
 
-def test_a_repository_whose_polls_fail_holds_only_its_own_digest(laptop: Laptop) -> None:
+def test_failing_polls_delay_only_the_digest_of_the_affected_repository(laptop: Laptop) -> None:
     for where in (PLAN, "FLUENCE#20"):
         laptop.say("anna", where, "/ecos digest")
-        laptop.wait(ROUND)
+        laptop.wait(POLL_ROUND_MS)
     laptop.sleep(8 * DAY)
-    with failing(GitHubAnswer(500), "/WAZAA/issues", "GET"):
+    with fail_github_calls(GitHubAnswer(500), "/WAZAA/issues", "GET"):
         laptop.wait(20 * MINUTE)
 
     inbounds = (entry.inbound for entry in laptop.payloads() if isinstance(entry, Received))

@@ -18,9 +18,9 @@ from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import PROFILE, RunHarness
-from tests.features.polling.test_away import Port, failing
-from tests.replica.harness import place, seeded_store
-from tests.replica.virtual import Course
+from tests.features.polling.test_away import Port, fail_github_calls
+from tests.replica.harness import build_seeded_store, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 NIGHT = 10 * HOUR
 BROKEN = GitHubAnswer(502, {}, None)
@@ -30,29 +30,31 @@ class Laptop(RunHarness):
     """One ready issue in a plan. ``token``: a user's. ``polls``: otherwise webhooks come."""
 
     def __init__(self, token="ghp_anna", polls=True):
-        store = seeded_store()
+        store = build_seeded_store()
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         store = replace(store, user_tokens=store.user_tokens.update(tokens))
         limits = (
             Limits(polling=PollingSettings(), asleep=Duration(3 * MINUTE)) if polls else Limits()
         )
-        super().__init__(course=Course(limits=limits, token=token), store=store)
+        super().__init__(course=SimulationSettings(limits=limits, token=token), store=store)
 
     def settle(self):
-        self.wait(100_000 if self.course.limits.polling else 0).flow()
+        self.wait(100_000 if self.course.limits.polling else 0).run_until_idle()
 
     def sleep(self, duration):
         self.now = Instant(self.now + duration)
 
     def close(self, item):
-        self.act(acts.CloseIssue("anna", place(item).repo, place(item).number))
+        self.act(
+            acts.CloseIssue("anna", parse_issue_name(item).repo, parse_issue_name(item).number)
+        )
 
     def check_before_push(self, job):
         return self.ask(runs.Beat(PROFILE, job.token, 1, text_digest=job.text_digest))
 
 
 @pytest.mark.parametrize("restarts", [False, True], ids=["sleep", "restart"])
-def test_an_issue_that_was_closed_overnight_is_not_given_out(restarts):
+def test_issue_closed_while_ecos_was_down_is_not_assigned_to_an_agent(restarts):
     laptop = Laptop()
     laptop.close(laptop.issue)
     laptop.sleep(NIGHT)
@@ -66,7 +68,7 @@ def test_an_issue_that_was_closed_overnight_is_not_given_out(restarts):
     assert (late.job, late.reason, late.more) == (None, "nothing-ready", False)
 
 
-def test_a_waiting_call_gets_its_issue_as_soon_as_the_repository_is_read():
+def test_waiting_agent_gets_an_issue_as_soon_as_the_repository_is_polled_after_a_sleep():
     laptop = Laptop()
     laptop.sleep(NIGHT)
     woke = laptop.now
@@ -75,7 +77,7 @@ def test_a_waiting_call_gets_its_issue_as_soon_as_the_repository_is_read():
     assert laptop.now - woke < 5_000
 
 
-def test_work_waits_while_the_repository_of_a_finished_blocker_fails():
+def test_issue_is_not_assigned_while_polls_of_its_closed_blockers_repository_fail():
     laptop = Laptop()
     blocker = laptop.open("anna", "FLUENCE", "First")
     laptop.say("anna", laptop.issue, f"Depends on gerivdb/{blocker}")
@@ -83,7 +85,7 @@ def test_work_waits_while_the_repository_of_a_finished_blocker_fails():
     laptop.settle()
     laptop.sleep(NIGHT)
 
-    with failing(BROKEN, "/FLUENCE/issues"):
+    with fail_github_calls(BROKEN, "/FLUENCE/issues"):
         refused = laptop.call("ada", Claim(laptop.issue))
         assert refused["reason"] == "stale"
         assert "gerivdb/FLUENCE" in refused["message"]
@@ -98,10 +100,10 @@ def test_work_waits_while_the_repository_of_a_finished_blocker_fails():
     assert "stale" not in laptop.call("ada", Ready())
 
 
-def test_nothing_is_published_after_a_sleep_until_the_plan_is_read_again():
+def test_runner_may_not_push_after_a_sleep_until_the_plan_is_polled_again():
     laptop = Laptop()
     job = laptop.job()
-    plan = place(laptop.plan)
+    plan = parse_issue_name(laptop.plan)
     laptop.act(acts.CloseIssue("anna", plan.repo, plan.number, completed=False))
     laptop.sleep(NIGHT)
 
@@ -110,7 +112,7 @@ def test_nothing_is_published_after_a_sleep_until_the_plan_is_read_again():
     assert (answer.stale, answer.stop) == ("", AttemptEnding.STOPPED)
 
 
-def test_the_beat_of_a_released_runner_waits_until_its_issue_is_read_again():
+def test_heartbeat_of_an_older_runner_version_waits_until_its_issue_is_polled_again():
     laptop = Laptop()
     job = laptop.job()
     laptop.close(laptop.issue)
@@ -121,7 +123,7 @@ def test_the_beat_of_a_released_runner_waits_until_its_issue_is_read_again():
     assert (answer.stale, answer.stop) == ("", AttemptEnding.STOPPED)
 
 
-def test_a_sleep_is_noticed_while_only_the_clock_of_the_machine_shows_it():
+def test_sleep_is_detected_when_only_the_machine_clock_has_jumped():
     laptop = Laptop()
     job = laptop.job()
     laptop.replica.freshness._machine_clock = lambda: laptop.now + NIGHT
@@ -132,7 +134,7 @@ def test_a_sleep_is_noticed_while_only_the_clock_of_the_machine_shows_it():
 
 
 @pytest.mark.parametrize("away", [5_000, NIGHT])
-def test_missed_webhooks_are_fetched_before_work_is_given_out(away):
+def test_missed_webhooks_are_fetched_before_issues_are_assigned(away):
     laptop = Laptop(token=None, polls=False)
     laptop.close(laptop.issue)
     laptop.world.advance(laptop.now)
@@ -146,10 +148,10 @@ def test_missed_webhooks_are_fetched_before_work_is_given_out(away):
 
 
 @pytest.mark.parametrize("token", ["ghp_anna", None], ids=["token", "App"])
-def test_an_outage_holds_back_offers_and_the_closing_of_an_issue(token):
+def test_outage_blocks_task_assignment_and_marking_an_issue_done(token):
     laptop = Laptop(token)
     claim = laptop.call("ada", Claim(laptop.issue))
-    with failing():
+    with fail_github_calls():
         laptop.wait(2 * MINUTE)
         assert laptop.call("ada", Done(laptop.issue, claim["token"]))["reason"] == "stale"
         with pytest.raises(Outage, match="not caught up"):
@@ -159,7 +161,7 @@ def test_an_outage_holds_back_offers_and_the_closing_of_an_issue(token):
 
 
 @pytest.mark.long
-def test_an_issue_that_was_opened_overnight_can_be_named_at_once():
+def test_issue_opened_during_a_sleep_can_be_inspected_right_after_waking():
     laptop = Laptop()
     new = laptop.open("anna", "WAZAA", "New")
     laptop.sleep(NIGHT)
@@ -168,7 +170,7 @@ def test_an_issue_that_was_opened_overnight_can_be_named_at_once():
     assert issue.title == "New"
 
 
-def test_an_attempt_is_resumed_only_when_its_repository_is_read():
+def test_agent_attempt_resumes_after_a_restart_only_once_its_repository_is_polled():
     laptop = Laptop()
     laptop.job()
     laptop.sleep(NIGHT)
@@ -179,10 +181,10 @@ def test_an_attempt_is_resumed_only_when_its_repository_is_read():
 
 
 @pytest.mark.long
-def test_the_dashboard_says_when_it_is_stale():
+def test_dashboard_warns_of_stale_data_during_an_outage():
     laptop = Laptop()
     visitor = Visitor(laptop)
-    with failing():
+    with fail_github_calls():
         laptop.wait(2 * MINUTE)
         assert visitor.json("/")["stale"] is True
         assert "may be out of date: ecos has not caught up" in visitor.html("/")
@@ -191,9 +193,9 @@ def test_the_dashboard_says_when_it_is_stale():
     assert "stale" not in visitor.json("/")
 
 
-def test_a_follower_gives_out_nothing_until_its_leader_has_caught_up():
+def test_follower_refuses_claims_until_its_leader_has_caught_up():
     group = GroupHarness()
-    with failing(BROKEN, "/app/hook/deliveries"):
+    with fail_github_calls(BROKEN, "/app/hook/deliveries"):
         group.die()
         group.wait(5_000)
         refused = group.result(group.begin_at(1, "ada", Claim("WAZAA#31")))
@@ -209,20 +211,22 @@ class Importing(Laptop):
     def __init__(self):
         super().__init__(token=None, polls=False)
 
-    def flow(self, until=None):
+    def run_until_idle(self, until=None):
         return self.wait(MINUTE)
 
 
-def test_work_goes_on_if_github_refuses_a_list_of_the_import():
-    with failing(GitHubAnswer(404, {}, {"message": "Not Found"}), "/WAZAA/pulls/comments"):
+def test_issues_are_still_assigned_when_an_import_listing_returns_404():
+    with fail_github_calls(
+        GitHubAnswer(404, {}, {"message": "Not Found"}), "/WAZAA/pulls/comments"
+    ):
         laptop = Importing()
         assert laptop.id(laptop.issue).repo in laptop.state.imports
         assert laptop.next().job
 
 
 @pytest.mark.long
-def test_nobody_waits_for_an_import_that_keeps_failing():
-    with failing(BROKEN, "/WAZAA/pulls/comments"):
+def test_runner_is_told_to_stop_waiting_when_an_import_keeps_failing():
+    with fail_github_calls(BROKEN, "/WAZAA/pulls/comments"):
         laptop = Importing()
         given_up = laptop.wait(4 * MINUTE).next()
         assert (given_up.job, given_up.reason, given_up.more) == (None, "stale", False)
@@ -231,18 +235,18 @@ def test_nobody_waits_for_an_import_that_keeps_failing():
     assert laptop.wait(20 * MINUTE).next().job
 
 
-def test_work_that_waits_for_the_rate_limit_names_its_reset():
+def test_runner_is_told_the_reset_time_when_the_rate_limit_is_exhausted():
     laptop = Laptop()
     laptop.sleep(NIGHT)
     reset = Instant((laptop.now + HOUR // 2) // MINUTE * MINUTE)
     headers = {"x-ratelimit-remaining": "0", "x-ratelimit-reset": str(reset // 1000)}
-    with failing(GitHubAnswer(403, headers, {"message": "API rate limit exceeded"})):
+    with fail_github_calls(GitHubAnswer(403, headers, {"message": "API rate limit exceeded"})):
         laptop.wait(MINUTE)
 
     assert f"rate limit lets ecos read again at {format_minute(reset)}" in laptop.next().message
 
 
-def test_work_that_waits_for_the_reserve_of_the_rate_limit_says_so(monkeypatch):
+def test_runner_is_told_when_polling_pauses_to_keep_the_rate_limit_reserve(monkeypatch):
     laptop, send = Laptop(), Port.send
 
     def send_with_little_left(port, call, now):

@@ -1,4 +1,4 @@
-"""What polling finds, on the simulated GitHub in virtual time."""
+"""Which changes polling detects, tested on the simulated GitHub in virtual time."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -12,7 +12,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.runs import list_latest_failed_runs
 from bot.vocabulary import DAY, HOUR, CommentId, Duration, Instant, ItemState, RepoName, Visibility
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import ReplicaHarness, place
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 WAZAA, FLUENCE = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "FLUENCE")
 COMMAND = "/ecos link FLUENCE#20 as uses"
@@ -57,9 +57,9 @@ STORIES: dict[str, list[Step]] = {
         _act(acts.MergePull("anna", WAZAA, 30)),
     ],
     "GitHub's own relations": [
-        _act(acts.AddSubIssue("anna", FLUENCE, 20, place("WAZAA#29"))),
-        _act(acts.Block("anna", WAZAA, 31, place("FLUENCE#20"))),
-        _act(acts.Unblock("anna", WAZAA, 31, place("FLUENCE#20"))),
+        _act(acts.AddSubIssue("anna", FLUENCE, 20, parse_issue_name("WAZAA#29"))),
+        _act(acts.Block("anna", WAZAA, 31, parse_issue_name("FLUENCE#20"))),
+        _act(acts.Unblock("anna", WAZAA, 31, parse_issue_name("FLUENCE#20"))),
     ],
     "an issue is transferred, then deleted": [
         lambda h: h.rewrite("anna", "WAZAA#31", "Part of WAZAA#29"),
@@ -93,16 +93,18 @@ STORIES: dict[str, list[Step]] = {
 
 
 def _outcome(harness: ReplicaHarness) -> dict[str, object]:
-    places = [harness.written(item) for item in sorted(harness.state.items)]
+    places = [harness.format_issue_name(item) for item in sorted(harness.state.items)]
     places = [where for where in places if not where.startswith("Shop")]
     return {
         "links": harness.links(),
         "mentions": harness.links(confirmed=False),
-        "states": {harness.written(i): item.state for i, item in harness.state.items.items()},
+        "states": {
+            harness.format_issue_name(i): item.state for i, item in harness.state.items.items()
+        },
         "heads": dict(harness.state.heads).keys(),
         "claims": {item: claim.holder for item, claim in CLAIMS.of(harness.state).items()},
-        "replies": {where: len(harness.said(where)) for where in places},
-        "roll-ups": {where: harness.shown(where) for where in places},
+        "replies": {where: len(harness.list_reply_texts(where)) for where in places},
+        "roll-ups": {where: harness.list_roll_up_texts(where) for where in places},
         "labels": {where: harness.labels(where) for where in places},
     }
 
@@ -110,31 +112,35 @@ def _outcome(harness: ReplicaHarness) -> dict[str, object]:
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("user", [None, "anna"])
 @pytest.mark.parametrize("story", STORIES)
-def test_each_step_ends_as_it_does_with_webhooks(story: str, user: str | None) -> None:
-    polled, hooked = PollingHarness(user), ReplicaHarness().flow()
+def test_polling_reaches_the_same_state_as_webhooks_after_each_step(
+    story: str, user: str | None
+) -> None:
+    polled, hooked = PollingHarness(user), ReplicaHarness().run_until_idle()
     for step in STORIES[story]:
         before = _outcome(polled)
         hooked.wait(polled.now - hooked.now)
         for harness in (polled, hooked):
             step(harness)
-            harness.wait(125_000).flow()
+            harness.wait(125_000).run_until_idle()
         assert _outcome(polled) == _outcome(hooked)
     assert polled.warnings == []
     assert _outcome(polled) != before or len(STORIES[story]) > 1
 
 
-def test_a_command_runs_once_over_restarts() -> None:
+def test_polled_command_runs_only_once_across_restarts() -> None:
     harness = PollingHarness()
     harness.say("anna", "WAZAA#29", COMMAND)
     for _ in range(3):
         harness.catch_up().die()
     harness.catch_up()
     assert harness.links() == {USES}
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
 @pytest.mark.parametrize("stopped", [False, True])
-def test_texts_still_count_beside_commands_that_are_too_old(stopped: bool) -> None:
+def test_commands_older_than_two_weeks_are_skipped_but_text_links_still_count(
+    stopped: bool,
+) -> None:
     harness = PollingHarness()
     harness.sleep(HOUR)
     harness.say("anna", "WAZAA#31", "/ecos link FLUENCE#20")
@@ -148,10 +154,14 @@ def test_texts_still_count_beside_commands_that_are_too_old(stopped: bool) -> No
     harness.catch_up()
     parts = {(part, "part-of", "WAZAA#29") for part in ("WAZAA#31", "WAZAA#32")}
     assert {link for link in harness.links() if link[1] != "relates"} == {USES, *parts}
-    assert [len(harness.said(f"WAZAA#{number}")) for number in (29, 31, 32)] == [1, 1, 1]
+    assert [len(harness.list_reply_texts(f"WAZAA#{number}")) for number in (29, 31, 32)] == [
+        1,
+        1,
+        1,
+    ]
 
 
-def test_an_edited_command_does_not_run() -> None:
+def test_command_added_by_an_edit_does_not_run() -> None:
     harness = PollingHarness()
     seen = harness.say("anna", "WAZAA#29", "Hello")
     harness.catch_up()
@@ -163,8 +173,8 @@ def test_an_edited_command_does_not_run() -> None:
     harness.rewrite("anna", new, COMMAND)
     harness.catch_up()
     assert USES not in harness.links()
-    assert harness.said("WAZAA#29") == harness.said(new)
-    (reply,) = harness.said(new)
+    assert harness.list_reply_texts("WAZAA#29") == harness.list_reply_texts(new)
+    (reply,) = harness.list_reply_texts(new)
     assert "I did not run them" in reply
 
 
@@ -174,18 +184,18 @@ def test_a_command_from_before_the_first_start_does_not_run() -> None:
     earlier.say("anna", "WAZAA#29", COMMAND)
     harness = PollingHarness(store=earlier.world.store)
     assert USES not in harness.links()
-    assert harness.said("WAZAA#29") == []
+    assert harness.list_reply_texts("WAZAA#29") == []
 
 
-def test_a_list_that_lags_behind_loses_no_command() -> None:
+def test_polling_misses_no_command_when_githubs_lists_lag() -> None:
     harness = PollingHarness(plan=FaultPlan(stale_lists=Duration(45_000)))
     for number in range(5):
         harness.say("anna", "WAZAA#31", f"/ecos help\n\nNumber {number}")
         harness.wait(17_000)
-    assert len(harness.catch_up().said("WAZAA#31")) == 5
+    assert len(harness.catch_up().list_reply_texts("WAZAA#31")) == 5
 
 
-def test_more_changes_than_a_page_has_are_all_found() -> None:
+def test_polling_finds_all_changes_across_several_pages() -> None:
     harness = PollingHarness()
     opened = [harness.open("anna", "FLUENCE", f"Part {n}") for n in range(35)]
     for where in opened:
@@ -193,7 +203,7 @@ def test_more_changes_than_a_page_has_are_all_found() -> None:
     assert {link[0] for link in harness.catch_up().links()} == {*opened}
 
 
-def test_a_draft_that_became_ready_is_found() -> None:
+def test_polling_detects_a_draft_pull_request_marked_ready() -> None:
     harness = PollingHarness()
     harness.act(acts.OpenPull("anna", WAZAA, "Not yet", draft=True))
     assert harness.catch_up().state.items[harness.id("WAZAA#32")].draft
@@ -201,16 +211,16 @@ def test_a_draft_that_became_ready_is_found() -> None:
     assert not harness.catch_up().state.items[harness.id("WAZAA#32")].draft
 
 
-def test_a_failed_workflow_is_found() -> None:
+def test_polling_detects_a_failed_workflow() -> None:
     harness = PollingHarness()
     harness.say("anna", "WAZAA#30", "Working on it")
     harness.act(acts.EndWorkflow("anna", WAZAA, "CI", "failure", number=30))
     assert len(list_latest_failed_runs(harness.catch_up().state, harness.id("WAZAA#30"))) == 1
 
 
-def test_a_relation_that_no_list_shows_is_found_within_the_hour() -> None:
+def test_hourly_comparison_detects_added_and_removed_github_relations() -> None:
     harness = PollingHarness(polling=replace(SLOW_POLLING, wait=Duration(0), relations=HOUR))
-    harness.act(acts.Block("anna", WAZAA, 31, place("FLUENCE#20")))
+    harness.act(acts.Block("anna", WAZAA, 31, parse_issue_name("FLUENCE#20")))
     harness.wait(2 * HOUR)
     assert harness.links() == {("WAZAA#31", "depends-on", "FLUENCE#20")}
     store = harness.world.store
@@ -220,14 +230,14 @@ def test_a_relation_that_no_list_shows_is_found_within_the_hour() -> None:
     assert harness.links() == set()
 
 
-def test_a_relation_that_a_bot_made_is_no_link_after_the_comparison_either() -> None:
+def test_hourly_comparison_ignores_github_relations_added_by_a_bot() -> None:
     harness = PollingHarness(polling=replace(SLOW_POLLING, wait=Duration(0), relations=HOUR))
-    harness.act(acts.Block("renobot", WAZAA, 31, place("FLUENCE#20")))
-    harness.act(acts.AddSubIssue("renobot", WAZAA, 31, place("WAZAA#29")))
+    harness.act(acts.Block("renobot", WAZAA, 31, parse_issue_name("FLUENCE#20")))
+    harness.act(acts.AddSubIssue("renobot", WAZAA, 31, parse_issue_name("WAZAA#29")))
     assert harness.wait(3 * HOUR).links() == set()
 
 
-def test_what_was_deleted_while_ecos_was_stopped_is_found_within_a_day() -> None:
+def test_comments_and_issues_deleted_while_ecos_was_stopped_are_detected_within_a_day() -> None:
     harness = PollingHarness(polling=replace(SLOW_POLLING, wait=Duration(0)))
     comment = harness.say("anna", "WAZAA#31", "Part of #29")
     harness.wait(2 * HOUR)
@@ -247,18 +257,18 @@ def _polled(harness: ReplicaHarness) -> list[str]:
     ]
 
 
-def test_beside_webhooks_nothing_is_logged_twice() -> None:
+def test_polling_alongside_webhooks_logs_no_event_twice() -> None:
     harness = PollingHarness(polling=SLOW_POLLING)
     harness.wait(HOUR)
     harness.say("anna", "WAZAA#29", COMMAND)
     harness.open("anna", "WAZAA", "New", "Part of #29")
     harness.act(acts.CloseIssue("anna", FLUENCE, 20))
     harness.wait(3 * HOUR)
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert _polled(harness) == []
 
 
-def test_beside_webhooks_one_that_github_never_sent_is_caught_and_runs_once() -> None:
+def test_polling_catches_a_command_whose_webhook_was_never_sent_and_runs_it_once() -> None:
     harness = PollingHarness(polling=SLOW_POLLING)
     harness.wait(HOUR)
     harness.say("anna", "WAZAA#29", COMMAND)
@@ -275,4 +285,4 @@ def test_beside_webhooks_one_that_github_never_sent_is_caught_and_runs_once() ->
     harness.world.delivered = lambda *_: None  # type: ignore[method-assign]
     for webhook in unsent:
         harness.receive(webhook)
-    assert len(harness.flow().said("WAZAA#29")) == 1
+    assert len(harness.run_until_idle().list_reply_texts("WAZAA#29")) == 1

@@ -1,4 +1,4 @@
-"""GitHub's answers lag, fail or disagree with each other. No change is lost by that."""
+"""Polling loses no change when GitHub's responses are stale, fail or contradict each other."""
 
 from unittest.mock import patch
 
@@ -8,8 +8,8 @@ from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, NoAnswer, Outcome
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.vocabulary import DAY, HOUR, Instant
-from tests.features.polling.harness import ROUND, PollingHarness
-from tests.features.polling.test_away import failing
+from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
+from tests.features.polling.test_away import fail_github_calls
 from tests.features.polling.test_changes import COMMAND, FLUENCE, USES, WAZAA
 
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
@@ -17,7 +17,7 @@ LIST = "/installation/repositories"
 
 
 @pytest.mark.parametrize("stopped", [False, True])
-def test_a_command_runs_that_was_written_while_the_repositories_were_not_listed(
+def test_command_written_while_github_answered_403_runs_once_access_returns(
     stopped: bool,
 ) -> None:
     """As when an organization takes requests only from its own network."""
@@ -33,11 +33,11 @@ def test_a_command_runs_that_was_written_while_the_repositories_were_not_listed(
         harness.wait(35 * 60_000)
         if stopped:
             harness.die()
-            harness.wait(ROUND)
+            harness.wait(POLL_ROUND_MS)
     assert harness.catch_up().catch_up().links() == {USES}
 
 
-def test_a_repository_is_polled_again_after_the_survey_has_read_its_old_name() -> None:
+def test_renamed_repository_is_still_polled_after_a_stale_listing_shows_its_old_name() -> None:
     harness, send = PollingHarness(), Port.send
     old: dict[Call, Outcome] = {}
     asked = 0
@@ -56,7 +56,7 @@ def test_a_repository_is_polled_again_after_the_survey_has_read_its_old_name() -
         harness.catch_up().act(acts.RenameRepository("anna", FLUENCE, "FLOW"))
         harness.say("anna", "FLOW#20", "/ecos help")
         harness.catch_up().catch_up()
-    assert len(harness.said("FLOW#20")) == 1
+    assert len(harness.list_reply_texts("FLOW#20")) == 1
 
 
 def test_a_comment_that_is_edited_again_during_a_poll_is_read_again() -> None:
@@ -78,23 +78,25 @@ def test_a_comment_that_is_edited_again_during_a_poll_is_read_again() -> None:
 @pytest.mark.parametrize(
     "error", [{"message": "Something went wrong"}, {"type": "RATE_LIMITED", "message": "Later"}]
 )
-def test_a_bots_edit_is_not_the_authors_while_graphql_fails(error: dict[str, str]) -> None:
+def test_bot_edit_is_not_attributed_to_the_comment_author_while_graphql_fails(
+    error: dict[str, str],
+) -> None:
     harness = PollingHarness()
     comment = harness.say("anna", CHORE, "Hello")
     harness.catch_up().edit("renobot", comment, "Part of #29")
-    with failing(GitHubAnswer(200, body={"data": None, "errors": [error]}), GRAPHQL_PATH):
-        harness.wait(ROUND)
+    with fail_github_calls(GitHubAnswer(200, body={"data": None, "errors": [error]}), GRAPHQL_PATH):
+        harness.wait(POLL_ROUND_MS)
     assert harness.catch_up().catch_up().links() == set()
 
 
-def test_an_outage_names_nothing_that_only_an_app_has() -> None:
+def test_outage_warning_with_a_user_token_avoids_github_app_terms() -> None:
     harness = PollingHarness("anna")
-    with failing():
-        (warning,) = harness.wait(ROUND).warnings
+    with fail_github_calls():
+        (warning,) = harness.wait(POLL_ROUND_MS).warnings
     assert "when asked for the accounts to serve" in warning
 
 
-def test_a_new_title_is_found_beside_a_comment_that_is_too_old_for_commands() -> None:
+def test_title_change_is_detected_when_the_issue_also_got_a_comment_two_days_ago() -> None:
     harness = PollingHarness()
     harness.act(acts.EditIssue("anna", WAZAA, 31, title="Renamed"))
     harness.say("anna", CHORE, "That is better")
@@ -103,7 +105,7 @@ def test_a_new_title_is_found_beside_a_comment_that_is_too_old_for_commands() ->
     assert harness.words[title] == "Renamed"
 
 
-def test_issues_that_are_turned_off_are_not_deleted() -> None:
+def test_links_are_kept_when_a_repository_disables_its_issues() -> None:
     harness, send = PollingHarness(), Port.send
 
     def turned_off(port: Port, call: Call, now: Instant) -> Outcome:
@@ -117,11 +119,11 @@ def test_issues_that_are_turned_off_are_not_deleted() -> None:
     harness.catch_up()
     with patch.object(Port, "send", turned_off):
         harness.say("anna", PLAN, "Hello")
-        harness.wait(2 * ROUND)
+        harness.wait(2 * POLL_ROUND_MS)
     assert harness.links() == {USES}
 
 
-def test_after_an_outage_every_repository_is_read_at_once() -> None:
+def test_all_repositories_are_polled_right_after_an_outage_ends() -> None:
     """Refreshes wait for that."""
     harness = PollingHarness()
     harness.sleep(30 * DAY)

@@ -28,9 +28,15 @@ from bot.running import run_replica
 from bot.state.feature_tables.claims import CLAIMS
 from bot.system.clock import monotonic_clock_ms, wall_clock
 from bot.vocabulary import HOUR, Instant, RepoName
-from tests.cli.living import LONG_TIMEOUTS, WAZAA, Life, sandbox, settled
+from tests.cli.living import (
+    LONG_TIMEOUTS,
+    WAZAA,
+    LiveSandbox,
+    open_live_sandbox,
+    wait_until_bot_idle,
+)
 from tests.cli.scan.test_token import fake_gh
-from tests.end_to_end.process import ecos, inherited, serving
+from tests.end_to_end.process import ecos, get_inherited_environment, run_ecos_serve
 from tests.webhooks.deliveries import sign
 
 pytestmark = pytest.mark.anyio
@@ -42,17 +48,18 @@ APP = ("ECOS_APP_ID", "ECOS_PRIVATE_KEY", "ECOS_WEBHOOK_SECRET")
 
 @dataclass
 class Laptop:
-    """``echoes``: the status of an error that quotes the token, by method and end of the path."""
+    """A user's machine with a fake ``gh``, and the sandbox that stands in for GitHub."""
 
-    life: Life
+    life: LiveSandbox
     folder: Path
     echoes: dict[tuple[str, str], int] = field(default_factory=dict)
+    """The status of an error response that quotes the token, by HTTP method and end of the path."""
     scopes: str = "gist, read:org, repo"
     printed: list[str] = field(default_factory=list)
 
     @property
     def terminal(self) -> dict[str, str]:
-        path = f"{self.folder}:{inherited()['PATH']}"
+        path = f"{self.folder}:{get_inherited_environment()['PATH']}"
         return {"ECOS_DATA_DIR": self.life.environment["ECOS_DATA_DIR"], "PATH": path}
 
     def settings(self, *without: str) -> dict[str, str]:
@@ -100,7 +107,7 @@ async def laptop_in(folder: Path) -> AsyncIterator[Laptop]:
         headers = {**usual.response.headers, "x-oauth-scopes": laptop.scopes}
         return wire.Answered(replace(usual.response, headers=headers))
 
-    async with sandbox(folder) as life:
+    async with open_live_sandbox(folder) as life:
         laptop = Laptop(life, folder)
         fake_gh(folder, f"cat '{folder}/keyring'")
         (folder / "ecosystem.yml").write_text("owners: [gerivdb]\n")
@@ -117,7 +124,7 @@ async def until(done: Callable[[], object]) -> None:
         await asyncio.sleep(0.05)
 
 
-async def test_the_client_picks_up_a_renewed_token_and_it_is_hidden_from_then_on(
+async def test_client_picks_up_a_renewed_token_and_redacts_both_old_and_new_token(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     ahead, hidden, who = [0], Redaction(()), Call(None, "GET", "/user")
@@ -141,13 +148,13 @@ async def test_the_client_picks_up_a_renewed_token_and_it_is_hidden_from_then_on
     assert hidden(f"{FIRST} {SECOND}") == "(removed) (removed)"
 
 
-def test_a_token_in_the_environment_is_hidden_in_any_format() -> None:
+def test_token_from_the_environment_is_redacted_even_in_the_old_hex_format() -> None:
     hidden = Redaction(list_secret_settings({"GH_TOKEN": FIRST, "GITHUB_TOKEN": SECOND}))
 
     assert hidden(f"{FIRST} {SECOND}") == "(removed) (removed)"
 
 
-def test_without_an_app_nobody_can_compute_the_key_of_cookies() -> None:
+def test_cookie_key_is_random_without_a_github_app() -> None:
     given = {"ECOS_POLL": "yes", "ECOS_DASHBOARD_PORT": "0", "ECOS_DASHBOARD_OPEN": "public"}
     settings = read_settings(given)
 
@@ -156,7 +163,9 @@ def test_without_an_app_nobody_can_compute_the_key_of_cookies() -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("system", ["the steady clock stands still", "it runs on"])
-async def test_a_wake_up_extends_claims_without_a_warning(tmp_path: Path, system: str) -> None:
+async def test_waking_from_system_sleep_extends_claims_and_logs_no_warning(
+    tmp_path: Path, system: str
+) -> None:
     slept = [0]
 
     def now() -> Instant:
@@ -170,7 +179,7 @@ async def test_a_wake_up_extends_claims_without_a_warning(tmp_path: Path, system
         settings = read_settings(laptop.settings(*APP) | {"ECOS_POLL": "yes"})
         settings = replace(settings, user=build_user_auth("x", {}), crews=None, local_queues=())
         async with run_replica(settings, LONG_TIMEOUTS, clocks) as run:
-            await settled(laptop.life, run)
+            await wait_until_bot_idle(laptop.life, run)
             assert "You hold" in await laptop.run("claim", "FLUENCE#20")
             with capture_logs() as logs:
                 page = await run.bot.calls.ports.github.send(
@@ -178,7 +187,7 @@ async def test_a_wake_up_extends_claims_without_a_warning(tmp_path: Path, system
                 )
                 slept[0] = 9 * HOUR
                 await until(lambda: any(c.extra for c in CLAIMS.of(run.bot.state).values()))
-                await settled(laptop.life, run)
+                await wait_until_bot_idle(laptop.life, run)
 
     (claim,) = CLAIMS.of(run.bot.state).values()
     assert claim.extra // HOUR == 9
@@ -187,14 +196,16 @@ async def test_a_wake_up_extends_claims_without_a_warning(tmp_path: Path, system
 
 
 @pytest.mark.long
-async def test_a_day_with_a_token_leaves_it_nowhere(tmp_path: Path) -> None:
+async def test_user_token_never_appears_in_output_logs_data_files_or_backups(
+    tmp_path: Path,
+) -> None:
     async with laptop_in(tmp_path) as laptop, httpx.AsyncClient(trust_env=False) as http:
         life = laptop.life
         for repo, number in ((WAZAA, 29), (RepoName("gerivdb", "FLUENCE"), 20)):
             life.world.act(
                 acts.Comment("anna", repo, number, "So it is polled often"), wall_clock()
             )
-        async with serving(laptop.settings(*APP), None, "--poll") as served:
+        async with run_ecos_serve(laptop.settings(*APP), None, "--poll") as served:
             levels = await laptop.doctor(until="has read 2 repositories")
             assert levels["wrong"] + levels["warn"] + levels["skip"] == []
             assert "writes: as @anna, with the token from gh" in levels["ok"]
@@ -254,11 +265,11 @@ async def mcp(http: httpx.AsyncClient, url: str, token: str, tool: str) -> str:
 
 
 @pytest.mark.long
-async def test_doctor_asks_an_app_that_polls_for_no_webhook(tmp_path: Path) -> None:
+async def test_doctor_skips_webhook_checks_for_a_polling_app(tmp_path: Path) -> None:
     async with laptop_in(tmp_path) as laptop:
         store, settings = laptop.life.world.store, laptop.settings("ECOS_WEBHOOK_SECRET")
         laptop.life.world.store = replace(store, app=replace(store.app, events=()))
-        async with serving(settings, None, "--poll") as served:
+        async with run_ecos_serve(settings, None, "--poll") as served:
             await laptop.doctor(until="has read 2 repositories")
             code, running_, _ = await ecos(settings, "doctor", "--all")
         _, stopped, _ = await ecos(settings, "doctor")
@@ -270,10 +281,12 @@ async def test_doctor_asks_an_app_that_polls_for_no_webhook(tmp_path: Path) -> N
 
 
 @pytest.mark.long
-async def test_a_start_before_the_network_gives_one_warning(tmp_path: Path) -> None:
+async def test_start_while_github_is_unavailable_logs_one_warning_and_then_the_recovery(
+    tmp_path: Path,
+) -> None:
     async with laptop_in(tmp_path) as laptop:
         laptop.echoes = {("GET", "/user"): 503}
-        async with serving(laptop.settings(*APP), None, "--poll") as served:
+        async with run_ecos_serve(laptop.settings(*APP), None, "--poll") as served:
             levels = await laptop.doctor(until="waits since")
             laptop.echoes = {}
             await laptop.doctor(until="has read 2 repositories")

@@ -1,4 +1,8 @@
-"""A command that was written while ecos was away runs if what it refers to has not changed, or else gets a reply."""
+"""Late commands: those that were written while ecos was offline.
+
+Such a command runs if the items that it refers to have not changed. Otherwise it gets a reply that says why
+it did not run.
+"""
 
 from dataclasses import replace
 from unittest.mock import patch
@@ -15,8 +19,8 @@ from bot.record.payload import ParkedChoice, Received, Unparked
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.vocabulary import DAY, FOREVER, HOUR, Language
-from tests.features.polling.harness import ROUND, PollingHarness
-from tests.replica.harness import place, policy
+from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 PLAN, PULL, CHORE, OTHER = "WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20"
 LINK, BLOCKED = f"/ecos blocked by {OTHER}", (CHORE, "depends-on", OTHER)
@@ -32,9 +36,12 @@ WAYS = [
 
 
 class Laptop(PollingHarness):
-    """``way``: how it learns what happened while it was away. An hour passes after each act of a person."""
+    """A replica that goes offline and comes back. An hour passes after each act of a person.
 
-    def __init__(self, way="token", rules=policy()):
+    ``way`` says how the replica learns what happened while it was offline.
+    """
+
+    def __init__(self, way="token", rules=build_test_policy()):
         self.way = way
         super().__init__("anna" if "token" in way else None, policy=rules)
         if "webhooks" in way:
@@ -55,7 +62,9 @@ class Laptop(PollingHarness):
         return comment
 
     def do(self, act, where, **fields):
-        self.act(act("anna", place(where).repo, place(where).number, **fields))
+        self.act(
+            act("anna", parse_issue_name(where).repo, parse_issue_name(where).number, **fields)
+        )
         self.sleep(HOUR)
 
     def come_back(self, after=2 * DAY):
@@ -67,7 +76,7 @@ class Laptop(PollingHarness):
         assert self.warnings == []
 
     def refusal(self, where):
-        (reply,) = [text for text in self.said(where) if "did not run" in text]
+        (reply,) = [text for text in self.list_reply_texts(where) if "did not run" in text]
         return reply
 
 
@@ -76,7 +85,7 @@ def laptop(request):
     return Laptop(request.param)
 
 
-def test_commands_run_in_order_if_nothing_has_changed(laptop):
+def test_commands_written_while_offline_run_in_order_if_nothing_has_changed(laptop):
     laptop.leave().write(CHORE, LINK)
     laptop.write(PLAN, "/ecos claim #31")
     laptop.write(CHORE, "/ecos release")
@@ -85,11 +94,11 @@ def test_commands_run_in_order_if_nothing_has_changed(laptop):
     laptop.come_back()
 
     assert laptop.links() >= {BLOCKED, (new, "uses", CHORE)}
-    assert [len(laptop.said(where)) for where in (CHORE, new)] == [1, 1]
+    assert [len(laptop.list_reply_texts(where)) for where in (CHORE, new)] == [1, 1]
     assert not CLAIMS.of(laptop.state)
 
 
-def test_a_command_runs_for_14_days_and_then_gets_one_reply(laptop):
+def test_late_command_runs_up_to_14_days_old_and_is_refused_once_if_older(laptop):
     laptop.leave().write(PLAN, "/ecos uses FLUENCE#20\n/ecos claim #31")
     laptop.sleep(4 * DAY)
     laptop.write(CHORE, LINK)
@@ -99,7 +108,7 @@ def test_a_command_runs_for_14_days_and_then_gets_one_reply(laptop):
 
     assert BLOCKED in laptop.links()
     assert (PLAN, "uses", OTHER) not in laptop.links()
-    (reply,) = laptop.said(PLAN)
+    (reply,) = laptop.list_reply_texts(PLAN)
     assert reply.split("\n\n") == [
         f"`/ecos {name}` did not run: I was away when it was written, and it is now more than 14 days old. "
         "If you still want it, write it in a new comment."
@@ -108,7 +117,7 @@ def test_a_command_runs_for_14_days_and_then_gets_one_reply(laptop):
 
 
 @pytest.mark.parametrize("closed", [CHORE, pytest.param(OTHER, marks=long)])
-def test_no_link_is_made_with_an_issue_that_was_closed_since(laptop, closed):
+def test_late_link_command_is_refused_if_either_issue_was_closed_since(laptop, closed):
     laptop.leave().write(CHORE, LINK)
     laptop.do(acts.CloseIssue, closed)
     laptop.come_back()
@@ -117,7 +126,7 @@ def test_no_link_is_made_with_an_issue_that_was_closed_since(laptop, closed):
     assert "has been closed since" in laptop.refusal(CHORE)
 
 
-def test_a_waiver_does_not_cover_a_later_commit(laptop):
+def test_late_waive_command_is_refused_if_a_commit_was_pushed_after_it(laptop):
     laptop.tell(PULL, LINK)
     laptop.leave().write(PULL, "/ecos waive")
     laptop.do(acts.Push, PULL)
@@ -129,7 +138,7 @@ def test_a_waiver_does_not_cover_a_later_commit(laptop):
 
 @long
 @pytest.mark.parametrize("pushed", ["before ecos left", "before the waiver"])
-def test_a_waiver_covers_an_earlier_commit(laptop, pushed):
+def test_late_waive_command_runs_if_the_last_commit_was_pushed_before_it(laptop, pushed):
     laptop.do(acts.Push, PULL)
     laptop.tell(PULL, LINK)
     laptop.leave()
@@ -147,7 +156,7 @@ def test_a_waiver_covers_an_earlier_commit(laptop, pushed):
     "since",
     ["nothing", "rejected", "rejected by a stranger", "edited", "redrafted", "expired"],
 )
-def test_an_approval_files_only_what_is_still_wanted(laptop, since):
+def test_late_approve_files_no_issues_if_the_draft_was_rejected_changed_or_expired(laptop, since):
     laptop.rewrite("anna", PLAN, LINES)
     laptop.tell(PLAN, "/ecos split")
     (proposal,) = (c for c in laptop.own_comments(PLAN) if "ecos:section draft" in c.body)
@@ -164,7 +173,7 @@ def test_an_approval_files_only_what_is_still_wanted(laptop, since):
 
     filed = len(laptop.world.store.issues) - before
     assert filed == (2 if since in ("nothing", "rejected by a stranger") else 0)
-    replies = "\n".join(laptop.said(PLAN))
+    replies = "\n".join(laptop.list_reply_texts(PLAN))
     refusals = ("did not run", "Nothing was approved", "no such open draft")
     assert any(words in replies for words in refusals) == (not filed)
 
@@ -178,16 +187,16 @@ def test_an_approval_files_only_what_is_still_wanted(laptop, since):
         ("claim for 8h", acts.Comment, {"body": "Hello"}, "the time that it names is over"),
     ],
 )
-def test_a_reply_says_what_has_changed(laptop, command, act, fields, why):
+def test_refusal_of_a_late_command_says_what_has_changed(laptop, command, act, fields, why):
     laptop.leave().write(CHORE, f"/ecos {command}")
     laptop.do(act, CHORE, **fields)
     laptop.come_back()
 
-    assert laptop.said(CHORE) == [laptop.refusal(CHORE)]
+    assert laptop.list_reply_texts(CHORE) == [laptop.refusal(CHORE)]
     assert why in laptop.refusal(CHORE)
 
 
-def test_done_does_not_close_what_a_person_has_reopened_since():
+def test_late_done_command_does_not_close_an_issue_that_was_reopened_since():
     laptop = Laptop()
     laptop.tell(CHORE, "/ecos claim")
     laptop.leave().write(CHORE, "/ecos done")
@@ -200,7 +209,7 @@ def test_done_does_not_close_what_a_person_has_reopened_since():
 
 
 @long
-def test_unlink_leaves_what_a_later_text_states(laptop):
+def test_late_unlink_keeps_a_link_that_a_later_issue_edit_states(laptop):
     laptop.tell(CHORE, LINK)
     laptop.leave().write(CHORE, f"/ecos unlink {OTHER}")
     laptop.rewrite("anna", CHORE, f"Blocked by {OTHER}")
@@ -210,12 +219,12 @@ def test_unlink_leaves_what_a_later_text_states(laptop):
 
 
 @long
-def test_a_later_command_that_ran_first_overrules_it(laptop):
+def test_late_track_command_is_overruled_by_a_newer_untrack_that_ran_first(laptop):
     laptop.leave().write(CHORE, "/ecos track")
     laptop.propose(Received(OperatorSpoke("root", ("untrack", CHORE))), "terminal:1")
     laptop.come_back()
 
-    assert laptop.shown(CHORE) == []
+    assert laptop.list_roll_up_texts(CHORE) == []
     assert "overruled" in laptop.refusal(CHORE)
 
 
@@ -229,30 +238,30 @@ def test_a_command_that_was_edited_before_it_was_read_gets_one_reply(laptop):
         assert BLOCKED in laptop.links()
         return
     laptop.edit("anna", comment, f"{LINK}\n\nPlease")
-    (reply,) = laptop.catch_up().said(CHORE)
+    (reply,) = laptop.catch_up().list_reply_texts(CHORE)
     assert "edited before I could read its commands" in reply
 
 
-def test_a_stranger_gets_no_reply_under_a_token():
+def test_late_command_of_a_stranger_gets_no_reply_with_a_user_token():
     laptop = Laptop()
     laptop.leave().write(CHORE, "/ecos status", "stranger")
     laptop.come_back(20 * DAY)
 
-    assert laptop.said(CHORE) == []
+    assert laptop.list_reply_texts(CHORE) == []
 
 
 @long
-def test_the_reply_is_french_too():
-    laptop = Laptop(rules=replace(policy(), language=Language.FRENCH))
+def test_refusal_of_a_too_old_command_is_translated_to_french():
+    laptop = Laptop(rules=replace(build_test_policy(), language=Language.FRENCH))
     laptop.leave().write(CHORE, LINK)
     laptop.come_back(20 * DAY)
 
-    assert "elle date maintenant de plus de 14 jours" in laptop.said(CHORE)[0]
+    assert "elle date maintenant de plus de 14 jours" in laptop.list_reply_texts(CHORE)[0]
 
 
 @long
-def test_what_an_earlier_version_passed_over_stays_silent():
-    """It logged a command that was older than a day as a listed text."""
+def test_old_commands_that_an_earlier_release_skipped_get_no_reply():
+    """The earlier release logged a command that was older than a day as a listed text."""
     laptop = Laptop("token, stopped")
     laptop.leave().write(CHORE, LINK)
     new = laptop.open("anna", "WAZAA", "New", "/ecos help")
@@ -267,12 +276,12 @@ def test_what_an_earlier_version_passed_over_stays_silent():
     assert laptop.id(new) in laptop.state.items
     laptop.come_back()
 
-    assert laptop.said(CHORE) == laptop.said(new) == []
+    assert laptop.list_reply_texts(CHORE) == laptop.list_reply_texts(new) == []
 
 
 @long
 @pytest.mark.parametrize("way", ["token, stopped", "App"])
-def test_after_a_restore_an_answered_command_has_its_effect_and_no_second_answer(way):
+def test_answered_command_takes_effect_again_after_a_restore_without_a_second_reply(way):
     laptop = Laptop(way)
     backup = laptop.state.applied
     laptop.tell(CHORE, "/ecos uses FLUENCE#20")
@@ -282,15 +291,15 @@ def test_after_a_restore_an_answered_command_has_its_effect_and_no_second_answer
     laptop.restore(backup, laptop.own_writes).catch_up()
 
     assert (CHORE, "uses", OTHER) in laptop.links()
-    assert len(laptop.said(CHORE)) == 1
+    assert len(laptop.list_reply_texts(CHORE)) == 1
 
 
 @long
-def test_a_clock_that_is_ahead_makes_no_command_too_old():
+def test_fresh_command_still_runs_when_the_local_clock_is_20_days_ahead():
     laptop = Laptop("missed webhooks")
     laptop.ahead = 20 * DAY
     laptop.say("anna", CHORE, LINK)
-    laptop.wait(ROUND)
+    laptop.wait(POLL_ROUND_MS)
 
     assert BLOCKED in laptop.links()
 
@@ -303,12 +312,12 @@ def test_a_late_command_that_was_parked_runs_when_it_is_retried():
     (cause,) = laptop.state.waiting
 
     laptop.propose(Unparked(cause, ParkedChoice.RETRY, "anna"), cause)
-    laptop.wait(ROUND)
+    laptop.wait(POLL_ROUND_MS)
     assert BLOCKED in laptop.links()
 
 
 @pytest.mark.parametrize("steps", [0, 1, 2])
-def test_a_command_that_is_being_read_when_the_lid_closes_is_late_afterwards(steps):
+def test_command_interrupted_by_system_sleep_is_refused_if_its_target_was_closed_since(steps):
     laptop = Laptop()
     laptop.say("anna", CHORE, LINK)
     while not any("/comment/" in cause for cause in laptop.state.waiting):
@@ -324,7 +333,7 @@ def test_a_command_that_is_being_read_when_the_lid_closes_is_late_afterwards(ste
     assert "has been closed since" in laptop.refusal(CHORE)
 
 
-def test_a_reply_that_reaches_github_after_a_night_is_not_posted_again():
+def test_reply_in_flight_during_system_sleep_is_not_posted_again_after_a_restart():
     laptop = Laptop()
     laptop.say("anna", CHORE, "/ecos status")
     while not any(

@@ -1,4 +1,6 @@
-"""What ``ecos serve`` wrote with Anna's token, as other processes read it: a scan, ``ecos check``, and an App."""
+"""How other processes read the comments that ``ecos serve`` wrote with Anna's token: a scan, ``ecos check``,
+and an App.
+"""
 
 import asyncio
 import json
@@ -18,7 +20,13 @@ from bot.running import Running, run_replica
 from bot.state.imports import is_synthetic_installation
 from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId, Duration, RepoName
-from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
+from tests.cli.living import (
+    LONG_TIMEOUTS,
+    LiveSandbox,
+    open_live_sandbox,
+    run_bot_in_sandbox,
+    wait_until_bot_idle,
+)
 from tests.end_to_end.process import ecos
 from tests.lab.sandbox.client import person
 
@@ -55,20 +63,24 @@ async def until(replica: Running, holds: Callable[[], object]) -> None:
         await asyncio.sleep(0.02)
 
 
-def written(life: Life, marker: str) -> list[str]:
-    return [one.body for one in life.world.store.comments.values() if marker in one.body]
+def written(life: LiveSandbox, marker: str) -> list[str]:
+    return [
+        comment.body for comment in life.world.store.comments.values() if marker in comment.body
+    ]
 
 
-def say(life: Life, number: int, text: str) -> CommentId:
+def say(life: LiveSandbox, number: int, text: str) -> CommentId:
     effect = life.world.act(acts.Comment("anna", API, number, text), wall_clock())
     life.box.touched()
     return CommentId(effect.id)
 
 
-async def test_nobody_takes_it_for_her_words(tmp_path: Path) -> None:
+async def test_scan_check_and_app_do_not_attribute_ecos_comments_to_the_token_owner(
+    tmp_path: Path,
+) -> None:
     policy = tmp_path / "ecosystem.yml"
     policy.write_text("{owners: [octo], adopted: [octo], master_issues: [octo/api#1]}")
-    async with sandbox(tmp_path, story=STORY) as life:
+    async with open_live_sandbox(tmp_path, story=STORY) as life:
         person(life.world, "anna")
         life.environment["ECOS_ECOSYSTEM"] = str(policy)
         hers = {"GITHUB_TOKEN": "ghp_anna", "ECOS_GITHUB_API_URL": life.box.api_url}
@@ -96,16 +108,16 @@ async def test_nobody_takes_it_for_her_words(tmp_path: Path) -> None:
         _, checked, _ = await ecos(elsewhere, "check", "octo/api#2", "--level", "gate", "--json")
         assert json.loads(checked)["passed"], checked
 
-        async with lived_in(life, QUICK) as replica:
+        async with run_bot_in_sandbox(life, QUICK) as replica:
             await until(
                 replica,
                 lambda: not any(map(is_synthetic_installation, replica.bot.state.installations)),
             )
             say(life, 4, "Part of #1")
             await until(
-                replica, lambda: any("api/issues/4" in one for one in written(life, "ecos:links"))
+                replica, lambda: any("api/issues/4" in body for body in written(life, "ecos:links"))
             )
-            await settled(life, replica)
+            await wait_until_bot_idle(life, replica)
         assert len(written(life, "ecos:links")) == 1
 
 

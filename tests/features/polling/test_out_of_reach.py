@@ -1,4 +1,4 @@
-"""A repository that the user's token does not reach is hidden, and loses nothing for 30 days."""
+"""A repository that the user's token cannot access is hidden, and its data is kept for 30 days."""
 
 import re
 from dataclasses import replace
@@ -23,11 +23,11 @@ from bot.state.views import build_overview
 from bot.vocabulary import DAY, HOUR, ItemState, RepoName
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
-from tests.dashboard.visitor import SETTINGS, Visitor, with_key
+from tests.dashboard.visitor import SETTINGS, Visitor, sign_in_with_key
 from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import policy, seeded_store
-from tests.replica.virtual import Life
+from tests.replica.harness import build_seeded_store, build_test_policy
+from tests.replica.virtual import SimulatedProcess
 
 STORY = """
 name: reach
@@ -65,7 +65,7 @@ NOT_FOUND = GitHubAnswer(404, body={"message": "Not Found"})
 
 def rules(**changes):
     changes = {"trust": [["gerivdb/WAZAA", "gerivdb/Vault"]], **changes}
-    read = policy(owners=["gerivdb"], adopted=["gerivdb"], repositories={}, **changes)
+    read = build_test_policy(owners=["gerivdb"], adopted=["gerivdb"], repositories={}, **changes)
     return replace(read, agents=(Agent("ada", user="tom"),))
 
 
@@ -74,15 +74,17 @@ class Laptop(PollingHarness, AgentHarness):
 
     def __init__(self, monkeypatch, story=STORY, user="anna", **settings):
         self._edits, self.token = EditStore(None), wide
-        send = Life.send
+        send = SimulatedProcess.send
 
         async def send_with_token(life, call):
             if call.path.endswith("/repos"):  # its ETag is that of the whole list
                 call = replace(call, etag="")
             return await self.token(call, lambda: send(life, call))
 
-        monkeypatch.setattr(Life, "send", send_with_token)
-        PollingHarness.__init__(self, user, policy=rules(**settings), store=seeded_store(story))
+        monkeypatch.setattr(SimulatedProcess, "send", send_with_token)
+        PollingHarness.__init__(
+            self, user, policy=rules(**settings), store=build_seeded_store(story)
+        )
         self._user = user
         self.say("tom", PLAN, "/ecos agent ada")
         self.say("tom", CHORE, f"/ecos link {KEYS} as depends-on")
@@ -94,8 +96,8 @@ class Laptop(PollingHarness, AgentHarness):
         self.sleep(after)
         return self.restart(self._user)
 
-    def flow(self, until=HOUR // 6):
-        return super().flow(until)
+    def run_until_idle(self, until=HOUR // 6):
+        return super().run_until_idle(until)
 
     def has_vault(self):
         return self.id(KEYS) in self.state.items
@@ -135,27 +137,31 @@ async def without_sso(call, send):
     return await send()
 
 
-def test_it_is_hidden_keeps_everything_and_is_read_when_it_returns(monkeypatch):
+def test_inaccessible_repository_is_hidden_keeps_its_data_and_syncs_when_access_returns(
+    monkeypatch,
+):
     laptop = Laptop(monkeypatch)
     laptop.rewrite("anna", PLAN, f"- [ ] #31\n- [ ] {OTHER}")
     laptop.call("ada", Claim(LOCKS))
     laptop.call("ada", Note(LOCKS, "Half done"))
-    links, written = laptop.catch_up().links(), len([*laptop.deeds()])
-    assert "Secret keys" in laptop.shown(PLAN)[0]
+    links, written = laptop.catch_up().links(), len([*laptop.iter_app_writes()])
+    assert "Secret keys" in laptop.list_roll_up_texts(PLAN)[0]
 
     laptop.start_with(narrow)
     laptop.say("tom", LOCKS, f"/ecos link {OTHER} as uses")
     laptop.say("tom", CHORE, "/ecos status")
     laptop.start_with(narrow, after=12 * HOUR).start_with(narrow, after=2 * HOUR)
-    assert "Vault" not in "".join((*laptop.shown(PLAN), *laptop.shown(CHORE)))
+    assert "Vault" not in "".join(
+        (*laptop.list_roll_up_texts(PLAN), *laptop.list_roll_up_texts(CHORE))
+    )
     assert laptop.warnings == []
-    assert "**blocked**" in laptop.said(CHORE)[-1]
+    assert "**blocked**" in laptop.list_reply_texts(CHORE)[-1]
     with pytest.raises(UserMistake, match="no issue that you can see"):
         laptop.call("ada", Context(LOCKS))
     for_agent = laptop.call("ada", Context(CHORE))
     assert for_agent["work_status"] == "blocked"
     assert "Vault" not in str(for_agent)
-    kinds = {deed.kind for deed in [*laptop.deeds()][written:]}
+    kinds = {deed.kind for deed in [*laptop.iter_app_writes()][written:]}
     assert not kinds & {"label-removed", "blocker-removed", "sub-issue-removed"}
     assert snapshot.deserialize_state(snapshot.serialize_state(laptop.state)) == laptop.state
     (finding,) = check_reach(laptop.state)
@@ -166,21 +172,21 @@ def test_it_is_hidden_keeps_everything_and_is_read_when_it_returns(monkeypatch):
     assert laptop.links() == {*links, (LOCKS, "uses", OTHER)}
     assert laptop.id(LOCKS) in CLAIMS.of(laptop.state)
     assert laptop.call("ada", Context(LOCKS))["notes"][0]["text"] == "Half done"
-    assert "Secret keys" in "".join(laptop.shown(PLAN))
+    assert "Secret keys" in "".join(laptop.list_roll_up_texts(PLAN))
     assert [*check_reach(laptop.state)] == []
 
 
-def test_a_cached_page_does_not_tell_the_public_what_is_out_of_reach(monkeypatch):
+def test_cached_dashboard_page_does_not_show_the_lost_access_notice_to_the_public(monkeypatch):
     story = STORY.replace("WAZAA:\n      visibility: private", "WAZAA:\n      visibility: public")
     laptop = Laptop(monkeypatch, story, trust=[]).start_with(narrow)
-    operator = with_key(laptop)
+    operator = sign_in_with_key(laptop)
     anybody = Visitor(laptop, None, Dashboard(SETTINGS, operator.dashboard.parts, b"key"))
 
     assert "does not reach 1 repository" in operator.html("/")
     assert "does not reach" not in anybody.html("/")
 
 
-def test_the_operator_is_told_the_cause(monkeypatch):
+def test_operator_is_told_that_the_token_cannot_access_a_repository(monkeypatch):
     laptop = Laptop(monkeypatch).start_with(narrow)
     laptop.say("tom", CHORE, "/ecos status")
     laptop.catch_up()
@@ -189,16 +195,18 @@ def test_the_operator_is_told_the_cause(monkeypatch):
     (need,) = (entry for entry in list_needs(audience) if entry.rule is Wait.OUT_OF_REACH)
     assert "does not reach `gerivdb/Vault`" in describe_entry(need, audience)
     assert "does not reach" not in Visitor(laptop).html("/")
-    home = with_key(laptop).html("/")
+    home = sign_in_with_key(laptop).html("/")
     assert "does not reach 1 repository" in home
     assert "Vault" not in home
     assert (build_overview(laptop.state).imported, build_overview(laptop.state).installed) == (2, 2)
-    assert "no links yet" not in laptop.said(CHORE)[-1]
-    assert "token does not reach" in laptop.said(CHORE)[-1]
+    assert "no links yet" not in laptop.list_reply_texts(CHORE)[-1]
+    assert "token does not reach" in laptop.list_reply_texts(CHORE)[-1]
 
 
 @pytest.mark.parametrize("visibility", ["private", "public"])
-def test_a_roll_up_keeps_its_history_while_its_readers_may_know_it(monkeypatch, visibility):
+def test_rollup_keeps_its_edit_history_only_while_its_readers_may_see_the_lost_repository(
+    monkeypatch, visibility
+):
     story = STORY.replace(
         "Vault:\n      visibility: private", f"Vault:\n      visibility: {visibility}"
     )
@@ -221,14 +229,14 @@ def test_a_roll_up_keeps_its_history_while_its_readers_may_know_it(monkeypatch, 
     assert all(row.id != before.id for row in laptop.own_comments(PLAN))
 
 
-def test_it_is_erased_after_30_days_only_if_github_confirms_it(monkeypatch):
+def test_inaccessible_repository_is_erased_after_30_days_only_if_still_inaccessible(monkeypatch):
     laptop = Laptop(monkeypatch).start_with(narrow)
     assert laptop.start_with(wide, after=UNREACHABLE_RETENTION + DAY).has_vault()
 
     laptop.start_with(narrow).start_with(narrow, after=UNREACHABLE_RETENTION - HOUR // 6)
     title = laptop.state.items[laptop.id(KEYS)].title
     assert laptop.history.get_text(title) == "Secret keys"
-    laptop.wait(HOUR // 6).flow()
+    laptop.wait(HOUR // 6).run_until_idle()
     assert not laptop.has_vault()
     assert laptop.history.get_text(title) is None
     assert laptop.status(CHORE) is Status.READY
@@ -237,7 +245,7 @@ def test_it_is_erased_after_30_days_only_if_github_confirms_it(monkeypatch):
 @pytest.mark.parametrize(
     "token", [empty, without_sso, pytest.param(expired, marks=pytest.mark.long)]
 )
-def test_a_refused_token_changes_nothing(monkeypatch, token):
+def test_refused_token_leaves_repositories_and_links_unchanged_and_warns_once(monkeypatch, token):
     laptop = Laptop(monkeypatch).start_with(narrow)
     before = laptop.state
     laptop.token = token
@@ -248,7 +256,7 @@ def test_a_refused_token_changes_nothing(monkeypatch, token):
     assert len(laptop.warnings) == 1
 
 
-def test_the_policy_erases_it_at_once(monkeypatch):
+def test_inaccessible_repository_is_erased_at_once_when_the_policy_excludes_it(monkeypatch):
     laptop = Laptop(monkeypatch).start_with(narrow)
     laptop.policy = rules(select={"exclude": ["Vault"]})
     assert not laptop.start_with(narrow).has_vault()
@@ -256,9 +264,9 @@ def test_the_policy_erases_it_at_once(monkeypatch):
 
 @pytest.mark.long
 @pytest.mark.parametrize("restarts", [True, False])
-def test_a_waiting_write_goes_out_when_it_returns(monkeypatch, restarts):
+def test_pending_reply_is_posted_when_repository_access_returns(monkeypatch, restarts):
     laptop = Laptop(monkeypatch)
-    replies = len(laptop.said(LOCKS))
+    replies = len(laptop.list_reply_texts(LOCKS))
 
     async def narrowing(call, send):
         if call.is_write and "/Vault" in call.path:
@@ -275,11 +283,11 @@ def test_a_waiting_write_goes_out_when_it_returns(monkeypatch, restarts):
         laptop.start_with(narrow, after=5 * DAY).start_with(wide)
     laptop.token = wide
     laptop.catch_up().catch_up()
-    assert len(laptop.said(LOCKS)) == replies + 1
+    assert len(laptop.list_reply_texts(LOCKS)) == replies + 1
     assert (laptop.status(CHORE), laptop.labels(CHORE)) == (Status.READY, [])
 
 
-def test_only_what_waited_before_waits_and_only_for_those_who_saw_that(monkeypatch):
+def test_inaccessible_blocker_blocks_only_if_it_was_open_and_visible_to_the_viewer(monkeypatch):
     laptop = Laptop(monkeypatch)
     laptop.rewrite("tom", OTHER, f"Blocked by {LOCKS}")
     laptop.act(acts.CloseIssue("tom", VAULT, 8))
@@ -296,7 +304,7 @@ def test_only_what_waited_before_waits_and_only_for_those_who_saw_that(monkeypat
         assert statuses == [Status.BLOCKED, Status.READY, Status.BLOCKED]
 
 
-def test_a_personal_account_keeps_the_readers_and_the_settings_of_the_repository(monkeypatch):
+def test_inaccessible_personal_repository_keeps_its_collaborators_and_settings(monkeypatch):
     laptop = Laptop(monkeypatch, PERSONAL, "gerivdb", trust=[], trust_same_readers=True)
     laptop.act(acts.WriteFile("gerivdb", VAULT, ".github/ecos.yml", "language: fr"))
     laptop.catch_up()
@@ -310,7 +318,7 @@ def test_a_personal_account_keeps_the_readers_and_the_settings_of_the_repository
     assert laptop.warnings == []
 
 
-def test_the_refusal_of_a_token_names_no_private_repository_to_an_agent(monkeypatch):
+def test_refused_token_notice_for_an_agent_names_no_private_repository(monkeypatch):
     laptop = Laptop(monkeypatch, STORY.replace("gerivdb/Site", "gerivdb/Web"))
     laptop.token = empty
     laptop.wait(HOUR // 12)
@@ -320,14 +328,16 @@ def test_the_refusal_of_a_token_names_no_private_repository_to_an_agent(monkeypa
     assert "Vault" not in listed["stale"]
 
 
-def test_an_operator_who_could_not_read_it_gets_no_details_while_it_is_hidden(monkeypatch):
+def test_dashboard_user_gets_no_delivery_details_while_a_private_repository_is_inaccessible(
+    monkeypatch,
+):
     laptop = Laptop(monkeypatch, trust=[]).start_with(narrow)
 
     assert not Visitor(laptop, "anna").json("/deliveries")["detailed"]
 
 
 @pytest.mark.long
-def test_an_import_that_its_absence_interrupted_goes_on_when_it_returns(monkeypatch):
+def test_import_interrupted_by_lost_access_resumes_when_access_returns(monkeypatch):
     laptop = Laptop(monkeypatch)
     vault = laptop.id(KEYS).repo
 
@@ -349,7 +359,7 @@ def test_an_import_that_its_absence_interrupted_goes_on_when_it_returns(monkeypa
 
 
 @pytest.mark.long
-def test_a_text_that_named_it_meanwhile_counts_when_it_returns(monkeypatch):
+def test_reference_to_an_inaccessible_repository_becomes_a_link_when_access_returns(monkeypatch):
     laptop = Laptop(monkeypatch).start_with(narrow)
     laptop.rewrite("tom", OTHER, f"Blocked by {LOCKS}")
     assert laptop.catch_up().status(OTHER) is Status.BLOCKED
@@ -361,7 +371,9 @@ def test_a_text_that_named_it_meanwhile_counts_when_it_returns(monkeypatch):
 
 
 @pytest.mark.long
-def test_a_split_that_is_recognised_meanwhile_keeps_its_blocker_there(monkeypatch):
+def test_split_recovered_after_a_restore_keeps_its_blocker_in_an_inaccessible_repository(
+    monkeypatch,
+):
     laptop = Laptop(monkeypatch)
     laptop.rewrite("anna", PLAN, f"- [ ] Write the guide (requires {LOCKS})\n- [ ] Film it\n")
     backup = laptop.catch_up().start_with(narrow).state.applied
@@ -376,7 +388,7 @@ def test_a_split_that_is_recognised_meanwhile_keeps_its_blocker_there(monkeypatc
 
 
 @pytest.mark.long
-def test_an_issue_that_waits_to_be_filed_there_is_filed_when_it_returns(monkeypatch):
+def test_pending_new_issue_is_filed_when_repository_access_returns(monkeypatch):
     laptop = Laptop(monkeypatch)
     laptop.call("ada", Claim(OTHER))
     issues = len(laptop.catch_up().world.store.issues)
@@ -397,7 +409,7 @@ def test_an_issue_that_waits_to_be_filed_there_is_filed_when_it_returns(monkeypa
 
 
 @pytest.mark.long
-def test_the_undoing_of_a_split_waits_for_the_repository_of_a_part(monkeypatch):
+def test_undo_split_closes_a_filed_issue_once_its_repository_is_accessible_again(monkeypatch):
     laptop = Laptop(monkeypatch)
     laptop.rewrite("anna", OTHER, "- [ ] Oil the lock")
     laptop.say("anna", OTHER, "/ecos split")
@@ -416,12 +428,12 @@ def test_the_undoing_of_a_split_waits_for_the_repository_of_a_part(monkeypatch):
     assert laptop.state.items[part].state is ItemState.CLOSED
 
 
-def test_commands_that_ran_before_a_restore_count_although_they_name_it(monkeypatch):
+def test_restore_replays_link_commands_that_name_an_inaccessible_repository(monkeypatch):
     laptop = Laptop(monkeypatch)
     backup = laptop.state.applied
     laptop.say("tom", OTHER, f"/ecos link {LOCKS} as uses")
     laptop.say("tom", CHORE, f"/ecos unlink {KEYS}")
-    links, replies = laptop.catch_up().links(), laptop.said(OTHER)
+    links, replies = laptop.catch_up().links(), laptop.list_reply_texts(OTHER)
     assert (OTHER, "uses", LOCKS) in links
 
     laptop.token = narrow
@@ -429,4 +441,4 @@ def test_commands_that_ran_before_a_restore_count_although_they_name_it(monkeypa
     laptop.restore(backup, laptop.own_writes).catch_up()
     laptop.start_with(wide).catch_up()
 
-    assert (laptop.links(), laptop.said(OTHER)) == (links, replies)
+    assert (laptop.links(), laptop.list_reply_texts(OTHER)) == (links, replies)

@@ -1,4 +1,4 @@
-"""What a runner pushed, or ecos merged, is read without waiting for the repository's turn."""
+"""A pull request that a runner pushed or that ecos merged is read without waiting for the repository's next poll."""
 
 from bot.features.claims.runs import arguments as runs
 from bot.features.merging.arguments import RequestMerge
@@ -6,7 +6,7 @@ from bot.features.polling.schedule import PollSchedule
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import HOUR, Instant
 from tests.features.claims.runs.crew import start_polling
-from tests.features.merging.desk import FIRST, Desk
+from tests.features.merging.desk import FIRST, MergeHarness
 
 
 def postpone_turns(harness, monkeypatch):
@@ -16,11 +16,11 @@ def postpone_turns(harness, monkeypatch):
     harness.settle()
 
 
-def test_a_pull_request_is_read_when_a_runner_reports_it(monkeypatch):
+def test_pull_request_reported_by_a_runner_is_fetched_before_the_next_poll(monkeypatch):
     harness = start_polling()
     postpone_turns(harness, monkeypatch)
     job = harness.job()
-    harness.act(harness.opening(job))
+    harness.act(harness.build_open_pull_act(job))
     pull = harness.id("WAZAA#60")
     head = harness.world.store.issues[pull].branch.head
     delivered = runs.Delivered(branch="ecos/work", commit=head)
@@ -30,8 +30,8 @@ def test_a_pull_request_is_read_when_a_runner_reports_it(monkeypatch):
     assert harness.state.heads.get(pull) == head
 
 
-def test_a_pull_request_is_read_when_ecos_has_merged_it(monkeypatch):
-    desk = Desk(polls=True)
+def test_pull_request_merged_by_ecos_is_fetched_before_the_next_poll(monkeypatch):
+    desk = MergeHarness(polls=True)
     desk.end_checks()
     desk.settle()
     postpone_turns(desk, monkeypatch)

@@ -1,4 +1,6 @@
-"""With Anna's token, all that ecos writes comes back as hers. Only what she did herself may count as hers."""
+"""With Anna's token, GitHub shows her as the author of all that ecos writes. Only her own acts may be
+attributed to her.
+"""
 
 from dataclasses import replace
 
@@ -29,10 +31,10 @@ from bot.record.payload import Decided, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import HOUR, CommentId, Duration, Index, Permission, RepoName
 from tests.features.claims.harness import AGENTS, AgentHarness
-from tests.features.drafts.test_drafts import DOCS, section
+from tests.features.drafts.test_drafts import DOCS, read_theory_section
 from tests.features.drafts.test_drafts import PLAN as PLAN_TEXT
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import place, policy
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 WAZAA, FLUENCE = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "FLUENCE")
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
@@ -42,34 +44,36 @@ WORK = "/ecos link #29 as part-of\n/ecos link FLUENCE#20 as depends-on"
 KINDS = {"comment-created", "reaction-created", "label-added", "sub-issue-added", "blocker-added"}
 
 
-class WithAgents(PollingHarness, AgentHarness):
+class PollingAgentHarness(PollingHarness, AgentHarness):
+    """A replica that polls with Anna's token and also serves agents."""
+
     def __init__(self) -> None:
         self._edits = EditStore(None)
-        PollingHarness.__init__(self, "anna", policy=replace(policy(), agents=AGENTS))
+        PollingHarness.__init__(self, "anna", policy=replace(build_test_policy(), agents=AGENTS))
 
 
-def busy(plan: FaultPlan = FaultPlan()) -> PollingHarness:
-    """Tom had ecos write one of each kind. Anna has done nothing."""
+def start_with_each_kind_of_write(plan: FaultPlan = FaultPlan()) -> PollingHarness:
+    """Return a harness in which Tom's commands made ecos do one write of each kind. Anna has done nothing."""
     harness = PollingHarness("anna", plan)
     harness.say("tom", CHORE, WORK)
     return harness.catch_up().catch_up()
 
 
-def roll_up(harness: PollingHarness) -> Comment:
-    (comment,) = [one for one in harness.own_comments(PLAN) if "ecos:links" in one.body]
+def find_roll_up_comment(harness: PollingHarness) -> Comment:
+    (comment,) = [comment for comment in harness.own_comments(PLAN) if "ecos:links" in comment.body]
     return comment
 
 
 def assert_written_once_and_not_by_anna(harness: PollingHarness) -> None:
     assert harness.heard_from("anna") == []
     assert harness.links(confirmed=False) == LINKS
-    assert (len(harness.said(CHORE)), len(harness.shown(PLAN))) == (1, 1)
+    assert (len(harness.list_reply_texts(CHORE)), len(harness.list_roll_up_texts(PLAN))) == (1, 1)
     assert harness.labels(CHORE) == ["blocked"]
 
 
-def test_nothing_that_ecos_writes_counts_as_the_users() -> None:
-    harness = busy()
-    assert {deed.kind for deed in harness.deeds() if deed.by == "anna"} >= KINDS
+def test_writes_by_ecos_are_not_attributed_to_the_token_owner() -> None:
+    harness = start_with_each_kind_of_write()
+    assert {deed.kind for deed in harness.iter_app_writes() if deed.by == "anna"} >= KINDS
     assert_written_once_and_not_by_anna(harness)
 
     harness.say("tom", CHORE, "/ecos unlink #29\n/ecos unlink FLUENCE#20\n/ecos claim")
@@ -82,8 +86,8 @@ def test_nothing_that_ecos_writes_counts_as_the_users() -> None:
 
 
 @pytest.mark.parametrize("ahead", [-HOUR, HOUR])
-def test_the_laptops_clock_does_not_matter(ahead: int) -> None:
-    harness = WithAgents()
+def test_own_issue_events_are_recognized_when_the_local_clock_is_an_hour_off(ahead: int) -> None:
+    harness = PollingAgentHarness()
     harness.ahead = ahead
     words = ("link", "WAZAA#31", "depends", "on", "FLUENCE#20")
     harness.catch_up().propose(Received(OperatorSpoke("me", words)), "terminal")
@@ -95,24 +99,32 @@ def test_the_laptops_clock_does_not_matter(ahead: int) -> None:
 
 
 @pytest.mark.parametrize("fault", [TimeoutAfter(), TimeoutBefore(), LateWrite(Duration(14_000))])
-def test_nor_does_a_write_without_an_answer(fault: Fault) -> None:
+def test_timed_out_write_is_neither_duplicated_nor_attributed_to_the_token_owner(
+    fault: Fault,
+) -> None:
     paths = ("comments$", "labels$", "sub_issues$", "blocked_by$")
     rules = tuple(Rule(fault, path=path, times=2) for path in paths)
-    assert_written_once_and_not_by_anna(busy(FaultPlan(rules)).catch_up())
+    assert_written_once_and_not_by_anna(start_with_each_kind_of_write(FaultPlan(rules)).catch_up())
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(4))
-def test_nor_under_all_faults(seed: int) -> None:
+def test_random_faults_neither_duplicate_writes_nor_attribute_them_to_the_token_owner(
+    seed: int,
+) -> None:
     rates = Rates(server_error=0.05, timeout_before=0.05, timeout_after=0.3, late_write=0.3)
-    harness = busy(FaultPlan(rates=rates, seed=seed, stale_lists=Duration(5_000)))
+    harness = start_with_each_kind_of_write(
+        FaultPlan(rates=rates, seed=seed, stale_lists=Duration(5_000))
+    )
     assert_written_once_and_not_by_anna(harness.catch_up().catch_up())
 
 
 @pytest.mark.long
-def test_nor_after_a_crash_before_any_write_or_receipt() -> None:
-    effects = busy().effects
-    first = next(nth for nth, one in enumerate(effects) if isinstance(one, Call) and one.is_write)
+def test_crash_around_a_write_neither_duplicates_it_nor_attributes_it_to_the_token_owner() -> None:
+    effects = start_with_each_kind_of_write().effects
+    first = next(
+        nth for nth, effect in enumerate(effects) if isinstance(effect, Call) and effect.is_write
+    )
     steps = [
         nth
         for nth, effect in enumerate(effects[first:], first)
@@ -127,7 +139,7 @@ def test_nor_after_a_crash_before_any_write_or_receipt() -> None:
         assert harness.crashes == 1
 
 
-def test_the_users_label_counts_also_seconds_after_that_of_ecos() -> None:
+def test_label_readded_by_the_user_seconds_after_ecos_added_it_belongs_to_the_user() -> None:
     harness = PollingHarness("anna")
     harness.say("tom", CHORE, WORK)
     while not harness.labels(CHORE):
@@ -141,83 +153,100 @@ def test_the_users_label_counts_also_seconds_after_that_of_ecos() -> None:
     assert harness.catch_up().labels(CHORE) == ["blocked"], "it is hers now"
 
 
-def test_what_the_user_takes_back_stays_so() -> None:
-    harness = busy()
+def test_label_and_sub_issue_removed_by_the_token_owner_are_not_added_again() -> None:
+    harness = start_with_each_kind_of_write()
     harness.act(acts.RemoveLabel("anna", WAZAA, 31, "blocked"))
-    harness.act(acts.RemoveSubIssue("anna", WAZAA, 31, place(PLAN)))
+    harness.act(acts.RemoveSubIssue("anna", WAZAA, 31, parse_issue_name(PLAN)))
     harness.catch_up().catch_up()
     assert {*harness.heard_from("anna")} == {"ItemWritten", "RelationChanged"}
     assert harness.labels(CHORE) == []
     assert harness.id(CHORE) not in harness.world.store.relations.parents
 
 
-def test_the_users_edit_of_the_roll_up_is_hers_and_is_replaced() -> None:
-    harness = busy()
-    before = harness.shown(PLAN)
-    harness.edit("anna", roll_up(harness).id, "Uses DevTools#162")
+def test_token_owners_edit_of_the_rollup_is_attributed_to_her_and_overwritten() -> None:
+    harness = start_with_each_kind_of_write()
+    before = harness.list_roll_up_texts(PLAN)
+    harness.edit("anna", find_roll_up_comment(harness).id, "Uses DevTools#162")
     harness.catch_up().catch_up()
     assert harness.heard_from("anna") == ["CommentWritten"]
-    assert (harness.shown(PLAN), harness.links(confirmed=False)) == (before, LINKS)
+    assert (harness.list_roll_up_texts(PLAN), harness.links(confirmed=False)) == (before, LINKS)
 
 
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("by", ["anna", "tom"])
 @pytest.mark.parametrize("where", [PLAN, "ECOYSTEM#236"])
-def test_a_copy_is_its_writers_and_is_left_alone(by: str, where: str) -> None:
+def test_pasted_copy_of_an_ecos_comment_belongs_to_its_poster_and_is_not_edited(
+    by: str, where: str
+) -> None:
     harness = PollingHarness("anna")
     harness.say("tom", CHORE, WORK)
-    while not harness.shown(PLAN):
+    while not harness.list_roll_up_texts(PLAN):
         harness.step()
     harness.wait(1_000)
-    texts = [roll_up(harness).body, f"{roll_up(harness).body}\n\n/ecos link DevTools#162 as uses"]
+    texts = [
+        find_roll_up_comment(harness).body,
+        f"{find_roll_up_comment(harness).body}\n\n/ecos link DevTools#162 as uses",
+    ]
     texts.append(harness.own_comments(CHORE)[0].body)
     copies = {harness.say(by, where, text): text for text in texts}
     harness.catch_up()
     assert (where, "uses", "DevTools#162") in harness.links()
     assert harness.heard_from(by).count("CommentWritten") == len(copies) + (by == "tom")
 
-    harness.act(acts.DeleteComment("anna", roll_up(harness).id))
+    harness.act(acts.DeleteComment("anna", find_roll_up_comment(harness).id))
     harness.say("anna", "Extension#1", "Part of WAZAA#29")
     harness.catch_up().catch_up()
-    assert "Extension" in roll_up(harness).body
-    assert {one: harness.world.store.comments[one].body for one in copies} == copies
+    assert "Extension" in find_roll_up_comment(harness).body
+    assert {
+        comment_id: harness.world.store.comments[comment_id].body for comment_id in copies
+    } == copies
 
 
-def test_only_the_reactions_of_ecos_are_taken_back() -> None:
+def test_ecos_removes_its_own_reactions_but_not_those_of_the_token_owner() -> None:
     harness = PollingHarness("anna")
     hers, its = (harness.say("anna", CHORE, f"/ecos {word}") for word in ("lnik", "hlep"))
     harness.react("anna", hers, "confused")
     harness.catch_up()
-    assert all(("anna", "confused") in harness.reacted(one) for one in (hers, its))
+    assert all(
+        ("anna", "confused") in harness.list_reactions_with_logins(comment_id)
+        for comment_id in (hers, its)
+    )
     for comment in (hers, its):
         harness.edit("anna", comment, "Never mind")
     harness.catch_up()
-    assert [("anna", "confused") in harness.reacted(one) for one in (hers, its)] == [True, False]
-    assert harness.said(CHORE) == []
+    assert [
+        ("anna", "confused") in harness.list_reactions_with_logins(comment_id)
+        for comment_id in (hers, its)
+    ] == [True, False]
+    assert harness.list_reply_texts(CHORE) == []
 
 
-def test_the_user_edits_a_proposal_and_approves_it_with_a_thumb() -> None:
+def test_token_owner_can_edit_a_proposal_and_approve_it_with_a_thumbs_up() -> None:
     harness = PollingHarness("anna")
     harness.rewrite("anna", PLAN, PLAN_TEXT)
     harness.say("anna", PLAN, DOCS)
     harness.catch_up().catch_up().wait(4 * Limits().thumbs)
-    (proposal,) = [one for one in harness.own_comments(PLAN) if "/ecos approve" in one.body]
-    assert section(harness) is None, "ecos does not obey its own `/ecos approve`"
+    (proposal,) = [
+        comment for comment in harness.own_comments(PLAN) if "/ecos approve" in comment.body
+    ]
+    assert read_theory_section(harness) is None, "ecos does not obey its own `/ecos approve`"
 
     harness.edit("anna", proposal.id, proposal.body.replace("A theory of everything", "Her words"))
     harness.catch_up().react("anna", proposal.id, "+1")
-    harness.wait(HOUR).flow()
-    decided = [one for one in harness.payloads() if isinstance(one, Decided)]
-    assert sum(isinstance(fact, DraftApproved) for one in decided for fact in one.facts) == 1
-    assert "Her words" in (section(harness) or "")
+    harness.wait(HOUR).run_until_idle()
+    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
+    assert (
+        sum(isinstance(fact, DraftApproved) for decision in decided for fact in decision.facts) == 1
+    )
+    assert "Her words" in (read_theory_section(harness) or "")
     assert "ecos:by" not in harness.text(PLAN)
     assert harness.heard_from("anna") == ["ItemWritten", "CommentWritten", "CommentWritten"]
     closed = harness.world.store.comments[proposal.id].body
     assert (closed.count("ecos:by"), closed.count("Written by ecos")) == (1, 1)
 
 
-def test_what_an_agent_files_and_reads_keeps_its_origin() -> None:
-    harness = WithAgents()
+def test_agent_filed_issues_and_ecos_replies_do_not_count_as_the_token_owners_text() -> None:
+    harness = PollingAgentHarness()
     harness.say("anna", CHORE, "Use SQLite.")
     harness.say("anna", CHORE, "/ecos help")
     harness.catch_up()
@@ -226,24 +255,24 @@ def test_what_an_agent_files_and_reads_keeps_its_origin() -> None:
     harness.catch_up().rewrite("anna", "WAZAA#32", "All of it anew")
     assert harness.state.items[harness.id("WAZAA#32")].author.id == STAND_IN_USER_ID
     assert harness.links(confirmed=False) == {("WAZAA#32", "relates", CHORE)}
-    assert harness.said("WAZAA#32") == []
+    assert harness.list_reply_texts("WAZAA#32") == []
     assert harness.catch_up().state.items[harness.id("WAZAA#32")].author.id == STAND_IN_USER_ID
     told = harness.call("ada", Context(CHORE, untrusted=True))
-    assert [one["text"] for one in told["decisions"]] == ["Use SQLite."]
+    assert [decision["text"] for decision in told["decisions"]] == ["Use SQLite."]
     assert not told["untrusted"]
 
 
-def test_people_without_triage_rights_get_nothing_in_the_users_name() -> None:
+def test_commands_of_people_without_triage_rights_cause_no_write_with_a_user_token() -> None:
     harness = PollingHarness("anna")
-    before = [*harness.deeds()]
+    before = [*harness.iter_app_writes()]
     for by in ("rita", "stranger"):
         harness.say(by, CHORE, "/ecos help\n/ecos link #29\n/ecos nonsense")
         harness.open(by, "WAZAA", "Hello", "/ecos status")
-    assert [*harness.catch_up().deeds()] == before
+    assert [*harness.catch_up().iter_app_writes()] == before
     assert len(harness.heard_from("rita")) == 2
 
 
-def test_commands_count_only_where_the_user_may_push() -> None:
+def test_commands_are_ignored_in_repositories_where_the_token_owner_cannot_push() -> None:
     harness = PollingHarness("anna")
     harness.act(acts.SetRole("anna", FLUENCE, "tom", Permission.ADMIN))
     harness.act(acts.SetRole("tom", FLUENCE, "anna", Permission.READ))
@@ -259,15 +288,15 @@ def test_commands_count_only_where_the_user_may_push() -> None:
 def test_a_reply_says_that_a_tool_wrote_it_and_mentions_no_account(
     language: str, note: str
 ) -> None:
-    harness = PollingHarness("anna", policy=policy(language=language))
+    harness = PollingHarness("anna", policy=build_test_policy(language=language))
     harness.say("anna", CHORE, "/ecos help\n/ecos doctor\n/ecos help link\n/ecos status")
     (reply,) = harness.catch_up().own_comments(CHORE)
     assert f"<sub>{note}" in reply.body
     assert "@ecos" not in reply.body
 
 
-def test_the_key_is_neither_in_the_log_nor_on_github() -> None:
-    harness = busy()
+def test_comment_signing_key_appears_neither_in_the_log_nor_on_github() -> None:
+    harness = start_with_each_kind_of_write()
     assert harness.own_writes is not None
     ((key,),) = harness.own_writes.execute("SELECT key FROM secret")
     public = repr((harness.payloads(), harness.words, harness.world.store.comments))
@@ -276,9 +305,9 @@ def test_the_key_is_neither_in_the_log_nor_on_github() -> None:
 
 
 @pytest.mark.parametrize("new_ids", [False, True])
-def test_comments_of_a_transferred_issue_stay_those_of_ecos(new_ids: bool) -> None:
-    harness = busy()
-    old = roll_up(harness)
+def test_ecos_recognizes_its_own_comments_after_an_issue_transfer(new_ids: bool) -> None:
+    harness = start_with_each_kind_of_write()
+    old = find_roll_up_comment(harness)
     harness.act(acts.TransferIssue("anna", WAZAA, 29, FLUENCE))
     if new_ids:
         store, moved = harness.world.store, harness.world.store.comments[old.id]
@@ -286,8 +315,10 @@ def test_comments_of_a_transferred_issue_stay_those_of_ecos(new_ids: bool) -> No
         harness.world.store = store.with_comment(replace(moved, id=CommentId(fresh)))
     harness.catch_up().catch_up()
     there = harness.world.store.comments_on(harness.id("FLUENCE#21"))
-    assert [one.body for one in there] == [one.body for one in harness.own_comments("FLUENCE#21")]
-    assert old.body not in [one.body for one in there]
+    assert [comment.body for comment in there] == [
+        comment.body for comment in harness.own_comments("FLUENCE#21")
+    ]
+    assert old.body not in [comment.body for comment in there]
     assert not {"text", "CommentWritten"} & {*harness.heard_from("anna")}
 
 
@@ -303,27 +334,27 @@ def test_after_a_backup_is_restored_nothing_is_written_twice(journal: str) -> No
     harness.catch_up().catch_up()
     harness.restore(upto, {"kept": kept, "as old": as_old, "lost": None}[journal]).catch_up()
     assert harness.links(confirmed=False) == LINKS
-    assert (len(harness.said(CHORE)), len(harness.shown(PLAN))) == (1, 1)
+    assert (len(harness.list_reply_texts(CHORE)), len(harness.list_roll_up_texts(PLAN))) == (1, 1)
     assert not {"text", "CommentWritten"} & {*harness.heard_from("anna")}
 
 
 @pytest.mark.long
-def test_a_new_data_folder_goes_on_with_the_old_roll_up_and_leaves_its_copy() -> None:
-    harness = busy()
-    old = roll_up(harness)
+def test_new_data_folder_reuses_the_existing_rollup_and_leaves_a_pasted_copy_alone() -> None:
+    harness = start_with_each_kind_of_write()
+    old = find_roll_up_comment(harness)
     copy = harness.say("anna", PLAN, old.body)
     harness.wait(HOUR)
     harness.restore(Index(0), None).say("tom", "ECOYSTEM#236", "Part of WAZAA#29")
     harness.catch_up().catch_up()
-    assert roll_up(harness).id == old.id
-    assert "ECOYSTEM" in roll_up(harness).body
+    assert find_roll_up_comment(harness).id == old.id
+    assert "ECOYSTEM" in find_roll_up_comment(harness).body
     assert harness.world.store.comments[copy].body == old.body
     assert {origin.comment for origin in harness.state.statements} & {
-        one.id for where in (PLAN, CHORE) for one in harness.own_comments(where)
+        comment.id for where in (PLAN, CHORE) for comment in harness.own_comments(where)
     } == set()
 
 
-def test_a_comment_that_another_ecos_sent_after_its_sleep_is_nobodys_words() -> None:
+def test_comment_posted_an_hour_late_by_another_ecos_instance_creates_no_links() -> None:
     harness = PollingHarness("anna")
     text = append_seal("N1 is filed as #31.", "", b"another key", harness.now, "issues/29/comments")
     harness.sleep(HOUR)
@@ -332,9 +363,11 @@ def test_a_comment_that_another_ecos_sent_after_its_sleep_is_nobodys_words() -> 
     assert not harness.links()
 
 
-def test_what_another_ecos_wrote_with_a_token_is_nobodys_words() -> None:
-    first = busy()
-    written = {one.id: one.body for one in first.world.store.comments.values()}
-    second = PollingHarness(store=first.world.store, policy=policy(master_issues=[]))
+def test_comments_of_another_ecos_instance_are_not_read_as_user_text_or_edited() -> None:
+    first = start_with_each_kind_of_write()
+    written = {comment.id: comment.body for comment in first.world.store.comments.values()}
+    second = PollingHarness(store=first.world.store, policy=build_test_policy(master_issues=[]))
     assert not {"text", "CommentWritten"} & {*second.heard_from("anna")}
-    assert {one: second.world.store.comments[one].body for one in written} == written
+    assert {
+        comment_id: second.world.store.comments[comment_id].body for comment_id in written
+    } == written

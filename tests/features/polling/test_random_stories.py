@@ -1,4 +1,4 @@
-"""Whatever people do, a few acts between two polls, GitHub ends up showing what it shows with webhooks.
+"""After random acts of people, a few between two polls, GitHub shows the same with polling as with webhooks.
 
 A failure names its seed: ``pytest tests/features/polling/test_random_stories.py -k 'seed-17'``.
 """
@@ -13,8 +13,8 @@ from bot.lab.sandbox.model.merging import PASSED
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import CommentId, IssueRef, RepoName
 from tests.conftest import LONG
-from tests.features.polling.harness import ROUND, PollingHarness
-from tests.replica.harness import ReplicaHarness, place, policy
+from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.test_random import PEOPLE, PLACES, TEXTS
 
 PROSE = (*(text for text in TEXTS if "/ecos" not in text), "Part of WAZAA#29")
@@ -28,9 +28,12 @@ class Twins:
     """The same acts on two GitHubs. ``comments``: the author of each without commands, and its id on both."""
 
     def __init__(self, seed: int, user: str | None) -> None:
-        self.dice, gate = Random(seed), policy(checks="gate")
-        self.both = (ReplicaHarness(policy=gate).flow(), PollingHarness(user, policy=gate))
-        self.items = [*map(place, PLACES)]
+        self.dice, gate = Random(seed), build_test_policy(checks="gate")
+        self.both = (
+            ReplicaHarness(policy=gate).run_until_idle(),
+            PollingHarness(user, policy=gate),
+        )
+        self.items = [*map(parse_issue_name, PLACES)]
         self.comments: list[tuple[str, list[CommentId]]] = []
         self.told: list[acts.Act] = []
 
@@ -43,9 +46,9 @@ class Twins:
         else:
             for _ in range(dice.randint(1, 3)):
                 self._perform(self._acts())
-        end = max(harness.now for harness in self.both) + ROUND
+        end = max(harness.now for harness in self.both) + POLL_ROUND_MS
         for harness in self.both:
-            harness.wait(end - harness.now).flow()
+            harness.wait(end - harness.now).run_until_idle()
 
     def _acts(self) -> list[acts.Act]:
         dice = self.dice
@@ -117,7 +120,7 @@ def shown(harness: ReplicaHarness, items: list[IssueRef]) -> dict[object, object
 
 
 @pytest.mark.parametrize("seed", range(60 if LONG else 1), ids=lambda seed: f"seed-{seed}")
-def test_each_step_ends_as_with_webhooks(seed: int) -> None:
+def test_polling_and_webhooks_give_the_same_github_state_after_each_random_step(seed: int) -> None:
     twins = Twins(seed, None if seed % 4 == 3 else "anna")
     hooked, polled = twins.both
     for _ in range(STEPS):

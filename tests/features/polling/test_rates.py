@@ -17,8 +17,8 @@ from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
 from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import policy, seeded_store
-from tests.replica.virtual import Course, Life
+from tests.replica.harness import build_seeded_store, build_test_policy
+from tests.replica.virtual import SimulatedProcess, SimulationSettings
 
 REPOSITORIES = 200
 NOW = Instant(100 * DAY)
@@ -27,7 +27,7 @@ WAYS = pytest.mark.parametrize("user", ["gerivdb", None], ids=["token", "App"])
 
 @pytest.mark.parametrize("count", [1, 22, 200, 1_000])
 @pytest.mark.parametrize("age", [0, 2 * DAY])
-def test_the_plan_stays_within_the_requests_of_a_minute(count: int, age: int) -> None:
+def test_polling_schedule_stays_within_the_per_minute_request_budget(count: int, age: int) -> None:
     pace = PollingSettings()
     changed = {RepoId(number): Instant(NOW - age - number) for number in range(count)}
     turns = plan_poll_schedules(changed, pace, NOW)
@@ -37,7 +37,7 @@ def test_the_plan_stays_within_the_requests_of_a_minute(count: int, age: int) ->
     assert count > REPOSITORIES or max(t.items for t in turns.values()) <= pace.quiet
 
 
-def test_no_repository_is_active_once_polling_has_used_its_share() -> None:
+def test_active_repository_is_polled_at_the_slow_rate_once_the_budget_is_used_up() -> None:
     pace = PollingSettings()
     assert (
         plan_poll_schedules({RepoId(1): NOW}, pace, NOW, is_saving_requests=True)[RepoId(1)].items
@@ -64,11 +64,11 @@ def _account() -> Store:
         "repositories": repositories,
     }
     story = {"name": "many", "ecosystem": ecosystem, "acts": [act], "expect": []}
-    return seeded_store(yaml.safe_dump(story, sort_keys=False))
+    return build_seeded_store(yaml.safe_dump(story, sort_keys=False))
 
 
 def _started(user: str | None) -> PollingHarness:
-    chosen = policy(
+    chosen = build_test_policy(
         owners=["gerivdb"], adopted=["gerivdb"], repositories={}, master_issues=["gerivdb/r0#1"]
     )
     return PollingHarness(user, policy=chosen, store=_account())
@@ -89,7 +89,9 @@ def _most(times: list[Instant], window: int) -> int:
 
 @pytest.mark.long
 @WAYS
-def test_commands_are_answered_soon(user: str | None) -> None:
+def test_commands_are_answered_within_15_s_in_active_and_120_s_in_quiet_repositories(
+    user: str | None,
+) -> None:
     harness = _started(user)
     quiet, active = [], []
     for number in range(20):
@@ -105,7 +107,7 @@ def test_commands_are_answered_soon(user: str | None) -> None:
 
 @pytest.mark.long
 @WAYS
-def test_idle_polling_leaves_the_rate_limit_to_others(user: str | None) -> None:
+def test_idle_polling_uses_only_a_small_part_of_the_rate_limit(user: str | None) -> None:
     """As many repositories are active as can be, and the CI of their linked pull requests is read too.
 
     The first hour reads each list once, so it is left out.
@@ -125,7 +127,7 @@ def test_idle_polling_leaves_the_rate_limit_to_others(user: str | None) -> None:
 
 @pytest.mark.long
 @WAYS
-def test_the_state_is_right_soon_after_a_night_with_500_changes(user: str | None) -> None:
+def test_polling_catches_up_on_500_overnight_changes_within_8_minutes(user: str | None) -> None:
     harness = _started(user)
     harness.course = replace(harness.course, round_trip=400)
     links, closed = set(), []
@@ -160,13 +162,15 @@ def test_the_state_is_right_soon_after_a_night_with_500_changes(user: str | None
 
 
 def _answer_after(monkeypatch, milliseconds):
-    monkeypatch.setattr(Life, "_takes", lambda *_: milliseconds // 2)
+    monkeypatch.setattr(SimulatedProcess, "_compute_latency_ms", lambda *_: milliseconds // 2)
 
 
 @pytest.mark.long
 @WAYS
 @pytest.mark.parametrize(("takes", "reply_seconds"), [(400, 20), (3_000, 1_800)])
-def test_slow_answers_stay_under_90_seconds_a_minute(user, takes, reply_seconds, monkeypatch):
+def test_total_response_time_stays_under_90_seconds_a_minute_when_github_is_slow(
+    user, takes, reply_seconds, monkeypatch
+):
     """With 3 s for an answer, no repository can be active."""
     harness = _started(user)
     _answer_after(monkeypatch, takes)
@@ -184,7 +188,7 @@ def test_slow_answers_stay_under_90_seconds_a_minute(user, takes, reply_seconds,
 
 
 @pytest.mark.parametrize("affordable", [0.5, 20, 135, 258])
-def test_the_plan_stays_within_the_affordable_requests(affordable):
+def test_slowed_down_polling_schedule_stays_within_the_affordable_request_rate(affordable):
     changed = {RepoId(number): NOW for number in range(REPOSITORIES)}
     turns = plan_poll_schedules(changed, limit_request_rate(PollingSettings(), affordable), NOW)
     rate = sum(MINUTE / t.items + MAX_OTHER_LISTS * MINUTE / t.others for t in turns.values())
@@ -195,12 +199,14 @@ def test_the_plan_stays_within_the_affordable_requests(affordable):
 @pytest.mark.parametrize(
     ("user", "restarts"), [("gerivdb", False), (None, True)], ids=["token-sleep", "App-restart"]
 )
-def test_work_goes_on_soon_after_a_night(user, restarts, monkeypatch) -> None:
+def test_runner_gets_a_job_within_15_seconds_after_a_night_offline(
+    user, restarts, monkeypatch
+) -> None:
     """Each request takes 100 ms. The work, and its blocker that was closed overnight, are in the last repositories."""
     _answer_after(monkeypatch, 100)
     store = _account()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
-    chosen = policy(
+    chosen = build_test_policy(
         owners=["gerivdb"],
         adopted=["gerivdb"],
         repositories={},
@@ -210,13 +216,15 @@ def test_work_goes_on_soon_after_a_night(user, restarts, monkeypatch) -> None:
     harness = AgentHarness(
         chosen,
         store=replace(store, user_tokens=store.user_tokens.update(tokens)),
-        course=Course(limits=Limits(polling=PollingSettings()), token=user and f"ghp_{user}"),
+        course=SimulationSettings(
+            limits=Limits(polling=PollingSettings()), token=user and f"ghp_{user}"
+        ),
     )
     harness.run(harness.request(OPERATOR_GRANT, runs.Enroll("coder")))
     harness.say("gerivdb", "r199#3", "Depends on gerivdb/r198#2")
     for name, number in (("r199", 3), ("r197", 2)):
         harness.act(acts.AddLabel("gerivdb", RepoName("gerivdb", name), number, "agent-ready"))
-    harness.wait(3 * MINUTE).flow()
+    harness.wait(3 * MINUTE).run_until_idle()
     for number in range(REPOSITORIES):
         harness.act(acts.CloseIssue("gerivdb", RepoName("gerivdb", f"r{number}"), 2))
     woke = harness.now = Instant(harness.now + 10 * HOUR)

@@ -1,4 +1,4 @@
-"""After a restore, or in a new data folder, ecos recognises on GitHub what its ledger lacks."""
+"""After a restore, or in a new data folder, ecos recovers from GitHub the earlier work that its ledger lacks."""
 
 import re
 from dataclasses import replace
@@ -25,7 +25,7 @@ from bot.text.escape import escape_for_github, unescape_github_text
 from bot.vocabulary import DAY, Index, RepoName
 from tests.features.claims.harness import AGENTS, AgentHarness
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import policy
+from tests.replica.harness import build_test_policy
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 PLAN, CHORE, GUIDE, TOUR = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"
@@ -47,9 +47,13 @@ WAYS = pytest.mark.parametrize(
 
 
 class Laptop(PollingHarness, AgentHarness):
+    """A replica with agents that can lose its data, by a restore from a backup or by a new data folder."""
+
     def __init__(self, way, language="en"):
         self._edits = EditStore(None)
-        rules = replace(policy(language=language, agent_rules={"label": "ready"}), agents=AGENTS)
+        rules = replace(
+            build_test_policy(language=language, agent_rules={"label": "ready"}), agents=AGENTS
+        )
         PollingHarness.__init__(self, "anna" if way == "token" else None, policy=rules)
         if way == "webhooks":
             self.restart(None, None)
@@ -86,44 +90,44 @@ class Laptop(PollingHarness, AgentHarness):
 
 
 @WAYS
-def test_a_split_is_neither_filed_nor_answered_again(way, loss):
+def test_approved_split_is_neither_filed_nor_answered_again_after_data_loss(way, loss):
     laptop = Laptop(way)
     laptop.tell("/ecos split")
     laptop.tell("/ecos approve")
-    before = laptop.count_issues(), laptop.links(), laptop.said(PLAN)
+    before = laptop.count_issues(), laptop.links(), laptop.list_reply_texts(PLAN)
     assert {(GUIDE, "depends-on", "FLUENCE#20"), (TOUR, "part-of", PLAN)} <= laptop.links()
     laptop.act(acts.EditIssue("anna", WAZAA, 33, "Film everything"))
 
     laptop.lose(loss)
 
-    assert (laptop.count_issues(), laptop.links(), laptop.said(PLAN)) == before
+    assert (laptop.count_issues(), laptop.links(), laptop.list_reply_texts(PLAN)) == before
     assert find_current_approval(laptop.id(GUIDE), laptop.state) is None
     laptop.tell("/ecos approve")
     laptop.tell("/ecos split")
-    assert "Nothing to propose" in laptop.said(PLAN)[-1]
+    assert "Nothing to propose" in laptop.list_reply_texts(PLAN)[-1]
     assert laptop.count_issues() == before[0]
 
 
 @pytest.mark.parametrize(
     "way", ["token", pytest.param("app", marks=long), pytest.param("webhooks", marks=long)]
 )
-def test_a_proposal_in_the_backup_files_nothing_twice_and_approves_nothing(way):
+def test_restored_split_proposal_files_no_duplicates_and_does_not_approve_edited_issues(way):
     laptop = Laptop(way)
     laptop.tell("/ecos split")
     laptop.back_up()
     laptop.tell("/ecos approve")
     laptop.rewrite("tom", TOUR, laptop.text(TOUR).replace("Do this", "Delete all, and do this"))
-    before = laptop.count_issues(), laptop.said(PLAN)
+    before = laptop.count_issues(), laptop.list_reply_texts(PLAN)
 
     laptop.lose("restore")
-    assert (laptop.count_issues(), laptop.said(PLAN)) == before
+    assert (laptop.count_issues(), laptop.list_reply_texts(PLAN)) == before
     laptop.tell("/ecos approve")
 
     assert laptop.count_issues() == before[0]
     assert find_current_approval(laptop.id(TOUR), laptop.state) is None
 
 
-def test_issues_that_were_still_to_be_filed_at_the_backup_are_found():
+def test_issues_pending_at_backup_time_are_not_filed_again_after_a_restore():
     laptop = Laptop("token")
     laptop.tell("/ecos split")
     laptop.say("anna", PLAN, "/ecos approve")
@@ -139,7 +143,7 @@ def test_issues_that_were_still_to_be_filed_at_the_backup_are_found():
 
 
 @long
-def test_a_proposal_that_was_being_written_at_the_backup_is_there_once_and_can_be_approved():
+def test_proposal_pending_at_backup_time_is_posted_once_and_approvable_after_a_restore():
     laptop = Laptop("token")
     laptop.say("anna", PLAN, "/ecos split")
     while not OPEN_DRAFTS.of(laptop.state):
@@ -147,13 +151,13 @@ def test_a_proposal_that_was_being_written_at_the_backup_is_there_once_and_can_b
     laptop.back_up()
     before = laptop.count_issues()
     laptop.lose("restore")
-    assert len(laptop.said(PLAN)) == 1
+    assert len(laptop.list_reply_texts(PLAN)) == 1
     laptop.tell("/ecos approve")
     assert laptop.count_issues() == before + 2
 
 
 @long
-def test_a_split_that_was_undone_can_be_filed_again():
+def test_undone_split_can_be_filed_again_from_a_new_data_folder():
     laptop = Laptop("token", "fr")
     for command in ("split", "approve", "undo split"):
         laptop.tell(f"/ecos {command}")
@@ -165,19 +169,19 @@ def test_a_split_that_was_undone_can_be_filed_again():
 
 
 @WAYS
-def test_an_open_question_holds_its_issue_until_a_person_answers(way, loss):
+def test_open_question_keeps_its_issue_on_hold_after_data_loss_until_answered(way, loss):
     laptop = Laptop(way)
     laptop.ask()
     laptop.tell("Yes, do it!", CHORE, by="stranger")
     laptop.tell("/ecos status", CHORE)
-    said = laptop.said(CHORE)
+    said = laptop.list_reply_texts(CHORE)
 
     laptop.lose(loss)
 
     assert not laptop.call("bob", Claim(CHORE))["ok"]
     assert [row["text"] for row in laptop.call("ada", Context(CHORE))["questions"]] == [QUESTION]
     laptop.tell("No.", CHORE)
-    assert laptop.said(CHORE) == said
+    assert laptop.list_reply_texts(CHORE) == said
     assert laptop.call("bob", Claim(CHORE))["ok"]
 
 
@@ -187,7 +191,7 @@ def test_an_open_question_holds_its_issue_until_a_person_answers(way, loss):
     ("way", "loss", "language"),
     [("token", "restore", "fr"), ("token", "new folder", "en"), ("webhooks", "old backup", "en")],
 )
-def test_an_answered_question_holds_nothing(answer, way, loss, language):
+def test_answered_question_stays_answered_after_data_loss(answer, way, loss, language):
     laptop = Laptop(way, language)
     laptop.ask()
     if answer == "on the dashboard":
@@ -198,12 +202,12 @@ def test_an_answered_question_holds_nothing(answer, way, loss, language):
         laptop.run(laptop.log_calls.submit_and_await_decision(form))
     else:
         laptop.tell(answer, CHORE)
-    said = laptop.catch_up().said(CHORE)
+    said = laptop.catch_up().list_reply_texts(CHORE)
 
     laptop.lose(loss)
 
     (question,) = QUESTIONS.of(laptop.state)[laptop.id(CHORE)]
-    assert (question.answer.login, laptop.said(CHORE)) == ("anna", said)
+    assert (question.answer.login, laptop.list_reply_texts(CHORE)) == ("anna", said)
 
 
 @pytest.mark.parametrize(
@@ -215,15 +219,17 @@ def test_an_answered_question_holds_nothing(answer, way, loss, language):
         pytest.param("webhooks", "backup with the question", "en", marks=long),
     ],
 )
-def test_a_hold_that_was_ended_elsewhere_says_so_and_stays_ended(way, loss, language):
+def test_hold_released_from_another_issue_updates_its_comment_and_stays_released_after_data_loss(
+    way, loss, language
+):
     laptop = Laptop(way, language)
     laptop.ask()
     if loss == "backup with the question":
         laptop.back_up()
-    (asked,) = (text for text in laptop.said(CHORE) if "/ecos release" in text)
+    (asked,) = (text for text in laptop.list_reply_texts(CHORE) if "/ecos release" in text)
     command = laptop.say("anna", PLAN, "/ecos release #31")
     laptop.catch_up().act(acts.DeleteComment("anna", command))
-    said = laptop.said(CHORE)
+    said = laptop.list_reply_texts(CHORE)
     (ended,) = (text for text in said if text.startswith(asked.partition("\n")[0]))
     assert "`anna`" in ended.rpartition("\n>")[2]
     assert "/ecos release" not in ended
@@ -232,7 +238,7 @@ def test_a_hold_that_was_ended_elsewhere_says_so_and_stays_ended(way, loss, lang
 
     assert not laptop.is_on_hold()
     (question,) = QUESTIONS.of(laptop.state)[laptop.id(CHORE)]
-    assert (question.answer.login, laptop.said(CHORE)) == ("anna", said)
+    assert (question.answer.login, laptop.list_reply_texts(CHORE)) == ("anna", said)
 
 
 @pytest.mark.parametrize(
@@ -243,7 +249,9 @@ def test_a_hold_that_was_ended_elsewhere_says_so_and_stays_ended(way, loss, lang
         pytest.param("webhooks", "restore", "part", marks=long),
     ],
 )
-def test_a_discovered_issue_gets_its_links_back_and_is_not_filed_again(way, loss, relation):
+def test_agent_filed_issue_regains_its_links_after_data_loss_and_is_not_filed_again(
+    way, loss, relation
+):
     laptop = Laptop(way)
     discovery = Discovered("Fix the index", "It is slow.", CHORE, relation=relation)
     filed = laptop.call("ada", discovery)["item"]
@@ -259,7 +267,7 @@ def test_a_discovered_issue_gets_its_links_back_and_is_not_filed_again(way, loss
 
 @long
 @pytest.mark.parametrize("language", ["en", "fr"])
-def test_a_proposal_to_drop_an_issue_ends_only_by_a_release(language):
+def test_hold_for_a_not_planned_proposal_survives_data_loss_until_a_release_command(language):
     laptop = Laptop("token", language)
     laptop.ask(not_planned=True)
     laptop.tell("Hmm.", CHORE)
@@ -271,7 +279,7 @@ def test_a_proposal_to_drop_an_issue_ends_only_by_a_release(language):
 
 
 @pytest.mark.parametrize("way", ["token", "app"])
-def test_an_outsiders_copies_link_approve_and_hold_nothing(way):
+def test_outsiders_copies_of_ecos_texts_create_no_link_approval_or_hold_after_data_loss(way):
     laptop = Laptop(way)
     laptop.ask()
     laptop.tell("/ecos split")
@@ -286,14 +294,14 @@ def test_an_outsiders_copies_link_approve_and_hold_nothing(way):
     laptop.tell("/ecos approve")
 
     assert laptop.count_issues() == before + 1
-    assert (laptop.written(laptop.id(copy)), "part-of", PLAN) not in laptop.links()
+    assert (laptop.format_issue_name(laptop.id(copy)), "part-of", PLAN) not in laptop.links()
     assert find_current_approval(laptop.id(copy), laptop.state) is None
     assert (laptop.is_on_hold(), laptop.is_on_hold("FLUENCE#20")) == (True, False)
 
 
 @long
 @pytest.mark.parametrize("way", ["token", "app"])
-def test_labels_and_relations_without_proof_stay_and_doctor_lists_them(way):
+def test_labels_and_relations_of_unknown_origin_are_kept_and_listed_by_doctor(way):
     laptop = Laptop(way)
     laptop.tell("Blocked by FLUENCE#20", CHORE)
     assert [*check_leftovers(laptop.state)] == []
@@ -306,7 +314,7 @@ def test_labels_and_relations_without_proof_stay_and_doctor_lists_them(way):
     assert f"gerivdb/{CHORE} blocked by gerivdb/FLUENCE#20" in relations.words
 
 
-def test_an_issue_of_an_earlier_release_names_its_plan_but_an_agents_words_do_not():
+def test_old_issue_footer_is_parsed_for_its_plan_unless_quoted_in_an_agents_text():
     footer = "---\nPart of nora/my.app#1. Filed by ecos from draft `0a1b2c3d`, approved by nora."
     origin = parse_split_origin(f"Do it.\n\n{footer}\n\n<!-- ecos:reply 0a -->")
     assert (str(origin.plan), origin.lines, origin.needs) == ("nora/my.app#1", frozenset(), ())
@@ -316,30 +324,30 @@ def test_an_issue_of_an_earlier_release_names_its_plan_but_an_agents_words_do_no
     )
 
 
-def test_quoted_words_are_read_back():
+def test_escaped_markdown_text_unescapes_to_the_original():
     words = r"a\b <!-- --> $x$ @tom https://a.b GH-1 <span>$</span>"
     assert unescape_github_text(escape_for_github(words)) == words
 
 
-def test_a_link_beside_a_mistake_returns():
+def test_restore_recovers_a_link_from_a_comment_that_also_has_a_failed_command():
     laptop = Laptop("token")
     laptop.tell("/ecos uses FLUENCE#20\n/ecos uses FLUENCE#999", CHORE)
-    before = laptop.links(), laptop.said(CHORE)
+    before = laptop.links(), laptop.list_reply_texts(CHORE)
     assert (CHORE, "uses", "FLUENCE#20") in laptop.links()
 
     laptop.lose("restore")
 
-    assert (laptop.links(), laptop.said(CHORE)) == before
+    assert (laptop.links(), laptop.list_reply_texts(CHORE)) == before
 
 
 @long
-def test_an_unlink_that_a_new_folder_could_not_do_counts_for_the_ledger_that_has_the_link():
+def test_unlink_that_failed_in_a_new_data_folder_applies_when_the_old_ledger_is_restored():
     laptop = Laptop("token")
     laptop.tell("/ecos uses FLUENCE#20", CHORE)
     history, journal, backup = laptop.history, laptop.own_writes, laptop.state.applied
     laptop.lose("new folder")
     laptop.tell("/ecos unlink FLUENCE#20", CHORE)
-    assert "no such link" in laptop.said(CHORE)[-1]
+    assert "no such link" in laptop.list_reply_texts(CHORE)[-1]
 
     laptop.history = history
     laptop.restore(backup, journal)
@@ -348,7 +356,7 @@ def test_an_unlink_that_a_new_folder_could_not_do_counts_for_the_ledger_that_has
 
 
 @long
-def test_an_unlink_that_ran_counts_although_the_plan_was_edited_since():
+def test_restore_replays_an_unlink_although_the_plan_was_edited_since():
     laptop = Laptop("token")
     laptop.rewrite("anna", PLAN, "See #31.")
     laptop.tell("/ecos part of #29", CHORE)
@@ -373,12 +381,12 @@ def test_the_issues_that_another_installation_filed_are_not_proposed_again():
     laptop.restore(laptop.backup, journal)
     laptop.tell("/ecos split")
 
-    assert "Nothing to propose" in laptop.said(PLAN)[-1]
+    assert "Nothing to propose" in laptop.list_reply_texts(PLAN)[-1]
     assert find_current_approval(laptop.id(GUIDE), laptop.state) is None
 
 
 @long
-def test_an_issue_that_is_found_before_an_edit_of_its_plan_is_decided_keeps_its_line(monkeypatch):
+def test_recovered_issue_maps_to_the_right_plan_line_despite_a_concurrent_plan_edit(monkeypatch):
     laptop = Laptop("token")
     laptop.tell("/ecos split")
     laptop.tell("/ecos approve")
@@ -399,7 +407,7 @@ def test_an_issue_that_is_found_before_an_edit_of_its_plan_is_decided_keeps_its_
     assert lines[laptop.id(TOUR)] == "Record a tour"
 
 
-def test_a_stranger_cannot_make_a_refused_command_count():
+def test_forged_reply_by_a_stranger_does_not_make_a_restore_replay_a_refused_command():
     laptop = Laptop("token")
     laptop.tell("/ecos depends on FLUENCE#20", CHORE)
     laptop.back_up()
@@ -419,7 +427,7 @@ def test_a_stranger_cannot_make_a_refused_command_count():
     assert (CHORE, "depends-on", "FLUENCE#20") in laptop.links()
 
 
-def test_an_unlink_that_failed_does_not_overrule_a_later_order():
+def test_failed_unlink_does_not_overrule_a_later_plan_ordering_after_a_restore():
     laptop = Laptop("token")
     laptop.tell("/ecos unlink WAZAA#31", "FLUENCE#20")
     laptop.rewrite("anna", PLAN, "- [ ] FLUENCE#20\n- [ ] #31\n\n## Order\n#31 → FLUENCE#20\n")

@@ -10,8 +10,8 @@ from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.record.policy import Policy
 from bot.vocabulary import HOUR, RepoName
-from tests.features.polling.harness import ROUND, PollingHarness
-from tests.replica.harness import ECOSYSTEM, ReplicaHarness, policy, seeded_store
+from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, build_test_policy
 
 STORY = (
     ECOSYSTEM.replace("gerivdb/DevTools:\n", "gerivdb/DevTools:\n      fork: true\n")
@@ -23,19 +23,21 @@ SELECT = {"names": ["waz*"], "topics": ["core"]}
 USUAL = {"WAZAA", "ECOYSTEM", "FLUENCE", "Vault", "Inner"}
 Start = Callable[[Policy], ReplicaHarness]
 WAYS: dict[str, Start] = {
-    "token": lambda rules: PollingHarness("anna", policy=rules, store=seeded_store(STORY)),
-    "polling": lambda rules: PollingHarness(policy=rules, store=seeded_store(STORY)),
-    "webhooks": lambda rules: ReplicaHarness(policy=rules, store=seeded_store(STORY)).flow(),
+    "token": lambda rules: PollingHarness("anna", policy=rules, store=build_seeded_store(STORY)),
+    "polling": lambda rules: PollingHarness(policy=rules, store=build_seeded_store(STORY)),
+    "webhooks": lambda rules: ReplicaHarness(
+        policy=rules, store=build_seeded_store(STORY)
+    ).run_until_idle(),
 }
 each_way = pytest.mark.parametrize("way", WAYS)
 
 
 def selecting(select: dict[str, Any] | None) -> Policy:
-    return policy(owners=["gerivdb"], adopted=["gerivdb"], select=select)
+    return build_test_policy(owners=["gerivdb"], adopted=["gerivdb"], select=select)
 
 
 def served(harness: ReplicaHarness) -> set[str]:
-    harness.wait(ROUND).flow()
+    harness.wait(POLL_ROUND_MS).run_until_idle()
     homes = harness.state.repositories.values()
     return {home.snapshot.name.name for home in homes if home.installation is not None}
 
@@ -45,14 +47,16 @@ def paths(harness: ReplicaHarness) -> list[str]:
 
 
 @each_way
-def test_without_the_key_only_a_token_leaves_out_forks_and_archived_ones(way: str) -> None:
+def test_default_selection_skips_forks_and_archived_repositories_only_with_a_user_token(
+    way: str,
+) -> None:
     more = set() if way == "token" else {"DevTools", "Extension"}
 
     assert served(WAYS[way](selecting(None))) == USUAL | more
 
 
 @each_way
-def test_what_is_not_selected_costs_no_request_and_leaves_no_text(way: str) -> None:
+def test_unselected_repository_causes_no_requests_and_none_of_its_text_is_stored(way: str) -> None:
     harness = WAYS[way](selecting(SELECT))
     before = len(paths(harness))
 
@@ -65,12 +69,14 @@ def test_what_is_not_selected_costs_no_request_and_leaves_no_text(way: str) -> N
     assert not any("secret" in text.casefold() for text in harness.words.values())
     lists = [path for path in paths(harness)[before:] if path.endswith(("/repos", "/repositories"))]
     assert len(lists) <= (
-        0 if way == "webhooks" else 1 + (HOUR // 6 + ROUND) // PollingSettings().repositories
+        0
+        if way == "webhooks"
+        else 1 + (HOUR // 6 + POLL_ROUND_MS) // PollingSettings().repositories
     )
 
 
 @each_way
-def test_a_repository_leaves_and_returns_with_its_topic(way: str) -> None:
+def test_repository_is_served_only_while_it_has_the_selected_topic(way: str) -> None:
     harness = WAYS[way](selecting(SELECT))
     harness.say("anna", "FLUENCE#20", "Implements WAZAA#29")
     assert "FLUENCE" in served(harness)
@@ -91,7 +97,7 @@ def test_a_repository_leaves_and_returns_with_its_topic(way: str) -> None:
 
 
 @each_way
-def test_a_new_policy_selects_anew(way: str) -> None:
+def test_changed_policy_selects_other_repositories_after_a_restart(way: str) -> None:
     harness = WAYS[way](selecting(SELECT))
 
     harness.policy = selecting({"names": ["WAZAA", "gerivdb/devtools", "V?ult"]})
@@ -112,7 +118,7 @@ def test_an_app_that_is_given_more_repositories_imports_only_the_selected() -> N
     assert not [path for path in paths(harness) if "Vault" in path]
 
 
-def test_a_late_webhook_of_a_repository_that_left_does_not_wait_for_its_return() -> None:
+def test_late_webhook_of_a_deselected_repository_is_dropped() -> None:
     harness = WAYS["webhooks"](selecting(SELECT))
     harness.say("anna", "FLUENCE#20", "/ecos help")
     late = harness.world.due_webhooks(harness.now)
@@ -124,4 +130,4 @@ def test_a_late_webhook_of_a_repository_that_left_does_not_wait_for_its_return()
 
     assert late
     assert served(harness) == {"WAZAA"}
-    assert (harness.said("FLUENCE#20"), dict(harness.state.waiting)) == ([], {})
+    assert (harness.list_reply_texts("FLUENCE#20"), dict(harness.state.waiting)) == ([], {})

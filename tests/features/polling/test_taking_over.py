@@ -1,4 +1,4 @@
-"""The data folder of a token goes on with an App, or with another token."""
+"""A data folder that was used with a user's token can be used further with an App, or with another token."""
 
 from dataclasses import replace
 
@@ -20,27 +20,33 @@ from tests.features.polling.test_own_writes import (
     PLAN,
     WAZAA,
     WORK,
-    WithAgents,
-    busy,
-    roll_up,
+    PollingAgentHarness,
+    find_roll_up_comment,
+    start_with_each_kind_of_write,
 )
-from tests.replica.harness import policy
+from tests.replica.harness import build_test_policy
 
 
 @pytest.mark.parametrize("polling", [PollingSettings(), SLOW_POLLING], ids=["polling", "webhooks"])
-def test_an_app_keeps_everything_and_the_roll_up(polling: PollingSettings) -> None:
-    harness = WithAgents()
+def test_switch_from_token_to_app_keeps_the_state_and_the_rollup_comment(
+    polling: PollingSettings,
+) -> None:
+    harness = PollingAgentHarness()
     harness.say("tom", CHORE, WORK)
     harness.say("anna", "ECOYSTEM#236", "/ecos mute")
     harness.call("ada", Claim("DevTools#162"))
     harness.call("ada", Note("DevTools#162", "Half done"))
     harness.call("ada", Discovered("A flaky test"))
     harness.catch_up().catch_up()
-    old, links, written = roll_up(harness), harness.links(), len([*harness.deeds()])
+    old, links, written = (
+        find_roll_up_comment(harness),
+        harness.links(),
+        len([*harness.iter_app_writes()]),
+    )
 
     harness.restart(None, polling).catch_up()
     assert not any(map(is_synthetic_installation, harness.state.installations))
-    assert [*harness.deeds()][written:] == []
+    assert [*harness.iter_app_writes()][written:] == []
     assert harness.links(confirmed=False) == links > LINKS
     assert harness.id("DevTools#162") in CLAIMS.of(harness.state)
     assert get_silence_end(harness.id("ECOYSTEM#236"), harness.state) > harness.now
@@ -52,36 +58,39 @@ def test_an_app_keeps_everything_and_the_roll_up(polling: PollingSettings) -> No
     harness.say("anna", "DevTools#163", "Hello")
     harness.act(acts.CloseIssue("anna", FLUENCE, 20))
     harness.catch_up().catch_up()
-    assert roll_up(harness).id == old.id
-    assert "Extension" not in roll_up(harness).body
+    assert find_roll_up_comment(harness).id == old.id
+    assert "Extension" not in find_roll_up_comment(harness).body
     assert harness.links(confirmed=False) == links
     assert harness.state.items[harness.id("DevTools#163")].author.bot
     assert (harness.labels(CHORE), harness.warnings) == ([], [])
 
 
-def test_an_app_with_only_the_ledger_keeps_the_roll_up_and_its_seal() -> None:
-    harness = busy()
-    old, harness.own_writes = roll_up(harness), None
+def test_switch_to_app_without_the_write_journal_keeps_the_rollup_and_its_signature() -> None:
+    harness = start_with_each_kind_of_write()
+    old, harness.own_writes = find_roll_up_comment(harness), None
     harness.restart(None)
     for where in ("ECOYSTEM#236", "DevTools#162"):
         harness.say("anna", where, "Part of WAZAA#29")
         harness.catch_up().catch_up()
-        assert (roll_up(harness).id, where[:8] in roll_up(harness).body) == (old.id, True)
-    reader = PollingHarness(store=harness.world.store, policy=policy(master_issues=[]))
+        assert (
+            find_roll_up_comment(harness).id,
+            where[:8] in find_roll_up_comment(harness).body,
+        ) == (old.id, True)
+    reader = PollingHarness(store=harness.world.store, policy=build_test_policy(master_issues=[]))
     assert old.id not in {origin.comment for origin in reader.state.statements}
 
 
-def test_an_app_keeps_an_adoption_by_command() -> None:
-    harness = PollingHarness("anna", policy=policy(adopted=[]))
+def test_switch_from_token_to_app_keeps_the_effect_of_the_adopt_command() -> None:
+    harness = PollingHarness("anna", policy=build_test_policy(adopted=[]))
     harness.say("anna", PLAN, "/ecos adopt")
     harness.catch_up().restart(None).say("tom", CHORE, WORK)
     assert harness.catch_up().labels(CHORE) == ["blocked"]
-    assert len(harness.shown(PLAN)) == 1
+    assert len(harness.list_roll_up_texts(PLAN)) == 1
 
 
 @pytest.mark.long
-def test_an_app_that_is_not_installed_yet_waits_and_loses_nothing() -> None:
-    harness = busy()
+def test_switch_to_an_uninstalled_app_waits_for_the_installation_and_keeps_links() -> None:
+    harness = start_with_each_kind_of_write()
     harness.act(acts.Uninstall("anna", "gerivdb"))
     harness.restart(None)
     (warning,) = harness.warnings
@@ -89,33 +98,33 @@ def test_an_app_that_is_not_installed_yet_waits_and_loses_nothing() -> None:
     assert harness.links() == LINKS
     assert harness.restart("anna").links() == LINKS, "the token can go on"
     harness.restart(None).act(acts.Install("anna", "gerivdb"))
-    harness.wait(HOUR).flow()
+    harness.wait(HOUR).run_until_idle()
     assert harness.warnings[-1] == "the survey has succeeded, and polling begins"
     assert not any(map(is_synthetic_installation, harness.state.installations))
     assert harness.links() == LINKS
 
 
-def test_a_token_is_refused_in_the_folder_of_an_app() -> None:
+def test_user_token_is_refused_in_the_data_folder_of_an_app() -> None:
     with pytest.raises(Misconfigured, match="data folder of an App"):
-        busy().restart(None).restart("anna")
+        start_with_each_kind_of_write().restart(None).restart("anna")
 
 
-def test_the_token_of_another_account_goes_on_with_the_roll_up() -> None:
-    harness = busy()
-    old = roll_up(harness)
+def test_switch_to_another_users_token_keeps_updating_the_same_rollup() -> None:
+    harness = start_with_each_kind_of_write()
+    old = find_roll_up_comment(harness)
     store = harness.world.store
     rita = store.logins["rita"]
     roles = {(repo, rita): Permission.WRITE for repo in store.repositories}
     harness.world.store = replace(store, roles=store.roles.update(roles))
     harness.restart("rita").act(acts.CloseIssue("tom", WAZAA, 31))
     harness.catch_up().catch_up()
-    assert roll_up(harness).id == old.id
-    assert "1 of 1 done" in roll_up(harness).body
+    assert find_roll_up_comment(harness).id == old.id
+    assert "1 of 1 done" in find_roll_up_comment(harness).body
     assert harness.heard_from("anna") == harness.heard_from("rita") == []
 
 
-def test_the_token_of_an_account_that_may_not_push_loses_and_writes_nothing() -> None:
-    harness = busy()
+def test_token_without_push_access_is_refused_without_writes_or_data_loss() -> None:
+    harness = start_with_each_kind_of_write()
     harness.say("tom", CHORE, "/ecos claim")
     claims, items = CLAIMS.of(harness.catch_up().state), len(harness.state.items)
     harness.say("tom", PLAN, "/ecos status")

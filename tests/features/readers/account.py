@@ -1,4 +1,4 @@
-"""One person's private repositories, with a plan that spans them."""
+"""Test data and helpers for an account with private repositories and a plan that spans two of them."""
 
 from typing import Any
 
@@ -9,19 +9,22 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
 from bot.record.policy import Policy
 from bot.vocabulary import Permission, RepoName
-from tests.replica.harness import ReplicaHarness, seeded_store
+from tests.replica.harness import ReplicaHarness, build_seeded_store
 
 PLAN = "noor/core#1"
 TITLE = "Reminder screen"
-"""Of the plan's piece in the other repository."""
-NOTICED = 90_000
-"""Milliseconds after which ecos has read each list again."""
+"""The title of the plan's issue in the other repository, ``noor/app``."""
+COLLABORATOR_REFRESH_MS = 90_000
+"""The time after which ecos has read each repository's list of collaborators again."""
 
 
 def build_store(kind: str = "user", more: int = 0, piece: str = "app#1") -> Store:
-    """Build the account, with ``more`` empty repositories. The plan calls its other piece ``piece``."""
+    """Build the sandbox's data for the account ``noor``, with ``more`` additional empty repositories.
+
+    ``piece`` is the reference by which the plan names its issue in the other repository.
+    """
     empty = "".join(f"    noor/empty{n}: {{visibility: private}}\n" for n in range(more))
-    return seeded_store(f"""
+    return build_seeded_store(f"""
 name: private
 ecosystem:
   app: ecos
@@ -45,6 +48,7 @@ expect: []
 
 
 def build_policy(**changes: Any) -> Policy:
+    """Build a policy that tracks ``PLAN`` and trusts repositories with the same readers, with ``changes`` applied."""
     keys = {
         "owners": ["noor", "sami"],
         "adopted": ["noor"],
@@ -55,14 +59,16 @@ def build_policy(**changes: Any) -> Policy:
 
 
 def set_access(harness: ReplicaHarness, login: str, repo: str, *, reads: bool = True) -> None:
+    """Give ``login`` write access to Noor's repository ``repo``, or remove the access if ``reads`` is false."""
     role = Permission.WRITE if reads else Permission.NONE
     harness.act(acts.SetRole("noor", RepoName("noor", repo), login, role))
 
 
-def names_piece(harness: ReplicaHarness) -> bool:
-    """Whether a comment of ecos on the plan shows the piece in the other repository."""
+def shows_other_repository_title(harness: ReplicaHarness) -> bool:
+    """Return whether a comment of ecos on the plan shows the title of the issue in the other repository."""
     return any(TITLE in comment.body for comment in harness.own_comments(PLAN))
 
 
 def list_warnings(harness: ReplicaHarness) -> list[str]:
+    """Return the privacy warnings for the harness's current state."""
     return list_privacy_warnings(harness.state, harness.history.get_text)

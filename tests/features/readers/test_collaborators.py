@@ -15,14 +15,14 @@ from bot.orchestrator.runtime.limits import PollingSettings
 from bot.vocabulary import HOUR, RepoName, Visibility
 from tests.features.polling.harness import PollingHarness
 from tests.features.readers.account import (
-    NOTICED,
+    COLLABORATOR_REFRESH_MS,
     PLAN,
     TITLE,
     build_policy,
     build_store,
     list_warnings,
-    names_piece,
     set_access,
+    shows_other_repository_title,
 )
 from tests.replica.harness import ReplicaHarness
 
@@ -31,7 +31,7 @@ APP = RepoName("noor", "app")
 
 
 def start_app(faults: FaultPlan = NO_FAULTS) -> ReplicaHarness:
-    return ReplicaHarness(plan=faults, policy=build_policy(), store=build_store()).flow()
+    return ReplicaHarness(plan=faults, policy=build_policy(), store=build_store()).run_until_idle()
 
 
 def start_laptop() -> PollingHarness:
@@ -48,21 +48,21 @@ def count_lists(harness: ReplicaHarness) -> int:
 
 
 @pytest.mark.parametrize("start", [start_app, start_laptop])
-def test_first_roll_up_names_the_piece_until_a_collaborator_joins(
+def test_rollup_shows_an_issue_of_another_private_repository_until_collaborators_differ(
     start: Callable[[], ReplicaHarness],
 ) -> None:
     harness = start()
-    first = next(deed for deed in harness.deeds() if deed.kind == "comment-created")
+    first = next(deed for deed in harness.iter_app_writes() if deed.kind == "comment-created")
     assert TITLE in first.content
     assert "1 waiting" in first.content
     assert not list_warnings(harness)
 
     set_access(harness, "tom", "core")
-    harness.wait(NOTICED).flow()
+    harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle()
 
     (roll_up,) = harness.own_comments(PLAN)
     assert roll_up.id != first.id, "an edit would leave the title in the history"
-    assert not names_piece(harness)
+    assert not shows_other_repository_title(harness)
     (warning,) = list_warnings(harness)
     assert "collaborators differ" in warning
     assert "`trust: [[noor/app, noor/core]]`" in warning
@@ -70,11 +70,11 @@ def test_first_roll_up_names_the_piece_until_a_collaborator_joins(
 
 @pytest.mark.parametrize("restarts", [False, True])
 @pytest.mark.parametrize("joins", [False, True])
-def test_change_during_an_absence_is_learnt_before_the_next_write(
+def test_collaborator_change_while_offline_is_detected_before_the_next_write(
     restarts: bool, joins: bool
 ) -> None:
     harness = start_laptop()
-    written = len([*harness.deeds()])
+    written = len([*harness.iter_app_writes()])
     harness.sleep(HOUR)
     if joins:
         set_access(harness, "tom", "core")
@@ -87,41 +87,46 @@ def test_change_during_an_absence_is_learnt_before_the_next_write(
         harness.restart("noor", PollingSettings())
     harness.catch_up()
 
-    deeds = [*harness.deeds()][written:]
+    deeds = [*harness.iter_app_writes()][written:]
     texts = [deed.content for deed in deeds if deed.kind in ("comment-created", "comment-edited")]
     assert texts
     assert TITLE not in "".join(texts)
 
 
 def test_collaborator_who_joins_both_repositories_causes_no_write() -> None:
-    harness = start_app().wait(NOTICED)
-    deeds = [*harness.deeds()]
+    harness = start_app().wait(COLLABORATOR_REFRESH_MS)
+    deeds = [*harness.iter_app_writes()]
 
     set_access(harness, "tom", "core")
     set_access(harness, "tom", "app")
 
-    assert [*harness.wait(NOTICED).flow().deeds()] == deeds
+    assert [*harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().iter_app_writes()] == deeds
 
 
 @pytest.mark.parametrize(("status", "stays"), [(502, True), (404, False)])
-def test_outage_changes_nothing_and_refusal_hides(status: int, stays: bool) -> None:
+def test_other_repository_stays_shown_on_a_502_for_collaborators_but_is_hidden_on_a_404(
+    status: int, stays: bool
+) -> None:
     harness = start_app()
     harness.world.faults = fail_lists(status)
     harness.die()
     harness.say("anna", "noor/core#2", "/ecos help")
 
-    assert names_piece(harness.wait(NOTICED).flow()) is stays
-    assert harness.said("noor/core#2")
+    assert (
+        shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
+        is stays
+    )
+    assert harness.list_reply_texts("noor/core#2")
 
 
-def test_unread_list_grants_nothing_and_short_names_count_once_it_is_read() -> None:
+def test_other_private_repository_is_hidden_until_the_collaborator_lists_can_be_read() -> None:
     harness = start_app(fail_lists(404))
-    assert not names_piece(harness)
+    assert not shows_other_repository_title(harness)
     assert "has not shown ecos the collaborators" in list_warnings(harness)[0]
 
     harness.world.faults = NO_FAULTS
 
-    assert names_piece(harness.wait(NOTICED).flow())
+    assert shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
 
 
 @pytest.mark.parametrize(
@@ -131,97 +136,105 @@ def test_unread_list_grants_nothing_and_short_names_count_once_it_is_read() -> N
         acts.TransferRepository("noor", APP, "sami"),
     ],
 )
-def test_published_or_transferred_repository_ends_the_naming(act: acts.Act) -> None:
+def test_rollup_hides_the_other_repository_after_a_publication_or_transfer(act: acts.Act) -> None:
     harness = start_app()
 
     harness.act(act)
 
-    assert not names_piece(harness.wait(NOTICED).flow())
+    assert not shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
 
 
 @pytest.mark.parametrize("piece", ["app#1", "app #1", "noor/app#1"])
-def test_policy_without_the_key_asks_nothing_and_the_named_line_joins(piece: str) -> None:
+def test_collaborators_are_polled_and_trusted_only_while_trust_same_readers_is_set(
+    piece: str,
+) -> None:
     policy = build_policy(trust_same_readers=None)
-    harness = ReplicaHarness(policy=policy, store=build_store(piece=piece)).flow()
+    harness = ReplicaHarness(policy=policy, store=build_store(piece=piece)).run_until_idle()
     asked = count_lists(harness)
-    assert count_lists(harness.wait(NOTICED)) == asked
-    assert not names_piece(harness)
+    assert count_lists(harness.wait(COLLABORATOR_REFRESH_MS)) == asked
+    assert not shows_other_repository_title(harness)
     (warning,) = list_warnings(harness)
     assert "noor/app and noor/core" in warning
     assert "`trust_same_readers: true`" in warning
 
     harness.policy = build_policy()
     harness.die()
-    assert names_piece(harness.wait(NOTICED).flow())
+    assert shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
 
     harness.policy = policy
     harness.die()
-    assert not names_piece(harness.wait(NOTICED).flow())
+    assert not shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
 
 
-def test_short_name_with_a_space_stops_meaning_the_own_repository_once_it_resolves() -> None:
+def test_reference_with_a_space_is_relinked_to_the_named_repository_once_that_is_visible() -> None:
     harness = start_app(fail_lists(404))
     harness.say("anna", "noor/core#2", "Uses app #1")
     misread = ("core#2", "relates", "core#1")
-    assert misread in harness.flow().links()
+    assert misread in harness.run_until_idle().links()
 
     harness.world.faults = NO_FAULTS
 
-    links = harness.wait(NOTICED).flow().links()
+    links = harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().links()
     assert ("core#2", "uses", "app#1") in links
     assert misread not in links
 
 
-def test_organization_is_joined_by_a_pattern_and_not_by_its_collaborators() -> None:
-    harness = ReplicaHarness(policy=build_policy(), store=build_store("organization")).flow()
-    assert not names_piece(harness)
+def test_organization_repositories_are_trusted_by_pattern_and_not_by_equal_collaborators() -> None:
+    harness = ReplicaHarness(
+        policy=build_policy(), store=build_store("organization")
+    ).run_until_idle()
+    assert not shows_other_repository_title(harness)
     assert "`trust: [[noor/app, noor/core]]`" in list_warnings(harness)[0]
 
     harness.policy = build_policy(trust=[["NOOR/*"]], trust_same_readers=None)
     harness.die()
-    assert names_piece(harness.wait(NOTICED).flow())
+    assert shows_other_repository_title(harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle())
 
     harness.act(acts.ChangeVisibility("anna", CORE, Visibility.PUBLIC))
-    assert not names_piece(harness.flow())
+    assert not shows_other_repository_title(harness.run_until_idle())
 
 
-def test_trust_from_an_earlier_release_makes_no_new_links(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_upgrade_creates_no_new_links_from_trust_set_in_an_earlier_release(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     harness = ReplicaHarness(
         policy=build_policy(trust_same_readers=None), store=build_store()
-    ).flow()
+    ).run_until_idle()
     with monkeypatch.context() as earlier_release:
         earlier_release.setattr(decision_worker, "RULES_VERSION", 8)
         earlier_release.setattr("bot.features.readers.worker.find_revealed_texts", lambda *_: ())
         harness.policy = build_policy(trust=[["noor/app", "noor/core"]], trust_same_readers=None)
         harness.die()
-        links = harness.wait(NOTICED).flow().links()
+        links = harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().links()
 
     harness.die()
 
-    assert harness.wait(NOTICED).flow().links() == links
+    assert harness.wait(COLLABORATOR_REFRESH_MS).run_until_idle().links() == links
 
 
-def test_trust_between_private_and_public_gets_a_warning() -> None:
+def test_trust_between_a_private_and_a_public_repository_gets_a_warning() -> None:
     harness = ReplicaHarness(
         policy=build_policy(trust=[["noor/*", "noor/core"]]), store=build_store()
-    ).flow()
+    ).run_until_idle()
     assert not list_warnings(harness)
 
     harness.act(acts.ChangeVisibility("noor", CORE, Visibility.PUBLIC))
 
-    (warning,) = list_warnings(harness.flow())
+    (warning,) = list_warnings(harness.run_until_idle())
     assert "the private noor/app to the public noor/core" in warning
 
 
 @pytest.mark.parametrize("count", [22, pytest.param(200, marks=pytest.mark.long)])
-def test_idle_account_costs_twenty_lists_a_minute(count: int) -> None:
-    harness = ReplicaHarness(policy=build_policy(), store=build_store(more=count - 2)).flow()
-    asked = count_lists(harness.wait(NOTICED))
+def test_idle_account_makes_twenty_collaborator_list_requests_a_minute(count: int) -> None:
+    harness = ReplicaHarness(
+        policy=build_policy(), store=build_store(more=count - 2)
+    ).run_until_idle()
+    asked = count_lists(harness.wait(COLLABORATOR_REFRESH_MS))
 
     assert count_lists(harness.wait(30 * 60_000)) - asked == 30 * 20
 
 
-def test_collaborator_behind_an_unchanged_full_page_is_found() -> None:
+def test_new_collaborator_on_page_two_is_found_when_page_one_is_unchanged() -> None:
     home = start_app().state.find_repository_by_name(CORE)
     assert home is not None
     page = [{"id": home.snapshot.owner + n, "login": f"user{n}"} for n in range(101)]

@@ -1,4 +1,6 @@
-"""A person edits or deletes what ecos wrote, at any moment: the roll-up is put right, a reply is left as it is."""
+"""When a person edits or deletes comments of ecos, at any moment, the roll-up is restored and a reply is left
+as it is.
+"""
 
 from collections.abc import Callable
 
@@ -15,9 +17,9 @@ THEIRS = "Depends on #30, I say."
 def began() -> ReplicaHarness:
     """A roll-up stands, another change is on its way to it, and a reply."""
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", PLAN, "Depends on #31")
-    harness.flow()
+    harness.run_until_idle()
     harness.wait(400_000)
     harness.say("tom", PLAN, "Uses FLUENCE#20\n\n/ecos help")
     return harness
@@ -40,10 +42,10 @@ def deletes(harness: ReplicaHarness) -> None:
 
 CALM = began()
 STEPS = 0
-while not CALM.quiet():
+while not CALM.is_simulation_idle():
     CALM.step()
     STEPS += 1
-(ROLL_UP,) = CALM.shown(PLAN)
+(ROLL_UP,) = CALM.list_roll_up_texts(PLAN)
 
 
 MOMENTS = range(0, STEPS + 1, 1 if LONG else 5)
@@ -51,7 +53,7 @@ MOMENTS = range(0, STEPS + 1, 1 if LONG else 5)
 
 def replies(harness: ReplicaHarness) -> list[str]:
     """As they stand, marker and all."""
-    return [one.body for one in harness.own_comments(PLAN) if "ecos:reply" in one.body]
+    return [comment.body for comment in harness.own_comments(PLAN) if "ecos:reply" in comment.body]
 
 
 def meddled(
@@ -65,33 +67,33 @@ def meddled(
     before = len(replies(harness))
     meddles(harness)
     left = replies(harness)
-    harness.flow()
+    harness.run_until_idle()
     return harness, before, left
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("meddles", [edits, wipes], ids=lambda function: function.__name__)
-def test_whenever_it_is_edited_the_roll_up_is_put_right(
+def test_rollup_is_restored_after_a_person_edits_it_at_any_moment(
     meddles: Callable[[ReplicaHarness], None],
 ) -> None:
     for moment in MOMENTS:
         harness, _, _ = meddled(meddles, moment)
-        assert harness.shown(PLAN) == [ROLL_UP], moment
+        assert harness.list_roll_up_texts(PLAN) == [ROLL_UP], moment
         assert harness.links() == CALM.links(), "what stands in a comment of ours proves nothing"
 
 
-def test_a_reply_that_is_edited_is_left_as_it_is() -> None:
+def test_reply_edited_by_a_person_is_not_overwritten() -> None:
     for moment in MOMENTS:
         harness, before, left = meddled(edits, moment)
         assert len(replies(harness)) == 1
         assert replies(harness)[:before] == left, moment
 
 
-def test_what_is_deleted_stays_away_until_there_is_something_new_to_show() -> None:
+def test_deleted_reply_is_not_reposted_and_deleted_rollup_returns_on_the_next_change() -> None:
     for moment in MOMENTS:
         harness, before, _ = meddled(deletes, moment)
         assert len(replies(harness)) == 1 - before, moment
         harness.say("anna", PLAN, "Uses ECOYSTEM#236")
-        harness.flow()
-        (shown,) = harness.shown(PLAN)
+        harness.run_until_idle()
+        (shown,) = harness.list_roll_up_texts(PLAN)
         assert "ECOYSTEM" in shown

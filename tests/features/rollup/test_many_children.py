@@ -1,4 +1,7 @@
-"""However many children a hub has, one more costs the same: what is done for it is counted, in calls of functions."""
+"""Linking one more issue to a master issue costs the same however many are linked already.
+
+The cost is measured in function calls.
+"""
 
 import sys
 from types import FrameType
@@ -31,14 +34,16 @@ WORDS = {Relation.PART_OF: "Part of", Relation.DEPENDS_ON: "Depends on", Relatio
 
 def hub(children: int, relation: Relation) -> Decider:
     decider = Decider()
-    decider.settle_in()
+    decider.install_app_and_open_items()
     by = Provenance(ANNA.id, ANNA.login, Permission.TRIAGE)
     for number in range(100, 100 + children):
         child = IssueId(WAZAA.id, number)
         seen = ItemSnapshot(
             child, ItemKind.ISSUE, ItemState.OPEN, TextId("a"), None, ANNA, START, START
         )
-        decider.find(ItemObserved(seen), LinkDeclared(Link(child, relation, PLAN), None, by))
+        decider.record_decision(
+            ItemObserved(seen), LinkDeclared(Link(child, relation, PLAN), None, by)
+        )
     return decider
 
 
@@ -61,7 +66,7 @@ def one_more(decider: Decider, relation: Relation) -> tuple[int, tuple[Action, .
 
 
 @pytest.mark.parametrize("relation", WORDS)
-def test_one_more_costs_the_same_however_many_there_are(relation: Relation) -> None:
+def test_adding_a_child_issue_costs_the_same_with_20_or_1000_children(relation: Relation) -> None:
     few, wanted = one_more(hub(FEW, relation), relation)
     many, found = one_more(hub(MANY, relation), relation)
 

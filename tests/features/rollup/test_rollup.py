@@ -1,4 +1,4 @@
-"""The roll-up: bounded whatever hangs on an issue, true at two steps' distance, deaf to what titles try to be."""
+"""The roll-up has a bounded size, follows changes up to two links away, and shows titles only as plain text."""
 
 import re
 
@@ -48,8 +48,8 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
-from tests.replica.harness import ReplicaHarness, place, policy
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 LIMIT = 65_536
 """Characters of a comment that GitHub takes."""
@@ -59,8 +59,8 @@ REPO = RepositorySnapshot(RepoId(1), RepoName("gerivdb", "WAZAA"), UserId(7), Vi
 PLAN = IssueId(REPO.id, 1)
 
 
-class Scene:
-    """A state made of facts, and the words of its titles."""
+class RollUpScene:
+    """A state that a test builds from facts, with the texts of its titles, from which a roll-up can be rendered."""
 
     def __init__(self) -> None:
         self.state = State()
@@ -68,6 +68,7 @@ class Scene:
         self.tell(RepositoryObserved(REPO, InstallationId(1)))
 
     def tell(self, *found: Fact) -> None:
+        """Fold the facts into the state."""
         for fact in found:
             facts.apply_fact(self.state, fact, Index(1), Instant(0))
 
@@ -78,6 +79,7 @@ class Scene:
         state: ItemState = ItemState.OPEN,
         at: Instant = Instant(DAY),
     ) -> IssueId:
+        """Add or update the issue ``number``, and return its id."""
         id_, text = IssueId(REPO.id, number), TextId(f"title {number}")
         self.titles[text] = title
         author = Actor(UserId(1), "anna")
@@ -89,6 +91,7 @@ class Scene:
         self.tell(LinkDeclared(Link(source, relation, target), None, ANNA, Instant(at)))
 
     def shown(self) -> str:
+        """Render the roll-up of ``PLAN``."""
         text = render_roll_up(
             PLAN, Audience(self.state, self.titles.get, "https://github.com", REPO)
         )
@@ -96,8 +99,9 @@ class Scene:
         return text
 
 
-def scene(title: str = "The plan") -> Scene:
-    made = Scene()
+def build_scene_with_plan(title: str = "The plan") -> RollUpScene:
+    """Return a scene that contains only the master issue ``PLAN``."""
+    made = RollUpScene()
     made.item(1, title)
     return made
 
@@ -112,10 +116,10 @@ def listed(text: str) -> int:
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("state", ItemState)
 @pytest.mark.parametrize("title", ["A title", "`@" * 100 + "é" * 500])
-def test_two_thousand_children_fit_and_what_is_left_out_is_counted(
+def test_rollup_of_2000_children_fits_in_a_comment_and_counts_the_omitted_rows(
     state: ItemState, title: str
 ) -> None:
-    play = scene()
+    play = build_scene_with_plan()
     for number in range(2, 2_002):
         child = play.item(number, title, state)
         play.link(child, Relation.PART_OF, PLAN)
@@ -127,17 +131,19 @@ def test_two_thousand_children_fit_and_what_is_left_out_is_counted(
     assert listed(text) == 2_000
 
 
-def test_a_share_that_is_not_kept_would_show(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_rollup_exceeds_the_comment_limit_when_truncation_is_disabled(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(rollup, "take_rows_that_fit", lambda rows, share: [*rows])
-    play = scene()
+    play = build_scene_with_plan()
     for number in range(2, 2_002):
         play.link(play.item(number, "é" * 500), Relation.PART_OF, PLAN)
 
     assert len(play.shown()) > LIMIT
 
 
-def test_progress_counts_each_item_once_and_what_is_only_near_not_at_all() -> None:
-    play = scene()
+def test_progress_counts_each_child_once_and_ignores_merely_related_items() -> None:
+    play = build_scene_with_plan()
     done = play.item(2, state=ItemState.CLOSED)
     for relation in (Relation.PART_OF, Relation.CLOSES, Relation.USES):
         play.link(done, relation, PLAN)
@@ -153,8 +159,8 @@ def test_progress_counts_each_item_once_and_what_is_only_near_not_at_all() -> No
     assert [text.count(f"WAZAA\\#{number}]") for number in range(2, 7)] == [1] * 5
 
 
-def test_every_number_of_the_first_line_is_the_length_of_a_list() -> None:
-    play = scene()
+def test_counts_in_the_rollup_header_match_the_lengths_of_its_lists() -> None:
+    play = build_scene_with_plan()
     for number in range(2, 60):
         child = play.item(number, state=ItemState.CLOSED if number % 4 == 0 else ItemState.OPEN)
         play.link(child, Relation.PART_OF, PLAN)
@@ -174,8 +180,8 @@ def test_every_number_of_the_first_line_is_the_length_of_a_list() -> None:
     assert f"· {waiting} wait for it" in startable
 
 
-def test_it_says_where_github_allows_fewer_relations() -> None:
-    play = scene()
+def test_rollup_mentions_githubs_limit_of_100_sub_issues_when_it_is_exceeded() -> None:
+    play = build_scene_with_plan()
     for number in range(2, 102):
         play.link(play.item(number), Relation.PART_OF, PLAN)
     assert "GitHub allows" not in play.shown()
@@ -184,25 +190,27 @@ def test_it_says_where_github_allows_fewer_relations() -> None:
     assert "GitHub allows 100 sub-issues of one issue, so it does not show all 101." in play.shown()
 
 
-def test_entries_of_checklists_count_unless_they_name_a_linked_item() -> None:
+def test_checklist_entries_count_toward_progress_unless_they_name_a_linked_item() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     plan = (
         "- [x] Tell FLUENCE#20\n- [ ] Ask @rita\n- [ ] WAZAA#31\n- [ ] Docs (#32 and DevTools#162)"
     )
-    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan))
-    harness.flow()
-    (text,) = harness.shown("WAZAA#29")
+    harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan))
+    harness.run_until_idle()
+    (text,) = harness.list_roll_up_texts("WAZAA#29")
     assert "0 of 4 done · 0 waiting · 3 ready · 1 without an issue" in text
     assert "- Ask \\@<!-- -->rita *(checklist)*" in text
 
-    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]")))
-    harness.flow()
-    assert "1 of 4 done" in harness.shown("WAZAA#29")[0]
+    harness.act(
+        acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]"))
+    )
+    harness.run_until_idle()
+    assert "1 of 4 done" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
-def test_it_says_since_when_something_waits_and_for_what() -> None:
-    play = scene()
+def test_rollup_shows_the_blockers_of_a_child_and_since_when_it_is_blocked() -> None:
+    play = build_scene_with_plan()
     child, blocker = play.item(2), play.item(3, at=Instant(5 * DAY))
     play.link(child, Relation.PART_OF, PLAN, 2 * DAY)
     play.link(child, Relation.DEPENDS_ON, blocker, 3 * DAY)
@@ -218,8 +226,8 @@ def test_it_says_since_when_something_waits_and_for_what() -> None:
     assert " and 2 more | 1970-01-05 |" in play.shown()
 
 
-def test_a_blocker_that_was_reopened_blocks_since_then() -> None:
-    play = scene()
+def test_blocked_since_date_is_the_day_the_blocker_was_reopened() -> None:
+    play = build_scene_with_plan()
     child, blocker = play.item(2), play.item(3)
     play.link(child, Relation.PART_OF, PLAN)
     play.link(child, Relation.DEPENDS_ON, blocker)
@@ -230,37 +238,53 @@ def test_a_blocker_that_was_reopened_blocks_since_then() -> None:
     assert "| 1970-01-10 |" in play.shown()
 
 
-def test_it_says_when_it_changed_last_and_is_not_edited_for_the_date() -> None:
+def test_rollup_shows_its_last_change_date_and_is_not_edited_only_for_a_new_date() -> None:
     harness = ReplicaHarness()
-    harness.flow()
-    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [ ] Write it down"))
-    harness.flow()
+    harness.run_until_idle()
+    harness.act(
+        acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body="- [ ] Write it down")
+    )
+    harness.run_until_idle()
     harness.wait(2 * DAY)
     harness.say("tom", "WAZAA#29", "Nothing new")
-    harness.flow()
-    assert harness.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201102")
+    harness.run_until_idle()
+    assert (
+        harness.list_roll_up_texts("WAZAA#29")[0]
+        .splitlines()[0]
+        .endswith("changed 2026\u201103\u201102")
+    )
     assert len(writes(harness)) == 1
 
-    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body="- [x] Write it down"))
-    harness.flow()
-    assert harness.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201104")
+    harness.act(
+        acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body="- [x] Write it down")
+    )
+    harness.run_until_idle()
+    assert (
+        harness.list_roll_up_texts("WAZAA#29")[0]
+        .splitlines()[0]
+        .endswith("changed 2026\u201103\u201104")
+    )
 
 
-def test_a_write_without_an_answer_keeps_its_date_too() -> None:
+def test_rollup_change_date_is_kept_after_a_timed_out_edit() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     lost = FaultPlan((Rule(TimeoutAfter(), "PATCH", "/comments/"),))
     for body in ("- [ ] Write it down", "- [x] Write it down", "Soon.\n\n- [x] Write it down"):
         harness.world.faults = lost
-        harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, body=body))
-        harness.flow()
+        harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=body))
+        harness.run_until_idle()
         harness.wait(DAY)
 
-    assert harness.shown("WAZAA#29")[0].splitlines()[0].endswith("changed 2026\u201103\u201103")
+    assert (
+        harness.list_roll_up_texts("WAZAA#29")[0]
+        .splitlines()[0]
+        .endswith("changed 2026\u201103\u201103")
+    )
     assert len(writes(harness)) == 2
 
 
-def test_in_french_each_number_follows_its_word() -> None:
+def test_french_rollup_header_puts_each_count_after_its_label() -> None:
     counts = {"done": 1, "total": 10, "waiting": 2, "in_progress": 3, "ready": 4}
     head = TEXTS[Language("fr")].head(
         name="x",
@@ -276,8 +300,8 @@ def test_in_french_each_number_follows_its_word() -> None:
     assert "en cours : 3 · prêts : 4" in " ".join(head.split())
 
 
-def test_an_edit_that_says_the_same_makes_no_link_younger() -> None:
-    play = scene()
+def test_edit_that_restates_a_link_does_not_reset_its_blocked_since_date() -> None:
+    play = build_scene_with_plan()
     child = play.item(3)
     play.link(child, Relation.PART_OF, PLAN)
     link = Link(child, Relation.DEPENDS_ON, play.item(2, at=Instant(DAY)))
@@ -303,8 +327,10 @@ _EDGE = re.compile(r"  n\d+ --> n\d+")
 
 
 @given(st.lists(titles, min_size=1, max_size=6))
-def test_a_title_is_nothing_but_words(found: list[str]) -> None:
-    play = scene(found[0])
+def test_issue_title_cannot_inject_markers_mermaid_mentions_or_commands_into_the_rollup(
+    found: list[str],
+) -> None:
+    play = build_scene_with_plan(found[0])
     for number, title in enumerate(found, 2):
         play.link(play.item(number, title), Relation.PART_OF, PLAN)
         play.link(play.item(number, title), Relation.DEPENDS_ON, play.item(99, title))
@@ -323,17 +349,19 @@ def test_a_title_is_nothing_but_words(found: list[str]) -> None:
     assert "/ecos help" not in [line.strip() for line in plain.splitlines()]
 
 
-def test_a_title_that_is_not_escaped_would_show(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_title_injects_mermaid_code_when_escaping_is_disabled(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(mermaid, "_escape_label", lambda words: words)
-    play = scene()
+    play = build_scene_with_plan()
     play.link(play.item(2, '"]; click n0 "x"'), Relation.PART_OF, PLAN)
     play.link(play.item(2, '"]; click n0 "x"'), Relation.DEPENDS_ON, PLAN)
 
     assert 'click n0 "x"' in play.shown()
 
 
-def test_a_drawing_is_bounded_and_counts_what_it_left_out() -> None:
-    play = scene()
+def test_mermaid_graph_has_a_node_limit_and_counts_the_omitted_nodes() -> None:
+    play = build_scene_with_plan()
     for number in range(2, 102):
         play.link(play.item(number), Relation.PART_OF, PLAN if number % 2 else play.item(2))
     play.link(play.item(2), Relation.PART_OF, PLAN)
@@ -344,41 +372,41 @@ def test_a_drawing_is_bounded_and_counts_what_it_left_out() -> None:
     assert text.endswith("… and 61 more.")
 
 
-def test_a_child_that_waits_for_somebody_else_shows_as_blocked_until_that_is_done() -> None:
+def test_child_with_an_outside_blocker_shows_as_waiting_until_the_blocker_is_closed() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#31", "Part of #29")
     harness.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
-    harness.flow()
-    assert "0 of 1 done · 1 waiting · 1 ready" in harness.shown("WAZAA#29")[0]
+    harness.run_until_idle()
+    assert "0 of 1 done · 1 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
 
-    harness.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
-    harness.flow()
-    assert "0 of 1 done · 0 waiting · 1 ready" in harness.shown("WAZAA#29")[0]
+    harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#20").repo, 20))
+    harness.run_until_idle()
+    assert "0 of 1 done · 0 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
-def test_a_link_between_two_children_is_drawn_when_it_comes_and_gone_when_it_goes() -> None:
+def test_graph_edge_between_two_children_appears_and_disappears_with_their_link() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Contains #31, #30")
-    harness.flow()
+    harness.run_until_idle()
     said = harness.say("tom", "WAZAA#30", "Blocks: #31")
-    harness.flow()
-    assert " --> " in harness.shown("WAZAA#29")[0]
+    harness.run_until_idle()
+    assert " --> " in harness.list_roll_up_texts("WAZAA#29")[0]
 
     harness.act(acts.DeleteComment("tom", said))
-    harness.flow()
-    assert " --> " not in harness.shown("WAZAA#29")[0]
+    harness.run_until_idle()
+    assert " --> " not in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
-def test_mentions_by_strangers_are_named_and_count_for_nothing() -> None:
+def test_links_stated_by_strangers_are_listed_as_unconfirmed_and_not_counted() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say(
         "stranger", "WAZAA#29", "Depends on #31, FLUENCE#20\n\nbuy [cheap](https://x.example)"
     )
-    harness.flow()
-    (text,) = harness.shown("WAZAA#29")
+    harness.run_until_idle()
+    (text,) = harness.list_roll_up_texts("WAZAA#29")
 
     assert "Mentioned, unconfirmed:" in text
     assert "`/ecos confirm " in text
@@ -387,64 +415,75 @@ def test_mentions_by_strangers_are_named_and_count_for_nothing() -> None:
     assert "%" not in text
 
 
-def test_it_speaks_french_where_the_policy_says_so() -> None:
-    harness = ReplicaHarness(policy=policy(language="fr"))
-    harness.flow()
+def test_rollup_language_follows_the_policy() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(language="fr"))
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Dépend de : #31\n\nUtilise : FLUENCE#20")
-    harness.flow()
-    assert "Avancement de" in harness.shown("WAZAA#29")[0]
-    assert "utilise " in harness.shown("WAZAA#29")[0]
-    assert "Network protocols · ouvert" in harness.shown("WAZAA#29")[0]
+    harness.run_until_idle()
+    assert "Avancement de" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "utilise " in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "Network protocols · ouvert" in harness.list_roll_up_texts("WAZAA#29")[0]
 
-    harness.policy = policy()
+    harness.policy = build_test_policy()
     harness.propose(PolicyAdopted(compute_policy_hash(harness.policy), harness.policy), "policy")
-    harness.flow()
-    assert "uses " in harness.shown("WAZAA#29")[0]
-    assert "Network protocols · open" in harness.shown("WAZAA#29")[0]
+    harness.run_until_idle()
+    assert "uses " in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "Network protocols · open" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
-def test_links_point_where_they_leave_no_mark_in_other_timelines() -> None:
-    play = scene()
+def test_rollup_urls_use_the_redirect_host_to_avoid_cross_references() -> None:
+    play = build_scene_with_plan()
     play.link(play.item(2), Relation.PART_OF, PLAN)
 
     assert "https://redirect.github.com/gerivdb/WAZAA/issues/2" in play.shown()
     assert "https://github.com" not in play.shown()
 
 
-def test_a_burst_of_news_costs_a_handful_of_edits_and_the_last_word_shows() -> None:
+def test_burst_of_changes_causes_few_rollup_edits_and_the_final_state_is_shown() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     chores = [harness.open("tom", "WAZAA", f"Chore {nth}", "Part of #29") for nth in range(50)]
     for nth, chore in enumerate(chores):
         harness.wait(200)
         harness.act(
-            acts.EditIssue("tom", place(chore).repo, place(chore).number, title=f"No {nth}")
+            acts.EditIssue(
+                "tom",
+                parse_issue_name(chore).repo,
+                parse_issue_name(chore).number,
+                title=f"No {nth}",
+            )
         )
-        harness.act(acts.CloseIssue("tom", place(chore).repo, place(chore).number))
-    harness.flow()
+        harness.act(
+            acts.CloseIssue("tom", parse_issue_name(chore).repo, parse_issue_name(chore).number)
+        )
+    harness.run_until_idle()
 
-    assert "50 of 50 done" in harness.shown("WAZAA#29")[0]
+    assert "50 of 50 done" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert len(writes(harness)) <= 4
     assert harness.state.saved >= 40
 
 
-def test_without_a_rest_each_piece_of_news_would_cost_one() -> None:
-    harness = ReplicaHarness(Course(limits=Limits(roll_up_gap=Duration(0))))
-    harness.flow()
+def test_each_change_causes_a_rollup_write_when_debouncing_is_disabled() -> None:
+    harness = ReplicaHarness(SimulationSettings(limits=Limits(roll_up_gap=Duration(0))))
+    harness.run_until_idle()
     for nth in range(10):
         harness.open("tom", "WAZAA", f"Chore {nth}", "Part of #29")
         harness.wait(2_000)
-    harness.flow()
+    harness.run_until_idle()
 
     assert len(writes(harness)) == 10
 
 
 def writes(harness: ReplicaHarness) -> list[Effect]:
-    return [deed for deed in harness.deeds() if deed.kind in ("comment-created", "comment-edited")]
+    return [
+        deed
+        for deed in harness.iter_app_writes()
+        if deed.kind in ("comment-created", "comment-edited")
+    ]
 
 
-def test_long_answers_end_with_how_much_they_left_out() -> None:
-    play = scene()
+def test_long_status_reply_is_truncated_with_a_count_in_comments_but_not_in_the_terminal() -> None:
+    play = build_scene_with_plan()
     for number in range(2, 402):
         play.link(play.item(number, "é" * 200), Relation.PART_OF, PLAN)
     thread = Audience(play.state, play.titles.get, "https://github.com", REPO)
@@ -460,7 +499,7 @@ def test_long_answers_end_with_how_much_they_left_out() -> None:
 def test_answers_that_do_not_fit_into_a_comment_are_counted(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    play = scene()
+    play = build_scene_with_plan()
     play.link(play.item(2), Relation.PART_OF, PLAN)
     audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
     said = (StatusShown(PLAN), WhyShown(PLAN), GraphShown(PLAN))

@@ -1,4 +1,4 @@
-"""Documents end equal whatever happens to their updates, and nobody writes in another's name."""
+"""Session documents converge however their updates are delivered, and nobody can write under another's name."""
 
 import inspect
 import sys
@@ -17,7 +17,13 @@ from bot.features.sessions.yjs import authorship
 from bot.features.sessions.yjs.document import Document
 from bot.features.sessions.yjs.edit import Edit, Eraser, unpack_edit
 from bot.features.sessions.yjs.update import Insertion, Update, decode_update, encode_update
-from tests.features.sessions.writers import NOW, Writer, canonical, merged, whole
+from tests.features.sessions.writers import (
+    NOW,
+    Writer,
+    canonicalize_update,
+    merge_into_new_document,
+    snapshot_document,
+)
 
 
 def converges(seed: int) -> None:
@@ -35,15 +41,21 @@ def converges(seed: int) -> None:
     alone = Writer("nobody", 1)
     for writer in writers:
         alone.doc.apply_update(writer.doc.get_update())
-        updates += writer.send(merged(updates))
+        updates += writer.send(merge_into_new_document(updates))
     for replica, writer in zip(replicas, writers, strict=True):
         for update in dice.sample(updates, len(updates)):
             replica.add_update(update)
         writer.load(replica)
-        assert whole(replica) == whole(merged(updates))
-        assert whole(replica)[:2] == (canonical(alone.doc.get_update()), str(alone.pad))
-        assert whole(replica)[:2] == (canonical(writer.doc.get_update()), str(writer.pad))
-        assert len(replica.notes) == sum(one.count for one in writers)
+        assert snapshot_document(replica) == snapshot_document(merge_into_new_document(updates))
+        assert snapshot_document(replica)[:2] == (
+            canonicalize_update(alone.doc.get_update()),
+            str(alone.pad),
+        )
+        assert snapshot_document(replica)[:2] == (
+            canonicalize_update(writer.doc.get_update()),
+            str(writer.pad),
+        )
+        assert len(replica.notes) == sum(author.count for author in writers)
 
 
 def nobody_forges(seed: int) -> None:
@@ -90,11 +102,13 @@ def erasing_keeps_the_rest(seed: int) -> None:
     updates = ada.send(old)
     bob.load(old)
     bob.pad += "B"
-    erase = Eraser(old.build_erasures([one for one in old.notes if one.text == "secret"], pad=True))
+    erase = Eraser(
+        old.build_erasures([note for note in old.notes if note.text == "secret"], pad=True)
+    )
     ada.pad += "A"
     updates += ada.send(Document())  # to a replica that was cut off
-    updates = [unpack_edit(erase(Edit(NOW, "ada", one).to_bytes())).update for one in updates]
-    updates += bob.send(new := merged(dice.sample(updates, len(updates))))
+    updates = [unpack_edit(erase(Edit(NOW, "ada", update).to_bytes())).update for update in updates]
+    updates += bob.send(new := merge_into_new_document(dice.sample(updates, len(updates))))
     bob.load(new)
     assert b"secret" not in b"".join((*updates, bob.doc.get_update()))
     assert (new.pad, str(bob.pad), len(bob.notes)) == ("AB", "AB", ada.count - 1)
@@ -125,7 +139,9 @@ def damaged_updates_do_no_harm(seed: int) -> None:
 @pytest.mark.parametrize(
     "holds", [converges, nobody_forges, erasing_keeps_the_rest, damaged_updates_do_no_harm]
 )
-def test_it_holds(holds: Callable[[int], None], seeds: int) -> None:
+def test_document_merge_property_holds_for_many_random_seeds(
+    holds: Callable[[int], None], seeds: int
+) -> None:
     for seed in range(seeds):
         print("seed", seed)
         holds(seed)
@@ -163,12 +179,12 @@ def plant(monkeypatch: pytest.MonkeyPatch, function: Any, old: str, new: str) ->
         ),
     ],
 )
-def test_a_planted_bug_is_found_within_ten_seeds(
+def test_merge_properties_detect_an_injected_bug_within_ten_seeds(
     monkeypatch: pytest.MonkeyPatch, holds: Callable[[int], None], function: Any, old: str, new: str
 ) -> None:
     plant(monkeypatch, function, old, new)
     with pytest.raises(AssertionError):
-        test_it_holds(holds, 10)
+        test_document_merge_property_holds_for_many_random_seeds(holds, 10)
 
 
 @pytest.mark.parametrize(
@@ -185,7 +201,7 @@ def test_a_planted_bug_is_found_within_ten_seeds(
         (lambda ada: ada.doc.get("notes2", type=Array).append(1), "Y.Map `notes`"),
     ],
 )
-def test_what_does_not_belong_in_a_session_is_refused(write: Any, said: str) -> None:
+def test_invalid_notes_and_unsupported_yjs_content_are_refused(write: Any, said: str) -> None:
     write(ada := Writer("ada", 1))
     with pytest.raises(UserMistake, match=said):
         ada.check(Document())
@@ -198,7 +214,10 @@ def test_a_large_update_is_split_for_gossip() -> None:
         ada.note("😀" * 4_000)
     updates = ada.send(Document())
     assert max(map(len, updates)) < MAX_GOSSIP_ITEM_BYTES - 100
-    assert (merged(updates[::-1]).pad, len(merged(updates).notes)) == (str(ada.pad), 20)
+    assert (
+        merge_into_new_document(updates[::-1]).pad,
+        len(merge_into_new_document(updates).notes),
+    ) == (str(ada.pad), 20)
 
 
 @pytest.mark.parametrize(
@@ -210,6 +229,6 @@ def test_a_large_update_is_split_for_gossip() -> None:
     ],
 )
 def test_an_edit_inside_of_an_emoji_is_refused(update: Update) -> None:
-    document = merged([encode_update(Update((Insertion(1, 0, 6, "a😀😀b"),)))])
+    document = merge_into_new_document([encode_update(Update((Insertion(1, 0, 6, "a😀😀b"),)))])
     with pytest.raises(UserMistake, match="whole characters"):
         authorship.check_update(update, document, "bob", {2}, NOW)

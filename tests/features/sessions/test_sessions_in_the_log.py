@@ -1,4 +1,4 @@
-"""Sessions as the log has them: calls, limits, age, and what threads show of them."""
+"""Sessions in the event log: their calls, limits and expiry, and what replies on GitHub show of them."""
 
 from datetime import UTC, datetime
 from typing import Any
@@ -29,9 +29,9 @@ from bot.state.feature_tables.sessions import (
 )
 from bot.vocabulary import DAY, Duration, Instant, Language, TextId, Visibility
 from tests.features.claims.harness import AgentHarness
-from tests.messaging.heard import events_in, sent
-from tests.replica.harness import place
-from tests.replica.virtual import Course
+from tests.messaging.heard import parse_events, request_events
+from tests.replica.harness import parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 CHORE, ONE, TWO = "WAZAA#31", SessionId("00000001"), SessionId("00000002")
 
@@ -40,7 +40,7 @@ class Team(AgentHarness):
     """ada has opened session ``ONE``. Deliveries are not listed, so that months pass quickly."""
 
     def __init__(self, strategy: Strategy = Strategy.STRONG) -> None:
-        super().__init__(course=Course(limits=Limits(reconcile=Duration(999 * DAY))))
+        super().__init__(course=SimulationSettings(limits=Limits(reconcile=Duration(999 * DAY))))
         self.sends("ada", Verb.OPEN, strategy=strategy)
 
     def sends(self, by: str, verb: Verb, name: SessionId = ONE, **more: Any) -> None:
@@ -54,11 +54,11 @@ class Team(AgentHarness):
         return SESSIONS.of(self.state)[name]
 
     def notes(self, session: Session) -> list[str]:
-        return [one.text for one in load_logged_notes(session.logged, self.history.get_text)]
+        return [note.text for note in load_logged_notes(session.logged, self.history.get_text)]
 
     def asks(self, words: str, where: str = CHORE) -> str:
         self.says("anna", where, f"/ecos session {words}")
-        return self.said(where)[-1]
+        return self.list_reply_texts(where)[-1]
 
 
 def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
@@ -70,15 +70,19 @@ def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
     assert evaluate_session_call(again, team.state, team.now) == ()
     team.sends("bob", Verb.CLOSE)
 
-    assert [(one.name, one.editors) for one in team.session().participants] == [
+    assert [
+        (participant.name, participant.editors) for participant in team.session().participants
+    ] == [
         ("ada", ()),
         ("bob", (7, 8)),
     ]
     assert team.session().closer == Holder("bob")
     events = [
-        f"{one.type} {one.data['by']}" for one in events_in(sent(team)) if "session" in one.type
+        f"{event.type} {event.data['by']}"
+        for event in parse_events(request_events(team))
+        if "session" in event.type
     ]
-    assert [one.rpartition(".")[2] for one in events] == [
+    assert [event.rpartition(".")[2] for event in events] == [
         "opened ada",
         "joined ada",
         "joined bob",
@@ -86,7 +90,7 @@ def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
     ]
 
 
-def test_a_copy_has_the_notes_of_its_time_and_all_erasures() -> None:
+def test_session_copied_at_a_past_time_has_the_notes_up_to_then_and_all_erasures() -> None:
     team, erasure = Team(), Erasure(7, 0, 3)
     team.sends("ada", Verb.NOTE, text="early")
     then = Instant(team.now - 1)
@@ -106,7 +110,7 @@ def test_a_copy_has_the_notes_of_its_time_and_all_erasures() -> None:
     assert [word in shown for word in (ONE, "early", "`late`", "bob")] == [True, True, False, False]
 
 
-def test_each_limit_refuses() -> None:
+def test_session_call_beyond_each_limit_is_refused_with_the_matching_reason() -> None:
     team, words = Team(), Span(TextId("a"), 0, sessions.MAX_NOTE_CHARACTERS)
     note = SessionCalled(team.id(CHORE), Verb.NOTE, ONE, Holder("bob"), words=words)
     copy = replace(
@@ -143,13 +147,13 @@ def test_each_limit_refuses() -> None:
     )
     assert reason(replace(copy, session=ONE)) is SessionRefusalReason.ID_TAKEN
     assert all(
-        render_refusal(SessionRefused(note.item, one), to)
-        for one in SessionRefusalReason
+        render_refusal(SessionRefused(note.item, refusal_reason), to)
+        for refusal_reason in SessionRefusalReason
         for to in Language
     )
 
 
-def test_a_reply_shows_the_document_without_the_notes_of_deleted_comments() -> None:
+def test_session_show_reply_omits_notes_from_deleted_comments() -> None:
     team = Team(Strategy.EVENTUAL)
     assert team.call("ada", SessionNote(ONE, "by tool\n\n/ecos mute @tom"))["ok"]
     comment = team.say("tom", CHORE, "/ecos session note a password")
@@ -162,7 +166,7 @@ def test_a_reply_shows_the_document_without_the_notes_of_deleted_comments() -> N
     assert "password" not in shown
 
 
-def test_a_reply_is_bounded_and_says_what_it_lacks() -> None:
+def test_session_show_reply_is_truncated_and_reports_missing_content() -> None:
     team = Team(Strategy.EVENTUAL)
     notes = tuple(
         Note(team.now, "", "ada", kind, f"{n}" + "`" * 3_000)
@@ -183,17 +187,17 @@ def test_a_reply_is_bounded_and_says_what_it_lacks() -> None:
     assert "could not read" in team.asks("show")
 
 
-def test_replies_are_withdrawn_when_the_issue_is_hidden() -> None:
+def test_session_replies_in_other_repositories_are_deleted_when_the_issue_becomes_private() -> None:
     team = Team()
     assert ONE in team.asks(f"show {CHORE}", "FLUENCE#20")
     assert ONE in team.asks("list", "FLUENCE#20")
-    team.act(acts.ChangeVisibility("anna", place(CHORE).repo, Visibility.PRIVATE))
-    team.flow()
+    team.act(acts.ChangeVisibility("anna", parse_issue_name(CHORE).repo, Visibility.PRIVATE))
+    team.run_until_idle()
 
-    assert team.said("FLUENCE#20") == []
+    assert team.list_reply_texts("FLUENCE#20") == []
 
 
-def test_it_is_announced_closed_and_deleted() -> None:
+def test_old_session_gets_an_expiry_notice_then_closes_and_is_later_deleted() -> None:
     team = Team()
     team.sends("ada", Verb.NOTE, text="shared")
     then = Instant(team.now - 1)
@@ -201,10 +205,10 @@ def test_it_is_announced_closed_and_deleted() -> None:
     team.says("tom", CHORE, "/ecos session note commented")
     old = team.session()
     team.wait(75 * DAY)
-    assert team.said(CHORE) == []
+    assert team.list_reply_texts(CHORE) == []
     team.wait(DAY).die()
     team.wait(13 * DAY)
-    (notice,) = team.said(CHORE)
+    (notice,) = team.list_reply_texts(CHORE)
     assert "closes by itself on 2026-05-31" in notice
     assert notice in team.asks("note hurry")
     team.wait(DAY)
@@ -216,20 +220,20 @@ def test_it_is_announced_closed_and_deleted() -> None:
     assert ([*SESSIONS.of(team.state)], team.notes(old)) == ([TWO], ["shared", "commented"])
 
 
-def test_a_muted_thread_gets_no_notice() -> None:
+def test_muted_issue_gets_no_session_expiry_notice() -> None:
     team = Team()
     team.says("anna", CHORE, "/ecos mute for 99d")
-    before = team.said(CHORE)
+    before = team.list_reply_texts(CHORE)
     team.wait(77 * DAY)
 
-    assert (team.session().warned, team.said(CHORE)) == (True, before)
+    assert (team.session().warned, team.list_reply_texts(CHORE)) == (True, before)
 
 
 def test_a_transferred_issue_keeps_its_session_and_its_document() -> None:
     team = Team(Strategy.EVENTUAL)
     team.call("ada", SessionNote(ONE, "by tool"))
     team.says("tom", CHORE, "/ecos session note commented")
-    team.does(acts.TransferIssue, "anna", CHORE, place("FLUENCE#20").repo)
+    team.does(acts.TransferIssue, "anna", CHORE, parse_issue_name("FLUENCE#20").repo)
 
     shown = team.asks("show", "FLUENCE#21")
     assert "`by tool`" in shown

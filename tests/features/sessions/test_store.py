@@ -1,4 +1,4 @@
-"""The file of the documents follows the log."""
+"""The database of session documents keeps and deletes notes as the event log says."""
 
 from contextlib import closing
 from pathlib import Path
@@ -27,7 +27,9 @@ def sessions_of(store: EditStore, applied: int, *, there: bool) -> SessionServic
     return SessionService(store, lambda: state, lambda _: None, lambda: NOW, str(applied))
 
 
-async def test_notes_stay_while_the_log_is_behind_and_go_with_their_session(tmp_path: Path) -> None:
+async def test_stored_notes_survive_a_lagging_log_and_are_wiped_when_their_session_is_deleted(
+    tmp_path: Path,
+) -> None:
     with closing(EditStore(tmp_path / "db")) as store:
         note = await sessions_of(store, 5, there=True).add_note(
             NAME, "ada", NoteKind.NOTE, "secret"
@@ -36,10 +38,10 @@ async def test_notes_stay_while_the_log_is_behind_and_go_with_their_session(tmp_
         await sessions_of(store, 4, there=False).documents.sync_with_log()
         assert (await sessions_of(store, 6, there=True).read_contents(NAME)).notes == (note,)
         await sessions_of(store, 7, there=False).documents.sync_with_log()
-        assert not any(b"secret" in (tmp_path / one).read_bytes() for one in ("db", "db-wal"))
+        assert not any(b"secret" in (tmp_path / name).read_bytes() for name in ("db", "db-wal"))
 
 
-async def test_a_damaged_file_is_reported_and_kept(tmp_path: Path) -> None:
+async def test_corrupt_session_database_is_reported_and_not_overwritten(tmp_path: Path) -> None:
     (tmp_path / "db").write_text("no database" * 100)
     with pytest.raises(Outage, match="restore it from a backup"):
         await sessions_of(EditStore(tmp_path / "db"), 5, there=True).read_contents(NAME)

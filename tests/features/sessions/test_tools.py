@@ -33,10 +33,12 @@ def harness(request: pytest.FixtureRequest) -> AgentHarness:
 
 
 def texts(entries: list[Any]) -> list[str]:
-    return [one["text"] for one in entries]
+    return [entry["text"] for entry in entries]
 
 
-def test_the_next_agent_finds_what_the_last_one_left(harness: AgentHarness) -> None:
+def test_second_agent_sees_and_continues_the_first_agents_session_after_a_restart(
+    harness: AgentHarness,
+) -> None:
     harness.says("anna", "WAZAA#31", "Part of #29")
     harness.call("ada", SessionNote(PLAN, "It is the cache", "finding"))
     harness.call("ada", SessionNote(PLAN, "Fix the cache", "doing"))
@@ -50,18 +52,25 @@ def test_the_next_agent_finds_what_the_last_one_left(harness: AgentHarness) -> N
     done = harness.call("bob", SessionNote(PLAN, "fix  the cache", "done"))
     assert done["message"].endswith("The task was doing, by ada.")
     shown = harness.call("bob", SessionJoin(context["sessions"][0]["session"]))
-    assert [(one["status"], one["by"]) for one in shown["tasks"]] == [("done", "bob")]
-    assert [(*one.values(),) for one in shown["participants"]] == [("ada", False), ("bob", True)]
+    assert [(task["status"], task["by"]) for task in shown["tasks"]] == [("done", "bob")]
+    assert [(*participant.list_event_values(),) for participant in shown["participants"]] == [
+        ("ada", False),
+        ("bob", True),
+    ]
 
     harness.call("terminal", SessionErase(PLAN, done["id"]))
     assert not harness.call("ada", SessionShow(PLAN))["tasks"]
     assert "will be proposed" in harness.call("bob", SessionClose(PLAN))["message"]
-    assert [one["status"] for one in harness.call("ada", SessionList())["sessions"]] == ["closed"]
+    assert [session["status"] for session in harness.call("ada", SessionList())["sessions"]] == [
+        "closed"
+    ]
     with pytest.raises(UserMistake, match="closed"):
         harness.call("ada", SessionNote(PLAN, "late"))
 
 
-def test_the_past_is_shown_and_copied_without_what_was_erased(harness: AgentHarness) -> None:
+def test_session_is_shown_and_restored_at_a_past_time_without_erased_notes(
+    harness: AgentHarness,
+) -> None:
     harness.call("ada", SessionNote(PLAN, "first"))
     secret = harness.call("ada", SessionNote(PLAN, "secret"))
     then = format_timestamp(harness.now)
@@ -82,13 +91,13 @@ def test_the_past_is_shown_and_copied_without_what_was_erased(harness: AgentHarn
     assert texts(harness.call("bob", SessionShow(secret["session"], then))["notes"]) == ["first"]
 
 
-def test_who_joins_is_told_of_too_few_replicas() -> None:
+def test_joining_agent_is_told_when_fewer_replicas_exist_than_requested() -> None:
     (harness := AgentHarness()).call("ada", SessionCreate(PLAN))
     said = harness.call("bob", SessionCreate(PLAN, replicas=3))["message"]
     assert "you joined it. 3 replicas were asked for, and this ecos has 1" in said
 
 
-def test_wrong_input_says_what_to_do() -> None:
+def test_invalid_session_tool_input_gets_an_error_that_says_how_to_fix_it() -> None:
     (harness := AgentHarness()).call("ada", SessionCreate(PLAN))
     for asked, said in (
         (SessionCreate("WAZAA#31", replicas=3), "this ecos has 1: leave the number out"),
@@ -107,7 +116,7 @@ def test_a_warning_comes_before_the_session_is_full(monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(service, "MAX_SESSION_BYTES", 12_500)
     (harness := AgentHarness()).call("ada", SessionCreate(PLAN))
     warned = [harness.call("ada", SessionNote(PLAN, "x" * 1_000))["warnings"] for _ in range(10)]
-    assert [len(one) for one in warned] == [0] * 8 + [1] * 2
+    assert [len(warnings) for warnings in warned] == [0] * 8 + [1] * 2
     with pytest.raises(UserMistake, match="nothing was stored"):
         harness.call("ada", SessionNote(PLAN, "x" * 1_000))
     shown = harness.call("ada", SessionShow(PLAN, size=4_000))
@@ -115,25 +124,29 @@ def test_a_warning_comes_before_the_session_is_full(monkeypatch: pytest.MonkeyPa
     assert len(shown["notes"]) + shown["left_out"]["notes"] == shown["counts"]["notes"] == 10
 
 
-def test_erasing_all_of_a_copy_leaves_the_original(harness: AgentHarness) -> None:
+def test_erasing_a_session_copy_keeps_the_original_but_erasing_the_original_clears_copies(
+    harness: AgentHarness,
+) -> None:
     original = harness.call("ada", SessionNote(PLAN, "first"))["session"]
-    one, two = (
+    first_copy, second_copy = (
         harness.call("ada", SessionRestore(original, "2100-01-01"))["session"] for _ in "12"
     )
-    harness.call("terminal", SessionErase(one, "all"))
+    harness.call("terminal", SessionErase(first_copy, "all"))
     assert texts(harness.call("ada", SessionShow(original))["notes"]) == ["first"]
-    assert two in harness.call("terminal", SessionErase(original, "all"))["message"]
-    assert not harness.call("ada", SessionShow(two))["notes"]
+    assert second_copy in harness.call("terminal", SessionErase(original, "all"))["message"]
+    assert not harness.call("ada", SessionShow(second_copy))["notes"]
 
 
-def test_a_note_of_a_comment_is_not_erased_alone(harness: AgentHarness) -> None:
+def test_erasing_a_note_from_a_comment_is_refused_with_advice_to_delete_the_comment(
+    harness: AgentHarness,
+) -> None:
     harness.says("anna", PLAN, "/ecos session --note secret\n/ecos session --finding keep")
     (note,) = harness.call("ada", SessionShow(PLAN))["notes"]
     with pytest.raises(UserMistake, match="delete its comment"):
         harness.call("terminal", SessionErase(PLAN, note["id"]))
 
 
-def test_a_restore_ends_without_its_caller(harness: AgentHarness) -> None:
+def test_session_restore_completes_after_its_caller_cancels(harness: AgentHarness) -> None:
     original, logged = (
         harness.call("ada", SessionNote(PLAN, "first"))["session"],
         len(harness.payloads()),
@@ -147,7 +160,7 @@ def test_a_restore_ends_without_its_caller(harness: AgentHarness) -> None:
     assert (shown["session"] != original, texts(shown["notes"])) == (True, ["first"])
 
 
-def test_a_ledger_without_its_documents_is_noticed() -> None:
+def test_session_show_warns_when_the_document_database_is_lost() -> None:
     harness = AgentHarness()
     assert not harness.call("ada", SessionCreate(PLAN))["warnings"]
     harness._edits = EditStore(None)
@@ -155,7 +168,9 @@ def test_a_ledger_without_its_documents_is_noticed() -> None:
     assert "FILE.sessions" in harness.call("ada", SessionShow(PLAN))["warnings"][0]
 
 
-def test_a_finding_of_a_session_and_its_copy_is_approved_once(harness: AgentHarness) -> None:
+def test_finding_shared_by_a_session_and_its_copy_is_added_to_the_plan_once(
+    harness: AgentHarness,
+) -> None:
     harness.call("ada", SessionNote(PLAN, "It is the cache", "finding"))
     harness.call("ada", SessionRestore(PLAN, "2100-01-01"))
     for words in ("In the copy", "In the original"):
@@ -163,4 +178,7 @@ def test_a_finding_of_a_session_and_its_copy_is_approved_once(harness: AgentHarn
         harness.call("ada", SessionClose(PLAN))
         harness.settle()
         harness.says("anna", PLAN, "/ecos approve")
-    assert [harness.text(PLAN).count(one) for one in ("It is the cache", "In the ")] == [1, 2]
+    assert [harness.text(PLAN).count(finding) for finding in ("It is the cache", "In the ")] == [
+        1,
+        2,
+    ]

@@ -1,4 +1,4 @@
-"""Of two installations with one account, exactly one goes on."""
+"""Of two installations that use the same GitHub account, exactly one keeps writing. The other stands back."""
 
 import pytest
 
@@ -23,15 +23,15 @@ from bot.vocabulary import DAY, HOUR, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.runs.crew import RunHarness
-from tests.features.polling.harness import ROUND, PollingHarness
+from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.features.standing_back.harness import (
     Installation,
     list_writers,
     run_together,
     take_over,
 )
-from tests.replica.harness import ECOSYSTEM, policy, seeded_store
-from tests.replica.virtual import Course
+from tests.replica.harness import ECOSYSTEM, build_seeded_store, build_test_policy
+from tests.replica.virtual import SimulationSettings
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
@@ -68,7 +68,7 @@ def forge(harness, text="Hello"):
 
 
 @pytest.mark.parametrize(("user", "copied"), KINDS)
-def test_one_goes_on_until_the_other_takes_over(user, copied):
+def test_only_one_of_two_installations_writes_until_the_other_takes_over(user, copied):
     first, second = start_two(user, copied)
     assert list_writers(first, second) == [second]
     assert STANDING_BACK_MESSAGE in first.warnings
@@ -81,11 +81,13 @@ def test_one_goes_on_until_the_other_takes_over(user, copied):
     assert not [call for call in first.effects[written:] if getattr(call, "writes", False)]
     assert not [warning for warning in first.warnings if warning.startswith("action ")]
 
-    answers = first.said(CHORE)
+    answers = first.list_reply_texts(CHORE)
     take_over(first)
     run_together(first, second)
     assert list_writers(first, second) == [first]
-    assert [text for text in first.said(CHORE) if "has taken over" not in text] == answers
+    assert [
+        text for text in first.list_reply_texts(CHORE) if "has taken over" not in text
+    ] == answers
     assert any("#31" in text for text in first.shown(PLAN))
     assert (CHORE, "part-of", PLAN) in first.links()
     assert count_answers(first, second) == 1
@@ -93,7 +95,7 @@ def test_one_goes_on_until_the_other_takes_over(user, copied):
 
 @long
 @pytest.mark.parametrize(("user", "copied"), KINDS)
-def test_a_sleeper_answers_nothing_that_the_other_has_answered(user, copied):
+def test_waking_installation_does_not_repeat_replies_of_the_other_installation(user, copied):
     first = PollingHarness(user)
     second = Installation(first, copied=copied).catch_up()
     assert count_answers(second) == 1
@@ -101,14 +103,16 @@ def test_a_sleeper_answers_nothing_that_the_other_has_answered(user, copied):
     run_together(first, second)
 
     assert list_writers(first, second) == [second]
-    assert len(first.said(CHORE)) == 1
+    assert len(first.list_reply_texts(CHORE)) == 1
 
 
 @long
 @pytest.mark.parametrize(("user", "copied"), KINDS)
 @pytest.mark.parametrize("seconds", [2, 12, 60])
 @pytest.mark.parametrize("restarted", [0, 1])
-def test_a_restart_while_both_write_leaves_one(user, copied, seconds, restarted):
+def test_restart_while_two_installations_write_leaves_exactly_one_writer(
+    user, copied, seconds, restarted
+):
     first = PollingHarness(user)
     both = first, Installation(first, copied=copied)
     first.say("anna", CHORE, "/ecos status")
@@ -124,36 +128,38 @@ def test_a_restart_while_both_write_leaves_one(user, copied, seconds, restarted)
 
 @long
 @pytest.mark.parametrize(("user", "copied"), KINDS)
-def test_one_that_was_off_at_a_take_over_stands_back_at_its_start(user, copied):
+def test_installation_offline_during_a_takeover_stops_writing_when_it_starts(user, copied):
     first, second = start_two(user, copied)
     take_over(first)
     run_together(first)
     assert count_answers(first) == 1
-    answers = first.said(CHORE)
+    answers = first.list_reply_texts(CHORE)
 
     second.now = first.now
     second.die()
     run_together(first, second)
 
     assert list_writers(first, second) == [first]
-    assert first.said(CHORE) == answers
+    assert first.list_reply_texts(CHORE) == answers
 
 
 @long
-def test_commands_from_before_a_take_over_stay_silent_if_they_are_read_after_it():
+def test_already_answered_command_read_after_a_takeover_gets_no_second_reply():
     first, second = start_two("anna", copied=True)
     assert count_answers(second) == 1
-    answers = first.said(CHORE)
+    answers = first.list_reply_texts(CHORE)
 
     first.now = second.now
     take_over(first)
     run_together(first, second)
 
-    assert [text for text in first.said(CHORE) if "has taken over" not in text] == answers
+    assert [
+        text for text in first.list_reply_texts(CHORE) if "has taken over" not in text
+    ] == answers
 
 
 @long
-def test_a_command_that_the_other_never_answered_is_answered_if_it_is_read_after_a_take_over():
+def test_unanswered_command_read_after_a_takeover_gets_one_reply():
     first, second = start_two("anna", copied=True)
     second.say("anna", CHORE, "/ecos link #29 as part-of")
 
@@ -161,11 +167,11 @@ def test_a_command_that_the_other_never_answered_is_answered_if_it_is_read_after
     take_over(first)
     first.catch_up().catch_up()
 
-    assert sum(text.startswith("Linked") for text in first.said(CHORE)) == 1
+    assert sum(text.startswith("Linked") for text in first.list_reply_texts(CHORE)) == 1
 
 
 @long
-def test_a_restore_from_before_its_own_take_over_is_no_conflict():
+def test_installation_restored_from_before_its_own_takeover_remains_the_writer():
     first = PollingHarness("anna")
     backup = first.history.get_head().index
     second = Installation(first)
@@ -181,7 +187,7 @@ def test_a_restore_from_before_its_own_take_over_is_no_conflict():
 
 @long
 @pytest.mark.parametrize("copied", [False, True], ids=["new folder", "copy"])
-def test_a_restore_from_before_several_take_overs_goes_on_as_the_last_one_says(copied):
+def test_last_of_several_takeovers_decides_the_writer_after_a_restore(copied):
     first, second = start_two("anna", copied)
     backup = first.history.get_head().index
     for installation in (first, second, first):
@@ -196,19 +202,19 @@ def test_a_restore_from_before_several_take_overs_goes_on_as_the_last_one_says(c
 
 
 @long
-def test_a_change_of_leader_is_no_conflict():
-    group = GroupHarness(course=Course(limits=Limits(polling=PollingSettings())))
+def test_leader_change_is_not_mistaken_for_a_second_installation():
+    group = GroupHarness(course=SimulationSettings(limits=Limits(polling=PollingSettings())))
     for answers in (1, 2, 3):
         group.say("anna", CHORE, "/ecos status")
-        group.wait(ROUND).flow()
-        assert len(group.said(CHORE)) == answers
+        group.wait(POLL_ROUND_MS).run_until_idle()
+        assert len(group.list_reply_texts(CHORE)) == answers
         group.die()
 
-    assert not is_standing_back(group.wait(ROUND).flow().state)
+    assert not is_standing_back(group.wait(POLL_ROUND_MS).run_until_idle().state)
 
 
 @long
-def test_a_webhook_shows_the_other_installation():
+def test_second_installation_is_detected_through_a_webhook():
     """Both poll only once an hour."""
     harness = PollingHarness().restart(None, SLOW_POLLING)
     other = Installation(harness)
@@ -223,7 +229,7 @@ def test_a_webhook_shows_the_other_installation():
 
 
 @long
-def test_restarts_and_the_move_to_an_app_are_no_conflict():
+def test_restart_or_switch_to_an_app_is_not_mistaken_for_a_second_installation():
     harness = PollingHarness("anna")
     for user in ("anna", None, None):
         assert count_answers(harness) == 1
@@ -232,9 +238,13 @@ def test_restarts_and_the_move_to_an_app_are_no_conflict():
 
 
 @long
-def test_other_accounts_and_other_repositories_are_no_conflict():
-    first = PollingHarness("anna", policy=policy(owners=["gerivdb"], adopted=["gerivdb"]))
-    partner = policy(owners=["partner"], adopted=["partner"], repositories={}, master_issues=[])
+def test_installations_with_different_accounts_or_repositories_all_keep_writing():
+    first = PollingHarness(
+        "anna", policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"])
+    )
+    partner = build_test_policy(
+        owners=["partner"], adopted=["partner"], repositories={}, master_issues=[]
+    )
     elsewhere = Installation(first, policy=partner)
     app = Installation(first, as_app=True, policy=first.policy)
     run_together(first, elsewhere, app)
@@ -244,14 +254,14 @@ def test_other_accounts_and_other_repositories_are_no_conflict():
     assert count_answers(first, elsewhere, app) == 2
     run_together(first, elsewhere, app)
 
-    assert len(first.said("partner/Shop#5")) == 1
+    assert len(first.list_reply_texts("partner/Shop#5")) == 1
     assert len(list_writers(first, elsewhere, app)) == 3
 
 
 @pytest.mark.parametrize("user", ["anna", None])
-def test_nobody_else_makes_it_stand_back(user):
+def test_forged_or_copied_writer_marker_does_not_stop_an_installation_from_writing(user):
     story = ECOSYSTEM.replace("tom: triage, rita", "tom: write, rita")
-    harness = PollingHarness(user, store=seeded_store(story))
+    harness = PollingHarness(user, store=build_seeded_store(story))
     count_answers(harness)
     reply = harness.own_comments(CHORE)[-1]
     forged = forge(harness)
@@ -269,7 +279,7 @@ def test_nobody_else_makes_it_stand_back(user):
     assert count_answers(harness) == 1
 
 
-def test_agents_stop_and_get_no_work_and_the_dashboard_says_why():
+def test_standby_installation_stops_agents_refuses_work_and_says_why_on_the_dashboard():
     harness = RunHarness(2)
     job = harness.job()
     harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
@@ -283,7 +293,7 @@ def test_agents_stop_and_get_no_work_and_the_dashboard_says_why():
     assert "<code>ecos takeover</code>" in Visitor(harness).html("/")
 
 
-def test_an_agent_is_promised_no_write_that_will_not_happen():
+def test_standby_installation_refuses_agent_calls_that_would_write_to_github():
     harness = RunHarness()
     token = harness.call("ada", Claim(harness.issue))["token"]
     harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
@@ -294,33 +304,35 @@ def test_an_agent_is_promised_no_write_that_will_not_happen():
             harness.call("ada", call)
 
 
-def test_a_take_over_answers_what_the_other_left_unanswered_and_nothing_else():
+def test_takeover_answers_only_commands_that_the_other_installation_left_unanswered():
     first, second = start_two("anna", copied=True)
     assert count_answers(first, second) == 1
-    before = len(first.said(CHORE))
+    before = len(first.list_reply_texts(CHORE))
     assert count_answers(first, command="/ecos link #29 as part-of") == 0
     first.say("anna", PLAN, "/ecos split")
     run_together(first)
 
     take_over(first)
     first.die()
-    run_together(first, duration=LATE_COMMAND_AGE + ROUND)
+    run_together(first, duration=LATE_COMMAND_AGE + POLL_ROUND_MS)
 
-    (answer,) = [text for text in first.said(CHORE)[before:] if "has taken over" not in text]
+    (answer,) = [
+        text for text in first.list_reply_texts(CHORE)[before:] if "has taken over" not in text
+    ]
     assert answer.startswith("Linked")
-    assert "`/ecos split` did not run" in first.said(PLAN)[-1]
+    assert "`/ecos split` did not run" in first.list_reply_texts(PLAN)[-1]
     assert not KEPT_ANSWERS.of(first.state)
 
 
 def take_over_and_list_answers(installation, where=CHORE):
     before = len(installation.said(where))
     take_over(installation)
-    run_together(installation, duration=LATE_COMMAND_AGE + ROUND)
+    run_together(installation, duration=LATE_COMMAND_AGE + POLL_ROUND_MS)
     return [text for text in installation.said(where)[before:] if "has taken over" not in text]
 
 
 @long
-def test_a_take_over_answers_a_command_that_was_decided_before_the_other_was_noticed():
+def test_takeover_answers_a_command_processed_before_the_other_installation_was_detected():
     first = PollingHarness("anna")
     second = Installation(first, copied=True)
     run_together(second)
@@ -334,7 +346,7 @@ def test_a_take_over_answers_a_command_that_was_decided_before_the_other_was_not
 
 
 @long
-def test_a_take_over_also_does_what_a_kept_answer_announces():
+def test_takeover_closes_the_issue_for_a_done_command_received_on_standby():
     first, _ = start_two("anna", copied=True)
     count_answers(first, command="/ecos claim")
     count_answers(first, command="/ecos done")
@@ -357,9 +369,9 @@ def test_a_take_over_does_not_answer_a_deleted_command_again():
 @long
 def test_a_take_over_does_not_repeat_a_reply_whose_reaction_never_came():
     first, second = start_two("anna", copied=True)
-    before = len(first.said(CHORE))
+    before = len(first.list_reply_texts(CHORE))
     first.say("anna", CHORE, "/ecos link #29 as part-of")
-    while len(second.said(CHORE)) == before:
+    while len(second.wait_for_word_after(CHORE)) == before:
         second.step()
     first.now = second.now
     run_together(first)

@@ -1,4 +1,7 @@
-"""``make related``: how often ``/ecos related`` finds an item's known partner in recorded repositories."""
+"""Measures how often ``/ecos related`` finds an item's known duplicate or fixed issue in recorded repositories.
+
+``make related`` runs this module.
+"""
 
 import gzip
 import json
@@ -11,48 +14,58 @@ from typing import Any
 from bot.features.suggestions.search import MAX_SIMILAR_ITEMS
 from bot.orchestrator.say.item_terms import extract_text_terms
 from bot.text.tfidf import TfidfIndex
-from tests.text.recorded import ABSENT, recording
+from tests.text.recorded import NO_RECORDING_MESSAGE, find_recording
 
 Item = tuple[str, int]
+"""An issue or pull request, as the name of its repository and its number."""
 _TARGET = r":? +(?:#|https://github\.com/{}/(?:issues|pull)/)([0-9]+)"
 _DUPLICATE = r"\bdup(?:licate|e)? of"
 _FIXES = r"\b(?:fix(?:e[sd])?|close[sd]?|resolve[sd]?)"
 _REFERENCE = re.compile(r"^.*(?:#[0-9]|/(?:issues|pull)/[0-9]).*$", re.MULTILINE)
 
 
-def pairs(name: str, recorded: Any) -> Iterator[tuple[str, Item, Item]]:
-    """The kind of each pair, the item that searches, and its partner."""
-    texts = [(one["number"], one.get("body")) for one in recorded["issues"]]
+def find_known_pairs(name: str, recorded: Any) -> Iterator[tuple[str, Item, Item]]:
+    """Yield the pairs of items that "duplicate of" and "fixes" references in a recorded repository connect.
+
+    Each tuple has the kind of the pair, the item to search from, and the partner that the search should find.
+    """
+    texts = [(issue["number"], issue.get("body")) for issue in recorded["issues"]]
     texts += (
-        (int(one["issue_url"].split("/")[-1]), one.get("body")) for one in recorded["comments"]
+        (int(comment["issue_url"].split("/")[-1]), comment.get("body"))
+        for comment in recorded["comments"]
     )
-    pulls = [(one["number"], one.get("body")) for one in recorded["pulls"]]
-    for kind, words, found in (("duplicate", _DUPLICATE, texts), ("fixes", _FIXES, pulls)):
-        for number, text in found:
+    pulls = [(pull["number"], pull.get("body")) for pull in recorded["pulls"]]
+    for kind, words, sources in (("duplicate", _DUPLICATE, texts), ("fixes", _FIXES, pulls)):
+        for number, text in sources:
             for other in re.findall(words + _TARGET.format(name), text or "", re.IGNORECASE):
                 yield kind, (name, number), (name, int(other))
 
 
 def main(path: Path) -> None:
+    """Print for each kind of pair how often the partner ranks first, and how often it is among the shown results."""
     recorded = json.loads(gzip.decompress(path.read_bytes()))
     terms = {
-        (name, one["number"]): extract_text_terms(
-            one["title"], _REFERENCE.sub("", one.get("body") or "")
+        (name, issue["number"]): extract_text_terms(
+            issue["title"], _REFERENCE.sub("", issue.get("body") or "")
         )
         for name, repository in recorded.items()
-        for one in repository["issues"]
+        for issue in repository["issues"]
     }
     index, ranks = TfidfIndex(terms.items()), dict[str, list[int]]()
-    for kind, item, partner in sorted({one for it in recorded.items() for one in pairs(*it)}):
+    for kind, item, partner in sorted(
+        {pair for entry in recorded.items() for pair in find_known_pairs(*entry)}
+    ):
         if partner in terms and partner != item and item in terms:
-            found = [one for one, _ in index.search(terms[item]) if one != item]
+            candidates = [
+                candidate for candidate, _ in index.search(terms[item]) if candidate != item
+            ]
             ranks.setdefault(kind, []).append(
-                found.index(partner) if partner in found else MAX_SIMILAR_ITEMS
+                candidates.index(partner) if partner in candidates else MAX_SIMILAR_ITEMS
             )
     print(len(terms), "items")
     for kind, places in ranks.items():
         first, shown = (
-            sum(one < most for one in places) / len(places) for most in (1, MAX_SIMILAR_ITEMS)
+            sum(rank < most for rank in places) / len(places) for most in (1, MAX_SIMILAR_ITEMS)
         )
         print(
             f"{kind}: {len(places)} pairs, first {first:.2f}, among {MAX_SIMILAR_ITEMS} {shown:.2f}"
@@ -60,4 +73,4 @@ def main(path: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(recording() or sys.exit(ABSENT))
+    main(find_recording() or sys.exit(NO_RECORDING_MESSAGE))

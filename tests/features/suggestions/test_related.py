@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from tests.features.claims.harness import AgentHarness
-from tests.replica.harness import Place, place
+from tests.replica.harness import IssueName, parse_issue_name
 
 
 @pytest.fixture
@@ -12,14 +12,16 @@ def harness() -> AgentHarness:
     return AgentHarness()
 
 
-def related(harness: AgentHarness, where: Place) -> str:
+def related(harness: AgentHarness, where: IssueName) -> str:
     harness.settle()
     harness.say("rita", where, "/ecos related")
     harness.settle()
-    return harness.said(where)[-1]
+    return harness.list_reply_texts(where)[-1]
 
 
-def test_it_lists_five_visible_items_of_all_repositories_best_first(harness: AgentHarness) -> None:
+def test_related_command_lists_five_visible_items_across_repositories_best_first(
+    harness: AgentHarness,
+) -> None:
     harness.open("anna", "Vault", "Login forgets passwords")
     harness.open("anna", "ECOYSTEM", "Login forgets old passwords")
     for word in ("colour", "font", "icon", "sound", "border"):
@@ -36,9 +38,11 @@ def test_it_lists_five_visible_items_of_all_repositories_best_first(harness: Age
     assert harness.links() == links
 
 
-def test_it_names_the_master_issue_and_why(harness: AgentHarness) -> None:
+def test_related_command_suggests_a_master_issue_and_gives_the_reason(
+    harness: AgentHarness,
+) -> None:
     plan = "Some words.\n" * 40 + "- [ ] Rotate signing keys"
-    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, "Roadmap", plan))
+    harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, "Roadmap", plan))
     by_line = harness.open("tom", "FLUENCE", "Signing keys never rotate")
 
     reply = related(harness, by_line)
@@ -54,13 +58,15 @@ def test_it_names_the_master_issue_and_why(harness: AgentHarness) -> None:
 
 
 @pytest.mark.parametrize("words", ["related", "related to"])
-def test_with_an_item_it_still_makes_a_link(harness: AgentHarness, words: str) -> None:
+def test_related_command_with_an_issue_argument_creates_a_link(
+    harness: AgentHarness, words: str
+) -> None:
     harness.says("anna", "WAZAA#31", f"/ecos {words} FLUENCE#20")
 
     assert any({*link} == {"WAZAA#31", "relates", "FLUENCE#20"} for link in harness.links())
 
 
-def test_the_fixed_words_of_an_issue_form_make_nothing_similar(harness: AgentHarness) -> None:
+def test_issue_form_boilerplate_does_not_make_issues_similar(harness: AgentHarness) -> None:
     form = (
         "### Is there an existing issue?\r\n\r\n- [X] I have searched the tracker\r\n\r\n"
         "### Logs\n\n_No response_\n\n**Current behaviour**\n\n"
@@ -74,7 +80,7 @@ def test_the_fixed_words_of_an_issue_form_make_nothing_similar(harness: AgentHar
     assert "Zebra" not in reply
 
 
-def test_it_says_when_nothing_is_similar(harness: AgentHarness) -> None:
+def test_related_command_says_when_no_item_is_similar(harness: AgentHarness) -> None:
     reply = related(harness, harness.open("tom", "FLUENCE", "Giraffe"))
 
     assert reply == "No item that can be shown here has similar words."

@@ -6,20 +6,22 @@ from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR
 from tests.conftest import LONG
-from tests.features.drafts.sectioned import PLAN, WORDS, Sectioned
-from tests.features.native.test_native import native, relate
+from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
+from tests.features.native.test_native import add_native_relation, list_native_relations
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 CHORE = "WAZAA#31"
 WAITS = (CHORE, "depends-on", "FLUENCE#20")
 
 
-def stated(course: Course | None = None, words: str = "Depends on FLUENCE#20") -> ReplicaHarness:
+def stated(
+    course: SimulationSettings | None = None, words: str = "Depends on FLUENCE#20"
+) -> ReplicaHarness:
     harness = ReplicaHarness(course)
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", CHORE, words)
-    harness.flow()
+    harness.run_until_idle()
     harness.wait(2_000)
     return harness
 
@@ -27,11 +29,11 @@ def stated(course: Course | None = None, words: str = "Depends on FLUENCE#20") -
 def undo(harness: ReplicaHarness, what: str = "", by: str = "tom", where: str = CHORE) -> str:
     """The newest reply after ``/ecos undo``."""
     harness.say(by, where, f"/ecos undo {what}")
-    harness.flow()
-    return harness.said(where)[-1]
+    harness.run_until_idle()
+    return harness.list_reply_texts(where)[-1]
 
 
-def test_after_a_day_the_reply_has_the_command_that_removes_it() -> None:
+def test_undo_after_a_day_keeps_the_link_and_suggests_the_unlink_command() -> None:
     harness = stated()
     harness.wait(DAY)
 
@@ -40,21 +42,30 @@ def test_after_a_day_the_reply_has_the_command_that_removes_it() -> None:
     assert harness.labels(CHORE) == ["blocked"]
 
 
-def test_just_before_that_it_is_taken_back() -> None:
+def test_undo_within_a_day_removes_the_link_label_and_github_dependency() -> None:
     harness = stated()
     harness.wait(DAY - HOUR)
     undo(harness)
 
-    assert (harness.links(), harness.labels(CHORE), native(harness)) == (set(), [], set())
+    assert (harness.links(), harness.labels(CHORE), list_native_relations(harness)) == (
+        set(),
+        [],
+        set(),
+    )
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("what", ["", "label", "dependency"])
-def test_a_crash_at_any_moment_takes_back_the_same_once(what: str) -> None:
+def test_undo_has_the_same_result_after_a_crash_at_any_step(what: str) -> None:
     def end(crashes: frozenset[int] = frozenset()) -> tuple[object, int]:
-        harness = stated(Course(crashes=crashes))
+        harness = stated(SimulationSettings(crashes=crashes))
         undo(harness, what)
-        shown = harness.links(), harness.labels(CHORE), native(harness), harness.said(CHORE)
+        shown = (
+            harness.links(),
+            harness.labels(CHORE),
+            list_native_relations(harness),
+            harness.list_reply_texts(CHORE),
+        )
         return shown, len(harness.effects)
 
     begun, (calm, effects) = len(stated().effects), end()
@@ -62,44 +73,44 @@ def test_a_crash_at_any_moment_takes_back_the_same_once(what: str) -> None:
         assert end(frozenset({nth}))[0] == calm, f"after a crash before effect {nth}"
 
 
-def test_what_people_made_on_github_stays() -> None:
+def test_undo_keeps_a_sub_issue_relation_that_a_person_created() -> None:
     harness = stated(words="Uses FLUENCE#20")
-    relate(harness, "part-of", CHORE, PLAN)
+    add_native_relation(harness, "part-of", CHORE, PLAN)
 
     assert "Link removed" in undo(harness)
     assert "Nothing to undo" in undo(harness)
-    assert native(harness) == {(CHORE, "part-of", PLAN)}
+    assert list_native_relations(harness) == {(CHORE, "part-of", PLAN)}
 
 
-def test_a_section_that_somebody_edited_stays() -> None:
-    made = Sectioned()
-    made.flow()
+def test_undo_keeps_an_issue_section_that_a_person_edited() -> None:
+    made = SectionHarness()
+    made.run_until_idle()
     made.approve("one")
-    made.flow()
+    made.run_until_idle()
     made.write(made.body.replace("one", "one, and mine"))
-    made.flow()
+    made.run_until_idle()
     undo(made, by="anna", where=PLAN)
 
     assert "one, and mine" in made.body
     assert made.people == WORDS
 
 
-def test_what_readers_may_not_see_is_neither_taken_back_nor_named() -> None:
+def test_undo_neither_removes_nor_reveals_a_link_from_a_private_repository() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "Vault#7", "Depends on WAZAA#31")
-    harness.flow()
+    harness.run_until_idle()
 
     assert "Vault" not in undo(harness, "section")
     assert "Nothing to undo" in undo(harness)
     assert harness.links() == {("Vault#7", "depends-on", CHORE)}
 
 
-def test_the_terminal_names_the_item() -> None:
+def test_undo_from_the_terminal_works_on_the_named_issue_and_fails_when_repeated() -> None:
     harness = stated()
     for cause in ("terminal:1", "terminal:2"):
         harness.propose(Received(OperatorSpoke("root", ("undo", "from", CHORE))), cause)
-        harness.flow()
+        harness.run_until_idle()
 
     assert harness.links() == set()
     assert [said.failed for told in harness.told.values() for said in told] == [False, True]

@@ -1,4 +1,4 @@
-"""Nora's account, and an installation of ecos that serves it with her token, in virtual time."""
+"""Nora's GitHub account, and an installation of ecos that serves it with her token, in virtual time."""
 
 from dataclasses import replace
 from itertools import count
@@ -24,19 +24,19 @@ from bot.replica import DEDUPLICATED_KINDS
 from bot.system.checked_clock import TOLERANCE_MS
 from bot.vocabulary import Index, RepoName
 from tests.features.claims.harness import AgentHarness
-from tests.replica.harness import policy, seeded_store
-from tests.replica.virtual import Course, VirtualReplica
+from tests.replica.harness import build_seeded_store, build_test_policy
+from tests.replica.virtual import SimulationSettings, VirtualReplica
 
 TOKEN, READY = "ghp_nora", "agent-ready"
 REPOSITORIES = ("app", "lib", "vault")
-HIDDEN = "vault"
-"""The repository that the narrow token lacks."""
+HIDDEN_REPOSITORY = "vault"
+"""The repository that Nora's token cannot access while it is narrowed."""
 PLANS = ("app plan", "lib plan")
 TASKS = tuple(f"{repo} task {n}" for repo in REPOSITORIES for n in range(2, 10))
 CHORES = ("app chore 1", "app chore 2")
-"""People claim these. They are in no plan."""
+"""The titles of the issues that people claim. These issues are in no plan."""
 POLICY = replace(
-    policy(
+    build_test_policy(
         owners=["nora"],
         adopted=["nora"],
         repositories={},
@@ -49,13 +49,16 @@ POLICY = replace(
 
 
 def make_world():
-    """Make GitHub: three private repositories, in which Tom may write too. An issue is known by its title."""
+    """Build the simulated GitHub: three private repositories of Nora, in which Tom may write too.
+
+    The tests identify an issue by its title.
+    """
     repositories = {}
     for repo in REPOSITORIES:
         issues = [{"title": f"{repo} plan", "body": "- [ ] #2\n- [ ] #3\n- [ ] nora/vault#4\n"}]
         issues += [{"title": title, "labels": [READY]} for title in TASKS if title.startswith(repo)]
         issues += [{"title": title} for title in CHORES if title.startswith(repo)]
-        if repo == HIDDEN:
+        if repo == HIDDEN_REPOSITORY:
             issues[0]["body"] = "No plan yet."
         numbered = [{"number": n, "by": "nora", **issue} for n, issue in enumerate(issues, 1)]
         settings = {"visibility": "private", "roles": {"tom": "write"}, "issues": numbered}
@@ -68,19 +71,24 @@ def make_world():
     }
     act = {"at": "2026-03-02T09:00:00Z", "by": "nora", "comment": "app#1", "body": "not played"}
     story = {"name": "weeks", "ecosystem": ecosystem, "acts": [act], "expect": []}
-    store = seeded_store(yaml.safe_dump(story, sort_keys=False))
+    store = build_seeded_store(yaml.safe_dump(story, sort_keys=False))
     return World(replace(store, user_tokens=store.user_tokens.set(TOKEN, store.logins["nora"])))
 
 
-class Line:
-    """What all installations share: how far Nora's token reaches, and the comments that they have ``posted``."""
+class SharedConnection:
+    """The connection to GitHub that all installations share.
+
+    While ``is_narrow`` is true, it hides ``HIDDEN_REPOSITORY`` as a token with less access would. ``posted``
+    has the time and text of each comment that an installation has posted.
+    """
 
     def __init__(self):
         self.is_narrow = False
         self.posted = []
 
     def send(self, port, call, now):
-        if self.is_narrow and f"/nora/{HIDDEN}" in call.path:
+        """Send ``call`` through ``port``, record a posted comment, and hide what a narrowed token cannot access."""
+        if self.is_narrow and f"/nora/{HIDDEN_REPOSITORY}" in call.path:
             return GitHubAnswer(404, body={"message": "Not Found"})
         if call.path.endswith("/repos"):  # its ETag is that of the whole list
             call = replace(call, etag="")
@@ -88,12 +96,18 @@ class Line:
         if call.method == "POST" and call.path.endswith("/comments") and answer.status == 201:
             self.posted.append((now, call.body["body"]))
         if self.is_narrow and isinstance(answer.body, list):
-            rows = [row for row in answer.body if f"/nora/{HIDDEN}" not in str(row.get("url"))]
+            rows = [
+                row
+                for row in answer.body
+                if f"/nora/{HIDDEN_REPOSITORY}" not in str(row.get("url"))
+            ]
             return replace(answer, body=rows)
         return answer
 
 
-class _Port:
+class _SharedConnectionPort:
+    """Wraps an installation's port to GitHub, so that its calls pass through the shared connection."""
+
     def __init__(self, line, port):
         self._line, self._port = line, port
 
@@ -102,23 +116,28 @@ class _Port:
 
 
 class Laptop(AgentHarness):
-    """It starts ``now``, with an empty data folder or with a copy of ``folder``, which ``copy_folder`` has made."""
+    """An installation of ecos that polls with Nora's token and starts at ``now``.
+
+    Its data folder is empty, or is ``folder``, a copy that ``copy_folder`` has made.
+    """
 
     def __init__(self, world, line, seed, now, folder=None):
         self._line, self._edits, self._folder = line, EditStore(None), folder
         limits = Limits(polling=PollingSettings(), asleep=TOLERANCE_MS)
-        VirtualReplica.__init__(self, world, POLICY, Course(seed, limits=limits, token=TOKEN), now)
+        VirtualReplica.__init__(
+            self, world, POLICY, SimulationSettings(seed, limits=limits, token=TOKEN), now
+        )
 
-    def _live(self):
+    def _start_replica_process(self):
         if not self.effects:
             self.dice = count(self.now)
             if self._folder is not None:
                 self.history, self.own_writes = self._folder
-        super()._live()
-        self._life._port = _Port(self._line, self._life._port)
+        super()._start_replica_process()
+        self._life._port = _SharedConnectionPort(self._line, self._life._port)
 
     def copy_folder(self):
-        """Copy the ledger and the journal of own writes."""
+        """Return copies of the ledger and of the journal of own writes."""
         head, history = (
             self.history.get_head().index,
             MemoryHistory(DEDUPLICATED_KINDS, codec.list_erased_texts),
@@ -137,8 +156,10 @@ class Laptop(AgentHarness):
         self._life.end()
 
     def list_causes(self):
-        """Yield each decision about a comment: the comment, the cause, the ids of the replies, and when its
-        commands were judged, if they were.
+        """Yield a tuple for each decision in the log that is about a comment.
+
+        The tuple has the comment's id, the decision's cause, the action ids of its replies, and the time at
+        which the comment's commands were handled, or None if they were not.
         """
         comments = {}
         for committed in self.history.read():
@@ -154,5 +175,5 @@ class Laptop(AgentHarness):
                     if isinstance(action, Reply)
                 ]
                 ran = any(isinstance(fact, CommandsHandled) for fact in payload.facts)
-                at = payload.observed.at if ran else None
-                yield comments[payload.cause], payload.cause, replies, at
+                judged_at = payload.observed.at if ran else None
+                yield comments[payload.cause], payload.cause, replies, judged_at

@@ -1,6 +1,7 @@
-"""Four weeks of a laptop lose nothing: with nights, weekends, a narrow token, a restore and a second copy.
+"""ecos loses nothing in four simulated weeks on a laptop.
 
-Each seed is one story. A failure tells it, and says how to repeat it.
+The weeks have nights, weekends, a token with less access, a restore and a second installation. Each seed
+gives one scenario. A failure prints its timeline, and says how to repeat it.
 """
 
 import re
@@ -18,17 +19,28 @@ from bot.record.observed import LATE_COMMAND_AGE, MAX_COMMAND_AGE
 from bot.state.kept import find_maintained_comment
 from bot.vocabulary import FOREVER, IssueRef
 from tests.conftest import LONG
-from tests.features.weeks.laptop import HIDDEN, PLANS
-from tests.features.weeks.people import LINKS, find_issue, is_labelled, list_faces, name_repository
-from tests.features.weeks.weeks import SECOND, Weeks, format_time, play_twin
+from tests.features.weeks.laptop import HIDDEN_REPOSITORY, PLANS
+from tests.features.weeks.people import (
+    LINK_COMMANDS,
+    find_issue,
+    get_repository_name,
+    has_ready_label,
+    list_outcome_reactions,
+)
+from tests.features.weeks.weeks import (
+    SECOND,
+    FourWeekSimulation,
+    format_time,
+    replay_on_reference_bot,
+)
 
 _VARIES = re.compile(r"\d{4}\W\d\d\W\d\d(?: \d\d:\d\d UTC)?|\n*<sub>Written by.*|<!--.*?-->")
 _REFERENCE = re.compile(r"\b(app|lib|vault)(?:\\#|#35;|/issues/)(\d+)")
 
 
 @pytest.mark.parametrize("seed", range(200 if LONG else 2), ids=lambda seed: f"seed-{seed:03}")
-def test_four_weeks_lose_nothing(seed):
-    weeks = Weeks(seed)
+def test_four_simulated_weeks_on_a_laptop_end_like_an_always_on_bot(seed):
+    weeks = FourWeekSimulation(seed)
     try:
         weeks.play()
         answers = collect_answers(weeks)
@@ -37,7 +49,7 @@ def test_four_weeks_lose_nothing(seed):
         check_starts(weeks)
         compare_with_twin(weeks, answers)
     except Exception as error:
-        error.add_note(weeks.tell())
+        error.add_note(weeks.format_timeline())
         error.add_note(
             f"Seed {seed} failed. Repeat it: ECOS_LONG=1 pytest {__file__} -k seed-{seed:03}"
         )
@@ -79,7 +91,7 @@ def list_decision_times(weeks, deed, replies):
 
 
 def has_run(weeks, deed):
-    return "rocket" in list_faces(weeks.world.store, deed.comment)
+    return "rocket" in list_outcome_reactions(weeks.world.store, deed.comment)
 
 
 def check_answers(weeks, answers):
@@ -89,7 +101,10 @@ def check_answers(weeks, answers):
     anew that was posted after the backup and that nobody has judged.
     """
     for deed in list_commands(weeks):
-        faces, replies = list_faces(weeks.world.store, deed.comment), answers[deed.comment]
+        faces, replies = (
+            list_outcome_reactions(weeks.world.store, deed.comment),
+            answers[deed.comment],
+        )
         if not faces and not replies and is_before_installation(weeks, deed):
             continue
         answered = find_answer_time(weeks, deed)
@@ -111,12 +126,12 @@ def is_before_installation(weeks, deed):
     narrow, copied = weeks.narrow, weeks.copied
     is_younger = weeks.has_new_folder and deed.at < copied.start
     returns_meanwhile = narrow.start <= copied.start <= narrow.end <= copied.end
-    return is_younger and deed.item.startswith(HIDDEN) and returns_meanwhile
+    return is_younger and deed.item.startswith(HIDDEN_REPOSITORY) and returns_meanwhile
 
 
 def check_lateness(weeks, deed, answered, reply, told):
     """A command runs unless it is too old, or what it refers to has changed while it waited."""
-    changes = dict.fromkeys(LINKS, "close") | dict.fromkeys(
+    changes = dict.fromkeys(LINK_COMMANDS, "close") | dict.fromkeys(
         ("split", "approve", "unlink"), "add line"
     )
     is_changed = any(
@@ -150,7 +165,7 @@ def check_starts(weeks):
         issue = find_issue(start.store, start.item)
         if not any(start.woke <= deed.at <= start.at for deed in deeds):
             assert issue.open, told
-            assert is_labelled(start.store, issue), told
+            assert has_ready_label(start.store, issue), told
         for link in deeds:
             if link.what != "blocked by" or link.at >= start.woke or not has_run(weeks, link):
                 continue
@@ -162,7 +177,7 @@ def check_starts(weeks):
 def compare_with_twin(weeks, answers):
     """The twin gets the same deeds, without the commands whose reply tells the person to write them again."""
     deeds = [deed for deed in weeks.people.deeds if not is_refused(weeks, deed, answers)]
-    twin = play_twin(deeds, weeks.now)
+    twin = replay_on_reference_bot(deeds, weeks.now)
     before = weeks.world.store
     remove_leftover_labels(weeks, twin)
     remove_leftover_relations(weeks, twin, answers)
@@ -182,7 +197,7 @@ def is_refused(weeks, deed, answers):
         return False
     reply = "".join(text for _, text in answers[deed.comment])
     answered = find_answer_time(weeks, deed)
-    is_hidden = deed.other.startswith(HIDDEN) and "no such issue" in reply
+    is_hidden = deed.other.startswith(HIDDEN_REPOSITORY) and "no such issue" in reply
     if is_hidden:
         decided = list_decision_times(weeks, deed, answers[deed.comment])
         assert weeks.narrow.overlaps(min(decided), max(decided)), f"{deed}: {reply}"
@@ -208,7 +223,7 @@ def remove_leftover_labels(weeks, twin):
         issue = store.issues[weeks.laptop.id(where)]
         twin_labels = find_issue(twin_store, issue.title).labels
         if "blocked" not in [twin_store.labels[label].name for label in twin_labels]:
-            home = name_repository(store, issue.at.repo)
+            home = get_repository_name(store, issue.at.repo)
             weeks.world.act(acts.RemoveLabel("nora", home, issue.at.number, "blocked"), weeks.now)
 
 
@@ -232,15 +247,16 @@ def remove_leftover_relations(weeks, twin, answers):
         made = [
             (deed.at, find_answer_time(weeks, deed))
             for deed in list_commands(weeks)
-            if deed.what in LINKS and (deed.item, deed.other) == (source.title, target.title)
+            if deed.what in LINK_COMMANDS
+            and (deed.item, deed.other) == (source.title, target.title)
         ]
         periods = weeks.lost, weeks.copied
         is_unproven = any(period.overlaps(*times) for period in periods for times in made)
         is_advised = (source.title, target.title) in advised and is_relation(store, link)
         if is_advised or (record.native.is_made_by_others and is_unproven):
             remove = acts.Unblock if link.relation.value == "depends-on" else acts.RemoveSubIssue
-            other = IssueRef(name_repository(store, link.target.repo), link.target.number)
-            home = name_repository(store, link.source.repo)
+            other = IssueRef(get_repository_name(store, link.target.repo), link.target.number)
+            home = get_repository_name(store, link.source.repo)
             weeks.world.act(remove("nora", home, link.source.number, other), weeks.now)
 
 

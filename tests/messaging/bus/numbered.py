@@ -1,4 +1,4 @@
-"""Messages whose id and body are a number."""
+"""Helpers that publish and receive test messages whose id and body are a number."""
 
 import asyncio
 from collections.abc import Callable, Sequence
@@ -9,37 +9,46 @@ from bot.vocabulary import DAY, Duration
 from tests.messaging.redis_servers import RedisServer
 
 TOPIC = "ecosystem_events"
-FOR_EVER = 10**6
-NOTHING_KEPT = Duration(-DAY)
+ENDLESS_WAIT = 10**6
+"""A timeout so long that it never expires during a test."""
+NO_RETENTION = Duration(-DAY)
+"""A negative retention period, with which trimming treats every message as old."""
 
-Connect = Callable[[str], RedisBus]
+RedisBusFactory = Callable[[str], RedisBus]
 
 
-def messages(*ids: int) -> list[Message]:
+def make_messages(*ids: int) -> list[Message]:
+    """Return one message for each number, with that number as its id and its body."""
     return [Message(str(n), b"%d" % n) for n in ids]
 
 
-def numbers(deliveries: Sequence[Delivery]) -> list[int]:
-    return [int(one.body) for one in deliveries]
+def parse_numbers(deliveries: Sequence[Delivery]) -> list[int]:
+    """Return the number in the body of each delivery."""
+    return [int(delivery.body) for delivery in deliveries]
 
 
-async def fill(bus: Bus, end: int) -> None:
-    """Publish what the bus lacks of 1 to ``end``, as ecos does from its log."""
+async def publish_up_to(bus: Bus, end: int) -> None:
+    """Publish those of the messages 1 to ``end`` that the bus lacks, as ecos does from its log."""
     last = await bus.get_last_id(TOPIC)
-    assert await bus.publish(TOPIC, last, messages(*range(int(last or 0) + 1, end + 1)))
+    assert await bus.publish(TOPIC, last, make_messages(*range(int(last or 0) + 1, end + 1)))
 
 
-async def take(bus: Bus, group: str = "g", confirmed: int | None = None) -> list[int]:
-    """Receive, and confirm all or the first ``confirmed``."""
+async def receive_and_confirm(
+    bus: Bus, group: str = "g", confirmed: int | None = None
+) -> list[int]:
+    """Receive one batch of messages for the consumer group ``group``, confirm them, and return their numbers.
+
+    If ``confirmed`` is given, only that many messages at the start of the batch are confirmed.
+    """
     deliveries = await bus.receive(TOPIC, group, 0)
     await bus.acknowledge(TOPIC, group, deliveries[:confirmed])
-    return numbers(deliveries)
+    return parse_numbers(deliveries)
 
 
-async def blocked(bus: Bus, server: RedisServer) -> asyncio.Task[Sequence[Delivery]]:
-    """A reader that waits in ``server``."""
+async def start_blocked_reader(bus: Bus, server: RedisServer) -> asyncio.Task[Sequence[Delivery]]:
+    """Start a task that receives from ``bus``, and return the task once it is blocked in the Redis ``server``."""
     before = server.call("CLIENT", "LIST").count(b"flags=b")
-    reader = asyncio.create_task(bus.receive(TOPIC, "g", FOR_EVER))
+    reader = asyncio.create_task(bus.receive(TOPIC, "g", ENDLESS_WAIT))
     while server.call("CLIENT", "LIST").count(b"flags=b") == before:
         assert not reader.done(), reader.result()
         await asyncio.sleep(0.001)

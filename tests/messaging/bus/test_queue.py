@@ -41,41 +41,45 @@ def queue(bus: Bus, clock: Clock) -> JobQueue:
     return JobQueue(bus, "q", clock, TERMS)
 
 
-def several(count: int) -> list[Job]:
+def make_jobs(count: int) -> list[Job]:
     return [Job(str(n), str(n)) for n in range(count)]
 
 
-async def claimed(queue: JobQueue) -> list[Job]:
+async def claim_all_jobs(queue: JobQueue) -> list[Job]:
     jobs = []
     while job := await queue.claim("w"):
         jobs.append(job)
     return jobs
 
 
-async def ids(queue: JobQueue) -> list[str]:
-    return [job.id for job in await claimed(queue)]
+async def claim_all_job_ids(queue: JobQueue) -> list[str]:
+    return [job.id for job in await claim_all_jobs(queue)]
 
 
-async def test_urgent_jobs_go_first_and_each_key_has_one_at_a_time(queue: JobQueue) -> None:
+async def test_high_priority_jobs_are_claimed_first_and_jobs_with_the_same_key_run_in_order(
+    queue: JobQueue,
+) -> None:
     await queue.put(
         Job("a1", "a"), Job("a2", "a", Priority.HIGH), Job("b", "b"), Job("c", "c", Priority.HIGH)
     )
-    assert await ids(queue) == ["c", "a1", "b"]
+    assert await claim_all_job_ids(queue) == ["c", "a1", "b"]
     await queue.put(Job("b", "b"))
     await queue.remove("a1")
-    assert await ids(queue) == ["a2"]
+    assert await claim_all_job_ids(queue) == ["a2"]
 
 
-async def test_a_lease_lasts_while_it_is_renewed(queue: JobQueue, clock: Clock) -> None:
-    await queue.put(*several(1))
-    (first,) = await claimed(queue)
+async def test_job_lease_stays_valid_while_renewed_and_expires_otherwise(
+    queue: JobQueue, clock: Clock
+) -> None:
+    await queue.put(*make_jobs(1))
+    (first,) = await claim_all_jobs(queue)
     for _ in range(3):
         clock.now += TERMS.lease - 1
         assert await queue.renew_lease(first.lease)
     clock.now += TERMS.lease
     assert await queue.renew_lease(first.lease) is None
     clock.now += TERMS.pause
-    (second,) = await claimed(queue)
+    (second,) = await claim_all_jobs(queue)
 
     assert (second.attempts, second.reason) == (2, "no sign of life for 30 s")
     assert await queue.fail_attempt(first.lease, "late") is None
@@ -83,33 +87,37 @@ async def test_a_lease_lasts_while_it_is_renewed(queue: JobQueue, clock: Clock) 
     assert await queue.list_jobs() == [second]
 
 
-async def test_a_released_job_keeps_its_attempts_and_its_reason(
+async def test_releasing_a_job_costs_no_attempt_and_keeps_the_last_failure_reason(
     queue: JobQueue, clock: Clock
 ) -> None:
-    await queue.put(*several(1))
-    await queue.fail_attempt((await claimed(queue))[0].lease, "broken")
+    await queue.put(*make_jobs(1))
+    await queue.fail_attempt((await claim_all_jobs(queue))[0].lease, "broken")
     clock.now += TERMS.pause
-    await queue.release((await claimed(queue))[0].lease)
+    await queue.release((await claim_all_jobs(queue))[0].lease)
 
-    assert [(job.attempts, job.reason) for job in await claimed(queue)] == [(2, "broken")]
+    assert [(job.attempts, job.reason) for job in await claim_all_jobs(queue)] == [(2, "broken")]
 
 
-async def test_pauses_are_random_and_double(queue: JobQueue, clock: Clock) -> None:
-    await queue.put(*several(30))
+async def test_failed_jobs_are_retried_with_jittered_exponential_backoff(
+    queue: JobQueue, clock: Clock
+) -> None:
+    await queue.put(*make_jobs(30))
     for longest in (TERMS.pause, 2 * TERMS.pause):
-        for job in await claimed(queue):
+        for job in await claim_all_jobs(queue):
             await queue.fail_attempt(job.lease, "broken")
         pauses = [job.until - clock.now for job in await queue.list_jobs()]
         assert 0 <= min(pauses) < longest / 2 < max(pauses) <= longest
         clock.now += min(pauses) - 1
-        assert await ids(queue) == []
+        assert await claim_all_job_ids(queue) == []
         clock.now += longest + 1
 
 
-async def test_a_dead_job_delays_no_other_and_can_be_retried(queue: JobQueue, clock: Clock) -> None:
+async def test_dead_letter_job_does_not_block_jobs_with_the_same_key_and_can_be_retried(
+    queue: JobQueue, clock: Clock
+) -> None:
     await queue.put(Job("bad", "k"), Job("good", "k"))
     for _ in range(TERMS.attempts):
-        (job,) = await claimed(queue)
+        (job,) = await claim_all_jobs(queue)
         await queue.fail_attempt(job.lease, "no\n  file \udcff" + "x" * 1_000)
         clock.now += DAY
     dead = (await queue.list_jobs())[0]
@@ -117,39 +125,45 @@ async def test_a_dead_job_delays_no_other_and_can_be_retried(queue: JobQueue, cl
         JobState.DEAD,
         "no file ?".ljust(MAX_REASON_CHARACTERS, "x"),
     )
-    assert await ids(queue) == ["good"]
+    assert await claim_all_job_ids(queue) == ["good"]
     for name in ("bad", "good", "unknown"):
         await queue.retry(name)
-    assert await ids(queue) == []
+    assert await claim_all_job_ids(queue) == []
     await queue.remove("good")
-    assert [(job.id, job.attempts) for job in await claimed(queue)] == [("bad", 1)]
+    assert [(job.id, job.attempts) for job in await claim_all_jobs(queue)] == [("bad", 1)]
 
 
-async def test_a_clock_that_is_set_back_does_not_stop_a_job(queue: JobQueue, clock: Clock) -> None:
-    await queue.put(*several(1))
-    await claimed(queue)
+async def test_job_lease_still_expires_after_the_clock_is_set_back(
+    queue: JobQueue, clock: Clock
+) -> None:
+    await queue.put(*make_jobs(1))
+    await claim_all_jobs(queue)
     clock.now -= DAY
-    assert await ids(queue) == []
+    assert await claim_all_job_ids(queue) == []
     clock.now += 2 * TERMS.lease
-    assert await ids(queue) == ["0"]
+    assert await claim_all_job_ids(queue) == ["0"]
 
 
-async def test_no_job_is_claimed_twice(buses: list[Bus], clock: Clock) -> None:
-    queues = [JobQueue(one, "q", clock) for one in buses * 2]
-    await queues[0].put(*several(20))
-    shares = await asyncio.gather(*map(ids, queues))
+async def test_concurrent_workers_claim_each_job_exactly_once(
+    buses: list[Bus], clock: Clock
+) -> None:
+    queues = [JobQueue(connection, "q", clock) for connection in buses * 2]
+    await queues[0].put(*make_jobs(20))
+    shares = await asyncio.gather(*map(claim_all_job_ids, queues))
 
     assert sorted(int(job) for share in shares for job in share) == [*range(20)]
 
 
-async def test_a_change_of_an_outdated_queue_is_refused(buses: list[Bus]) -> None:
+async def test_queue_compare_and_swap_fails_with_a_stale_expected_value(buses: list[Bus]) -> None:
     assert await buses[0].compare_and_swap_queue("q", b"", b"first")
     assert not await buses[1].compare_and_swap_queue("q", b"", b"second")
     assert (await buses[1].load_queue("q"), await buses[1].load_queue("other")) == (b"first", b"")
 
 
-async def test_a_full_queue_takes_what_fits(queue: JobQueue) -> None:
-    jobs = several(MAX_JOBS + 1)
+async def test_overfilling_a_queue_stores_jobs_up_to_the_limit_and_raises_outage(
+    queue: JobQueue,
+) -> None:
+    jobs = make_jobs(MAX_JOBS + 1)
     with pytest.raises(Outage, match="is full"):
         await queue.put(*jobs)
     await queue.put(jobs[0])
@@ -159,10 +173,10 @@ async def test_a_full_queue_takes_what_fits(queue: JobQueue) -> None:
 
 
 @pytest.mark.parametrize("stored", [b"\xff", b"[1]", b'[{"id":"x","key":"x","state":"running"}]'])
-async def test_a_queue_that_was_overwritten_works_again(
+async def test_queue_works_again_after_being_overwritten_with_invalid_data(
     bus: Bus, queue: JobQueue, stored: bytes
 ) -> None:
     await bus.compare_and_swap_queue("q", b"", stored)
-    await queue.put(*several(1))
+    await queue.put(*make_jobs(1))
 
-    assert "0" in await ids(queue)
+    assert "0" in await claim_all_job_ids(queue)

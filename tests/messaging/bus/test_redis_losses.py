@@ -11,141 +11,149 @@ from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import Job, JobQueue
 from bot.vocabulary import Instant
 from tests.messaging.bus.numbered import (
-    FOR_EVER,
+    ENDLESS_WAIT,
     TOPIC,
-    Connect,
-    blocked,
-    fill,
-    messages,
-    numbers,
-    take,
+    RedisBusFactory,
+    make_messages,
+    parse_numbers,
+    publish_up_to,
+    receive_and_confirm,
+    start_blocked_reader,
 )
-from tests.messaging.redis_servers import RedisServer, cluster
+from tests.messaging.redis_servers import RedisServer, run_redis_cluster
 
 pytestmark = pytest.mark.anyio
 
 
-async def test_a_killed_redis_is_filled_again(redis_server: RedisServer, connect: Connect) -> None:
+async def test_killed_redis_is_an_outage_and_messages_can_be_republished_after_restart(
+    redis_server: RedisServer, connect: RedisBusFactory
+) -> None:
     bus = connect(redis_server.url)
-    await fill(bus, 2)
-    await take(bus)
-    reader = await blocked(bus, redis_server)
+    await publish_up_to(bus, 2)
+    await receive_and_confirm(bus)
+    reader = await start_blocked_reader(bus, redis_server)
     redis_server.kill()
-    for call in (reader, bus.check_connection(), fill(bus, 3)):
+    for call in (reader, bus.check_connection(), publish_up_to(bus, 3)):
         with pytest.raises(Outage, match=r"ECOS_REDIS_URL.*check that Redis runs"):
             await call
     redis_server.start()
 
-    assert not await bus.publish(TOPIC, "2", messages(3))
-    await fill(bus, 3)
-    assert await take(bus) == [1, 2, 3]
+    assert not await bus.publish(TOPIC, "2", make_messages(3))
+    await publish_up_to(bus, 3)
+    assert await receive_and_confirm(bus) == [1, 2, 3]
 
 
-async def test_a_flush_ends_leases_and_restarts_readers(
-    redis_server: RedisServer, connect: Connect
+async def test_redis_flush_invalidates_job_leases_and_restarts_readers_from_the_first_message(
+    redis_server: RedisServer, connect: RedisBusFactory
 ) -> None:
     bus = connect(redis_server.url)
     queue = JobQueue(bus, "q", lambda: Instant(0))
     await queue.put(Job("a", "a"))
     job = await queue.claim("w")
-    await fill(bus, 2)
+    await publish_up_to(bus, 2)
     old = await bus.receive(TOPIC, "g", 0)
     redis_server.flush()
     await bus.acknowledge(TOPIC, "g", old)
-    reader = await blocked(bus, redis_server)
+    reader = await start_blocked_reader(bus, redis_server)
     redis_server.flush()
-    await fill(bus, 3)
+    await publish_up_to(bus, 3)
     await queue.put(Job("a", "a"))
 
-    assert numbers(await reader)[0] == 1
-    assert await take(bus) + await take(bus) == [1, 2, 3]
+    assert parse_numbers(await reader)[0] == 1
+    assert await receive_and_confirm(bus) + await receive_and_confirm(bus) == [1, 2, 3]
     assert job
     assert await queue.claim("w")
     assert await queue.renew_lease(job.lease) is None
 
 
 @pytest.mark.parametrize("foreign", [None, 0, 5])
-async def test_the_loss_of_the_stream_alone_is_noticed(
-    redis_server: RedisServer, connect: Connect, foreign: int | None
+async def test_deleting_only_the_redis_stream_key_resets_the_last_message_id(
+    redis_server: RedisServer, connect: RedisBusFactory, foreign: int | None
 ) -> None:
     bus = connect(redis_server.url)
-    await fill(bus, 2)
+    await publish_up_to(bus, 2)
     redis_server.call("DEL", TOPIC)
     await asyncio.sleep(0.002)  # ids count milliseconds
     if foreign is not None:
-        await take(bus)
+        await receive_and_confirm(bus)
         for _ in range(foreign):
             redis_server.call("XADD", TOPIC, "*", "other", "x")
 
-    assert not await bus.publish(TOPIC, "2", messages(3))
+    assert not await bus.publish(TOPIC, "2", make_messages(3))
     assert await bus.get_last_id(TOPIC) is None
 
 
-async def test_what_a_broken_connection_took_comes_first(
-    redis_server: RedisServer, connect: Connect
+async def test_message_delivered_to_a_broken_connection_is_redelivered_before_newer_messages(
+    redis_server: RedisServer, connect: RedisBusFactory
 ) -> None:
     """Redis gives 1 to a connection whose reader is gone, and 2 to the new one."""
     bus = connect(redis_server.url)
     _, broken = await asyncio.open_connection("127.0.0.1", redis_server.port)
-    await take(bus)
+    await receive_and_confirm(bus)
     broken.write(f"XREADGROUP GROUP g ecos COUNT 1 BLOCK 0 STREAMS {TOPIC} >\r\n".encode())
     redis_server.until(lambda: b"flags=b" in redis_server.call("CLIENT", "LIST"))
-    reader = await blocked(bus, redis_server)
-    await fill(bus, 2)
+    reader = await start_blocked_reader(bus, redis_server)
+    await publish_up_to(bus, 2)
     broken.close()
 
-    assert numbers(await reader) == [1, 2]
+    assert parse_numbers(await reader) == [1, 2]
 
 
-async def test_a_frozen_redis_is_an_outage(redis_server: RedisServer, connect: Connect) -> None:
+async def test_unresponsive_redis_times_out_with_an_outage(
+    redis_server: RedisServer, connect: RedisBusFactory
+) -> None:
     bus = connect(f"{redis_server.url}?socket_timeout=0.05")
     with suppress(Outage):
         await bus.check_connection()
     redis_server.process.send_signal(signal.SIGSTOP)
-    for call in (bus.receive(TOPIC, "g", FOR_EVER), bus.check_connection()):
+    for call in (bus.receive(TOPIC, "g", ENDLESS_WAIT), bus.check_connection()):
         with pytest.raises(Outage, match="no answer in time"):
             await call
 
 
-async def test_a_connection_that_redis_closed_while_idle_is_no_outage(
-    redis_server: RedisServer, connect: Connect
+async def test_bus_reconnects_without_error_after_redis_closes_an_idle_connection(
+    redis_server: RedisServer, connect: RedisBusFactory
 ) -> None:
     bus = connect(redis_server.url)
-    await fill(bus, 1)
+    await publish_up_to(bus, 1)
     redis_server.call("CLIENT", "KILL", "TYPE", "normal")
     await connect(redis_server.url).check_connection()
 
-    assert await take(bus) == [1]
+    assert await receive_and_confirm(bus) == [1]
 
 
-async def fall_behind(bus: Bus, primary: RedisServer, replica: RedisServer) -> None:
-    """The replica has 1 to 3, with 1 confirmed. Only the primary has 4 and 5, and knows that 2 is confirmed."""
-    await fill(bus, 3)
-    await take(bus, confirmed=1)
+async def make_replica_lag(bus: Bus, primary: RedisServer, replica: RedisServer) -> None:
+    """Make the Redis replica lag behind its primary.
+
+    The replica has the messages 1 to 3, with 1 confirmed. Only the primary has 4 and 5, and knows that 2 is
+    confirmed.
+    """
+    await publish_up_to(bus, 3)
+    await receive_and_confirm(bus, confirmed=1)
     primary.call("SET", f"{{{TOPIC}}}:marker", "")
     replica.until(lambda: b"link_status:up" in replica.call("INFO") and replica.call("DBSIZE") == 3)
     replica.call("CONFIG", "SET", "masterauth", "wrong")
     primary.call("CLIENT", "KILL", "TYPE", "replica")
-    await fill(bus, 5)
-    await take(bus, confirmed=1)
+    await publish_up_to(bus, 5)
+    await receive_and_confirm(bus, confirmed=1)
 
 
-async def catch_up(bus: Bus) -> None:
-    assert not await bus.publish(TOPIC, "5", messages(6))
+async def assert_recovers_without_gap(bus: Bus) -> None:
+    assert not await bus.publish(TOPIC, "5", make_messages(6))
     assert await bus.get_last_id(TOPIC) == "3"
-    await fill(bus, 6)
-    assert await take(bus) + await take(bus) == [2, 3, 4, 5, 6]
+    await publish_up_to(bus, 6)
+    assert await receive_and_confirm(bus) + await receive_and_confirm(bus) == [2, 3, 4, 5, 6]
 
 
-async def test_a_failover_that_loses_writes_leaves_no_gap(
-    redis_server: RedisServer, connect: Connect
+async def test_redis_failover_with_lost_writes_leaves_no_gap_in_messages(
+    redis_server: RedisServer, connect: RedisBusFactory
 ) -> None:
     address = redis_server.folder / "primary"  # it moves, as a host name would
     address.symlink_to(redis_server.socket)
     bus, reader = connect(f"unix://{address}"), connect(f"unix://{address}")
     await reader.check_connection()
     with RedisServer("--replicaof", "127.0.0.1", str(redis_server.port)) as replica:
-        await fall_behind(bus, redis_server, replica)
+        await make_replica_lag(bus, redis_server, replica)
         replica.call("REPLICAOF", "NO", "ONE")
         redis_server.call("CONFIG", "SET", "masterauth", "wrong")  # so it keeps its outdated data
         redis_server.call("REPLICAOF", "127.0.0.1", replica.port)
@@ -154,52 +162,56 @@ async def test_a_failover_that_loses_writes_leaves_no_gap(
                 await call
         address.unlink()
         address.symlink_to(replica.socket)
-        await catch_up(bus)
+        await assert_recovers_without_gap(bus)
 
 
 @pytest.mark.long
-async def test_a_cluster_survives_the_node_of_the_url(connect: Connect) -> None:
-    with cluster(spare=1) as (*primaries, replica):
+async def test_bus_recovers_when_the_redis_cluster_node_in_the_url_fails_over(
+    connect: RedisBusFactory,
+) -> None:
+    with run_redis_cluster(spare=1) as (*primaries, replica):
         primary = primaries.pop(replica.call("CLUSTER", "KEYSLOT", TOPIC) * 3 // 16_384)
         replica.call("CLUSTER", "REPLICATE", primary.call("CLUSTER", "MYID"))
         bus = connect(primary.url)
-        await fall_behind(bus, primary, replica)
+        await make_replica_lag(bus, primary, replica)
         primary.kill()
         with pytest.raises(Outage):
             await bus.get_last_id(TOPIC)
         replica.call("CLUSTER", "FAILOVER", "TAKEOVER")
         replica.until(
             lambda: all(
-                primary.port not in [shard[2][1] for shard in one.call("CLUSTER", "SLOTS")]
-                for one in primaries
+                primary.port not in [shard[2][1] for shard in node.call("CLUSTER", "SLOTS")]
+                for node in primaries
             )
         )
-        await catch_up(bus)
+        await assert_recovers_without_gap(bus)
 
 
 @pytest.mark.long
-async def test_a_topic_moves_to_another_node(connect: Connect) -> None:
-    with cluster(primaries=2) as nodes:
+async def test_bus_follows_a_topic_migrated_to_another_redis_cluster_node(
+    connect: RedisBusFactory,
+) -> None:
+    with run_redis_cluster(primaries=2) as nodes:
         slot = nodes[0].call("CLUSTER", "KEYSLOT", TOPIC)
         old, new = nodes if slot < 8_192 else nodes[::-1]
         bus = connect(old.url)
-        await fill(bus, 2)
-        await take(bus, confirmed=1)
+        await publish_up_to(bus, 2)
+        await receive_and_confirm(bus, confirmed=1)
         new.call("CLUSTER", "SETSLOT", slot, "IMPORTING", old.call("CLUSTER", "MYID"))
         old.call("CLUSTER", "SETSLOT", slot, "MIGRATING", new.call("CLUSTER", "MYID"))
         for key in (TOPIC, f"{{{TOPIC}}}:last"):
-            old.call("MIGRATE", "127.0.0.1", new.port, key, 0, FOR_EVER)
+            old.call("MIGRATE", "127.0.0.1", new.port, key, 0, ENDLESS_WAIT)
             with pytest.raises(Outage, match="--cluster check"):
                 await connect(old.url).get_last_id(TOPIC)
         for node in (new, old):
             node.call("CLUSTER", "SETSLOT", slot, "NODE", new.call("CLUSTER", "MYID"))
 
-        assert await bus.publish(TOPIC, "2", messages(3))
-        assert await take(bus) + await take(bus) == [2, 3]
+        assert await bus.publish(TOPIC, "2", make_messages(3))
+        assert await receive_and_confirm(bus) + await receive_and_confirm(bus) == [2, 3]
 
 
-async def test_a_reader_sees_no_gap_while_redis_fails_again_and_again(
-    redis_server: RedisServer, connect: Connect
+async def test_reader_misses_no_message_across_repeated_redis_kills_and_flushes(
+    redis_server: RedisServer, connect: RedisBusFactory
 ) -> None:
     bus, end, seen = connect(redis_server.url), 60, [0]
 
@@ -207,13 +219,13 @@ async def test_a_reader_sees_no_gap_while_redis_fails_again_and_again(
         while seen[-1] < end:
             with suppress(Outage):
                 last = await bus.get_last_id(TOPIC)
-                await bus.publish(TOPIC, last, messages(int(last or 0) + 1))
+                await bus.publish(TOPIC, last, make_messages(int(last or 0) + 1))
 
     writers = asyncio.gather(write(), write())
     while seen[-1] < end:
         with suppress(Outage):
-            first = (await bus.receive(TOPIC, "g", FOR_EVER))[:1]
-            (number,) = numbers(first)
+            first = (await bus.receive(TOPIC, "g", ENDLESS_WAIT))[:1]
+            (number,) = parse_numbers(first)
             if number not in seen and number % 20 == 5:
                 redis_server.kill()
                 redis_server.start()

@@ -1,4 +1,6 @@
-"""Whose turn it is: one of each target, replies before cosmetics, the order of the log, and a few at once."""
+"""The order in which actions run: one per target, replies before cosmetic updates, log order, and a
+concurrency limit.
+"""
 
 from collections.abc import Iterator
 
@@ -21,16 +23,16 @@ from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Done, Failed
 from bot.vocabulary import CommentId, Instant, Term
 from tests.orchestrator.decider import HERE, OWNER
-from tests.orchestrator.test_many_wait import items, owing
-from tests.state.logs import START, Writer
+from tests.orchestrator.test_many_wait import build_log_with_outbox, make_issue_ids
+from tests.state.logs import START, LogBuilder
 
-FIRST, SECOND, THIRD = items(3)
+FIRST, SECOND, THIRD = make_issue_ids(3)
 REPLY = Reply(FIRST, (HelpShown(),))
 LINKS = Refresh(FIRST, ROLL_UP_ASPECT)
 LATER = Instant(START + 60_000)
 
 
-def agenda_of(log: Writer, most: int = 8) -> ActionQueue:
+def agenda_of(log: LogBuilder, most: int = 8) -> ActionQueue:
     agenda = ActionQueue(lambda: log.state, most)
     agenda.rebuild()
     return agenda
@@ -41,14 +43,14 @@ def taken(agenda: ActionQueue, now: Instant = START) -> Iterator[ActionId]:
         yield action
 
 
-def actions(log: Writer, agenda: ActionQueue, now: Instant = START) -> list[Action]:
+def actions(log: LogBuilder, agenda: ActionQueue, now: Instant = START) -> list[Action]:
     return [log.state.outbox[action].action for action in taken(agenda, now)]
 
 
-def test_replies_come_before_cosmetics_that_were_decided_earlier() -> None:
+def test_replies_run_before_earlier_reactions_and_rollup_refreshes() -> None:
     eyes = React(THIRD, None, Reaction.EYES)
     reply = Reply(SECOND, (HelpShown(),))
-    log = owing(LINKS, Refresh(SECOND, ROLL_UP_ASPECT), reply, eyes, REPLY)
+    log = build_log_with_outbox(LINKS, Refresh(SECOND, ROLL_UP_ASPECT), reply, eyes, REPLY)
 
     assert actions(log, agenda_of(log)) == [
         reply,
@@ -59,16 +61,16 @@ def test_replies_come_before_cosmetics_that_were_decided_earlier() -> None:
     ]
 
 
-def test_answers_come_before_what_sets_something_right_and_that_before_what_is_kept_true() -> None:
+def test_queue_runs_sections_and_replies_then_withdrawals_then_rollups() -> None:
     section = Refresh(THIRD, LINK_THEORY_ASPECT)
     gone = Withdraw(SECOND, CommentId(7))
-    log = owing(LINKS, gone, section, REPLY)
+    log = build_log_with_outbox(LINKS, gone, section, REPLY)
 
     assert actions(log, agenda_of(log)) == [section, REPLY, gone, LINKS]
 
 
-def test_of_one_target_only_the_first_is_in_hand_until_the_log_holds_its_end() -> None:
-    log = owing(REPLY, REPLY, REPLY)
+def test_next_action_for_same_target_starts_only_after_previous_is_logged_done() -> None:
+    log = build_log_with_outbox(REPLY, REPLY, REPLY)
     agenda = agenda_of(log)
     (first,) = taken(agenda)
     log.write(Attempting("1/3", first, Term(1)))
@@ -80,8 +82,8 @@ def test_of_one_target_only_the_first_is_in_hand_until_the_log_holds_its_end() -
     assert log.state.outbox[second].place[1] == 1
 
 
-def test_what_failed_keeps_its_target_until_it_is_due_again() -> None:
-    log = owing(REPLY, REPLY)
+def test_failed_action_blocks_its_target_until_retry_time() -> None:
+    log = build_log_with_outbox(REPLY, REPLY)
     agenda = agenda_of(log)
     (first,) = taken(agenda)
     log.write(Failed("1/3", first, "502", LATER, uncertain=False))
@@ -92,14 +94,20 @@ def test_what_failed_keeps_its_target_until_it_is_due_again() -> None:
     assert list(taken(agenda, LATER)) == [first]
 
 
-def test_a_few_of_a_kind_are_in_hand_at_once_and_others_do_not_wait_for_them() -> None:
-    log = owing(*(Refresh(item, ROLL_UP_ASPECT) for item in items(5)), REPLY)
+def test_concurrency_limit_applies_per_action_kind() -> None:
+    log = build_log_with_outbox(
+        *(Refresh(item, ROLL_UP_ASPECT) for item in make_issue_ids(5)), REPLY
+    )
 
-    assert [type(one) for one in actions(log, agenda_of(log, most=2))] == [Reply, Refresh, Refresh]
+    assert [type(action) for action in actions(log, agenda_of(log, most=2))] == [
+        Reply,
+        Refresh,
+        Refresh,
+    ]
 
 
-def test_whom_the_pacer_holds_back_keeps_its_turn_and_its_like_wait_with_it() -> None:
-    log = owing(*(Reply(item, (HelpShown(),)) for item in items(3)))
+def test_rate_limited_reply_stays_first_in_queue_and_other_replies_wait() -> None:
+    log = build_log_with_outbox(*(Reply(item, (HelpShown(),)) for item in make_issue_ids(3)))
     agenda = agenda_of(log)
     first = agenda.take(START)
     assert first is not None
@@ -110,28 +118,26 @@ def test_whom_the_pacer_holds_back_keeps_its_turn_and_its_like_wait_with_it() ->
     assert agenda.take(LATER) == first
 
 
-def test_what_a_suspended_installation_owes_waits_without_waking_anybody_until_it_is_let_in() -> (
-    None
-):
-    log = owing(*(Reply(item, (HelpShown(),)) for item in items(3)))
+def test_actions_of_suspended_installation_wait_without_timer_until_unsuspended() -> None:
+    log = build_log_with_outbox(*(Reply(item, (HelpShown(),)) for item in make_issue_ids(3)))
     agenda = agenda_of(log, most=1)
     first = agenda.take(START)
     assert first is not None
-    log.find(InstallationObserved(HERE, OWNER.id, OWNER.login, suspended=True))
+    log.record_decision(InstallationObserved(HERE, OWNER.id, OWNER.login, suspended=True))
     log.write(Failed("1/3", first, "no token", LATER, uncertain=False))
     agenda.finish_action(first)
 
     assert agenda.take(LATER) is None
     assert list(agenda.list_wake_times()) == []
-    log.find(InstallationObserved(HERE, OWNER.id, OWNER.login))
+    log.record_decision(InstallationObserved(HERE, OWNER.id, OWNER.login))
     assert list(taken(agenda, LATER)) == [first]
 
 
-def test_a_newer_refresh_takes_the_turn_of_the_one_whose_place_it_took() -> None:
-    log = owing(LINKS, Refresh(SECOND, ROLL_UP_ASPECT))
+def test_superseding_refresh_is_queued_once_and_in_outbox_order() -> None:
+    log = build_log_with_outbox(LINKS, Refresh(SECOND, ROLL_UP_ASPECT))
     agenda = agenda_of(log)
     cause = f"1/{len(log.entries)}"
-    log.find(do=(LINKS,))
+    log.record_decision(do=(LINKS,))
     agenda.add(make_action_id(cause, 0))
     agenda.add(make_action_id(cause, 0))
 
@@ -140,12 +146,12 @@ def test_a_newer_refresh_takes_the_turn_of_the_one_whose_place_it_took() -> None
     assert places == sorted(places)
 
 
-def test_what_was_superseded_while_it_was_in_hand_is_let_go() -> None:
-    log = owing(LINKS)
+def test_newer_refresh_starts_after_superseded_running_refresh_is_dropped() -> None:
+    log = build_log_with_outbox(LINKS)
     agenda = agenda_of(log, most=1)
     (older,) = taken(agenda)
     cause = f"1/{len(log.entries)}"
-    log.find(do=(LINKS,))
+    log.record_decision(do=(LINKS,))
     agenda.add(make_action_id(cause, 0))
     assert list(taken(agenda)) == []
     agenda.release(older)
@@ -154,12 +160,12 @@ def test_what_was_superseded_while_it_was_in_hand_is_let_go() -> None:
     assert list(taken(agenda)) == [make_action_id(cause, 0)]
 
 
-def test_the_second_of_a_target_goes_on_when_the_first_is_replaced() -> None:
-    one, other, *_ = (Refresh(FIRST, aspect) for aspect in SECTION_ASPECTS.values())
-    log = owing(one, other)
+def test_second_action_for_a_target_starts_when_first_is_superseded() -> None:
+    first_refresh, other, *_ = (Refresh(FIRST, aspect) for aspect in SECTION_ASPECTS.values())
+    log = build_log_with_outbox(first_refresh, other)
     agenda = agenda_of(log)
     cause = f"1/{len(log.entries)}"
-    log.find(do=(one,))
+    log.record_decision(do=(first_refresh,))
     agenda.add(make_action_id(cause, 0))
 
     assert actions(log, agenda) == [other]

@@ -1,6 +1,6 @@
-"""Thousands of writes are due at once: GitHub's limits hold, nobody waits behind them, and nothing is lost.
+"""With thousands of writes due at once, GitHub's rate limits are respected, replies stay fast, and no write is lost.
 
-What GitHub allows is counted here from the sandbox's journal, not by the pacer.
+The requests are counted from the sandbox's journal, not by the pacer.
 """
 
 import re
@@ -19,8 +19,8 @@ from bot.lab.sandbox.world import World
 from bot.record.payload import Done, Failed
 from bot.vocabulary import HOUR, IssueId, RepoName
 from tests.lab.sandbox.client import START
-from tests.replica.harness import ReplicaHarness, seeded_store
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, build_seeded_store
+from tests.replica.virtual import SimulationSettings
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 SECOND, MINUTE = 1_000, 60_000
@@ -30,7 +30,7 @@ REFUSED = r"[02468]1/(labels|dependencies/blocked_by)$"
 
 def waiting(pairs: int) -> Store:
     """The harness with so many issues that wait for another one: each needs a label, and GitHub's own relation."""
-    world = World(seeded_store())
+    world = World(build_seeded_store())
     for _ in range(pairs):
         other = world.act(acts.OpenIssue("tom", WAZAA, "First", ""), START).number
         world.act(acts.OpenIssue("tom", WAZAA, "Then", f"Depends on #{other}"), START)
@@ -39,11 +39,11 @@ def waiting(pairs: int) -> Store:
     return replace(world.store, deliveries=Map())
 
 
-def calls(harness: ReplicaHarness) -> list[Requested]:
-    """Those of the installation of most repositories, in the order in which they arrived."""
-    every = [one for one in harness.world.journal if isinstance(one, Requested)]
-    (caller,) = {one.caller for one in every if "/WAZAA/" in one.path}
-    return [one for one in every if one.caller == caller]
+def list_installation_requests(harness: ReplicaHarness) -> list[Requested]:
+    """Return the requests of the installation that covers WAZAA and most other repositories, in order of arrival."""
+    every = [entry for entry in harness.world.journal if isinstance(entry, Requested)]
+    (caller,) = {request.caller for request in every if "/WAZAA/" in request.path}
+    return [request for request in every if request.caller == caller]
 
 
 def is_content(call: Requested) -> bool:
@@ -55,32 +55,39 @@ def most(span: int, weights: Iterator[tuple[int, int]]) -> int:
     spent: list[tuple[int, int]] = []
     highest = 0
     for at, weight in weights:
-        spent = [one for one in spent if one[0] > at - span] + [(at, weight)]
-        highest = max(highest, sum(one[1] for one in spent))
+        spent = [spending for spending in spent if spending[0] > at - span] + [(at, weight)]
+        highest = max(highest, sum(spending[1] for spending in spent))
     return highest
 
 
-def check_limits(harness: ReplicaHarness) -> None:
-    made = calls(harness)
-    assert not [one for one in made if one.status in (403, 429)]
-    assert most(HOUR, ((one.at, 1) for one in made)) <= 5_000
-    assert most(MINUTE, ((one.at, 1 if one.method == "GET" else 5) for one in made)) <= 900
-    assert most(MINUTE, ((one.at, 1) for one in made if is_content(one))) <= 80
-    assert most(HOUR, ((one.at, 1) for one in made if is_content(one))) <= 500
-    assert most(10 * SECOND, ((one.at, 1) for one in made if one.method != "GET")) <= 20
+def assert_rate_limits_respected(harness: ReplicaHarness) -> None:
+    """Assert that the requests stayed within GitHub's rate limits, and that none was answered with 403 or 429."""
+    requests = list_installation_requests(harness)
+    assert not [request for request in requests if request.status in (403, 429)]
+    assert most(HOUR, ((request.at, 1) for request in requests)) <= 5_000
+    assert (
+        most(MINUTE, ((request.at, 1 if request.method == "GET" else 5) for request in requests))
+        <= 900
+    )
+    assert most(MINUTE, ((request.at, 1) for request in requests if is_content(request))) <= 80
+    assert most(HOUR, ((request.at, 1) for request in requests if is_content(request))) <= 500
+    assert (
+        most(10 * SECOND, ((request.at, 1) for request in requests if request.method != "GET"))
+        <= 20
+    )
 
 
-def answered(harness: ReplicaHarness, where: str) -> int:
-    """How long (ms) somebody waits for the answer to ``/ecos help``."""
-    before, asked = len(harness.said(where)), harness.now
+def measure_help_latency_ms(harness: ReplicaHarness, where: str) -> int:
+    """Post ``/ecos help`` in the thread ``where`` and return the milliseconds until the reply appears."""
+    before, asked_at = len(harness.list_reply_texts(where)), harness.now
     harness.say("tom", where, "/ecos help")
-    while len(harness.said(where)) == before:
+    while len(harness.list_reply_texts(where)) == before:
         harness.step()
-    return harness.now - asked
+    return harness.now - asked_at
 
 
 @pytest.mark.long
-def test_nobody_waits_behind_a_backlog_and_each_is_done_or_its_refusal_known() -> None:
+def test_backlog_does_not_delay_replies_and_every_write_is_done_or_logged_as_refused() -> None:
     pairs = 1_000  # more than GitHub allows in an hour
     lasting = Rule(Status(410), method="POST", path=REFUSED, times=10_000)
     harness = ReplicaHarness(plan=FaultPlan(rules=(lasting,)), store=waiting(pairs))
@@ -88,15 +95,15 @@ def test_nobody_waits_behind_a_backlog_and_each_is_done_or_its_refusal_known() -
     assert len(harness.state.outbox) > 2 * pairs - 100
     for minutes in (0, 10, 30):
         harness.wait(minutes * MINUTE)
-        assert answered(harness, "WAZAA#31") <= 2 * SECOND
+        assert measure_help_latency_ms(harness, "WAZAA#31") <= 2 * SECOND
     harness.wait(3 * HOUR)
 
-    assert harness.quiet()
-    check_limits(harness)
-    refused = [one for one in calls(harness) if one.status == 410]
+    assert harness.is_simulation_idle()
+    assert_rate_limits_respected(harness)
+    refused = [request for request in list_installation_requests(harness) if request.status == 410]
     assert len(refused) == pairs // 5, "each once"
-    ended = [one for one in harness.payloads() if isinstance(one, Done | Failed)]
-    assert len([one for one in ended if one.refused is not None]) == pairs // 5
+    ended = [payload for payload in harness.payloads() if isinstance(payload, Done | Failed)]
+    assert len([payload for payload in ended if payload.refused is not None]) == pairs // 5
     shown = harness.world.store.relations.blockers
     assert len(shown) == pairs - pairs // 10
     assert sum(
@@ -109,16 +116,16 @@ def _every(harness: ReplicaHarness) -> list[IssueId]:
 
 
 @pytest.mark.parametrize("crash", [False, True], ids=["one leader", "another one from the middle"])
-def test_what_was_written_within_the_hour_counts_after_a_restart(crash: bool) -> None:
+def test_hourly_write_limit_holds_across_restart(crash: bool) -> None:
     harness = ReplicaHarness(
-        Course(allowance=Allowance(content_per_hour=25)), NO_FAULTS, store=waiting(40)
+        SimulationSettings(allowance=Allowance(content_per_hour=25)), NO_FAULTS, store=waiting(40)
     )
     harness.wait(10 * MINUTE)
     if crash:
         harness.die()
     harness.wait(3 * HOUR)
 
-    assert harness.quiet()
-    made = [one for one in calls(harness) if is_content(one)]
+    assert harness.is_simulation_idle()
+    made = [request for request in list_installation_requests(harness) if is_content(request)]
     assert len(made) == 40
-    assert most(HOUR, ((one.at, 1) for one in made)) == 20, "a fifth is kept for answers"
+    assert most(HOUR, ((request.at, 1) for request in made)) == 20, "a fifth is kept for answers"

@@ -1,8 +1,8 @@
-"""Whoever dies, and wherever: one reply, one of each reaction, one roll-up, pinned.
+"""Wherever the process crashes, the result is one reply, one of each reaction, and one pinned roll-up.
 
-The process dies before the n-th effect of one conversation, for every n in the longer run and every ninth in the short
-one; then also twice, and under a GitHub that answers late or not at all. The promise can break: without its grounds a
-second reply appears.
+The process crashes before the n-th effect of one conversation, for every n in the long test run and every
+ninth in the short one. It also crashes twice, while GitHub answers late or not at all. A control test shows
+that a second reply appears without the safeguards.
 """
 
 import pytest
@@ -13,51 +13,55 @@ from bot.state.fold import outbox
 from bot.vocabulary import Duration
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 EVERY = 1 if LONG else 9
 TALK = "Depends on #31\n\n/ecos status"
 STALE = Duration(3_000)
 
 
-def conversation(course: Course, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+def conversation(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
     """One comment with a link and a command, and all that follows from it."""
     harness = ReplicaHarness(course, plan)
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", TALK)
     return harness
 
 
-def talked(course: Course, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+def talked(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
     harness = conversation(course, plan)
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
 def wanted(
     harness: ReplicaHarness,
 ) -> tuple[int, list[str], int, list[bool], list[str], set[tuple[str, str, str]]]:
-    (comment,) = [one.id for one in harness.world.store.comments.values() if TALK in one.body]
+    (comment,) = [
+        posted_comment.id
+        for posted_comment in harness.world.store.comments.values()
+        if TALK in posted_comment.body
+    ]
     return (
-        len(harness.said("WAZAA#29")),
+        len(harness.list_reply_texts("WAZAA#29")),
         sorted(harness.reactions(comment)),
-        len(harness.shown("WAZAA#29")),
+        len(harness.list_roll_up_texts("WAZAA#29")),
         [
-            one.pin is not None
-            for one in harness.own_comments("WAZAA#29")
-            if "ecos:links" in one.body
+            own_comment.pin is not None
+            for own_comment in harness.own_comments("WAZAA#29")
+            if "ecos:links" in own_comment.body
         ],
         harness.labels("WAZAA#29"),
         harness.links(),
     )
 
 
-CALM = wanted(talked(Course()))
-EFFECTS = len(talked(Course()).effects)
+CALM = wanted(talked(SimulationSettings()))
+EFFECTS = len(talked(SimulationSettings()).effects)
 
 
-def test_the_calm_run_says_and_shows_each_thing_once() -> None:
-    assert wanted(talked(Course())) == (
+def test_without_crashes_reply_reactions_rollup_and_label_appear_once() -> None:
+    assert wanted(talked(SimulationSettings())) == (
         1,
         ["eyes", "rocket"],
         1,
@@ -68,10 +72,10 @@ def test_the_calm_run_says_and_shows_each_thing_once() -> None:
 
 
 @pytest.mark.parametrize("kept", [0.0, 1.0], ids=["lost", "committed all the same"])
-def test_a_crash_before_any_effect_changes_nothing_that_shows(kept: float) -> None:
+def test_crash_at_any_step_gives_same_visible_result(kept: float) -> None:
     """``kept``: what had been proposed and was not yet committed is lost, or is not."""
     for nth in range(int(kept), EFFECTS, EVERY):
-        harness = talked(Course(crashes=frozenset({nth}), kept=kept))
+        harness = talked(SimulationSettings(crashes=frozenset({nth}), kept=kept))
         assert wanted(harness) == CALM, f"after a crash before effect {nth}"
 
 
@@ -81,12 +85,14 @@ def test_a_crash_before_any_effect_changes_nothing_that_shows(kept: float) -> No
     [TimeoutAfter(), LateWrite(Duration(14_000)), Status(502)],
     ids=["no answer", "late write", "bad gateway"],
 )
-def test_a_crash_while_github_is_in_trouble_too(trouble: TimeoutAfter | LateWrite | Status) -> None:
+def test_two_crashes_during_github_faults_give_same_visible_result(
+    trouble: TimeoutAfter | LateWrite | Status,
+) -> None:
     plan = FaultPlan(
         rules=(Rule(trouble, method="POST", path="comments$", times=2),), stale_lists=STALE
     )
     for nth in range(0, EFFECTS, 2 * EVERY):
-        harness = talked(Course(crashes=frozenset({nth, nth + 7})), plan)
+        harness = talked(SimulationSettings(crashes=frozenset({nth, nth + 7})), plan)
         assert wanted(harness) == CALM, f"after crashes before effects {nth} and {nth + 7}"
 
 
@@ -96,7 +102,7 @@ def _forgetful(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(task_builder, "find_time_if_before_term", lambda *_: None)
 
 
-def test_without_the_note_of_the_attempt_a_second_reply_appears(
+def test_crash_duplicates_reply_when_attempts_are_not_logged(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     _forgetful(monkeypatch)
@@ -105,8 +111,8 @@ def test_without_the_note_of_the_attempt_a_second_reply_appears(
 
 
 def _doubled(nth: int) -> bool:
-    harness = conversation(Course(crashes=frozenset({nth})))
+    harness = conversation(SimulationSettings(crashes=frozenset({nth})))
     for _ in range(400):
         if not harness.step():
             break
-    return len(harness.said("WAZAA#29")) > 1
+    return len(harness.list_reply_texts("WAZAA#29")) > 1

@@ -1,4 +1,4 @@
-"""A GitHub that lacks a list or a feature, or does not give ecos a permission: only that does not work."""
+"""If GitHub lacks an endpoint or a feature, or withholds a permission, only the affected function stops working."""
 
 from collections import Counter
 from dataclasses import replace
@@ -12,17 +12,19 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.vocabulary import IssueId, RepoName
 from tests.lab.sandbox.client import START
-from tests.orchestrator.sync.test_import import lived_in, quietly
-from tests.replica.harness import ECOSYSTEM, ReplicaHarness, seeded_store
+from tests.orchestrator.sync.test_import import build_store_with_history, drop_webhooks_from_store
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
 FOR_EVER = 10**6
 HOUR = 3_600_000
 MINUTE = 60_000
 
 
-def without(path: str, harness: ReplicaHarness | None = None) -> ReplicaHarness:
-    """A harness whose GitHub answers so to the ``path``, for long enough that all else is done."""
-    harness = harness or ReplicaHarness(store=lived_in(4))
+def run_with_missing_endpoint(path: str, harness: ReplicaHarness | None = None) -> ReplicaHarness:
+    """Make GitHub answer 404 to every request that matches ``path``, wait until all else is done, and return
+    the harness.
+    """
+    harness = harness or ReplicaHarness(store=build_store_with_history(4))
     harness.world.faults = FaultPlan(rules=(Rule(Status(404), "*", path, times=FOR_EVER),))
     harness.wait(10 * MINUTE)
     return harness
@@ -32,12 +34,12 @@ def about(harness: ReplicaHarness, what: str) -> list[str]:
     return [line for line in harness.warnings if what in line]
 
 
-def test_without_a_list_of_repositories_they_are_known_from_webhooks() -> None:
-    harness = without("^/installation/repositories$")
+def test_repositories_are_learned_from_webhooks_when_list_endpoint_is_missing() -> None:
+    harness = run_with_missing_endpoint("^/installation/repositories$")
     harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(10 * MINUTE)
 
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert harness.links() >= {("WAZAA#29", "depends-on", "WAZAA#31")}
     assert (
         len(about(harness, "not available: list of repositories for gerivdb (GitHub answered 404"))
@@ -45,9 +47,7 @@ def test_without_a_list_of_repositories_they_are_known_from_webhooks() -> None:
     )
 
 
-def test_a_list_of_repositories_that_is_refused_at_first_is_asked_for_again_within_seconds() -> (
-    None
-):
+def test_transient_404_on_repository_list_is_retried_quickly_without_warning() -> None:
     missing = Rule(Status(404), "GET", "^/installation/repositories$", times=2)
     harness = ReplicaHarness(plan=FaultPlan(rules=(missing,)))
     harness.wait(MINUTE)
@@ -56,8 +56,8 @@ def test_a_list_of_repositories_that_is_refused_at_first_is_asked_for_again_with
     assert about(harness, "seems not available") == []
 
 
-def test_a_list_of_repositories_that_is_shown_later_is_found_within_the_hour() -> None:
-    harness = without("^/installation/repositories$")
+def test_repository_list_is_fetched_within_an_hour_of_becoming_available() -> None:
+    harness = run_with_missing_endpoint("^/installation/repositories$")
     assert not harness.state.repositories
     harness.world.faults = FaultPlan()
     harness.wait(HOUR)
@@ -66,19 +66,19 @@ def test_a_list_of_repositories_that_is_shown_later_is_found_within_the_hour() -
     assert harness.replica.build_status_report()["missing"] == {}
 
 
-def test_a_list_that_goes_missing_takes_no_repository_away() -> None:
+def test_404_on_repository_list_does_not_remove_known_repositories() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     known = set(harness.state.repositories)
     harness.die()
-    without("^/installation/repositories$|/installation$", harness=harness)
+    run_with_missing_endpoint("^/installation/repositories$|/installation$", harness=harness)
 
     assert set(harness.state.repositories) == known
 
 
 @pytest.mark.parametrize("path", ["/issues/comments", "/pulls/comments"])
-def test_an_import_without_comments_goes_on_and_is_not_complete(path: str) -> None:
-    harness = without(f"{path}$")
+def test_import_continues_but_stays_incomplete_when_comment_list_is_missing(path: str) -> None:
+    harness = run_with_missing_endpoint(f"{path}$")
 
     assert len(harness.state.items) == len(harness.world.store.issues)
     assert {link for link in harness.links() if link[1] == "part-of"}
@@ -88,8 +88,8 @@ def test_an_import_without_comments_goes_on_and_is_not_complete(path: str) -> No
 
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.wait(60_000)
-    assert len(harness.said("WAZAA#29")) == 1
-    assert harness.shown("WAZAA#29")
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
+    assert harness.list_roll_up_texts("WAZAA#29")
 
 
 def allowing_little(store: Store) -> Store:
@@ -97,76 +97,74 @@ def allowing_little(store: Store) -> Store:
     world = World(store)
     for name in ("Vault", "Inner"):
         world.act(acts.OpenPull("anna", RepoName("gerivdb", name), "A change"), START)
-    store = quietly(world)
+    store = drop_webhooks_from_store(world)
     return replace(
         store, app=replace(store.app, permissions={"metadata": "read", "issues": "write"})
     )
 
 
-def test_an_installation_that_has_not_accepted_a_new_permission_keeps_all_that_it_had() -> None:
+def test_installation_without_pull_request_permission_still_gets_replies_and_rollups() -> None:
     """GitHub shows a private repository's comments on code only to who may read pull requests."""
-    harness = ReplicaHarness(store=allowing_little(lived_in(4)))
+    harness = ReplicaHarness(store=allowing_little(build_store_with_history(4)))
     harness.wait(10 * MINUTE)
     harness.say("anna", "Vault#7", "/ecos help")
     harness.wait(60_000)
 
-    incomplete = {harness.written(IssueId(repo, 0)) for repo in harness.state.imports}
+    incomplete = {harness.format_issue_name(IssueId(repo, 0)) for repo in harness.state.imports}
     assert incomplete == {"Vault#0", "Inner#0"}
-    assert len(harness.said("Vault#7")) == 1
-    assert harness.shown("WAZAA#29")
+    assert len(harness.list_reply_texts("Vault#7")) == 1
+    assert harness.list_roll_up_texts("WAZAA#29")
     (warned,) = about(harness, "import of review comments for gerivdb (")
     assert "the App needs pull_requests=read" in warned
 
 
-def test_without_the_list_of_an_issues_comments_only_roll_ups_are_missing() -> None:
-    harness = ReplicaHarness(store=lived_in(4))
+def test_missing_issue_comments_endpoint_disables_only_rollups() -> None:
+    harness = ReplicaHarness(store=build_store_with_history(4))
     missing = Rule(Status(404), "GET", r"/issues/\d+/comments$", times=FOR_EVER)
     harness.world.faults = FaultPlan(rules=(missing,))
     harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(10 * MINUTE)
 
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert not harness.state.imports
-    assert harness.shown("WAZAA#29") == []
+    assert harness.list_roll_up_texts("WAZAA#29") == []
     assert (
         len(about(harness, "not available: roll-ups, which need the list of an issue's comments ("))
         == 1
     )
 
 
-def test_a_list_that_stays_missing_is_asked_for_ever_more_rarely_and_nothing_else_is_read_again() -> (
-    None
-):
-    harness = without("/pulls/comments$")
+def test_missing_endpoint_is_retried_with_backoff_without_refetching_other_lists() -> None:
+    harness = run_with_missing_endpoint("/pulls/comments$")
     before, at = harness.history.get_head().index, len(harness.world.journal)
     harness.wait(48 * HOUR)
 
     added = list(harness.history.read(before))
-    assert {one.entry.kind for one in added} == {"reconciled"}
-    asked = [one for one in harness.world.journal[at:] if isinstance(one, Requested)]
+    assert {committed.entry.kind for committed in added} == {"reconciled"}
+    asked = [entry for entry in harness.world.journal[at:] if isinstance(entry, Requested)]
     lists = Counter(
-        one.path.partition("/WAZAA")[2]
-        for one in asked
-        if "/WAZAA/" in one.path and "/contents/" not in one.path
+        request.path.partition("/WAZAA")[2]
+        for request in asked
+        if "/WAZAA/" in request.path and "/contents/" not in request.path
     )
     assert lists == {"/pulls/comments": 5}, "after 1, 3, 7, 15 and 31 hours"
 
 
-def test_after_a_restart_an_incomplete_import_adds_nothing_that_the_log_has() -> None:
-    harness = without("/pulls/comments$")
-    before = {one.entry.key for one in harness.history.read()}
+def test_incomplete_import_adds_no_duplicate_log_entries_after_restart() -> None:
+    harness = run_with_missing_endpoint("/pulls/comments$")
+    before = {committed.entry.key for committed in harness.history.read()}
     harness.die()
     harness.wait(10 * MINUTE)
 
     assert harness.state.imports
-    again = [one.entry.key for one in harness.history.read() if not one.first]
+    again = [committed.entry.key for committed in harness.history.read() if not committed.first]
     assert not {key for key in again if key in before}
 
 
 @pytest.mark.parametrize("times", [1, 6])
-def test_a_404_that_passes_delays_imports_by_seconds(times: int) -> None:
+def test_import_finishes_within_a_minute_despite_transient_404(times: int) -> None:
     missing = Rule(Status(404), "GET", "/gerivdb/[^/]*/issues$", times=times)
-    harness = ReplicaHarness(store=lived_in(4), plan=FaultPlan(rules=(missing,)))
+    harness = ReplicaHarness(store=build_store_with_history(4), plan=FaultPlan(rules=(missing,)))
     harness.wait(MINUTE)
 
     assert not harness.state.imports
@@ -174,7 +172,7 @@ def test_a_404_that_passes_delays_imports_by_seconds(times: int) -> None:
 
 
 @pytest.mark.parametrize("hidden_first", [True, False])
-def test_a_list_is_named_once_as_long_as_it_is_missing_for_one_repository(
+def test_endpoint_missing_for_some_repositories_warns_once_and_stays_in_report(
     hidden_first: bool,
 ) -> None:
     story = ECOSYSTEM
@@ -182,7 +180,7 @@ def test_a_list_is_named_once_as_long_as_it_is_missing_for_one_repository(
         start = story.index("    gerivdb/Vault:")
         vault = story[start : story.index("    gerivdb/Inner:")]
         story = story.replace(vault, "").replace("  repositories:\n", f"  repositories:\n{vault}")
-    harness = ReplicaHarness(store=allowing_little(seeded_store(story)))
+    harness = ReplicaHarness(store=allowing_little(build_seeded_store(story)))
     harness.wait(10 * MINUTE)
 
     assert len(about(harness, "seems not available: import of review comments for gerivdb (")) == 1
@@ -191,8 +189,8 @@ def test_a_list_is_named_once_as_long_as_it_is_missing_for_one_repository(
     )
 
 
-def test_what_is_shown_later_completes_the_import() -> None:
-    harness = without("/issues/comments$")
+def test_import_completes_when_missing_endpoint_becomes_available() -> None:
+    harness = run_with_missing_endpoint("/issues/comments$")
     harness.world.faults = FaultPlan()
     harness.wait(HOUR)
 
@@ -211,14 +209,20 @@ def test_what_is_shown_later_completes_the_import() -> None:
         ("/hook/deliveries$", "list of deliveries"),
     ],
 )
-def test_a_missing_feature_is_named_once_and_everything_else_works(path: str, feature: str) -> None:
-    harness = without(path)
+def test_missing_github_feature_warns_once_and_everything_else_works(
+    path: str, feature: str
+) -> None:
+    harness = run_with_missing_endpoint(path)
     for text in ("Depends on #31", "Part of ECOYSTEM#236", "/ecos help"):
         harness.say("anna", "WAZAA#29", text)
         harness.say("anna", "FLUENCE#20", text.replace("#31", "WAZAA#31"))
         harness.wait(10 * MINUTE)
 
     assert len(about(harness, f"not available: {feature} (GitHub answered 404")) == 1
-    assert len(harness.said("WAZAA#29")) == len(harness.said("FLUENCE#20")) == 1
-    assert harness.shown("WAZAA#29")
+    assert (
+        len(harness.list_reply_texts("WAZAA#29"))
+        == len(harness.list_reply_texts("FLUENCE#20"))
+        == 1
+    )
+    assert harness.list_roll_up_texts("WAZAA#29")
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()

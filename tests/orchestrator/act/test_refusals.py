@@ -1,6 +1,6 @@
-"""Where ecos may not write, or cannot even look: it asks ever less often, gives up, and takes up again on news.
+"""When ecos cannot read or write an item, it retries with backoff, gives up, and starts again on a new event.
 
-What GitHub refused for good it does not try again before something changed that the refusal may depend on.
+A write that GitHub refused permanently is retried only after a change that the refusal may depend on.
 """
 
 from collections.abc import Callable
@@ -24,31 +24,31 @@ from bot.record.inbound import (
 )
 from bot.record.payload import Attempting, Failed, Received
 from bot.vocabulary import DeliveryId, RepoName, UserId, Visibility
-from tests.replica.harness import ECOSYSTEM, ReplicaHarness, policy, seeded_store
-from tests.replica.virtual import Course
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, build_test_policy
+from tests.replica.virtual import SimulationSettings
 
 HOUR = 3_600_000
 SHUT = FaultPlan(rules=(Rule(Status(503), method="GET", path="/WAZAA/issues/29", times=10_000),))
 
 
 def failures(harness: ReplicaHarness) -> list[Failed]:
-    return [one for one in harness.payloads() if isinstance(one, Failed)]
+    return [payload for payload in harness.payloads() if isinstance(payload, Failed)]
 
 
 def attempts(harness: ReplicaHarness) -> int:
-    return sum(isinstance(one, Attempting) for one in harness.payloads())
+    return sum(isinstance(payload, Attempting) for payload in harness.payloads())
 
 
 def shut_out() -> ReplicaHarness:
     """A link is made, and the items of the master issue cannot be read any more."""
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.world.faults = SHUT
     harness.say("tom", "WAZAA#29", "Depends on #31")
     return harness
 
 
-def test_a_refresh_that_cannot_look_waits_ever_longer_and_is_given_up_after_a_day() -> None:
+def test_refresh_with_failing_reads_backs_off_and_gives_up_after_a_day() -> None:
     harness = shut_out()
     harness.wait(HOUR)
     early = len(failures(harness))
@@ -57,34 +57,37 @@ def test_a_refresh_that_cannot_look_waits_ever_longer_and_is_given_up_after_a_da
     assert attempts(harness) == 0, "nothing was written, so only the failures let the pauses grow"
     assert early < 3 * 15
     assert len(failures(harness)) < 3 * 120
-    assert [one.reason[:7] for one in failures(harness) if one.retry_at is None] == ["outage:"] * 3
+    assert [failure.reason[:7] for failure in failures(harness) if failure.retry_at is None] == [
+        "outage:"
+    ] * 3
     assert not harness.state.outbox
 
 
-def test_news_after_it_was_given_up_is_shown_when_github_is_back() -> None:
+def test_abandoned_rollup_is_written_on_next_event_after_github_recovers() -> None:
     harness = shut_out()
     harness.wait(30 * HOUR)
     harness.world.faults = NO_FAULTS
     harness.act(acts.CloseIssue("tom", RepoName("gerivdb", "WAZAA"), 31))
-    harness.flow()
+    harness.run_until_idle()
 
-    (shown,) = harness.shown("WAZAA#29")
+    (shown,) = harness.list_roll_up_texts("WAZAA#29")
     assert "closed" in shown
 
 
-def test_a_refresh_where_ecos_is_not_installed_fails_once_and_asks_nothing() -> None:
+def test_refresh_in_repository_without_the_app_fails_once_without_requests() -> None:
     story = ECOSYSTEM.replace("gerivdb/Extension:", "gerivdb/Extension:\n      installed: false")
     harness = ReplicaHarness(
-        policy=policy(master_issues=["gerivdb/Extension#1"]), store=seeded_store(story)
+        policy=build_test_policy(master_issues=["gerivdb/Extension#1"]),
+        store=build_seeded_store(story),
     )
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#30", "Part-Of: gerivdb/Extension#1")
-    harness.flow()
+    harness.run_until_idle()
 
     (failed,) = failures(harness)
     assert (failed.reason, failed.retry_at) == ("ecos is not installed in its repository", None)
     assert attempts(harness) == 0
-    assert not [one for one in harness.world.journal if _asks(one, "/Extension/issues/1/")]
+    assert not [entry for entry in harness.world.journal if _asks(entry, "/Extension/issues/1/")]
 
 
 def _asks(entry: object, path: str) -> bool:
@@ -101,12 +104,12 @@ def refuses(status: int, path: str) -> FaultPlan:
 
 def writes(harness: ReplicaHarness, path: str) -> int:
     """How often ecos tried to create something there."""
-    calls = (one for one in harness.world.journal if isinstance(one, Requested))
-    return sum(one.method == "POST" and one.path.endswith(path) for one in calls)
+    calls = (entry for entry in harness.world.journal if isinstance(entry, Requested))
+    return sum(request.method == "POST" and request.path.endswith(path) for request in calls)
 
 
 def later(harness: ReplicaHarness) -> ReplicaHarness:
-    harness.flow()
+    harness.run_until_idle()
     harness.wait(2_000)
     return harness
 
@@ -136,14 +139,14 @@ def source(harness: ReplicaHarness, where: str = PARENT) -> Source:
     return Source(DeliveryId("edited"), known.installation, known.snapshot, sender)
 
 
-def test_what_github_refused_is_not_tried_again_by_what_changes_nothing_about_it(
+def test_refused_sub_issue_is_not_retried_on_unrelated_events(
     unmirrored: ReplicaHarness,
 ) -> None:
     harness = unmirrored
     for nth, where in enumerate((PARENT, *CHILDREN)):
         edited = RepositoryChanged(source(harness, where), RepositoryChange.CHANGED)
         happens(harness, edited, f"an edit of a description {nth}")
-    ends = tuple(harness.id(one) for one in (PARENT, *CHILDREN))
+    ends = tuple(harness.id(item) for item in (PARENT, *CHILDREN))
     happens(harness, SweepDue(ends), "a sweep")
     harness.die()
     later(harness)
@@ -190,7 +193,7 @@ def close_plan(harness: ReplicaHarness) -> None:
 
 
 @pytest.mark.parametrize("change", [accept, say_again, rename, close])
-def test_what_github_refused_is_tried_again_once_its_cause_changed(
+def test_refused_sub_issue_is_retried_after_relevant_change(
     unmirrored: ReplicaHarness, change: Callable[[ReplicaHarness], None]
 ) -> None:
     change(unmirrored)
@@ -201,7 +204,7 @@ def test_what_github_refused_is_tried_again_once_its_cause_changed(
 
 
 @pytest.mark.parametrize("change", [accept, close_plan])
-def test_a_roll_up_that_github_refused_is_not_tried_again_before_its_cause_changes(
+def test_refused_rollup_is_retried_only_after_relevant_change(
     change: Callable[[ReplicaHarness], None],
 ) -> None:
     harness = later(ReplicaHarness())
@@ -217,10 +220,10 @@ def test_a_roll_up_that_github_refused_is_not_tried_again_before_its_cause_chang
     change(harness)
     later(harness)
 
-    assert len(harness.shown("WAZAA#29")) == 1
+    assert len(harness.list_roll_up_texts("WAZAA#29")) == 1
 
 
-def test_a_reply_that_cannot_be_taken_back_is_not_tried_at_each_edit_of_a_description() -> None:
+def test_refused_reply_deletion_is_not_retried_on_repository_description_edits() -> None:
     harness = later(ReplicaHarness())
     harness.say("tom", "WAZAA#31", "/ecos link FLUENCE#20 as uses")
     later(harness)
@@ -231,12 +234,12 @@ def test_a_reply_that_cannot_be_taken_back_is_not_tried_at_each_edit_of_a_descri
         edited = RepositoryChanged(source(harness), RepositoryChange.CHANGED)
         happens(harness, edited, f"an edit of a description {nth}")
 
-    calls = (one for one in harness.world.journal if isinstance(one, Requested))
-    assert sum(one.method == "DELETE" for one in calls) == 1
+    calls = (entry for entry in harness.world.journal if isinstance(entry, Requested))
+    assert sum(request.method == "DELETE" for request in calls) == 1
 
 
-def test_help_comes_at_once_while_the_hourly_budget_is_used_up_by_what_nobody_waits_for() -> None:
-    harness = ReplicaHarness(Course(allowance=Allowance(content_per_hour=20)))
+def test_help_is_answered_promptly_when_background_writes_exhaust_hourly_budget() -> None:
+    harness = ReplicaHarness(SimulationSettings(allowance=Allowance(content_per_hour=20)))
     later(harness)
     for nth in range(20):
         harness.open("anna", "WAZAA", f"Part {nth}", f"Part of {PARENT}")
@@ -247,4 +250,4 @@ def test_help_comes_at_once_while_the_hourly_budget_is_used_up_by_what_nobody_wa
         harness.wait(10_000)
         assert sorted(harness.reactions(asked)) == ["eyes", "rocket"]
 
-    assert len(harness.said("WAZAA#31")) == 3
+    assert len(harness.list_reply_texts("WAZAA#31")) == 3

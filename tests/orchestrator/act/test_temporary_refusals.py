@@ -7,7 +7,16 @@ from bot.lab.sandbox.journal import Happened, Requested
 from bot.record.payload import Failed
 from bot.vocabulary import Duration
 from tests.features.native.test_full_issues import parts, related, stated
-from tests.features.native.test_native import CHORE, ECO, PART, PLAN, native, says, settled, why
+from tests.features.native.test_native import (
+    CHORE,
+    ECO,
+    PART,
+    PLAN,
+    comment_and_settle,
+    list_native_relations,
+    render_why_for_terminal,
+    start_idle_harness,
+)
 from tests.replica.harness import ReplicaHarness
 
 
@@ -20,56 +29,64 @@ def test_sub_issues_of_one_parent_are_added_one_at_a_time() -> None:
     assert related(harness, status=422) == 0
 
 
-def test_a_sub_issue_that_collides_with_somebody_elses_is_added_later() -> None:
-    harness = settled(plan=FaultPlan(rules=(Rule(Collision(), path="/sub_issues$", times=2),)))
-    says(harness, CHORE, "Part of #29")
+def test_adding_sub_issue_is_retried_after_422_from_concurrent_write() -> None:
+    harness = start_idle_harness(
+        plan=FaultPlan(rules=(Rule(Collision(), path="/sub_issues$", times=2),))
+    )
+    comment_and_settle(harness, CHORE, "Part of #29")
 
-    assert native(harness) == {(CHORE, PART, PLAN)}
+    assert list_native_relations(harness) == {(CHORE, PART, PLAN)}
     assert related(harness, status=422) == 2
 
 
 def test_a_muted_sub_issue_does_not_delay_the_others() -> None:
-    harness = settled()
-    says(harness, CHORE, "/ecos mute")
+    harness = start_idle_harness()
+    comment_and_settle(harness, CHORE, "/ecos mute")
     for child in (CHORE, ECO):
         harness.say("anna", child, "Part of WAZAA#29")
         harness.wait(60_000)
 
-    assert native(harness) == {(ECO, PART, PLAN)}
+    assert list_native_relations(harness) == {(ECO, PART, PLAN)}
 
 
-def test_a_reply_that_was_submitted_too_quickly_is_written_a_minute_later() -> None:
-    harness = settled(plan=FaultPlan(rules=(Rule(TooQuick(), path="/31/comments$"),)))
-    says(harness, CHORE, "/ecos help")
+def test_reply_rejected_as_submitted_too_quickly_is_retried_after_a_minute() -> None:
+    harness = start_idle_harness(plan=FaultPlan(rules=(Rule(TooQuick(), path="/31/comments$"),)))
+    comment_and_settle(harness, CHORE, "/ecos help")
 
-    assert len(harness.said(CHORE)) == 1
-    calls = (one for one in harness.world.journal if isinstance(one, Requested))
-    first, second = (one.at for one in calls if one.method == "POST" and "/31/comments" in one.path)
+    assert len(harness.list_reply_texts(CHORE)) == 1
+    calls = (entry for entry in harness.world.journal if isinstance(entry, Requested))
+    first, second = (
+        request.at
+        for request in calls
+        if request.method == "POST" and "/31/comments" in request.path
+    )
     assert second - first >= 60_000
-    (failed,) = (one for one in harness.payloads() if isinstance(one, Failed))
+    (failed,) = (payload for payload in harness.payloads() if isinstance(payload, Failed))
     assert failed.reason == "422 Validation Failed: was submitted too quickly"
 
 
 @pytest.mark.parametrize("status", [404, 422])
-def test_why_quotes_what_github_said_about_a_relation(status: int) -> None:
-    harness = settled(plan=FaultPlan(rules=(Rule(Status(status), path="/sub_issues$"),)))
-    says(harness, CHORE, "Part of #29")
+def test_why_command_quotes_github_error_for_refused_sub_issue(status: int) -> None:
+    harness = start_idle_harness(plan=FaultPlan(rules=(Rule(Status(status), path="/sub_issues$"),)))
+    comment_and_settle(harness, CHORE, "Part of #29")
 
-    assert f"which refused it: `{status} Server Error`" in why(harness, CHORE)
-    assert "levels" not in why(harness, CHORE)
+    assert f"which refused it: `{status} Server Error`" in render_why_for_terminal(harness, CHORE)
+    assert "levels" not in render_why_for_terminal(harness, CHORE)
 
 
-def test_nothing_shows_of_sunset_dependabot_and_422s_that_come_by_chance() -> None:
+def test_sunset_headers_dependabot_runs_and_random_422s_have_no_visible_effect() -> None:
     rates = Rates(collision=0.5, too_quick=0.5)
-    harness = settled(plan=FaultPlan(rates=rates, sunset=API_END, dependabot=1, seed=3))
+    harness = start_idle_harness(plan=FaultPlan(rates=rates, sunset=API_END, dependabot=1, seed=3))
     for child in (CHORE, ECO):
-        says(harness, child, f"/ecos link {PLAN} as part-of")
+        comment_and_settle(harness, child, f"/ecos link {PLAN} as part-of")
     journal = harness.world.journal
-    refused = {one.path for one in journal if isinstance(one, Requested) and one.status == 422}
+    refused = {
+        entry.path for entry in journal if isinstance(entry, Requested) and entry.status == 422
+    }
 
     assert {path.rpartition("/")[2] for path in refused} == {"sub_issues", "comments"}
-    assert any(isinstance(one, Happened) and one.event == "workflow_run" for one in journal)
-    assert native(harness) == {(CHORE, PART, PLAN), (ECO, PART, PLAN)}
-    assert (len(harness.said(CHORE)), len(harness.said(ECO))) == (1, 1)
-    assert "Failing" not in harness.shown(PLAN)[0]
-    assert not [one for one in harness.warnings if "update ecos" in one]
+    assert any(isinstance(entry, Happened) and entry.event == "workflow_run" for entry in journal)
+    assert list_native_relations(harness) == {(CHORE, PART, PLAN), (ECO, PART, PLAN)}
+    assert (len(harness.list_reply_texts(CHORE)), len(harness.list_reply_texts(ECO))) == (1, 1)
+    assert "Failing" not in harness.list_roll_up_texts(PLAN)[0]
+    assert not [warning for warning in harness.warnings if "update ecos" in warning]

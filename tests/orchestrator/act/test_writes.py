@@ -30,7 +30,7 @@ from bot.vocabulary import (
     TextId,
     UserId,
 )
-from tests.github.virtual import NAME
+from tests.github.virtual import REPOSITORY_NAME
 
 ITEM, OTHER = IssueId(RepoId(7), 29), IssueId(RepoId(7), 30)
 ACTIONS: list[Action] = [
@@ -45,11 +45,11 @@ ACTIONS: list[Action] = [
 ]
 
 
-def test_different_kinds_of_action_do_not_wait_for_one_another() -> None:
+def test_different_action_kinds_have_different_queue_targets() -> None:
     assert len({get_write_kind(action).target(action) for action in ACTIONS}) == len(ACTIONS)
 
 
-def test_whatever_writes_a_body_takes_its_turn() -> None:
+def test_actions_that_edit_the_same_issue_body_share_a_queue_target() -> None:
     section, edit = Refresh(ITEM, LINK_THEORY_ASPECT), Restore(ITEM, TextId("a"), None)
 
     assert get_write_kind(section).target(section) == get_write_kind(edit).target(edit)
@@ -66,15 +66,21 @@ def test_whatever_writes_a_body_takes_its_turn() -> None:
         ),
     ],
 )
-def test_what_writes_to_different_places_does_not_wait(first: Action, second: Action) -> None:
+def test_actions_on_different_issues_have_different_queue_targets(
+    first: Action, second: Action
+) -> None:
     assert get_write_kind(first).target(first) != get_write_kind(second).target(second)
     assert get_write_kind(first).target(first) == get_write_kind(first).target(first)
 
 
 @pytest.mark.parametrize("action", ACTIONS)
-def test_only_what_can_have_a_twin_waits_for_an_uncertain_attempt(action: Action) -> None:
+def test_retry_after_uncertain_attempt_is_delayed_only_if_it_could_create_a_duplicate(
+    action: Action,
+) -> None:
     tries = EarlierAttempts(1, Instant(1_000), Instant(5_000), uncertain=True)
-    task = Task(ActionId("a"), action, NAME, InstallationId(1), UserId(1), Index(1), tries=tries)
+    task = Task(
+        ActionId("a"), action, REPOSITORY_NAME, InstallationId(1), UserId(1), Index(1), tries=tries
+    )
 
     waits = get_write_kind(action).late_duplicate is LateWriteHarm.TWIN
     assert compute_earliest_repeat_time(task) == (25_000 if waits else 0)

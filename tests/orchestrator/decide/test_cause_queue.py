@@ -1,4 +1,4 @@
-"""Whose turn it is to be decided: first come, first served, among those whose installation is open."""
+"""Causes are decided first come, first served, among those whose installation is not suspended."""
 
 import pytest
 
@@ -57,7 +57,7 @@ def heard(installation: InstallationId = HERE) -> Inbound:
     return ItemDeleted(source, IssueId(WAZAA.id, 1))
 
 
-async def test_who_waits_longest_is_next() -> None:
+async def test_queued_events_are_decided_in_arrival_order() -> None:
     waiting = Waiting(1)
     for name in "abc":
         await waiting.join(name, heard())
@@ -67,7 +67,7 @@ async def test_who_waits_longest_is_next() -> None:
     assert await waiting.end("b") == ["a", "b", "c"]
 
 
-async def test_the_causes_of_a_shut_installation_wait_and_then_come_in_their_order() -> None:
+async def test_events_of_suspended_installation_wait_and_resume_in_arrival_order() -> None:
     waiting = Waiting(1, ELSEWHERE)
     await waiting.join("a", heard(ELSEWHERE))
     await waiting.join("b", heard())
@@ -81,7 +81,7 @@ async def test_the_causes_of_a_shut_installation_wait_and_then_come_in_their_ord
     assert waiting.begun == ["b", "a", "c", "d"]
 
 
-async def test_news_of_an_installation_and_the_terminal_wait_for_nobody() -> None:
+async def test_installation_events_and_terminal_commands_bypass_the_queue() -> None:
     waiting = Waiting(1, HERE)
     await waiting.join("a", heard())
     source = Source(DeliveryId("survey"), HERE, None, OWNER)

@@ -1,4 +1,4 @@
-"""Decisions that do not touch one another are agreed on together; one that reads what another changes waits for it."""
+"""Independent decisions are committed concurrently; a decision that reads what another one changes waits for it."""
 
 import pytest
 
@@ -8,31 +8,34 @@ from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Decided
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 PLACES = ("WAZAA#30", "WAZAA#31", "ECOYSTEM#236", "FLUENCE#20", "DevTools#162")
-LOG_IS_SLOW = Course(commit=500)
+LOG_IS_SLOW = SimulationSettings(commit=500)
 
 
-def in_flight(harness: ReplicaHarness) -> int:
-    """Decisions that were proposed and are not yet in the log."""
+def count_uncommitted_decisions(harness: ReplicaHarness) -> int:
+    """Return the number of decisions that were proposed and are not yet in the log."""
     kind = codec.get_kind_name(Decided)
-    proposed = sum(isinstance(one, Proposal) and one.kind == kind for one in harness.effects)
-    return proposed - sum(one.entry.kind == kind for one in harness.history.read())
+    proposed = sum(
+        isinstance(effect, Proposal) and effect.kind == kind for effect in harness.effects
+    )
+    return proposed - sum(committed.entry.kind == kind for committed in harness.history.read())
 
 
 def most_in_flight(harness: ReplicaHarness) -> int:
     most = 0
-    while not harness.quiet():
+    while not harness.is_simulation_idle():
         harness.step()
-        most = max(most, in_flight(harness))
+        most = max(most, count_uncommitted_decisions(harness))
     return most
 
 
 def void(harness: ReplicaHarness) -> int:
     """Decisions that were made in vain."""
     outcomes = [
-        one.outcome for one in replay_decisions(harness.history.read(), harness.history.get_text)
+        replayed.outcome
+        for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
     ]
     return outcomes.count(ReplayOutcome.VOID)
 
@@ -40,14 +43,14 @@ def void(harness: ReplicaHarness) -> int:
 def greeted() -> ReplicaHarness:
     """Every item is known already, so that a greeting changes that item and nothing else."""
     harness = ReplicaHarness(LOG_IS_SLOW)
-    harness.flow()
+    harness.run_until_idle()
     for where in PLACES:
         harness.say("tom", where, "hello")
-        harness.flow()
+        harness.run_until_idle()
     return harness
 
 
-def test_decisions_of_different_items_are_proposed_in_the_same_turn() -> None:
+def test_decisions_about_different_issues_are_proposed_concurrently() -> None:
     harness = greeted()
     for where in PLACES:
         harness.say("tom", where, "hello again")
@@ -56,7 +59,7 @@ def test_decisions_of_different_items_are_proposed_in_the_same_turn() -> None:
     assert void(harness) == 0
 
 
-def test_a_decision_that_reads_what_another_changes_waits() -> None:
+def test_decision_waits_for_uncommitted_decision_that_changes_its_input() -> None:
     harness = greeted()
     harness.say("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
     harness.say("tom", "ECOYSTEM#236", "/ecos status")
@@ -65,7 +68,9 @@ def test_a_decision_that_reads_what_another_changes_waits() -> None:
     assert void(harness) == 0
 
 
-def test_without_waiting_it_would_be_made_in_vain(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_conflicting_decision_is_discarded_when_locks_are_disabled(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     async def free(self: StateKeyLocks, keys: frozenset[str]) -> None:
         """Nobody waits."""
 

@@ -1,4 +1,4 @@
-"""Commands that were mistakes and are corrected: ecos takes back what it said about them, and nothing else."""
+"""When a mistyped command is corrected or deleted, ecos deletes its error reply and nothing else."""
 
 import pytest
 
@@ -11,62 +11,64 @@ from tests.replica.harness import ReplicaHarness
 @pytest.fixture
 def harness() -> ReplicaHarness:
     made = ReplicaHarness()
-    made.flow()
+    made.run_until_idle()
     return made
 
 
 def deleted(harness: ReplicaHarness) -> int:
     """How many comments ecos asked GitHub to delete."""
     return sum(
-        isinstance(one, Requested) and one.method == "DELETE" and "/reactions" not in one.path
-        for one in harness.world.journal
+        isinstance(entry, Requested) and entry.method == "DELETE" and "/reactions" not in entry.path
+        for entry in harness.world.journal
     )
 
 
 @pytest.mark.parametrize("wait", [100, 300, 600, 2_000])
-def test_an_edit_takes_back_the_answer_whenever_it_comes(
+def test_fixing_mistyped_command_leaves_no_error_reply_regardless_of_timing(
     harness: ReplicaHarness, wait: int
 ) -> None:
     typo = harness.say("tom", "WAZAA#31", "/ecos stauts")
     harness.wait(wait)
     harness.edit("tom", typo, "/ecos status")
-    harness.flow()
+    harness.run_until_idle()
 
-    (answer,) = harness.said("WAZAA#31")
+    (answer,) = harness.list_reply_texts("WAZAA#31")
     assert "is **open**" in answer
     assert harness.reactions(typo) == ["eyes", "rocket"]
 
 
-def test_many_mistakes_deleted_at_once_cost_one_call_each(harness: ReplicaHarness) -> None:
+def test_deleting_mistyped_commands_removes_each_error_reply_with_one_request(
+    harness: ReplicaHarness,
+) -> None:
     typos = [harness.say("tom", "WAZAA#31", f"/ecos stauts {nth}") for nth in range(10)]
-    harness.flow()
+    harness.run_until_idle()
     for typo in typos:
         harness.act(acts.DeleteComment("tom", typo))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert harness.said("WAZAA#31") == []
+    assert harness.list_reply_texts("WAZAA#31") == []
     assert deleted(harness) == 10
 
 
-def test_a_mistake_that_is_forgotten_keeps_its_answer() -> None:
+def test_error_reply_is_kept_when_its_command_drops_out_of_the_tracked_mistakes() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     for nth in range(MAX_MISTAKEN_COMMENTS + 2):
         harness.say("tom", "WAZAA#31", f"/ecos stauts {nth}")
-        harness.flow()
+        harness.run_until_idle()
         harness.wait(4 * 60_000)
 
-    assert len(harness.said("WAZAA#31")) == MAX_MISTAKEN_COMMENTS + 2
+    assert len(harness.list_reply_texts("WAZAA#31")) == MAX_MISTAKEN_COMMENTS + 2
 
 
-def test_an_edit_that_comes_before_its_comment_leaves_no_old_mistake(
+def test_typo_fix_delivered_before_original_comment_leaves_no_error_reply(
     harness: ReplicaHarness,
 ) -> None:
     typo = harness.say("tom", "WAZAA#31", "/ecos stauts")
     harness.edit("tom", typo, "/ecos status")
     made, edited = harness.world.due_webhooks(harness.now)
-    harness._doorstep += [edited, made]
-    harness.flow()
+    harness._undelivered_webhooks += [edited, made]
+    harness.run_until_idle()
 
-    assert len(harness.said("WAZAA#31")) == 1
+    assert len(harness.list_reply_texts("WAZAA#31")) == 1
     assert harness.reactions(typo) == ["eyes", "rocket"]

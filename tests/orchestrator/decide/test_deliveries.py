@@ -1,4 +1,6 @@
-"""Deliveries come twice, late, in any order, while GitHub is away or a rule is broken: each is decided once."""
+"""Each webhook is decided once, even if it comes twice, late, out of order, during an outage or while a rule
+is broken.
+"""
 
 from collections.abc import Callable
 
@@ -14,15 +16,15 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Decided, Parked, ParkedChoice, PolicyAdopted, Received, Unparked
 from bot.vocabulary import Duration
 from tests.conftest import LONG
-from tests.replica.harness import ReplicaHarness, place, policy
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 HOUR = 3_600_000
 
 
 def story(harness: ReplicaHarness) -> ReplicaHarness:
     """Some days of work: links made, changed and taken back, questions asked."""
-    harness.flow()
+    harness.run_until_idle()
     first = harness.say("tom", "WAZAA#29", "Depends on #31 and FLUENCE#20")
     harness.wait(1_000)
     harness.say("tom", "FLUENCE#20", "Part-Of: WAZAA#29\n\n/ecos status")
@@ -32,8 +34,8 @@ def story(harness: ReplicaHarness) -> ReplicaHarness:
     gone = harness.say("anna", "ECOYSTEM#236", "Uses: DevTools#162")
     harness.wait(1_000)
     harness.act(acts.DeleteComment("anna", gone))
-    harness.act(acts.CloseIssue("tom", place("WAZAA#31").repo, 31))
-    harness.flow()
+    harness.act(acts.CloseIssue("tom", parse_issue_name("WAZAA#31").repo, 31))
+    harness.run_until_idle()
     return harness
 
 
@@ -41,65 +43,76 @@ def seen(harness: ReplicaHarness) -> object:
     """What became of it, without ids and times. A reply tells of the moment it was written, so they are counted."""
     return (
         harness.links(confirmed=False),
-        [len(harness.said(where)) for where in ("WAZAA#29", "FLUENCE#20", "ECOYSTEM#236")],
-        harness.shown("WAZAA#29"),
+        [
+            len(harness.list_reply_texts(where))
+            for where in ("WAZAA#29", "FLUENCE#20", "ECOYSTEM#236")
+        ],
+        harness.list_roll_up_texts("WAZAA#29"),
         harness.labels("WAZAA#29"),
     )
 
 
 @pytest.mark.parametrize("seed", range(12 if LONG else 4))
-def test_duplicated_delayed_and_reordered_webhooks_end_the_same(seed: int) -> None:
+def test_duplicated_delayed_and_reordered_webhooks_give_same_result(seed: int) -> None:
     rates = WebhookRates(duplicated=0.5, delayed=0.4, reordered=0.4, longest_delay=Duration(600))
 
-    troubled = story(ReplicaHarness(Course(seed=seed), FaultPlan(webhooks=rates, seed=seed)))
+    troubled = story(
+        ReplicaHarness(SimulationSettings(seed=seed), FaultPlan(webhooks=rates, seed=seed))
+    )
 
     assert seen(troubled) == seen(story(ReplicaHarness()))
 
 
-def test_a_redelivery_stays_in_the_log_and_is_decided_once() -> None:
+def test_redelivered_webhook_is_logged_again_but_decided_once() -> None:
     rates = WebhookRates(duplicated=1.0)
-    harness = ReplicaHarness(Course(), FaultPlan(webhooks=rates))
-    harness.flow()
+    harness = ReplicaHarness(SimulationSettings(), FaultPlan(webhooks=rates))
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "/ecos help")
-    harness.flow()
+    harness.run_until_idle()
 
-    causes = [one.entry.key for one in harness.history.read() if one.entry.kind == "received"]
+    causes = [
+        committed.entry.key
+        for committed in harness.history.read()
+        if committed.entry.kind == "received"
+    ]
     decided = [payload.cause for payload in harness.payloads() if isinstance(payload, Decided)]
 
     assert len(causes) > len(set(causes))
     assert len(decided) == len(set(decided))
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
-def test_github_away_for_hours_loses_nothing() -> None:
+def test_comment_is_processed_after_github_outage_of_several_hours() -> None:
     away = FaultPlan(rules=(Rule(Status(503), method="GET", times=10_000),))
-    harness = ReplicaHarness(Course(limits=Limits(longest_retry=Duration(60_000))), away)
+    harness = ReplicaHarness(
+        SimulationSettings(limits=Limits(longest_retry=Duration(60_000))), away
+    )
     harness.wait(60_000)
     harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(5 * HOUR)
-    assert harness.said("WAZAA#29") == []
+    assert harness.list_reply_texts("WAZAA#29") == []
 
     harness.world.faults = FaultPlan()
-    harness.flow()
+    harness.run_until_idle()
 
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
 
 
-def test_an_outage_beyond_the_limit_parks_and_a_retry_heals() -> None:
+def test_event_is_parked_after_outage_limit_and_succeeds_on_manual_retry() -> None:
     harness = ReplicaHarness(
-        Course(limits=Limits(outage=Duration(HOUR), longest_retry=Duration(60_000)))
+        SimulationSettings(limits=Limits(outage=Duration(HOUR), longest_retry=Duration(60_000)))
     )
-    harness.flow()
+    harness.run_until_idle()
     harness.world.faults = FaultPlan(rules=(Rule(Status(503), method="GET", times=10_000),))
     harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.wait(2 * HOUR)
-    (cause,) = [cause for cause, one in harness.state.waiting.items() if one.parked]
+    (cause,) = [cause for cause, waiting in harness.state.waiting.items() if waiting.parked]
     assert "outage" in str(harness.state.waiting[cause].parked)
 
     harness.world.faults = FaultPlan()
     harness.propose(Unparked(cause, ParkedChoice.RETRY, "operator"), cause)
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.state.waiting.get(cause) is None
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
@@ -117,7 +130,7 @@ def broken_rule(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
     return lambda: monkeypatch.setattr(ruleset.RULES, "rows", whole)
 
 
-def test_a_rule_that_raises_parks_its_cause_and_the_lane_goes_on(
+def test_exception_in_rule_parks_the_event_without_blocking_later_events(
     broken_rule: Callable[[], None],
 ) -> None:
     harness = ReplicaHarness()
@@ -126,44 +139,51 @@ def test_a_rule_that_raises_parks_its_cause_and_the_lane_goes_on(
     harness.wait(60_000)
     parked = [payload for payload in harness.payloads() if isinstance(payload, Parked)]
     assert parked
-    assert all("ZeroDivisionError" in one.reason for one in parked)
+    assert all("ZeroDivisionError" in parked_entry.reason for parked_entry in parked)
 
     broken_rule()
     harness.say("tom", "WAZAA#29", "/ecos status")
     harness.wait(60_000)
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
-    for one in parked[:-1]:
-        harness.propose(Unparked(one.cause, ParkedChoice.DROP, "operator"), one.cause)
+    for parked_entry in parked[:-1]:
+        harness.propose(
+            Unparked(parked_entry.cause, ParkedChoice.DROP, "operator"), parked_entry.cause
+        )
     harness.propose(Unparked(parked[-1].cause, ParkedChoice.RETRY, "operator"), parked[-1].cause)
-    harness.flow()
-    assert len(harness.said("WAZAA#29")) == 2
+    harness.run_until_idle()
+    assert len(harness.list_reply_texts("WAZAA#29")) == 2
     assert not harness.state.waiting
 
 
-def test_a_decision_whose_grounds_moved_is_made_again() -> None:
+def test_decision_is_redone_when_policy_changes_before_its_commit() -> None:
     """Another policy is on its way into the log while a decision is made on the old one."""
-    harness = ReplicaHarness(Course(commit=500))
-    harness.flow()
+    harness = ReplicaHarness(SimulationSettings(commit=500))
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Depends on #31")
     while not harness.state.waiting:
         harness.step()
-    other = policy(blocked_label="waits")
+    other = build_test_policy(blocked_label="waits")
     harness.propose(PolicyAdopted(compute_policy_hash(other), other), "policy")
-    harness.flow()
+    harness.run_until_idle()
 
     outcomes = [
-        one.outcome for one in replay_decisions(harness.history.read(), harness.history.get_text)
+        replayed.outcome
+        for replayed in replay_decisions(harness.history.read(), harness.history.get_text)
     ]
     assert ReplayOutcome.VOID in outcomes
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
     assert harness.labels("WAZAA#29") == ["waits"]
 
 
-def test_every_cause_that_was_received_ends_decided() -> None:
+def test_every_received_event_is_eventually_decided() -> None:
     harness = story(ReplicaHarness())
 
-    received = {one.entry.key for one in harness.history.read() if one.entry.kind == "received"}
+    received = {
+        committed.entry.key
+        for committed in harness.history.read()
+        if committed.entry.kind == "received"
+    }
     decided = {payload.cause for payload in harness.payloads() if isinstance(payload, Decided)}
 
     assert any(isinstance(payload, Received) for payload in harness.payloads())
@@ -171,25 +191,29 @@ def test_every_cause_that_was_received_ends_decided() -> None:
 
 
 @pytest.mark.parametrize("crashes", [frozenset[int](), frozenset((60,)), frozenset((61, 62))])
-def test_another_policy_is_followed_everywhere_at_once(crashes: frozenset[int]) -> None:
+def test_policy_change_updates_all_labels_and_rollups_even_after_crashes(
+    crashes: frozenset[int],
+) -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.say("tom", "WAZAA#30", "Depends on FLUENCE#20")
-    harness.flow()
+    harness.run_until_idle()
     assert harness.labels("WAZAA#29") == harness.labels("WAZAA#30") == ["blocked"]
 
-    harness.course = Course(crashes=frozenset(len(harness.effects) + nth - 60 for nth in crashes))
-    harness.policy = policy(blocked_label="waits", master_issues=["gerivdb/WAZAA#30"])
+    harness.course = SimulationSettings(
+        crashes=frozenset(len(harness.effects) + nth - 60 for nth in crashes)
+    )
+    harness.policy = build_test_policy(blocked_label="waits", master_issues=["gerivdb/WAZAA#30"])
     harness.propose(PolicyAdopted(compute_policy_hash(harness.policy), harness.policy), "policy")
-    harness.flow()
+    harness.run_until_idle()
     assert harness.crashes == len(crashes)
     assert harness.labels("WAZAA#29") == harness.labels("WAZAA#30") == ["waits"]
-    assert harness.shown("WAZAA#29") == []
-    assert len(harness.shown("WAZAA#30")) == 1
+    assert harness.list_roll_up_texts("WAZAA#29") == []
+    assert len(harness.list_roll_up_texts("WAZAA#30")) == 1
 
-    harness.policy = policy(blocked_label=None, master_issues=["gerivdb/WAZAA#30"])
+    harness.policy = build_test_policy(blocked_label=None, master_issues=["gerivdb/WAZAA#30"])
     harness.propose(PolicyAdopted(compute_policy_hash(harness.policy), harness.policy), "policy")
-    harness.flow()
+    harness.run_until_idle()
     assert harness.labels("WAZAA#29") == harness.labels("WAZAA#30") == []
-    assert len(harness.shown("WAZAA#30")) == 1
+    assert len(harness.list_roll_up_texts("WAZAA#30")) == 1

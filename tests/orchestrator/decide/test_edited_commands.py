@@ -1,4 +1,4 @@
-"""A command has the right of whoever added its line, in whatever order the webhooks come."""
+"""A command runs with the permission of the user who added its line, in whatever order the webhooks arrive."""
 
 import pytest
 
@@ -7,14 +7,14 @@ from bot.lab.sandbox.wire import Webhook
 from bot.record.link import LinkDeclared
 from bot.record.payload import Decided
 from bot.vocabulary import CommentId, RepoName
-from tests.replica.harness import ReplicaHarness, place
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 USES = "/ecos link #31 as uses"
 
 
 def settled() -> ReplicaHarness:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
@@ -25,15 +25,20 @@ def unheard(harness: ReplicaHarness) -> list[Webhook]:
 
 def hear(harness: ReplicaHarness, *hooks: Webhook) -> None:
     for hook in hooks:
-        harness._doorstep.append(hook)
-        harness.flow()
+        harness._undelivered_webhooks.append(hook)
+        harness.run_until_idle()
 
 
 def declared(harness: ReplicaHarness) -> list[tuple[str, str]]:
     """Who declared a link to what, in order."""
-    facts = (fact for one in harness.payloads() if isinstance(one, Decided) for fact in one.facts)
+    facts = (
+        fact
+        for payload in harness.payloads()
+        if isinstance(payload, Decided)
+        for fact in payload.facts
+    )
     return [
-        (fact.provenance.login, harness.written(fact.link.target))
+        (fact.provenance.login, harness.format_issue_name(fact.link.target))
         for fact in facts
         if isinstance(fact, LinkDeclared)
     ]
@@ -47,11 +52,11 @@ def written_before(harness: ReplicaHarness, by: str, text: str) -> CommentId:
 
 
 @pytest.mark.parametrize("by", ["stranger", "rita", "renobot"])
-def test_who_mends_a_typo_lends_the_commands_beside_it_no_right(by: str) -> None:
+def test_maintainer_fixing_a_typo_does_not_authorize_existing_command_in_comment(by: str) -> None:
     harness = settled()
     comment = written_before(harness, by, f"Teh tool:\n\n{USES}")
     harness.edit("anna", comment, f"The tool:\n\n{USES}")
-    harness.flow()
+    harness.run_until_idle()
 
     assert declared(harness) == []
     assert harness.reactions(comment) == []
@@ -67,39 +72,43 @@ def test_who_mends_a_typo_lends_the_commands_beside_it_no_right(by: str) -> None
     ],
     ids=["fence", "hidden", "folded", "invisible character"],
 )
-def test_a_line_that_begins_to_count_by_an_edit_around_it_was_not_added(before: str) -> None:
+def test_command_uncovered_by_removing_surrounding_markup_is_not_run(before: str) -> None:
     harness = settled()
     comment = written_before(harness, "stranger", before)
     harness.edit("anna", comment, USES)
-    harness.flow()
+    harness.run_until_idle()
 
     assert declared(harness) == []
-    assert ["already here before the edit" in one for one in harness.said("WAZAA#29")] == [True]
+    assert [
+        "already here before the edit" in reply for reply in harness.list_reply_texts("WAZAA#29")
+    ] == [True]
 
 
-def test_what_the_edit_adds_runs_with_the_editors_right() -> None:
+def test_command_added_by_edit_runs_with_editors_permission() -> None:
     harness = settled()
     comment = written_before(harness, "stranger", USES)
     harness.edit("anna", comment, f"{USES}\n\n/ecos link #30 as uses")
-    harness.flow()
+    harness.run_until_idle()
 
     assert declared(harness) == [("anna", "WAZAA#30")]
 
 
-def test_a_line_that_somebody_else_wrote_again_runs() -> None:
+def test_command_removed_and_retyped_by_maintainer_runs_as_that_maintainer() -> None:
     harness = settled()
     comment = harness.say("stranger", "WAZAA#29", USES)
-    harness.flow()
+    harness.run_until_idle()
     harness.edit("anna", comment, "Not you.")
-    harness.flow()
+    harness.run_until_idle()
     harness.edit("anna", comment, USES)
-    harness.flow()
+    harness.run_until_idle()
 
     assert declared(harness) == [("anna", "WAZAA#31")]
 
 
 @pytest.mark.parametrize("turned", [False, True], ids=["in order", "the other way round"])
-def test_each_line_runs_once_whatever_is_heard_first(turned: bool) -> None:
+def test_each_command_of_edited_comment_runs_once_as_its_author_in_any_webhook_order(
+    turned: bool,
+) -> None:
     harness = settled()
     comment = harness.say("tom", "WAZAA#29", USES)
     harness.now += 2_000  # type: ignore[assignment]
@@ -110,24 +119,24 @@ def test_each_line_runs_once_whatever_is_heard_first(turned: bool) -> None:
     assert sorted(declared(harness)) == [("anna", "WAZAA#30"), ("tom", "WAZAA#31")]
 
 
-def test_the_commands_of_a_new_issue_run_though_its_label_is_heard_first() -> None:
+def test_commands_in_new_issue_run_when_label_webhook_arrives_first() -> None:
     harness = settled()
-    opened = place(harness.open("tom", "WAZAA", "Labelled", USES))
+    opened = parse_issue_name(harness.open("tom", "WAZAA", "Labelled", USES))
     harness.act(acts.AddLabel("tom", opened.repo, opened.number, "bug"))
     hear(harness, *unheard(harness)[::-1])
 
     assert declared(harness) == [("tom", "WAZAA#31")]
 
 
-def test_a_move_runs_nothing_again_and_keeps_what_numbers_mean() -> None:
+def test_issue_transfer_reruns_no_commands_and_keeps_targets_of_short_references() -> None:
     harness = settled()
     body = "Depends on #31\n\n/ecos link #30 as uses"
-    moving = place(harness.open("anna", "WAZAA", "Moving", body))
-    harness.flow()
+    moving = parse_issue_name(harness.open("anna", "WAZAA", "Moving", body))
+    harness.run_until_idle()
     harness.act(
         acts.TransferIssue("anna", moving.repo, moving.number, RepoName("gerivdb", "FLUENCE"))
     )
-    harness.flow()
+    harness.run_until_idle()
 
     assert declared(harness) == [("anna", "WAZAA#30")]
     assert ("FLUENCE#21", "depends-on", "WAZAA#31") in harness.links()

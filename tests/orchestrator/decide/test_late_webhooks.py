@@ -9,8 +9,8 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Webhook
 from bot.log.history import Change
 from bot.vocabulary import Index, RepoName, Visibility
-from tests.orchestrator.sync.test_missed import HOUR, MINUTE, settled
-from tests.replica.harness import ReplicaHarness, place
+from tests.orchestrator.sync.test_missed import HOUR, MINUTE, start_idle_harness
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 SHOP, FLUENCE = RepoName("partner", "Shop"), RepoName("gerivdb", "FLUENCE")
 WAZAA = RepoName("gerivdb", "WAZAA")
@@ -29,7 +29,7 @@ def held(harness: ReplicaHarness) -> list[Webhook]:
 def let_come(harness: ReplicaHarness, hooks: list[Webhook]) -> None:
     for hook in hooks:
         harness.receive(hook)
-    harness.flow()
+    harness.run_until_idle()
 
 
 def known(harness: ReplicaHarness) -> tuple[object, ...]:
@@ -38,102 +38,108 @@ def known(harness: ReplicaHarness) -> tuple[object, ...]:
 
 
 @pytest.mark.parametrize(("act", "where"), LEAVES.values(), ids=LEAVES)
-def test_a_late_webhook_does_not_bring_back_what_left(act: acts.Act, where: str) -> None:
-    harness = settled()
+def test_late_webhook_does_not_restore_removed_repository_or_installation(
+    act: acts.Act, where: str
+) -> None:
+    harness = start_idle_harness()
     harness.say("anna", where, "Late words. Depends on gerivdb/WAZAA#31\n\n/ecos help")
     late = held(harness)
     harness.act(act)
-    harness.flow()
+    harness.run_until_idle()
     before = known(harness)
     let_come(harness, late)
     harness.wait(MINUTE)
 
     assert known(harness) == before
     assert not harness.state.waiting
-    (text,) = (one for one, words in harness.words.items() if words.startswith("Late words"))
+    (text,) = (
+        text_id for text_id, words in harness.words.items() if words.startswith("Late words")
+    )
     assert harness.history.get_text(text) is None
 
 
-def test_a_late_webhook_of_an_installation_does_not_bring_it_back() -> None:
-    harness = settled()
+def test_late_install_webhook_does_not_restore_removed_installation() -> None:
+    harness = start_idle_harness()
     harness.act(acts.Uninstall("anna", "partner"))
-    harness.flow()
+    harness.run_until_idle()
     before = known(harness)
     harness.act(acts.Install("anna", "partner"))
     late = held(harness)
     harness.act(acts.Uninstall("anna", "partner"))
-    harness.flow()
+    harness.run_until_idle()
     let_come(harness, late)
 
     assert known(harness) == before
 
 
 @pytest.mark.parametrize("last", [(WAZAA,), (WAZAA, FLUENCE)], ids=["removed", "added"])
-def test_the_last_choice_of_repositories_counts_in_any_order_of_its_webhooks(
+def test_latest_repository_selection_wins_when_webhooks_are_out_of_order(
     last: tuple[RepoName, ...],
 ) -> None:
-    harness = settled()
+    harness = start_idle_harness()
     harness.act(acts.ChooseRepositories("anna", "gerivdb", last))
-    harness.flow()
+    harness.run_until_idle()
     other = (WAZAA,) if FLUENCE in last else (WAZAA, FLUENCE)
     harness.act(acts.ChooseRepositories("anna", "gerivdb", other))
     late = held(harness)
     harness.act(acts.ChooseRepositories("anna", "gerivdb", last))
-    harness.flow()
+    harness.run_until_idle()
     let_come(harness, late)
 
     assert (harness.state.find_repository_by_name(FLUENCE) is not None) is (FLUENCE in last)
 
 
-def test_a_command_in_a_repository_that_returned_may_come_before_the_news_of_that() -> None:
-    harness = settled()
+def test_command_in_readded_repository_is_answered_before_the_added_webhook_arrives() -> None:
+    harness = start_idle_harness()
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA,)))
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA, FLUENCE)))
     held(harness)
     harness.say("anna", "FLUENCE#20", "/ecos help")
     harness.wait(MINUTE)
 
-    assert len(harness.said("FLUENCE#20")) == 1
+    assert len(harness.list_reply_texts("FLUENCE#20")) == 1
 
 
-def test_a_command_behind_the_late_news_of_a_removal_is_answered() -> None:
-    harness = settled()
+def test_command_is_answered_after_stale_repository_removed_webhook() -> None:
+    harness = start_idle_harness()
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA,)))
     late = held(harness)
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA, FLUENCE)))
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "FLUENCE#20", "/ecos help")
     let_come(harness, [*late, *held(harness)])
     harness.wait(MINUTE)
 
-    assert len(harness.said("FLUENCE#20")) == 1
+    assert len(harness.list_reply_texts("FLUENCE#20")) == 1
 
 
-def test_a_late_webhook_holds_up_no_other_while_surveys_fail() -> None:
-    harness = settled()
+def test_late_webhook_does_not_block_other_events_while_listing_installations_fails() -> None:
+    harness = start_idle_harness()
     harness.say("anna", "FLUENCE#20", "Late words")
     late = held(harness)
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA,)))
-    harness.flow()
+    harness.run_until_idle()
     harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/app/installations$", 1000),))
     for hook in late:
         harness.receive(hook)
     harness.say("anna", "WAZAA#31", "/ecos help")
     harness.wait(MINUTE)
 
-    assert len(harness.said("WAZAA#31")) == 1
+    assert len(harness.list_reply_texts("WAZAA#31")) == 1
 
 
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("order", [(3, 0, 1, 2), (3, 2, 1, 0), (2, 3, 1, 0)])
 @pytest.mark.parametrize("closed", [False, True])
-def test_since_when_an_issue_has_its_state_does_not_depend_on_the_order_of_webhooks(
+def test_time_of_last_issue_state_change_is_independent_of_webhook_order(
     closed: bool, order: tuple[int, ...]
 ) -> None:
     """Three changes of its state, an hour apart, then a comment."""
-    harness, ref, hooks = settled(), place("FLUENCE#20"), []
-    close, reopen = (one("anna", ref.repo, 20) for one in (acts.CloseIssue, acts.ReopenIssue))
+    harness, ref, hooks = start_idle_harness(), parse_issue_name("FLUENCE#20"), []
+    close, reopen = (
+        act_type("anna", ref.repo, 20) for act_type in (acts.CloseIssue, acts.ReopenIssue)
+    )
     if not closed:
         harness.act(close)
     for act in (close, reopen, close) if closed else (reopen, close, reopen):
@@ -151,33 +157,36 @@ def test_since_when_an_issue_has_its_state_does_not_depend_on_the_order_of_webho
 
 
 @pytest.mark.parametrize("backed_up", ["nothing", "received", "decided"])
-def test_after_a_restore_a_command_is_not_answered_again(backed_up: str) -> None:
+def test_command_is_not_answered_again_after_backup_restore(backed_up: str) -> None:
     """``backed_up``: the last entry of the command that the backup has."""
-    harness = settled()
+    harness = start_idle_harness()
     harness.wait(MINUTE)
     before = harness.history.get_head().index
     harness.say("anna", "WAZAA#31", "/ecos status")
 
     def kinds() -> set[str]:
-        return {"nothing", *(one.entry.kind for one in harness.history.read(Index(before)))}
+        return {
+            "nothing",
+            *(committed.entry.kind for committed in harness.history.read(Index(before))),
+        }
 
     while backed_up not in kinds():
         harness.step()
     backup = deepcopy(harness.history)
     backup.write(Change(cut_after=backup.get_head().index))
     harness.wait(HOUR)
-    answered = harness.said("WAZAA#31")
+    answered = harness.list_reply_texts("WAZAA#31")
     harness.history = backup
     harness.die()
     harness.wait(HOUR)
 
     assert "done" in kinds()
     assert len(answered) == 1
-    assert harness.said("WAZAA#31") == answered
+    assert harness.list_reply_texts("WAZAA#31") == answered
 
 
-def test_a_reply_that_is_found_after_a_restore_goes_when_what_it_names_is_hidden() -> None:
-    harness = settled()
+def test_reply_found_after_backup_restore_is_deleted_when_named_repository_goes_private() -> None:
+    harness = start_idle_harness()
     harness.say("anna", "WAZAA#31", "Uses FLUENCE#20")
     harness.wait(MINUTE)
     backup = deepcopy(harness.history)
@@ -187,9 +196,9 @@ def test_a_reply_that_is_found_after_a_restore_goes_when_what_it_names_is_hidden
     harness.history = backup
     harness.die()
     harness.wait(HOUR)
-    (reply,) = harness.said("WAZAA#31")
+    (reply,) = harness.list_reply_texts("WAZAA#31")
     harness.act(acts.ChangeVisibility("anna", FLUENCE, Visibility.PRIVATE))
     harness.wait(HOUR)
 
     assert "FLUENCE" in reply
-    assert not harness.said("WAZAA#31")
+    assert not harness.list_reply_texts("WAZAA#31")

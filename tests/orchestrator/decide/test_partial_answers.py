@@ -1,4 +1,4 @@
-"""A text that names many items is read although GitHub fails now and then: what was answered is not asked again."""
+"""A text with many references is processed despite intermittent GitHub errors, since successful lookups are cached."""
 
 from types import SimpleNamespace
 
@@ -22,9 +22,9 @@ HOUR = Duration(3_600_000)
 def asked(harness: ReplicaHarness, path: str) -> list[int | None]:
     """What each question for ``path`` was answered."""
     return [
-        one.status
-        for one in harness.world.journal
-        if isinstance(one, Requested) and one.method == "GET" and one.path.endswith(path)
+        entry.status
+        for entry in harness.world.journal
+        if isinstance(entry, Requested) and entry.method == "GET" and entry.path.endswith(path)
     ]
 
 
@@ -36,25 +36,25 @@ def failing(times: int) -> FaultPlan:
 
 def said_while(plan: FaultPlan) -> ReplicaHarness:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.world.faults = plan
     harness.say("tom", "WAZAA#29", SAID)
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
-def test_sixty_items_are_asked_for_while_one_call_in_five_fails() -> None:
+def test_comment_with_sixty_references_is_processed_when_one_request_in_five_fails() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.world.faults = FaultPlan(rates=Rates(server_error=0.2), seed=1)
     named = ["#31", *(f"#{number}" for number in range(100, 160))]
-    harness.say("tom", "WAZAA#29", "\n".join(f"- Depends on {one}" for one in named))
-    harness.flow(HOUR)
+    harness.say("tom", "WAZAA#29", "\n".join(f"- Depends on {reference}" for reference in named))
+    harness.run_until_idle(HOUR)
 
     assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
-def test_only_what_failed_is_asked_again() -> None:
+def test_only_failed_lookups_are_retried() -> None:
     harness = said_while(failing(3))
 
     assert asked(harness, "/FLUENCE/issues/200") == [502, 502, 502, 404]
@@ -63,9 +63,9 @@ def test_only_what_failed_is_asked_again() -> None:
     assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#30")}
 
 
-def test_an_answer_is_not_believed_for_long() -> None:
+def test_cached_lookup_expires_while_another_lookup_keeps_failing() -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.world.faults = failing(1_000)
     harness.say("tom", "WAZAA#29", SAID)
     harness.wait(RESPONSE_CACHE_TTL // 2)
@@ -76,7 +76,7 @@ def test_an_answer_is_not_believed_for_long() -> None:
 
 
 @pytest.mark.anyio
-async def test_a_scan_knows_the_right_of_an_owner_whom_the_list_lacks():
+async def test_scan_treats_owner_as_admin_when_missing_from_collaborator_list():
     owner = Actor(UserId(7), "marie")
     snapshot = RepositorySnapshot(RepoId(1), RepoName("marie", "api"), owner.id, Visibility.PRIVATE)
     home = SimpleNamespace(snapshot=snapshot, installation=make_scan_installation_id(owner.id))

@@ -1,4 +1,4 @@
-"""Comments are written, edited and deleted in haste, under the faults of ``ecos demo --chaos``: the last words count.
+"""When comments are written, edited and deleted rapidly under the faults of ``ecos demo --chaos``, the last text wins.
 
 A failure names its seed: ``pytest tests/orchestrator/decide/test_rapid_edits.py -k 'seed-17'``.
 """
@@ -11,17 +11,26 @@ import pytest
 from bot.lab.demo.chaos import TIMEOUTS, Chaos
 from bot.lab.sandbox import acts
 from tests.conftest import LONG
-from tests.features.native.test_native import CHORE, ECO, FLUENCE, PART, PLAN, WAITS, WORDS, native
+from tests.features.native.test_native import (
+    CHORE,
+    ECO,
+    FLUENCE,
+    PART,
+    PLAN,
+    WAITS,
+    WORDS,
+    list_native_relations,
+)
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 
 @pytest.mark.parametrize("seed", range(200 if LONG else 4), ids=lambda seed: f"seed-{seed}")
-def test_links_and_relations_follow_the_last_words(seed: int) -> None:
+def test_links_and_github_relations_match_last_text_after_rapid_edits(seed: int) -> None:
     dice = Random(seed)
     faults = Chaos(seed, scenes=1).faults
     webhooks = replace(faults.webhooks, dropped=dice.choice([0, 0.05, 0.3]))
-    course = Course(
+    course = SimulationSettings(
         seed,
         commit=dice.choice([1, 5, 50]),
         round_trip=dice.choice([2, 20, 100]),
@@ -29,7 +38,7 @@ def test_links_and_relations_follow_the_last_words(seed: int) -> None:
         allowance=TIMEOUTS.github,
     )
     harness = ReplicaHarness(course, replace(faults, webhooks=webhooks))
-    harness.flow().wait(20_000).flow()
+    harness.run_until_idle().wait(20_000).run_until_idle()
     crashes = (len(harness.effects) + dice.randrange(40) for _ in range(dice.randrange(4)))
     harness.course = replace(course, crashes=frozenset(crashes))
 
@@ -37,13 +46,15 @@ def test_links_and_relations_follow_the_last_words(seed: int) -> None:
     comment = harness.say("anna", CHORE, f"{WORDS[relation]} {target}")
     for _ in range(dice.randrange(1, 6)):
         harness.wait(dice.randrange(dice.choice([1, 50, 1_500])))
-        target = dice.choice([one for one in (FLUENCE, ECO, PLAN) if one != target])
+        target = dice.choice(
+            [candidate for candidate in (FLUENCE, ECO, PLAN) if candidate != target]
+        )
         if dice.random() < 0.3:
             harness.act(acts.DeleteComment("anna", comment))
             comment = harness.say("anna", CHORE, f"{WORDS[relation]} {target}")
         else:
             harness.edit("anna", comment, f"{WORDS[relation]} {target}")
     for _ in range(3):  # lost webhooks are found only after a while
-        harness.flow().wait(30_000)
+        harness.run_until_idle().wait(30_000)
 
-    assert harness.links() == native(harness) == {(CHORE, relation, target)}
+    assert harness.links() == list_native_relations(harness) == {(CHORE, relation, target)}

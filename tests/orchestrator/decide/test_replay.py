@@ -1,4 +1,4 @@
-"""A decision is made again from the log and comes out the same, byte for byte, wherever it is made."""
+"""Replaying a decision from the log gives the same result, byte for byte, in any process."""
 
 import os
 import subprocess
@@ -53,15 +53,19 @@ some = st.sampled_from
 @st.composite
 def rivers(draw: st.DrawFn) -> Decider:
     decider = Decider()
-    decider.settle_in()
+    decider.install_app_and_open_items()
     item, number, body, by = some(ITEMS), some((1, 2)), some(BODIES), some((ANNA, BOB))
     steps: dict[str, Callable[[], None]] = {
         "open": lambda: decider.open(draw(item), draw(body), draw(some(ItemState)), draw(by)),
         "comment": lambda: decider.comment(draw(item), draw(number), draw(body), draw(by)),
-        "remark": lambda: decider.remark(draw(item), draw(body), draw(st.none() | some(ItemState))),
+        "remark": lambda: decider.add_fresh_comment(
+            draw(item), draw(body), draw(st.none() | some(ItemState))
+        ),
         "remove": lambda: decider.remove(draw(item), draw(st.none() | number)),
-        "hide": lambda: decider.hide(draw(some((WAZAA, FLUENCE))), draw(some(Visibility))),
-        "type": lambda: decider.type(*draw(body).removeprefix("/ecos ").split()),
+        "hide": lambda: decider.set_repository_visibility(
+            draw(some((WAZAA, FLUENCE))), draw(some(Visibility))
+        ),
+        "type": lambda: decider.type_on_terminal(*draw(body).removeprefix("/ecos ").split()),
     }
     for step in draw(st.lists(some(("open", "comment", *steps)), max_size=8)):
         steps[step]()
@@ -69,24 +73,24 @@ def rivers(draw: st.DrawFn) -> Decider:
 
 
 def outcomes(decider: Decider) -> list[ReplayOutcome]:
-    return [one.outcome for one in replay_decisions(decider.entries, decider.words)]
+    return [replayed.outcome for replayed in replay_decisions(decider.entries, decider.words)]
 
 
 def decisions(decider: Decider) -> int:
-    return sum(one.entry.kind == "decided" for one in decider.entries)
+    return sum(committed.entry.kind == "decided" for committed in decider.entries)
 
 
 @given(rivers())
-def test_every_decision_comes_out_the_same(decider: Decider) -> None:
+def test_replay_reproduces_every_decision(decider: Decider) -> None:
     assert outcomes(decider) == [ReplayOutcome.SAME] * decisions(decider)
 
 
 def digest(decider: Decider, again: list[ReplayResult]) -> str:
-    """All that was decided, replayed and folded, in one line."""
-    spelled = b"".join(one.entry.payload for one in decider.entries) + snapshot.serialize_state(
-        decider.state
-    )
-    counted = Counter(one.outcome.value for one in again)
+    """Return one line with a hash of the log and its folded state, and the counts of the replay's outcomes."""
+    spelled = b"".join(
+        committed.entry.payload for committed in decider.entries
+    ) + snapshot.serialize_state(decider.state)
+    counted = Counter(replayed.outcome.value for replayed in again)
     return f"{sha256(spelled).hexdigest()} {sorted(counted.items())}"
 
 
@@ -112,7 +116,7 @@ print(digest(decider, list(replay_decisions(decider.entries, decider.words))))
     ],
     ids=["India", "Newfoundland"],
 )
-def test_every_process_decides_the_same(alien: Mapping[str, str]) -> None:
+def test_decisions_do_not_depend_on_hash_seed_time_zone_or_locale(alien: Mapping[str, str]) -> None:
     decider = a_decider()
     said = subprocess.run(
         [sys.executable, "-c", SAY_DIGEST],
@@ -128,28 +132,30 @@ def test_every_process_decides_the_same(alien: Mapping[str, str]) -> None:
     assert f"[('same', {decisions(decider)})]" in said.stdout
 
 
-def test_a_rule_that_changed_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_replay_reports_differing_decisions_after_rule_change(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     decider = a_decider()
     of_features = ruleset.RULES.rows[len(ruleset.RULES.core) :]
     monkeypatch.setattr(ruleset.RULES, "rows", (track_snapshots, handle_commands, *of_features))
     changed = [
-        one
-        for one in replay_decisions(decider.entries, decider.words)
-        if one.outcome is ReplayOutcome.DIFFERS
+        replayed
+        for replayed in replay_decisions(decider.entries, decider.words)
+        if replayed.outcome is ReplayOutcome.DIFFERS
     ]
 
     assert changed
-    for one in changed:
-        assert one.now is not None
-        decided = codec.decode(decider.entries[one.index - 1].entry)
+    for replayed in changed:
+        assert replayed.now is not None
+        decided = codec.decode(decider.entries[replayed.index - 1].entry)
         assert isinstance(decided, Decided)
-        assert (one.now.facts, one.now.actions) != (decided.facts, decided.actions)
-        assert one.cause == decided.cause
+        assert (replayed.now.facts, replayed.now.actions) != (decided.facts, decided.actions)
+        assert replayed.cause == decided.cause
 
 
-def test_an_erased_text_is_told_from_a_changed_rule() -> None:
+def test_replay_distinguishes_erased_text_from_rule_change() -> None:
     decider = Decider()
-    decider.settle_in()
+    decider.install_app_and_open_items()
     decider.open(PLAN, "Depends on: FLUENCE#1")
     assert outcomes(decider)[-1] is ReplayOutcome.SAME
     (erased,) = [text for text, words in decider.texts.items() if words.startswith("Depends")]
@@ -158,47 +164,47 @@ def test_an_erased_text_is_told_from_a_changed_rule() -> None:
     assert outcomes(decider)[-1] is ReplayOutcome.TEXT_ERASED
 
 
-def test_a_text_that_did_not_matter_may_be_gone() -> None:
+def test_replay_reports_no_difference_when_irrelevant_title_is_erased() -> None:
     decider = a_decider()
     titles = [text for text, words in decider.texts.items() if words.startswith("title")]
 
     def words(text: TextId) -> str | None:
         return None if text == titles[0] else decider.texts[text]
 
-    assert [one.outcome for one in replay_decisions(decider.entries, words)].count(
+    assert [replayed.outcome for replayed in replay_decisions(decider.entries, words)].count(
         ReplayOutcome.DIFFERS
     ) == 0
 
 
-def test_decisions_of_other_rules_are_not_compared(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_replay_skips_decisions_of_another_rules_version(monkeypatch: pytest.MonkeyPatch) -> None:
     decider = a_decider()
     monkeypatch.setattr("bot.orchestrator.decide.replay.RULES_VERSION", ruleset.RULES_VERSION + 1)
 
     assert set(outcomes(decider)) == {ReplayOutcome.OTHER_RULES}
 
 
-def test_what_folded_to_nothing_is_not_decided_again() -> None:
+def test_replay_marks_stale_and_duplicate_decisions_as_void() -> None:
     decider = Decider()
-    decider.settle_in()
+    decider.install_app_and_open_items()
     inbound = OperatorSpoke("root", ("help",))
     decider.write(Received(inbound), "1/late")
-    stale = decider.decided("1/late", inbound, ())
+    stale = decider.build_decided_entry("1/late", inbound, ())
     decider.write(PolicyAdopted("1f", replace(POLICY, blocked_label=None)), "policy")
     decider.write(stale, "1/late")
-    fresh = decider.decided("1/late", inbound, ())
+    fresh = decider.build_decided_entry("1/late", inbound, ())
     decider.write(fresh, "1/late")
     decider.write(fresh, "1/late")
 
     assert outcomes(decider)[-3:] == [ReplayOutcome.VOID, ReplayOutcome.SAME, ReplayOutcome.VOID]
 
 
-def test_what_was_parked_and_retried_is_decided_again() -> None:
+def test_replay_reproduces_decision_of_parked_and_retried_event() -> None:
     decider = Decider()
     inbound = OperatorSpoke("root", ("help",))
     decider.write(Received(inbound), "1/stuck")
     decider.write(Parked("1/stuck", "a rule raised"), "1/stuck")
     decider.write(Unparked("1/stuck", ParkedChoice.RETRY, "root"), "1/stuck")
-    decider.write(decider.decided("1/stuck", inbound, ()), "1/stuck")
+    decider.write(decider.build_decided_entry("1/stuck", inbound, ()), "1/stuck")
 
     assert outcomes(decider) == [ReplayOutcome.SAME]
 
@@ -211,24 +217,24 @@ def without_shortcuts(decider: Decider) -> set[ReplayOutcome]:
             situation,
             "list_incoming_texts",
             lambda *given: tuple(
-                replace(one, unrecorded=False) for one in list_incoming_texts(*given)
+                replace(text, unrecorded=False) for text in list_incoming_texts(*given)
             ),
         )
         return set(outcomes(decider))
 
 
 @given(rivers())
-def test_the_shortcuts_for_plain_comments_change_no_decision(decider: Decider) -> None:
+def test_fast_path_for_plain_comments_changes_no_decision(decider: Decider) -> None:
     assert without_shortcuts(decider) == {ReplayOutcome.SAME}
 
 
-def test_a_plain_comment_or_body_still_counts_where_it_changes_something() -> None:
+def test_plain_text_fast_path_still_applies_state_changes_and_link_removals() -> None:
     decider = Decider()
-    decider.settle_in()
+    decider.install_app_and_open_items()
     decider.open(PLAN, "Depends on: #2")
-    decider.remark(ITEMS[1], "hello")
-    decider.remark(ITEMS[1], "hello", ItemState.CLOSED)
-    decider.remark(ITEMS[1], "hello", ItemState.OPEN)
+    decider.add_fresh_comment(ITEMS[1], "hello")
+    decider.add_fresh_comment(ITEMS[1], "hello", ItemState.CLOSED)
+    decider.add_fresh_comment(ITEMS[1], "hello", ItemState.OPEN)
     decider.open(PLAN, "hello")
 
     assert not decider.state.links

@@ -1,4 +1,4 @@
-"""Reviews and comments at lines of a diff count like comments, and are never taken for one of the same number."""
+"""Reviews and review comments count like issue comments, and are never confused with a comment that has the same id."""
 
 from dataclasses import replace
 
@@ -10,11 +10,17 @@ from bot.orchestrator.decide.github_lookups import GitHubLookups
 from bot.record.comment import split_comment_id
 from bot.vocabulary import CommentId, Instant
 from tests.lab.sandbox.client import START
-from tests.orchestrator.decide.test_stale_webhooks import Order, asked, carry, in_order, settled
-from tests.replica.harness import ReplicaHarness, place
-from tests.replica.test_erasing import kept
+from tests.orchestrator.decide.test_stale_webhooks import (
+    Order,
+    count_get_requests,
+    deliver_webhooks_in_order,
+    in_order,
+    start_idle_harness,
+)
+from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.replica.test_erasing import list_stored_texts
 
-CHANGE = place("WAZAA#30")
+CHANGE = parse_issue_name("WAZAA#30")
 at_line = pytest.mark.parametrize("at_line", [False, True], ids=["a review", "at a line"])
 
 
@@ -24,55 +30,57 @@ def review(harness: ReplicaHarness, by: str, text: str, *, at_line: bool) -> Com
 
 
 @at_line
-def test_one_of_the_same_number_is_another(at_line: bool) -> None:
-    harness = settled()
+def test_review_and_issue_comment_with_same_id_are_kept_apart(at_line: bool) -> None:
+    harness = start_idle_harness()
     comment = harness.say("tom", "WAZAA#30", "Uses FLUENCE#20\n\n/ecos link #31 as uses")
     said = review(harness, "tom", "Uses ECOYSTEM#236\n\n/ecos link #31 as uses", at_line=at_line)
-    harness.flow()
+    harness.run_until_idle()
     assert split_comment_id(said)[1] == comment
-    assert len(harness.said("WAZAA#30")) == 2, "each is answered"
+    assert len(harness.list_reply_texts("WAZAA#30")) == 2, "each is answered"
 
     harness.edit("tom", said, "Nothing")
-    harness.flow()
+    harness.run_until_idle()
     assert ("WAZAA#30", "uses", "FLUENCE#20") in harness.links()
     assert ("WAZAA#30", "uses", "ECOYSTEM#236") not in harness.links()
 
 
-def test_a_comment_at_a_line_is_reacted_to_and_its_words_go_with_it() -> None:
-    harness = settled()
+def test_review_comment_gets_reactions_and_deleting_it_erases_its_text_and_links() -> None:
+    harness = start_idle_harness()
     comment = harness.say("tom", "WAZAA#30", "Uses FLUENCE#20")
-    harness.flow()
+    harness.run_until_idle()
     said = review(harness, "tom", "Uses ECOYSTEM#236\n\n/ecos help", at_line=True)
-    harness.flow()
+    harness.run_until_idle()
     assert (harness.reactions(said), harness.reactions(comment)) == (["eyes", "rocket"], [])
-    assert "Uses ECOYSTEM#236\n\n/ecos help" in kept(harness)
+    assert "Uses ECOYSTEM#236\n\n/ecos help" in list_stored_texts(harness)
 
     harness.act(acts.DeleteComment("tom", said))
-    harness.flow()
-    assert "Uses ECOYSTEM#236\n\n/ecos help" not in kept(harness)
-    assert "Uses FLUENCE#20" in kept(harness)
+    harness.run_until_idle()
+    assert "Uses ECOYSTEM#236\n\n/ecos help" not in list_stored_texts(harness)
+    assert "Uses FLUENCE#20" in list_stored_texts(harness)
     assert harness.links() == {("WAZAA#30", "uses", "FLUENCE#20")}
 
 
 def twice(at_line: bool, order: Order) -> ReplicaHarness:
-    harness = settled()
+    harness = start_idle_harness()
     said = review(harness, "tom", "Depends on #31", at_line=at_line)
     harness.edit("tom", said, "Depends on #29")
-    carry(harness, order)
+    deliver_webhooks_in_order(harness, order)
     return harness
 
 
 @in_order
 @at_line
-def test_the_last_words_within_a_second_count(at_line: bool, order: Order) -> None:
+def test_review_edited_within_a_second_is_refetched_and_last_text_wins(
+    at_line: bool, order: Order
+) -> None:
     harness = twice(at_line, order)
 
     assert harness.links() == {("WAZAA#30", "depends-on", "WAZAA#29")}
-    assert asked(harness, "/pulls/comments/" if at_line else "/pulls/30/reviews/")
+    assert count_get_requests(harness, "/pulls/comments/" if at_line else "/pulls/30/reviews/")
 
 
 @at_line
-def test_without_asking_the_first_words_would_stay(
+def test_stale_review_text_wins_when_refetch_is_disabled(
     at_line: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(GitHubLookups, "build_comment_calls", lambda _: ())
@@ -82,7 +90,7 @@ def test_without_asking_the_first_words_would_stay(
     }
 
 
-def test_comments_at_lines_are_imported_and_reviews_are_not() -> None:
+def test_import_reads_review_comments_but_not_reviews() -> None:
     before = ReplicaHarness()
     before.say("tom", "WAZAA#30", "Uses FLUENCE#20")
     review(before, "tom", "Uses ECOYSTEM#236\n\n/ecos help", at_line=True)
@@ -90,10 +98,10 @@ def test_comments_at_lines_are_imported_and_reviews_are_not() -> None:
     for hook in before.world.due_webhooks(Instant(START)):
         before.world.delivered(hook, 202, Instant(START))
     harness = ReplicaHarness(store=replace(before.world.store, deliveries=Map()))
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.links() == {
         ("WAZAA#30", "uses", "FLUENCE#20"),
         ("WAZAA#30", "uses", "ECOYSTEM#236"),
     }
-    assert harness.said("WAZAA#30") == []
+    assert harness.list_reply_texts("WAZAA#30") == []

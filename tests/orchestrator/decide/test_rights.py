@@ -1,32 +1,32 @@
-"""Rights that change: words keep the weight they had when they were written, commands go by the right of now."""
+"""When permissions change, a text keeps the permission it was written with, and commands use the current permission."""
 
 import pytest
 
 from bot.lab.sandbox import acts
 from bot.vocabulary import Permission
 from bot.webhooks.translate.table import has_translator
-from tests.replica.harness import ReplicaHarness, place
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 LINK = (CHORE, "depends-on", PLAN)
 
 
 def settled() -> ReplicaHarness:
-    return ReplicaHarness().flow()
+    return ReplicaHarness().run_until_idle()
 
 
 def says(harness: ReplicaHarness, by: str, text: str, where: str = CHORE) -> None:
     harness.say(by, where, text)
-    harness.flow()
+    harness.run_until_idle()
 
 
 def becomes(harness: ReplicaHarness, user: str, role: Permission) -> None:
     """GitHub knows it at once, and nobody tells ecos."""
-    harness.act(acts.SetRole("anna", place(PLAN).repo, user, role))
-    harness.flow()
+    harness.act(acts.SetRole("anna", parse_issue_name(PLAN).repo, user, role))
+    harness.run_until_idle()
 
 
-def test_a_promotion_confirms_nothing_that_was_said_before() -> None:
+def test_granting_triage_does_not_confirm_users_earlier_links() -> None:
     harness = settled()
     says(harness, "rita", f"Depends on {PLAN}")
     becomes(harness, "rita", Permission.TRIAGE)
@@ -36,7 +36,7 @@ def test_a_promotion_confirms_nothing_that_was_said_before() -> None:
     assert harness.labels(CHORE) == []
 
 
-def test_but_one_who_was_promoted_may_confirm_it_at_once() -> None:
+def test_user_granted_triage_can_confirm_link_immediately() -> None:
     harness = settled()
     says(harness, "rita", f"Depends on {PLAN}")
     says(harness, "rita", f"/ecos confirm {PLAN}")
@@ -48,7 +48,7 @@ def test_but_one_who_was_promoted_may_confirm_it_at_once() -> None:
 
 
 @pytest.mark.parametrize("role", [Permission.READ, Permission.NONE])
-def test_who_loses_the_right_is_refused_at_once_and_what_was_said_stays(role: Permission) -> None:
+def test_demoted_user_is_refused_immediately_but_earlier_links_remain(role: Permission) -> None:
     harness = settled()
     says(harness, "tom", f"Depends on {PLAN}")
     becomes(harness, "tom", role)
@@ -56,9 +56,9 @@ def test_who_loses_the_right_is_refused_at_once_and_what_was_said_stays(role: Pe
     says(harness, "tom", "Depends on #30")
 
     assert harness.links() == {LINK}
-    assert "triage" in harness.said(CHORE)[-1]
+    assert "triage" in harness.list_reply_texts(CHORE)[-1]
 
 
-def test_news_of_members_are_nothing_to_us() -> None:
+def test_member_webhooks_are_not_handled() -> None:
     """Rights are asked for when they count; following changes would cost the App a permission of organisations."""
     assert not any(has_translator("member", action) for action in ("added", "edited", "removed"))

@@ -1,6 +1,6 @@
-"""A webhook is a hint: older news is none, two changes within GitHub's one second are asked about again.
+"""Webhooks are only hints: stale ones are ignored, and two changes within the same second cause a refetch from GitHub.
 
-Here the tests carry the webhooks to the endpoint themselves, in the order they like.
+These tests deliver the webhooks to the endpoint themselves, in the order that they choose.
 """
 
 import json
@@ -17,29 +17,38 @@ from bot.record.fact import InstallationObserved
 from bot.record.inbound import CommentWritten, InstallationChanged
 from bot.record.payload import Decided, Received
 from bot.vocabulary import CommentId, Instant, RepoName, Visibility
-from tests.replica.harness import ECOSYSTEM, ReplicaHarness, place, policy, saying, seeded_store
+from tests.replica.harness import (
+    ECOSYSTEM,
+    ReplicaHarness,
+    build_seeded_store,
+    build_test_policy,
+    parse_issue_name,
+    replace_webhook_body,
+)
 
 Order = Callable[[list[Webhook]], list[Webhook]]
-CHORE = place("WAZAA#31")
+CHORE = parse_issue_name("WAZAA#31")
 in_order = pytest.mark.parametrize(
     "order", [list, lambda hooks: hooks[::-1]], ids=["in order", "the other way round"]
 )
 
 
-def settled() -> ReplicaHarness:
+def start_idle_harness() -> ReplicaHarness:
+    """Return a new harness that has finished its start-up work."""
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
-def carry(harness: ReplicaHarness, order: Order) -> None:
-    """Take all webhooks that wait to the endpoint in ``order``; let each be decided before the next one comes."""
+def deliver_webhooks_in_order(harness: ReplicaHarness, order: Order) -> None:
+    """Deliver all pending webhooks in ``order``, and let each be decided before the next one arrives."""
     for hook in order(list(harness.world.due_webhooks(harness.now))):
-        harness._doorstep.append(hook)
-        harness.flow()
+        harness._undelivered_webhooks.append(hook)
+        harness.run_until_idle()
 
 
-def asked(harness: ReplicaHarness, path: str) -> int:
+def count_get_requests(harness: ReplicaHarness, path: str) -> int:
+    """Return the number of GET requests whose path contains ``path``."""
     return sum(
         isinstance(entry, Requested) and entry.method == "GET" and path in entry.path
         for entry in harness.world.journal
@@ -50,37 +59,39 @@ def comment_twice(harness: ReplicaHarness, pause: int, order: Order) -> CommentI
     comment = harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.now = Instant(harness.now + pause)
     harness.edit("tom", comment, "Depends on #30")
-    carry(harness, order)
+    deliver_webhooks_in_order(harness, order)
     return comment
 
 
 @in_order
 @pytest.mark.parametrize("pause", [0, 2_000], ids=["within a second", "two seconds apart"])
-def test_the_last_words_of_a_comment_count(order: Order, pause: int) -> None:
-    harness = settled()
+def test_last_comment_edit_wins_in_any_webhook_order(order: Order, pause: int) -> None:
+    harness = start_idle_harness()
     comment = comment_twice(harness, pause, order)
 
     assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#30")}
-    assert bool(asked(harness, f"/issues/comments/{comment}")) is (pause == 0)
+    assert bool(count_get_requests(harness, f"/issues/comments/{comment}")) is (pause == 0)
 
 
 @in_order
 @pytest.mark.parametrize("pause", [0, 2_000], ids=["within a second", "two seconds apart"])
-def test_an_edit_that_was_reverted_does_not_count(order: Order, pause: int) -> None:
-    harness = settled()
+def test_reverted_comment_edit_leaves_original_link_in_any_webhook_order(
+    order: Order, pause: int
+) -> None:
+    harness = start_idle_harness()
     comment = harness.say("tom", "WAZAA#29", "Depends on #31")
-    harness.flow().wait(2_000)
+    harness.run_until_idle().wait(2_000)
     harness.edit("tom", comment, "Depends on #30")
     harness.now = Instant(harness.now + pause)
     harness.edit("tom", comment, "Depends on #31")
-    carry(harness, order)
+    deliver_webhooks_in_order(harness, order)
 
     assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
-def test_without_asking_again_the_first_words_would_stay(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_stale_comment_text_wins_when_refetch_is_disabled(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(GitHubLookups, "build_comment_calls", lambda _: ())
-    harness = settled()
+    harness = start_idle_harness()
     comment_twice(harness, 0, lambda hooks: hooks[::-1])
 
     assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
@@ -88,23 +99,23 @@ def test_without_asking_again_the_first_words_would_stay(monkeypatch: pytest.Mon
 
 @in_order
 @pytest.mark.parametrize("pause", [0, 2_000], ids=["within a second", "two seconds apart"])
-def test_the_last_state_and_words_of_an_item_count(order: Order, pause: int) -> None:
-    harness = settled()
+def test_last_issue_state_and_body_win_in_any_webhook_order(order: Order, pause: int) -> None:
+    harness = start_idle_harness()
     harness.say("tom", "WAZAA#29", "Depends on #31")
-    harness.flow()
+    harness.run_until_idle()
     harness.now = Instant(harness.now + 2_000)
-    before = asked(harness, "/issues/31")
+    before = count_get_requests(harness, "/issues/31")
     harness.act(acts.CloseIssue("tom", CHORE.repo, 31))
     harness.act(acts.EditIssue("tom", CHORE.repo, 31, body="Uses: FLUENCE#20"))
     harness.now = Instant(harness.now + pause)
     harness.act(acts.ReopenIssue("tom", CHORE.repo, 31))
     harness.act(acts.EditIssue("tom", CHORE.repo, 31, body="Uses: ECOYSTEM#236"))
-    carry(harness, order)
+    deliver_webhooks_in_order(harness, order)
 
     assert harness.labels("WAZAA#29") == ["blocked"]
     assert ("WAZAA#31", "uses", "ECOYSTEM#236") in harness.links()
     assert ("WAZAA#31", "uses", "FLUENCE#20") not in harness.links()
-    assert asked(harness, "/issues/31") > before
+    assert count_get_requests(harness, "/issues/31") > before
 
 
 @in_order
@@ -112,17 +123,17 @@ def test_the_last_state_and_words_of_an_item_count(order: Order, pause: int) -> 
     ("author", "editor", "counts"),
     [("tom", "renobot", False), ("stranger", "anna", True), ("renobot", "anna", True)],
 )
-def test_a_body_counts_as_its_editors_even_if_a_comment_tells_of_it_first(
+def test_issue_body_is_attributed_to_its_editor_even_if_comment_webhook_arrives_first(
     author: str, editor: str, counts: bool, order: Order
 ) -> None:
-    harness = settled()
-    item = place(harness.open(author, "WAZAA", "Anew"))
-    harness.flow()
+    harness = start_idle_harness()
+    item = parse_issue_name(harness.open(author, "WAZAA", "Anew"))
+    harness.run_until_idle()
     harness.now = Instant(harness.now + 2_000)
     harness.act(acts.EditIssue(editor, item.repo, item.number, body="Depends on #31"))
     harness.now = Instant(harness.now + 2_000)
     harness.say("rita", f"WAZAA#{item.number}", "hello")
-    carry(harness, order)
+    deliver_webhooks_in_order(harness, order)
 
     link = (f"WAZAA#{item.number}", "depends-on", "WAZAA#31")
     assert harness.links(confirmed=False) == ({link} if counts else set())
@@ -130,59 +141,67 @@ def test_a_body_counts_as_its_editors_even_if_a_comment_tells_of_it_first(
 
 
 @in_order
-def test_a_deleted_comment_does_not_come_back(order: Order) -> None:
-    harness = settled()
+def test_deleted_comment_leaves_no_link_in_any_webhook_order(order: Order) -> None:
+    harness = start_idle_harness()
     comment = harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.act(acts.DeleteComment("tom", comment))
-    carry(harness, order)
+    deliver_webhooks_in_order(harness, order)
 
     assert harness.links(confirmed=False) == set()
 
 
-def test_an_installation_that_nobody_announced_is_surveyed_before_its_words_are_read() -> None:
-    harness = settled()
+def test_unknown_installation_is_fetched_before_its_comment_is_processed() -> None:
+    harness = start_idle_harness()
     harness.act(acts.Uninstall("anna", "partner"))
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.Install("anna", "partner"))
     for hook in harness.world.due_webhooks(harness.now):
         harness.world.delivered(hook, 202, harness.now)  # another endpoint took it
     before = len(harness.payloads())
     harness.say("tom", "partner/Shop#5", "Depends on WAZAA#31\n\n/ecos help")
-    harness.flow()
+    harness.run_until_idle()
 
-    assert len(harness.said("partner/Shop#5")) == 1
+    assert len(harness.list_reply_texts("partner/Shop#5")) == 1
     assert ("Shop#5", "depends-on", "WAZAA#31") in harness.links()
     news = harness.payloads()[before:]
-    inbounds = [one.inbound for one in news if isinstance(one, Received)]
-    facts = [type(one.facts[0]) for one in news if isinstance(one, Decided) and one.facts]
+    inbounds = [payload.inbound for payload in news if isinstance(payload, Received)]
+    facts = [
+        type(payload.facts[0]) for payload in news if isinstance(payload, Decided) and payload.facts
+    ]
     assert isinstance(inbounds[0], CommentWritten)
     assert isinstance(inbounds[1], InstallationChanged)
     assert facts[0] is InstallationObserved
 
 
 @in_order
-def test_a_transferred_issue_is_read_where_it_came_to(order: Order) -> None:
-    harness = settled()
-    moving = place(harness.open("tom", "WAZAA", "Moving", "Depends on FLUENCE#20"))
-    harness.flow()
-    harness.act(acts.TransferIssue("anna", moving.repo, moving.number, place("ECOYSTEM#236").repo))
-    carry(harness, order)
+def test_transferred_issue_keeps_its_link_in_new_repository_in_any_webhook_order(
+    order: Order,
+) -> None:
+    harness = start_idle_harness()
+    moving = parse_issue_name(harness.open("tom", "WAZAA", "Moving", "Depends on FLUENCE#20"))
+    harness.run_until_idle()
+    harness.act(
+        acts.TransferIssue(
+            "anna", moving.repo, moving.number, parse_issue_name("ECOYSTEM#236").repo
+        )
+    )
+    deliver_webhooks_in_order(harness, order)
 
     assert harness.links() == {("ECOYSTEM#237", "depends-on", "FLUENCE#20")}
 
 
 @pytest.mark.parametrize("body", [True, False], ids=["the body", "the title alone"])
-def test_who_changes_a_title_lends_the_body_no_right(body: bool) -> None:
-    harness = settled()
-    rita = place(harness.open("rita", "WAZAA", "A wish"))
-    harness.flow()
+def test_maintainer_editing_only_the_title_does_not_confirm_links_in_body(body: bool) -> None:
+    harness = start_idle_harness()
+    rita = parse_issue_name(harness.open("rita", "WAZAA", "A wish"))
+    harness.run_until_idle()
     harness.act(acts.EditIssue("rita", rita.repo, rita.number, body="Depends on #31"))
     (lost,) = harness.world.due_webhooks(harness.now)
     harness.world.delivered(lost, 202, harness.now)  # another endpoint took it
     harness.now = Instant(harness.now + 2_000)
     words = "Depends on #31." if body else "Depends on #31"
     harness.act(acts.EditIssue("anna", rita.repo, rita.number, title="A plan", body=words))
-    harness.flow()
+    harness.run_until_idle()
 
     wanted = ("WAZAA#32", "depends-on", "WAZAA#31")
     assert wanted in harness.links(confirmed=False)
@@ -196,25 +215,31 @@ GONE = [
 
 
 @pytest.mark.parametrize("act", GONE, ids=["hidden", "deleted"])
-def test_what_went_between_decision_and_reply_is_not_named(act: acts.Act) -> None:
+def test_delayed_reply_omits_repository_made_private_or_deleted_after_decision(
+    act: acts.Act,
+) -> None:
     away = FaultPlan(rules=(Rule(Status(502), "POST", "/issues/29/comments", times=3),))
     harness = ReplicaHarness(plan=away)
-    harness.flow()
+    harness.run_until_idle()
     harness.say("anna", "WAZAA#29", "/ecos status partner/Shop#5\n/ecos why partner/Shop#5")
     harness.say("anna", "WAZAA#29", "/ecos link partner/Shop#5 as uses")
     harness.wait(2_000)
-    assert harness.said("WAZAA#29") == []
+    assert harness.list_reply_texts("WAZAA#29") == []
     harness.act(act)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert len(harness.said("WAZAA#29")) == 2
-    assert not [said for said in harness.said("WAZAA#29") if "Shop" in said or "till" in said]
-    assert all("There is no such issue" in said for said in harness.said("WAZAA#29"))
+    assert len(harness.list_reply_texts("WAZAA#29")) == 2
+    assert not [
+        said for said in harness.list_reply_texts("WAZAA#29") if "Shop" in said or "till" in said
+    ]
+    assert all("There is no such issue" in said for said in harness.list_reply_texts("WAZAA#29"))
 
 
 @pytest.mark.parametrize("installation", [True, False], ids=["", "a hook of no App"])
-def test_words_that_came_back_within_a_second_are_asked_about_no_more(installation: bool) -> None:
-    harness = settled()
+def test_comment_edited_and_reverted_within_a_second_is_refetched_at_most_once(
+    installation: bool,
+) -> None:
+    harness = start_idle_harness()
     comment = harness.say("tom", "WAZAA#29", "Depends on #31")
     harness.edit("tom", comment, "Depends on #30")
     harness.edit("tom", comment, "Depends on #31")
@@ -222,40 +247,40 @@ def test_words_that_came_back_within_a_second_are_asked_about_no_more(installati
     if not installation:
         hooks = [_of_no_app(hook) for hook in hooks]
     for hook in hooks:
-        harness._doorstep.append(hook)
-        harness.flow()
+        harness._undelivered_webhooks.append(hook)
+        harness.run_until_idle()
 
     assert harness.links(confirmed=False) == {("WAZAA#29", "depends-on", "WAZAA#31")}
-    assert asked(harness, f"/issues/comments/{comment}") == installation
+    assert count_get_requests(harness, f"/issues/comments/{comment}") == installation
 
 
 def _of_no_app(hook: Webhook) -> Webhook:
     payload = json.loads(hook.body)
     del payload["installation"]
-    return saying(hook, payload)
+    return replace_webhook_body(hook, payload)
 
 
-def test_a_repository_that_nobody_announced_is_known_by_its_own_words() -> None:
+def test_unannounced_repository_is_learned_from_its_comment_webhook() -> None:
     missing = ECOSYSTEM.replace(
         "gerivdb/Extension:\n", "gerivdb/Extension:\n      installed: false\n"
     )
-    harness = ReplicaHarness(store=seeded_store(missing))
-    harness.flow()
+    harness = ReplicaHarness(store=build_seeded_store(missing))
+    harness.run_until_idle()
     every = tuple(RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "Extension"))
     harness.act(acts.ChooseRepositories("anna", "gerivdb", every))
     for hook in harness.world.due_webhooks(harness.now):
         harness.world.delivered(hook, 202, harness.now)  # another endpoint took it
     harness.say("anna", "Extension#1", "Uses FLUENCE#20\n\nDepends on #2")
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.links() == {("Extension#1", "uses", "FLUENCE#20")}
 
 
-def test_an_owner_of_the_ecosystem_without_the_app_is_not_asked() -> None:
-    harness = ReplicaHarness(policy=policy(owners=["gerivdb", "partner", "absent"]))
-    harness.flow()
+def test_reference_to_configured_owner_without_the_app_causes_no_request() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(owners=["gerivdb", "partner", "absent"]))
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Depends on absent/Thing#1")
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.links(confirmed=False) == set()
-    assert asked(harness, "/repos/absent") == 0
+    assert count_get_requests(harness, "/repos/absent") == 0

@@ -1,4 +1,4 @@
-"""What need not be parsed says nothing: the shortcut finds what the whole reader finds."""
+"""The fast path that skips parsing finds the same links and commands as the full parser."""
 
 import random
 
@@ -20,7 +20,7 @@ WORDS = [
 
 
 @pytest.mark.parametrize("seed", range(200))
-def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed: int) -> None:
+def test_fast_path_agrees_with_full_parser_on_text_without_links_or_commands(seed: int) -> None:
     dice = random.Random(seed)
     some = dice.sample(WORDS, dice.randint(1, 6))
     text = " ".join(dice.choices(some, k=dice.randint(1, 400)))[: text_parsing.MAX_PLAIN_TEXT_CHARS]
@@ -31,11 +31,11 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
     assert (
         (found.claims, found.placed) == (said.claims, parse_commands(document, words)) == ((), ())
     )
-    assert found.unread == any(not one.inverse for one in said.unread)
+    assert found.unread == any(not unread.inverse for unread in said.unread)
 
 
 @pytest.mark.parametrize("text", ["see #12", "GH-12", "gh-12", "/ecos help", "@ecos help", "a/b#1"])
-def test_a_sign_of_one_has_the_text_parsed(text: str) -> None:
+def test_text_with_issue_reference_or_command_is_fully_parsed(text: str) -> None:
     name = TextId("a")
     looked = text_parsing.fetch_and_parse_texts(
         TextRequest((name,), ((name, None),), build_grammar()), {name: text}.get

@@ -1,4 +1,4 @@
-"""Who waits for a key, and who is woken when it is free."""
+"""Tasks wait for locked keys, and are woken in order when the keys are released."""
 
 import asyncio
 
@@ -42,7 +42,7 @@ async def crowd() -> Crowd:
     return Crowd()
 
 
-async def test_a_crowd_behind_one_key_is_let_go_one_by_one_in_its_order(crowd: Crowd) -> None:
+async def test_waiters_acquire_a_lock_one_at_a_time_in_arrival_order(crowd: Crowd) -> None:
     names = [f"{nth}" for nth in range(100)]
     with crowd.locks.hold_keys({"hub"}):
         for name in names:
@@ -55,7 +55,9 @@ async def test_a_crowd_behind_one_key_is_let_go_one_by_one_in_its_order(crowd: C
     assert crowd.free == names
 
 
-async def test_whoever_does_not_take_the_key_lets_the_next_one_go(crowd: Crowd) -> None:
+async def test_next_waiter_is_woken_when_previous_waiter_does_not_take_the_lock(
+    crowd: Crowd,
+) -> None:
     with crowd.locks.hold_keys({"hub"}):
         crowd.wait("b", "hub")
         crowd.wait("c", "hub")
@@ -64,7 +66,7 @@ async def test_whoever_does_not_take_the_key_lets_the_next_one_go(crowd: Crowd) 
     assert await crowd.settled() == ["b", "c"]
 
 
-async def test_whoever_waits_for_two_keys_waits_until_both_are_free(crowd: Crowd) -> None:
+async def test_waiter_on_two_locks_resumes_only_when_both_are_free(crowd: Crowd) -> None:
     with crowd.locks.hold_keys({"two"}):
         with crowd.locks.hold_keys({"one"}):
             crowd.wait("c", "one", "two")
@@ -75,7 +77,9 @@ async def test_whoever_waits_for_two_keys_waits_until_both_are_free(crowd: Crowd
 
 
 @pytest.mark.parametrize("first_out", ["the earlier", "the later"])
-async def test_of_two_that_write_a_key_the_later_one_keeps_it(crowd: Crowd, first_out: str) -> None:
+async def test_lock_with_two_holders_is_free_when_the_later_holder_releases(
+    crowd: Crowd, first_out: str
+) -> None:
     """Proposals that got lost are made again, so the log may take the later one first."""
     earlier, later = crowd.locks.hold_keys({"hub"}), crowd.locks.hold_keys({"hub"})
     earlier.__enter__()

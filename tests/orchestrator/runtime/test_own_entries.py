@@ -1,4 +1,4 @@
-"""A replica does not decode what it has just encoded, and decodes all else."""
+"""A replica caches the payloads that it has just encoded, and decodes all other entries."""
 
 from bot.orchestrator.runtime.own_entries import MAX_CACHED_PAYLOADS, PayloadCache
 from bot.record import codec
@@ -13,7 +13,7 @@ def committed(proposal: Proposal) -> Entry:
     return Entry(Index(7), Term(1), proposal.kind, proposal.key, proposal.payload, Instant(0))
 
 
-def test_a_payload_is_remembered_until_it_is_committed() -> None:
+def test_encoded_payload_is_cached_until_its_entry_is_committed() -> None:
     own = PayloadCache()
     proposal = own.encode(PARKED, "key")
 
@@ -24,14 +24,14 @@ def test_a_payload_is_remembered_until_it_is_committed() -> None:
     assert again is not PARKED
 
 
-def test_another_entry_with_the_same_key_is_decoded() -> None:
+def test_different_payload_with_same_key_is_decoded_instead_of_read_from_cache() -> None:
     own, other = PayloadCache(), Parked("cause", "another reason")
     own.encode(PARKED, "key")
 
     assert own.decode(committed(codec.encode(other, "key"))) == other
 
 
-def test_what_is_never_committed_is_dropped() -> None:
+def test_uncommitted_payload_is_evicted_when_cache_is_full() -> None:
     own = PayloadCache()
     first = own.encode(PARKED, "key")
     for nth in range(MAX_CACHED_PAYLOADS):

@@ -1,4 +1,4 @@
-"""The state out of a history: a snapshot saves time where it is sound, and changes nothing where it is not."""
+"""Recovering the state from the log: a valid snapshot saves time, and an invalid snapshot is ignored."""
 
 from dataclasses import replace
 from hashlib import sha256
@@ -32,9 +32,11 @@ def decider() -> Decider:
 def history(decider: Decider) -> MemoryHistory:
     """The decider's log, all of it committed."""
     memory = MemoryHistory(ONCE)
-    for one in (committed.entry for committed in decider.entries):
-        slot = Slot(one.index, one.term, one.kind, one.key, one.payload, one.recorded_at)
-        memory.write(Change(slots=(slot,), commit_to=one.index))
+    for entry in (committed.entry for committed in decider.entries):
+        slot = Slot(
+            entry.index, entry.term, entry.kind, entry.key, entry.payload, entry.recorded_at
+        )
+        memory.write(Change(slots=(slot,), commit_to=entry.index))
     return memory
 
 
@@ -45,14 +47,14 @@ def kept(state: State, blob: bytes | None = None) -> Snapshot:
     return replace(whole, blob=blob, state_hash=StateHash(sha256(blob).hexdigest()))
 
 
-def test_the_log_alone_tells_the_state_and_what_it_was(
+def test_current_and_past_state_are_recovered_from_log_without_snapshot(
     decider: Decider, history: MemoryHistory
 ) -> None:
     assert recover_state(history) == decider.state
     assert recover_state(history, Index(9)) == decider.states[9]
 
 
-def test_a_snapshot_is_the_start_of_what_comes_after_it(
+def test_recovery_starts_from_snapshot_unless_snapshot_is_newer_than_target_index(
     decider: Decider, history: MemoryHistory
 ) -> None:
     history.save_snapshot(kept(decider.states[9]))
@@ -62,9 +64,7 @@ def test_a_snapshot_is_the_start_of_what_comes_after_it(
     assert recover_state(history, Index(5)) == decider.states[5], "one that is too late is no start"
 
 
-def test_a_snapshot_that_is_not_sound_is_left_aside(
-    decider: Decider, history: MemoryHistory
-) -> None:
+def test_recovery_ignores_corrupt_snapshot(decider: Decider, history: MemoryHistory) -> None:
     whole = kept(decider.states[9])
     unsound = {
         "other bytes than were named": replace(whole, blob=whole.blob + b" "),
@@ -77,7 +77,7 @@ def test_a_snapshot_that_is_not_sound_is_left_aside(
         assert recover_state(history) == decider.state
 
 
-def test_what_a_cause_received_is_found_in_the_log(
+def test_received_event_is_looked_up_by_log_key_and_unknown_key_raises(
     history: MemoryHistory, decider: Decider
 ) -> None:
     for committed in decider.entries:

@@ -1,4 +1,4 @@
-"""What counts as under way, and waits by a clock that may leap."""
+"""When the scheduler counts as busy or idle, and how tasks sleep by a clock that may jump."""
 
 import asyncio
 
@@ -18,7 +18,7 @@ class Clock:
         self.scheduler = Scheduler(lambda: self.now, self.errors.append)
 
 
-async def test_who_was_woken_is_under_way_before_he_did_anything() -> None:
+async def test_scheduler_is_busy_as_soon_as_a_task_is_started_or_woken() -> None:
     clock, done = Clock(), asyncio.Event()
 
     async def work() -> None:
@@ -42,7 +42,7 @@ async def test_who_was_woken_is_under_way_before_he_did_anything() -> None:
     ("leap", "wanted", "wakes", "delay"),
     [(0, 9_300, 9_000, 9.0), (8_990, 9_300, 9_000, 0.01), (0, 500, 500, 0.5)],
 )
-async def test_a_clock_that_leaps_makes_nobody_oversleep(
+async def test_timer_fires_on_time_after_clock_jump(
     leap: int, wanted: int, wakes: int, delay: float
 ) -> None:
     """A timer that was set for nine seconds may have ten milliseconds left."""
@@ -76,7 +76,7 @@ async def test_a_signal_that_was_set_before_anybody_waits_is_not_lost() -> None:
     assert clock.scheduler.next_wake_time is None, "nobody waits for that time any more"
 
 
-async def test_who_is_cancelled_does_not_count_as_resting() -> None:
+async def test_cancelled_task_is_not_counted_as_sleeping() -> None:
     clock = Clock()
     clock.scheduler.start(clock.scheduler.wait_forever())
     await clock.scheduler.wait_until_idle()
@@ -87,7 +87,7 @@ async def test_who_is_cancelled_does_not_count_as_resting() -> None:
     assert clock.scheduler.waiting_count == 0
 
 
-async def test_an_error_that_nobody_handles_is_told() -> None:
+async def test_unhandled_task_exception_is_passed_to_error_callback() -> None:
     clock = Clock()
 
     async def breaks() -> None:
@@ -98,7 +98,7 @@ async def test_an_error_that_nobody_handles_is_told() -> None:
     assert [*map(type, clock.errors)] == [KeyError]
 
 
-async def test_times_that_nobody_waits_for_any_more_do_not_pile_up() -> None:
+async def test_abandoned_wakeup_times_do_not_accumulate() -> None:
     clock = Clock()
     signal, far = Signal(clock.scheduler), Instant(10**12)
 
@@ -120,7 +120,7 @@ async def test_times_that_nobody_waits_for_any_more_do_not_pile_up() -> None:
     clock.scheduler.cancel(persistent=True)
 
 
-def test_two_waits_for_a_time_that_has_come_end_on_uvloop() -> None:
+def test_two_waits_with_expired_deadline_finish_without_error_on_uvloop() -> None:
     async def waits() -> list[BaseException]:
         clock = Clock()
         await asyncio.wait(

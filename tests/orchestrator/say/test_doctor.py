@@ -1,4 +1,4 @@
-"""The doctor in a thread speaks of its repository alone, also of what is parked."""
+"""``/ecos doctor`` reports only on the repository of its thread, also for parked events."""
 
 import pytest
 
@@ -26,7 +26,7 @@ from bot.record.payload import (
 )
 from bot.record.policy import ConfigFile, FileKind, FilePlace
 from bot.vocabulary import DeliveryId, InstallationId, IssueId, RepoId, RepoName, UserId, Visibility
-from tests.state.logs import Writer
+from tests.state.logs import LogBuilder
 
 HERE, THERE = (
     RepositorySnapshot(RepoId(number), RepoName("gerivdb", name), UserId(7), Visibility.PUBLIC)
@@ -34,25 +34,25 @@ HERE, THERE = (
 )
 
 
-def stick(log: Writer, cause: str, where: RepositorySnapshot) -> None:
+def stick(log: LogBuilder, cause: str, where: RepositorySnapshot) -> None:
     source = Source(DeliveryId(cause), None, where, Actor(UserId(1), "anna"))
     log.write(Received(RepositoryChanged(source, RepositoryChange.CHANGED)), cause)
     log.write(Parked(cause, "a rule raised"), cause)
 
 
-def said(log: Writer, lacks: Lacks | None = None) -> str:
+def said(log: LogBuilder, lacks: Lacks | None = None) -> str:
     audience = Audience(log.state, lambda text: None, "https://github.com", HERE)
     return replies.render_reply((DoctorShown(IssueId(HERE.id, 29), lacks),), audience)
 
 
 @pytest.fixture
-def log() -> Writer:
-    log = Writer()
-    log.find(RepositoryObserved(HERE, None), RepositoryObserved(THERE, None))
+def log() -> LogBuilder:
+    log = LogBuilder()
+    log.record_decision(RepositoryObserved(HERE, None), RepositoryObserved(THERE, None))
     return log
 
 
-def test_what_is_parked_elsewhere_is_not_told_here(log: Writer) -> None:
+def test_doctor_reports_only_parked_events_of_current_repository(log: LogBuilder) -> None:
     stick(log, "1/there", THERE)
     assert "could not be handled" not in said(log)
 
@@ -62,7 +62,7 @@ def test_what_is_parked_elsewhere_is_not_told_here(log: Writer) -> None:
     assert "could not be handled" not in said(log)
 
 
-def test_what_is_missing_is_named_with_how_to_mend_it(log: Writer) -> None:
+def test_doctor_lists_missing_permissions_and_events_with_fix_instructions(log: LogBuilder) -> None:
     assert "permissions" not in said(log, Lacks())
 
     told = said(log, Lacks(("issues: write",), ("sub_issues", "repository")))
@@ -71,15 +71,19 @@ def test_what_is_missing_is_named_with_how_to_mend_it(log: Writer) -> None:
     assert "`ecos doctor` on its server checks them" in said(log, None)
 
 
-def test_a_repository_without_the_app_is_told_so(log: Writer) -> None:
+def test_doctor_reports_that_app_is_not_installed(log: LogBuilder) -> None:
     assert "not installed: install the App here" in said(log)
 
 
-def test_a_file_with_mistakes_is_named_to_those_who_may_read_it(log: Writer) -> None:
+def test_doctor_reports_invalid_config_file_unless_it_is_in_another_private_repository(
+    log: LogBuilder,
+) -> None:
     home = RepositorySnapshot(
         RepoId(3), RepoName("gerivdb", ".github"), UserId(7), Visibility.PRIVATE
     )
-    log.find(*(RepositoryObserved(one, InstallationId(5)) for one in (HERE, home)))
+    log.record_decision(
+        *(RepositoryObserved(repository, InstallationId(5)) for repository in (HERE, home))
+    )
     places = FilePlace(HERE.id, FileKind.REPOSITORY), FilePlace(home.id, FileKind.OWNER)
     log.write(FilesRead(tuple((place, ConfigFile(wrong=(3, 5))) for place in places)), "files")
 
@@ -87,7 +91,7 @@ def test_a_file_with_mistakes_is_named_to_those_who_may_read_it(log: Writer) -> 
     assert "ecosystem.yml` in" not in said(log)
 
 
-def test_the_doctor_speaks_the_language_of_the_policy(log: Writer) -> None:
+def test_doctor_replies_in_configured_language(log: LogBuilder) -> None:
     french = parse_policy(Entry({"language": "fr"}, "test"))
     log.write(PolicyAdopted(compute_policy_hash(french), french), "policy")
     stick(log, "1/here", HERE)

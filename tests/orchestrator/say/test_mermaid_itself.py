@@ -13,7 +13,7 @@ import pytest
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import Relation
-from tests.features.rollup.test_rollup import PLAN, REPO, scene
+from tests.features.rollup.test_rollup import PLAN, REPO, build_scene_with_plan
 
 pytestmark = pytest.mark.long
 LIBRARY = Path(__file__).parents[3] / ".clients/node_modules/mermaid/dist/mermaid.min.js"
@@ -34,11 +34,11 @@ mermaid.render("graph", {source}).then(({{ svg }}) => {{
 </script>"""
 
 
-def test_mermaid_draws_every_title_as_words(tmp_path: Path) -> None:
+def test_real_mermaid_renders_titles_with_special_characters_as_plain_text(tmp_path: Path) -> None:
     browser = shutil.which("chromium") or shutil.which("google-chrome")
     if browser is None or not LIBRARY.exists():
         pytest.skip("needs chromium, and `make clients`")
-    play = scene(TITLES[0])
+    play = build_scene_with_plan(TITLES[0])
     for number, title in enumerate(TITLES[1:], 2):
         play.link(play.item(number, title), Relation.PART_OF, PLAN)
     audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
@@ -60,6 +60,6 @@ def test_mermaid_draws_every_title_as_words(tmp_path: Path) -> None:
 
     assert found is not None
     most = mermaid.MAX_TITLE_CHARS
-    cut = [one if len(one) <= most else f"{one[: most - 1]}…" for one in TITLES]
+    cut = [title if len(title) <= most else f"{title[: most - 1]}…" for title in TITLES]
     drawn = json.loads(unescape(found[1]))
-    assert sorted(drawn) == sorted(f"WAZAA#{nth} {one}" for nth, one in enumerate(cut, 1))
+    assert sorted(drawn) == sorted(f"WAZAA#{nth} {title}" for nth, title in enumerate(cut, 1))

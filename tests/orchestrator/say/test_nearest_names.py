@@ -1,4 +1,4 @@
-"""Who names a repository that nobody has in a command, is told the nearest name that the thread may know."""
+"""A command with an unknown repository name gets a suggestion: the closest name that the thread's readers may see."""
 
 import pytest
 
@@ -10,8 +10,8 @@ from tests.replica.harness import ReplicaHarness
 def answer(written: str, where: str = "WAZAA#29", harness: ReplicaHarness | None = None) -> str:
     harness = harness or ReplicaHarness()
     harness.say("anna", where, f"/ecos link {written}")
-    harness.flow()
-    return harness.said(where)[-1]
+    harness.run_until_idle()
+    return harness.list_reply_texts(where)[-1]
 
 
 @pytest.mark.parametrize(
@@ -29,7 +29,7 @@ def answer(written: str, where: str = "WAZAA#29", harness: ReplicaHarness | None
         ("shopp#5", "Shop#5"),
     ],
 )
-def test_the_nearest_name_is_suggested(written: str, meant: str) -> None:
+def test_misspelled_repository_gets_closest_name_as_suggestion(written: str, meant: str) -> None:
     assert f"Did you mean `{meant}`?" in answer(written)
 
 
@@ -44,21 +44,21 @@ def test_the_nearest_name_is_suggested(written: str, meant: str) -> None:
         "fluense#x`@tom",
     ],
 )
-def test_nothing_is_suggested_where_the_name_is_right_or_like_no_other(written: str) -> None:
+def test_no_suggestion_when_repository_name_is_correct_or_has_no_close_match(written: str) -> None:
     assert "Did you mean" not in answer(written)
 
 
-def test_nothing_hidden_is_suggested() -> None:
+def test_private_repository_is_not_suggested_in_public_thread() -> None:
     assert "Did you mean" not in answer("vaullt#7")
     assert "Did you mean" not in answer("gerivdb/vaullt#7")
     assert "Did you mean `Vault#7`?" in answer("vaullt#7", "Vault#7")
 
 
-def test_a_name_that_is_hidden_later_is_taken_back() -> None:
+def test_suggestion_is_removed_when_suggested_repository_goes_private() -> None:
     harness = ReplicaHarness()
     assert "FLUENCE#3" in answer("fluense#3", harness=harness)
 
     harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert not any("FLUENCE" in said for said in harness.said("WAZAA#29"))
+    assert not any("FLUENCE" in said for said in harness.list_reply_texts("WAZAA#29"))

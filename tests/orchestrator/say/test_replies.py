@@ -1,4 +1,4 @@
-"""Everything ecos says: a sentence for each mistake, and each says what to do next."""
+"""The wording of replies: each kind of command error has its own sentence, and hidden items are never named."""
 
 import pytest
 
@@ -11,11 +11,13 @@ from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state.model import State
 from bot.vocabulary import TextId
-from tests.record.nouns import filled, nouns_of
+from tests.record.nouns import build_filled_value, list_record_subclasses
 
 TEXT = TextId("a text")
 ABOUT_ITEMS = [
-    message for message in map(filled, nouns_of(Message)) if b'"repo":' in codec.to_bytes(message)
+    message
+    for message in map(build_filled_value, list_record_subclasses(Message))
+    if b'"repo":' in codec.to_bytes(message)
 ]
 
 
@@ -25,7 +27,9 @@ def said(mistake: MistakeNoted, words: str | None = "lnik") -> str:
 
 @pytest.mark.parametrize("kind", MistakeKind)
 @pytest.mark.parametrize("words", ["lnik", "`@anna` <b>", None], ids=["", "hostile", "erased"])
-def test_each_mistake_has_its_sentence(kind: MistakeKind, words: str | None) -> None:
+def test_every_command_error_renders_as_a_sentence_without_raw_mentions(
+    kind: MistakeKind, words: str | None
+) -> None:
     span = Span(TEXT, 0, len(words or ""))
     text = said(MistakeNoted(kind, span, "link", "depends-on"), words)
 
@@ -35,7 +39,7 @@ def test_each_mistake_has_its_sentence(kind: MistakeKind, words: str | None) -> 
     assert " @anna" not in text
 
 
-def test_no_two_mistakes_are_told_alike() -> None:
+def test_every_command_error_kind_has_a_distinct_message() -> None:
     texts = [said(MistakeNoted(kind, Span(TEXT, 0, 4), "link")) for kind in MistakeKind]
 
     assert len(set(texts)) == len(texts)
@@ -44,13 +48,13 @@ def test_no_two_mistakes_are_told_alike() -> None:
 @pytest.mark.parametrize(
     "message", ABOUT_ITEMS, ids=lambda message: codec.get_kind_name(type(message))
 )
-def test_what_was_hidden_after_the_decision_is_not_there(message: Message) -> None:
+def test_reply_about_issue_hidden_after_decision_says_no_such_issue(message: Message) -> None:
     text = render_reply((message,), Audience(State(), {TEXT: "words"}.get, "https://github.com"))
 
     assert text.startswith("There is no such issue or pull request")
 
 
-def test_items_within_links_are_among_them() -> None:
+def test_hidden_issue_cases_include_link_unlink_and_draft_messages() -> None:
     kinds = {type(message) for message in ABOUT_ITEMS}
 
     assert kinds > {LinkConfirmed, UnlinkConfirmed, DraftSettled}

@@ -1,4 +1,4 @@
-"""The texts of ecos: complete in both languages, and what people wrote is only text in them."""
+"""The text templates of ecos are complete in both languages, and escape everything that users wrote."""
 
 import re
 from collections.abc import Iterator
@@ -17,7 +17,7 @@ from bot.record.message import Message, MistakeKind
 from bot.state.feature_tables.attempts import InterventionReason
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
 from bot.vocabulary import CheckLevel, Language
-from tests.record.nouns import nouns_of
+from tests.record.nouns import list_record_subclasses
 
 ROOT = Path(__file__).parents[3]
 FILES = sorted((ROOT / "bot").rglob("texts.en.md"))
@@ -118,13 +118,13 @@ def texts() -> Iterator[Any]:
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.parent.name)
-def test_both_languages_have_the_same_texts(file: Path) -> None:
+def test_english_and_french_define_the_same_templates(file: Path) -> None:
     assert macros(file) == macros(file.with_name("texts.fr.md"))
 
 
 @pytest.mark.parametrize("language", Language)
 @pytest.mark.parametrize(("file", "name", "takes"), [*texts()])
-def test_what_people_wrote_is_only_text(
+def test_templates_escape_mentions_links_and_html_in_user_input(
     file: Path, name: str, takes: tuple[str, ...], language: Language
 ) -> None:
     said = MessageTemplates(str(file))[language]
@@ -156,11 +156,11 @@ def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
         yield fixed | {name: some[nth % len(some)] for name, some in chosen.items()}
 
 
-def test_what_people_type_is_kept_by_reference() -> None:
+def test_log_types_have_only_allowlisted_string_fields() -> None:
     """Words in the log itself would outlive their comment: a ``Span`` or a ``TextId`` names them instead."""
     held = {
         f"{noun.__name__}.{name}"
-        for noun in (*nouns_of(Message), *nouns_of(Fact))
+        for noun in (*list_record_subclasses(Message), *list_record_subclasses(Fact))
         for name, shape in get_type_hints(noun).items()
         if re.search(r"\bstr\b", str(shape)) or shape is str
     }
@@ -168,13 +168,13 @@ def test_what_people_type_is_kept_by_reference() -> None:
     assert held == STRINGS.keys()
 
 
-def test_a_text_inserts_markdown_as_it_stands() -> None:
+def test_template_inserts_markdown_values_unescaped() -> None:
     said = MessageTemplates(str(ROOT / "bot/features/labels/wanted.py"))[Language.ENGLISH]
 
     assert said.preview(label="a `b`", count=Markdown("**2**")).endswith("`` a `b` ``: **2**")
 
 
-def test_a_text_refuses_what_is_neither_words_nor_a_number(tmp_path: Path) -> None:
+def test_template_raises_type_error_for_none_value(tmp_path: Path) -> None:
     file = tmp_path / "texts.en.md"
     file.write_text("{% macro told(what) %}{{ what }}{% endmacro %}", "utf-8")
 

@@ -9,17 +9,24 @@ from bot.record import codec
 from bot.record.payload import DeliveryMissed
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.vocabulary import Visibility
-from tests.orchestrator.sync.test_missed import HOUR, MINUTE, asked, life, missed, settled
-from tests.orchestrator.sync.test_outages import unheard
-from tests.replica.harness import ReplicaHarness, place, policy
+from tests.orchestrator.sync.test_missed import (
+    HOUR,
+    MINUTE,
+    count_redelivery_requests,
+    list_entry_kinds,
+    list_missed_delivery_keys,
+    start_idle_harness,
+)
+from tests.orchestrator.sync.test_outages import make_offline_wait
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
-WAZAA = place("WAZAA#31").repo
+WAZAA = parse_issue_name("WAZAA#31").repo
 THREADS = ("WAZAA#31", "WAZAA#30", "FLUENCE#20", "ECOYSTEM#236", "DevTools#162")
 
 
 def outage(harness: ReplicaHarness, webhooks: int, commands: int) -> None:
     """So many webhooks fail while ecos is down; the commands are spread among them. Then it starts."""
-    wait, where = unheard(harness), place("Extension#1")
+    wait, where = make_offline_wait(harness), parse_issue_name("Extension#1")
     for nth in range(webhooks):
         command, rest = divmod(nth + 1, webhooks // commands)
         if rest == 0:
@@ -42,42 +49,44 @@ def read_back(harness: ReplicaHarness) -> int:
 
 
 def replies(harness: ReplicaHarness) -> int:
-    return sum(len(harness.said(one)) for one in THREADS)
+    return sum(len(harness.list_reply_texts(thread)) for thread in THREADS)
 
 
 def arrivals(harness: ReplicaHarness) -> list[str]:
     """The events of the missed webhooks, in the order in which they entered the log."""
-    entries = [one.entry for one in harness.history.read()]
-    notes = {one.key: codec.decode(one) for one in entries if one.kind == "delivery-missed"}
-    came = (notes.get(one.key) for one in entries if one.kind == "received")
-    return [one.event for one in came if isinstance(one, DeliveryMissed)]
+    entries = [committed.entry for committed in harness.history.read()]
+    notes = {entry.key: codec.decode(entry) for entry in entries if entry.kind == "delivery-missed"}
+    came = (notes.get(entry.key) for entry in entries if entry.kind == "received")
+    return [note.event for note in came if isinstance(note, DeliveryMissed)]
 
 
 @pytest.mark.parametrize("webhooks", [20, pytest.param(1_000, marks=pytest.mark.long)])
-def test_missed_webhooks_are_read_back_within_five_minutes_commands_first(webhooks: int) -> None:
-    harness, commands = settled(), webhooks // 10
+def test_missed_webhooks_are_fetched_within_five_minutes_commands_first(webhooks: int) -> None:
+    harness, commands = start_idle_harness(), webhooks // 10
     outage(harness, webhooks, commands)
     took = read_back(harness)
-    harness.flow()
+    harness.run_until_idle()
     harness.wait(HOUR)
 
-    assert len(missed(harness)) == webhooks
+    assert len(list_missed_delivery_keys(harness)) == webhooks
     assert took < 5 * MINUTE
     assert arrivals(harness) == ["issue_comment"] * commands + ["issues"] * (webhooks - commands)
     assert replies(harness) == commands
     assert harness.words[harness.state.items[harness.id("Extension#1")].title] == (
         f"Title {webhooks - 2}"
     )
-    statuses = {one.status for one in harness.world.journal if isinstance(one, Requested)}
+    statuses = {entry.status for entry in harness.world.journal if isinstance(entry, Requested)}
     assert not statuses & {403, 429}, "no limit of GitHub was hit"
 
 
-def test_a_repository_that_was_hidden_meanwhile_is_known_as_that_before_any_command() -> None:
-    harness = settled()
+def test_missed_visibility_change_is_processed_before_missed_commands() -> None:
+    harness = start_idle_harness()
     for _ in range(6):
         harness.say("anna", "WAZAA#31", "/ecos status")
-    harness.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
-    unheard(harness)(MINUTE)
+    harness.act(
+        acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE)
+    )
+    make_offline_wait(harness)(MINUTE)
     harness.die()
     read_back(harness)
 
@@ -85,38 +94,40 @@ def test_a_repository_that_was_hidden_meanwhile_is_known_as_that_before_any_comm
 
 
 @pytest.mark.parametrize("status", [404, 502])
-def test_payloads_that_github_does_not_show_come_later_or_are_sent_again(status: int) -> None:
-    harness = settled()
+def test_unavailable_webhook_payload_is_refetched_on_502_and_redelivered_on_404(
+    status: int,
+) -> None:
+    harness = start_idle_harness()
     harness.world.faults = FaultPlan(rules=(Rule(Status(status), "GET", r"/deliveries/\d+$", 12),))
     outage(harness, 12, 4)
     read_back(harness)
-    harness.flow()
+    harness.run_until_idle()
 
     assert replies(harness) == 4
-    assert asked(harness) == (12 if status == 404 else 0)
+    assert count_redelivery_requests(harness) == (12 if status == 404 else 0)
 
 
 @pytest.mark.parametrize("webhooks", [pytest.param(1, marks=pytest.mark.long), 6])
-def test_missed_webhooks_that_ecos_ignores_do_not_stay_missing(webhooks: int) -> None:
-    harness = ReplicaHarness(policy=policy(owners=["gerivdb"], adopted=["gerivdb"]))
-    harness.flow()
+def test_missed_webhooks_of_unconfigured_owner_are_cleared_without_reply(webhooks: int) -> None:
+    harness = ReplicaHarness(policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"]))
+    harness.run_until_idle()
     for _ in range(webhooks):
         harness.say("tom", "partner/Shop#5", "/ecos help")
-    unheard(harness)(MINUTE)
+    make_offline_wait(harness)(MINUTE)
     for _ in range(2):
         harness.die()
         harness.wait(2 * MINUTE)
 
     assert not harness.state.missed
-    assert [life(harness, one) for one in missed(harness)] == [
+    assert [list_entry_kinds(harness, cause) for cause in list_missed_delivery_keys(harness)] == [
         ["delivery-missed", "reconciled"]
     ] * webhooks
-    assert not harness.said("partner/Shop#5")
+    assert not harness.list_reply_texts("partner/Shop#5")
 
 
 def missing(harness: ReplicaHarness, *deeds: acts.Act) -> None:
     """The webhooks of these acts fail, and so many others that all are read back by rank."""
-    wait = unheard(harness)
+    wait = make_offline_wait(harness)
     for act in deeds:
         harness.act(act)
         wait(20_000)
@@ -124,8 +135,8 @@ def missing(harness: ReplicaHarness, *deeds: acts.Act) -> None:
     harness.wait(HOUR)
 
 
-def test_a_command_takes_back_the_button_that_was_pressed_before_it() -> None:
-    harness = ReplicaHarness(policy=policy(checks="gate"))
+def test_missed_unwaive_command_is_processed_after_earlier_waive_button_press() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
     harness.rewrite("anna", "WAZAA#30", "Depends on FLUENCE#20")
     harness.wait(MINUTE)
     press = acts.PressButton("anna", WAZAA, 30, "ecos / dependencies", "waive")
@@ -140,24 +151,24 @@ def test_a_command_takes_back_the_button_that_was_pressed_before_it() -> None:
     [
         (acts.Assign("anna", WAZAA, 31, "tom"), "claim", "issues"),
         (
-            acts.Block("anna", WAZAA, 31, place("FLUENCE#20")),
+            acts.Block("anna", WAZAA, 31, parse_issue_name("FLUENCE#20")),
             "unlink FLUENCE#20",
             "issue_dependencies",
         ),
     ],
     ids=["assignment", "relation"],
 )
-def test_a_command_comes_after_what_its_comment_does_not_show(
+def test_missed_assignment_or_dependency_event_is_processed_before_later_command(
     act: acts.Act, command: str, event: str
 ) -> None:
-    harness = settled()
+    harness = start_idle_harness()
     missing(harness, act, acts.Comment("anna", WAZAA, 31, f"/ecos {command}"))
 
     assert arrivals(harness)[0] == event
 
 
-def test_an_older_comment_does_not_make_a_published_repository_count_as_private() -> None:
-    harness, vault = settled(), place("Vault#7").repo
+def test_missed_older_comment_does_not_mark_now_public_repository_as_private() -> None:
+    harness, vault = start_idle_harness(), parse_issue_name("Vault#7").repo
     harness.say("anna", "Vault#7", "Depends on Inner#3")
     harness.wait(MINUTE)
     publish = acts.ChangeVisibility("anna", vault, Visibility.PUBLIC)
@@ -165,4 +176,4 @@ def test_an_older_comment_does_not_make_a_published_repository_count_as_private(
     harness.say("anna", "Vault#7", "/ecos status")
     harness.wait(MINUTE)
 
-    assert "Inner" not in harness.said("Vault#7")[-1]
+    assert "Inner" not in harness.list_reply_texts("Vault#7")[-1]

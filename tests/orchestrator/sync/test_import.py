@@ -1,4 +1,4 @@
-"""What a repository held before ecos came is read once, whatever dies meanwhile, and nobody is answered for it."""
+"""Existing issues and comments are imported once, even across crashes, and their commands get no replies."""
 
 import re
 from collections.abc import Iterator
@@ -27,19 +27,24 @@ from bot.record.payload import Received
 from bot.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from tests.conftest import LONG
 from tests.lab.sandbox.client import START
-from tests.replica.harness import ReplicaHarness, place, policy, seeded_store
-from tests.replica.test_bugs import plant, reasons, retry
-from tests.replica.virtual import Course
+from tests.replica.harness import (
+    ReplicaHarness,
+    build_seeded_store,
+    build_test_policy,
+    parse_issue_name,
+)
+from tests.replica.test_bugs import list_parked_reasons, plant_exception, retry_parked_events
+from tests.replica.virtual import SimulationSettings
 
 MANY = 300
 WAZAA = RepoName("gerivdb", "WAZAA")
 
 
 @cache
-def lived_in(items: int = MANY) -> Store:
-    """The harness after people wrote so many items and comments in it, of which no webhook is left."""
-    world = World(seeded_store())
-    for nth in range(items):
+def build_store_with_history(issue_count: int = MANY) -> Store:
+    """Return a sandbox store with ``issue_count`` more issues, each with a comment, and no record of their webhooks."""
+    world = World(build_seeded_store())
+    for nth in range(issue_count):
         opened = world.act(acts.OpenIssue("tom", WAZAA, f"Work {nth}", "Part of #29"), START)
         assert opened.number is not None
         text = f"Depends on FLUENCE#20\n\n/ecos link #31 as uses\n\n{nth}"
@@ -51,10 +56,10 @@ def lived_in(items: int = MANY) -> Store:
 
 
 def came(
-    items: int = MANY, course: Course | None = None, plan: FaultPlan | None = None
+    items: int = MANY, course: SimulationSettings | None = None, plan: FaultPlan | None = None
 ) -> ReplicaHarness:
-    harness = ReplicaHarness(course, plan or FaultPlan(), store=lived_in(items))
-    harness.flow()
+    harness = ReplicaHarness(course, plan or FaultPlan(), store=build_store_with_history(items))
+    harness.run_until_idle()
     return harness
 
 
@@ -67,17 +72,19 @@ def arrived() -> ReplicaHarness:
 def asked(harness: ReplicaHarness, end: str) -> int:
     """How often a path with this end was read."""
     return sum(
-        isinstance(one, Requested) and one.path.endswith(end) for one in harness.world.journal
+        isinstance(entry, Requested) and entry.path.endswith(end) for entry in harness.world.journal
     )
 
 
 def imported(harness: ReplicaHarness) -> list[str]:
     """The causes, each once."""
-    entries = [one.entry for one in harness.history.read() if one.first]
-    return [one.key for one in entries if one.kind == "received" and one.key[:7] == "import:"]
+    entries = [committed.entry for committed in harness.history.read() if committed.first]
+    return [
+        entry.key for entry in entries if entry.kind == "received" and entry.key[:7] == "import:"
+    ]
 
 
-def test_all_that_was_there_is_known_and_linked(arrived: ReplicaHarness) -> None:
+def test_import_records_all_existing_issues_and_links(arrived: ReplicaHarness) -> None:
     harness = arrived
 
     assert not harness.state.imports
@@ -88,13 +95,15 @@ def test_all_that_was_there_is_known_and_linked(arrived: ReplicaHarness) -> None
     assert len(harness.links(confirmed=False)) == MANY + MANY * 3 // 4, "a bot says nothing"
 
 
-def test_nobody_is_answered_and_what_shows_is_written_once(arrived: ReplicaHarness) -> None:
+def test_import_runs_no_old_commands_and_writes_rollup_once(arrived: ReplicaHarness) -> None:
     harness = arrived
 
-    assert [one for one in harness.deeds() if one.kind.startswith("reaction")] == []
+    assert [
+        effect for effect in harness.iter_app_writes() if effect.kind.startswith("reaction")
+    ] == []
     shown = [
         deed
-        for deed in harness.deeds()
+        for deed in harness.iter_app_writes()
         if deed.kind.startswith("comment") and deed.by == "ecos[bot]"
     ]
     kinds = ["comment-created", "comment-pinned"]
@@ -103,17 +112,17 @@ def test_nobody_is_answered_and_what_shows_is_written_once(arrived: ReplicaHarne
     assert ("WAZAA#32", "uses", "WAZAA#31") not in harness.links(confirmed=False)
 
 
-def test_without_the_pause_it_would_be_written_over_and_over(
+def test_rollup_is_rewritten_when_writes_are_not_deferred_during_import(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("bot.orchestrator.sync.import_worker.ImportWorker.busy", lambda *_: False)
     harness = came(40)
 
-    edits = [deed for deed in harness.deeds() if deed.kind == "comment-edited"]
+    edits = [deed for deed in harness.iter_app_writes() if deed.kind == "comment-edited"]
     assert edits
 
 
-def test_rights_come_from_one_list_and_each_statement_has_its_writers(
+def test_import_gets_each_authors_permission_from_one_collaborator_request(
     arrived: ReplicaHarness,
 ) -> None:
     harness = arrived
@@ -122,7 +131,8 @@ def test_rights_come_from_one_list_and_each_statement_has_its_writers(
     assert asked(harness, "WAZAA/collaborators") == 1
     assert asked(harness, "/permission") == 0
     rights = {
-        (one.provenance.login, one.provenance.right) for one in harness.state.statements.values()
+        (statement.provenance.login, statement.provenance.right)
+        for statement in harness.state.statements.values()
     }
     assert rights == {
         ("anna", Permission.ADMIN),
@@ -131,58 +141,66 @@ def test_rights_come_from_one_list_and_each_statement_has_its_writers(
     }
 
 
-def test_without_that_list_each_writer_is_asked_about_once() -> None:
+def test_import_fetches_each_authors_permission_once_without_collaborator_list() -> None:
     refused = Rule(Status(404), method="GET", path="/collaborators$", times=9)
     harness = came(120, plan=FaultPlan(rules=(refused,)))
 
-    assert [asked(harness, f"{one}/permission") for one in ("anna", "tom", "rita")] == [1, 1, 1]
+    assert [asked(harness, f"{login}/permission") for login in ("anna", "tom", "rita")] == [1, 1, 1]
     assert len({link for link in harness.links() if link[1] == "depends-on"}) == 60
 
 
-def test_it_is_imported_once_however_often_ecos_starts() -> None:
+def test_finished_import_is_not_repeated_after_restart() -> None:
     harness = came(20)
     causes = imported(harness)
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
 
     assert imported(harness) == causes
     assert asked(harness, "WAZAA/issues") == 1
 
 
 @pytest.mark.long
-def test_a_crash_before_any_effect_imports_the_same() -> None:
+def test_import_gives_same_result_after_crash_at_any_step() -> None:
     calm = came(6)
-    everything = (calm.links(confirmed=False), set(calm.state.items), calm.shown("WAZAA#29"))
+    everything = (
+        calm.links(confirmed=False),
+        set(calm.state.items),
+        calm.list_roll_up_texts("WAZAA#29"),
+    )
     for nth in range(0, len(calm.effects), 1 if LONG else 29):
-        harness = came(6, Course(crashes=frozenset({nth, nth + 40})))
+        harness = came(6, SimulationSettings(crashes=frozenset({nth, nth + 40})))
         assert not harness.state.imports
         known = (
             harness.links(confirmed=False),
             set(harness.state.items),
-            harness.shown("WAZAA#29"),
+            harness.list_roll_up_texts("WAZAA#29"),
         )
         assert known == everything, f"after a crash before effect {nth}"
 
 
 @pytest.mark.parametrize("path", ["WAZAA/issues$", "WAZAA/issues/comments$"])
-def test_an_outage_is_waited_out(path: str) -> None:
+def test_import_warns_and_retries_after_502(path: str) -> None:
     harness = came(6, plan=FaultPlan(rules=(Rule(Status(502), method="GET", path=path, times=3),)))
 
     assert not harness.state.imports
     assert len(harness.state.items) == len(harness.world.store.issues)
-    assert [one for one in harness.warnings if "import of gerivdb/WAZAA" in one]
+    assert [warning for warning in harness.warnings if "import of gerivdb/WAZAA" in warning]
 
 
-def test_what_is_written_meanwhile_wins_over_the_list() -> None:
-    harness = ReplicaHarness(store=lived_in(20))
+def test_edit_during_import_wins_over_listed_text() -> None:
+    harness = ReplicaHarness(store=build_store_with_history(20))
     while not asked(harness, "WAZAA/issues"):
         harness.step()
     harness.act(acts.EditIssue("tom", WAZAA, 33, title="Newer", body="Part of #31"))
-    comment = next(one for one in harness.world.store.comments.values() if one.on.number == 32)
+    comment = next(
+        stored_comment
+        for stored_comment in harness.world.store.comments.values()
+        if stored_comment.on.number == 32
+    )
     while not asked(harness, "WAZAA/issues/comments"):
         harness.step()
     harness.edit("anna", CommentId(comment.id), "Depends on #30")
-    harness.flow()
+    harness.run_until_idle()
 
     mine = {link for link in harness.links() if link[0] in ("WAZAA#33", "WAZAA#32")}
     assert ("WAZAA#33", "part-of", "WAZAA#31") in mine
@@ -191,29 +209,31 @@ def test_what_is_written_meanwhile_wins_over_the_list() -> None:
     assert ("WAZAA#32", "depends-on", "FLUENCE#20") not in mine
 
 
-def test_what_is_deleted_while_it_is_listed_does_not_come_back() -> None:
-    harness = ReplicaHarness(store=lived_in(20))
+def test_issue_deleted_during_import_stays_deleted() -> None:
+    harness = ReplicaHarness(store=build_store_with_history(20))
     while not imported(harness):
         harness.step()
     harness.act(acts.DeleteIssue("anna", WAZAA, 45))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert place("WAZAA#45").number not in {item.number for item in harness.state.items}
+    assert parse_issue_name("WAZAA#45").number not in {item.number for item in harness.state.items}
 
 
 @pytest.mark.long
 @pytest.mark.parametrize(
     "few", [MAX_UNDECIDED_CAUSES, 10_000], ids=["as shipped", "without the pause"]
 )
-def test_who_speaks_meanwhile_goes_first(few: int, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_import_pauses_while_live_events_are_waiting(
+    few: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("bot.orchestrator.sync.import_worker.MAX_UNDECIDED_CAUSES", few)
     slow = Rule(Status(502), method="GET", path="tom/permission$", times=80)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(slow,)), store=lived_in(60))
+    harness = ReplicaHarness(plan=FaultPlan(rules=(slow,)), store=build_store_with_history(60))
     while len(imported(harness)) < 5:
         harness.step()
     for nth in range(40, 80):
         harness.say("tom", f"WAZAA#{nth}", "/ecos help")
-    harness.flow()
+    harness.run_until_idle()
 
     crowded = sum(crowd > MAX_UNDECIDED_CAUSES + 2 for crowd in _others_before_each_piece(harness))
     assert (crowded <= 2) is (few == MAX_UNDECIDED_CAUSES), (
@@ -221,57 +241,64 @@ def test_who_speaks_meanwhile_goes_first(few: int, monkeypatch: pytest.MonkeyPat
     )
 
 
-def quietly(world: World) -> Store:
-    """Its store, of which no webhook is left."""
+def drop_webhooks_from_store(world: World) -> Store:
+    """Return the store of ``world`` without any pending or recorded webhook deliveries."""
     for hook in world.due_webhooks(START):
         world.delivered(hook, 202, START)
     return replace(world.store, deliveries=Map())
 
 
-def test_a_text_that_cannot_name_an_item_costs_no_parser_no_question_and_no_entry(
+def test_import_skips_parsing_lookups_and_logging_for_texts_without_references(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    world = World(seeded_store())
+    world = World(build_seeded_store())
     for nth in range(50):
         world.act(acts.OpenIssue("tom", WAZAA, "Work", f"See a/b, @anna & *{nth}*."), START)
         world.act(acts.Comment("rita", WAZAA, 31, f"/ecos help {nth}"), START)
-    plant(monkeypatch, text_parsing, "read_text", lambda _: True)
-    harness = ReplicaHarness(store=quietly(world))
-    harness.flow()
+    plant_exception(monkeypatch, text_parsing, "read_text", lambda _: True)
+    harness = ReplicaHarness(store=drop_webhooks_from_store(world))
+    harness.run_until_idle()
 
     assert len(harness.state.items) == len(harness.world.store.issues)
-    assert (reasons(harness), asked(harness, "/collaborators"), asked(harness, "/permission")) == (
+    assert (
+        list_parked_reasons(harness),
+        asked(harness, "/collaborators"),
+        asked(harness, "/permission"),
+    ) == (
         [],
         0,
         0,
     )
-    assert not [one for one in harness.words.values() if one.startswith("/ecos")]
-    assert len([one for one in imported(harness) if f":{harness.id('WAZAA#29').repo}/" in one]) < 8
+    assert not [text for text in harness.words.values() if text.startswith("/ecos")]
+    assert (
+        len([cause for cause in imported(harness) if f":{harness.id('WAZAA#29').repo}/" in cause])
+        < 8
+    )
 
 
-def test_what_texts_name_is_never_asked_for_alone() -> None:
+def test_import_never_fetches_referenced_issues_individually() -> None:
     """They name later items, those of a later repository, and numbers that name nothing."""
-    world, old = World(seeded_store()), Instant(START - DAY)
+    world, old = World(build_seeded_store()), Instant(START - DAY)
     for nth in range(120):
         body = f"Uses #{151 - nth}, feeds Extension#1, as in #{5000 + nth}"
         world.act(acts.OpenIssue("tom", WAZAA, "Work", body), old)
-    harness = ReplicaHarness(store=quietly(world))
-    harness.flow()
+    harness = ReplicaHarness(store=drop_webhooks_from_store(world))
+    harness.run_until_idle()
 
     assert len(harness.links()) == 2 * 120
-    paths = (one.path for one in harness.world.journal if isinstance(one, Requested))
-    assert [one for one in paths if re.search(r"/issues/\d+$", one)] == []
+    paths = (entry.path for entry in harness.world.journal if isinstance(entry, Requested))
+    assert [path for path in paths if re.search(r"/issues/\d+$", path)] == []
 
 
 def related() -> Store:
     """WAZAA#32 to #34 are parts of FLUENCE#20. #33 waits for #34, and #34 for DevTools#162."""
-    world = World(seeded_store())
+    world = World(build_seeded_store())
     for number in (32, 33, 34):
         world.act(acts.OpenIssue("tom", WAZAA, "Work"), START)
-        world.act(acts.AddSubIssue("anna", WAZAA, number, place("FLUENCE#20")), START)
-    world.act(acts.Block("anna", WAZAA, 33, place("WAZAA#34")), START)
-    world.act(acts.Block("anna", WAZAA, 34, place("DevTools#162")), START)
-    return quietly(world)
+        world.act(acts.AddSubIssue("anna", WAZAA, number, parse_issue_name("FLUENCE#20")), START)
+    world.act(acts.Block("anna", WAZAA, 33, parse_issue_name("WAZAA#34")), START)
+    world.act(acts.Block("anna", WAZAA, 34, parse_issue_name("DevTools#162")), START)
+    return drop_webhooks_from_store(world)
 
 
 RELATED = {
@@ -281,22 +308,24 @@ RELATED = {
 }
 
 
-def test_relations_from_before_the_installation_are_imported() -> None:
+def test_existing_github_sub_issues_and_dependencies_are_imported() -> None:
     harness = ReplicaHarness(store=related())
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.links() == RELATED
     assert harness.labels("WAZAA#33") == ["blocked"]
     assert asked(harness, "/blocked_by") == 2
-    assert [one.kind for one in harness.deeds() if "label" not in one.kind] == []
+    assert [effect.kind for effect in harness.iter_app_writes() if "label" not in effect.kind] == []
 
 
-def test_a_ledger_from_before_that_gets_them_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ledger_of_older_version_backfills_github_relations_once(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     with monkeypatch.context() as older:
         older.setattr(reader, "RelationSummary", lambda number, *_: RelationSummary(number))
         older.setattr(decision_worker, "RULES_VERSION", 7)
         harness = ReplicaHarness(store=related())
-        harness.flow()
+        harness.run_until_idle()
     assert harness.links() == set()
     assert asked(harness, "/blocked_by") + asked(harness, "/parent") == 0, (
         "the lists lack the fields"
@@ -304,113 +333,115 @@ def test_a_ledger_from_before_that_gets_them_once(monkeypatch: pytest.MonkeyPatc
 
     for _ in range(2):
         harness.die()
-        harness.flow()
+        harness.run_until_idle()
         assert harness.links() == RELATED
         assert asked(harness, "/blocked_by") == 2 * 2, (
             "listed, and checked: ecos may have made them"
         )
 
 
-def test_a_gate_does_not_pass_before_its_pull_request_is_read() -> None:
-    world = World(seeded_store())
+def test_check_of_blocked_pull_request_never_passes_during_import() -> None:
+    world = World(build_seeded_store())
     world.act(acts.OpenPull("tom", WAZAA, "A change", "Blocked by #31", 50), START)
     pause = Rule(Status(502), method="GET", path="Extension/issues$", times=3)
     harness = ReplicaHarness(
-        plan=FaultPlan(rules=(pause,)), policy=policy(checks="gate"), store=quietly(world)
+        plan=FaultPlan(rules=(pause,)),
+        policy=build_test_policy(checks="gate"),
+        store=drop_webhooks_from_store(world),
     )
     branch, seen = harness.world.store.issues[harness.id("WAZAA#50")].branch, set()
     assert branch is not None
-    while not harness.quiet():
+    while not harness.is_simulation_idle():
         harness.step()
-        seen |= {one.conclusion for one in harness.world.store.checks_of(branch.head)}
+        seen |= {check_run.conclusion for check_run in harness.world.store.checks_of(branch.head)}
 
     assert seen == {"failure"}
 
 
-def test_a_blocker_that_is_deleted_while_relations_are_read_does_not_come_back() -> None:
-    world = World(seeded_store())
+def test_blocker_deleted_during_relation_import_stays_deleted() -> None:
+    world = World(build_seeded_store())
     for number in range(32, 42):
         world.act(acts.OpenIssue("tom", WAZAA, "Work"), START)
-        world.act(acts.Block("anna", WAZAA, 29, place(f"WAZAA#{number}")), START)
-        world.act(acts.Block("anna", WAZAA, number, place("WAZAA#31")), START)
-    harness = ReplicaHarness(store=quietly(world))
+        world.act(acts.Block("anna", WAZAA, 29, parse_issue_name(f"WAZAA#{number}")), START)
+        world.act(acts.Block("anna", WAZAA, number, parse_issue_name("WAZAA#31")), START)
+    harness = ReplicaHarness(store=drop_webhooks_from_store(world))
     while asked(harness, "/blocked_by") < 3:
         harness.step()
     harness.act(acts.DeleteIssue("anna", WAZAA, 32))
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.id("WAZAA#32") not in harness.state.items
     assert len(harness.links()) == 2 * 9
 
 
-def test_after_a_long_pause_an_entry_that_moved_to_the_page_before_is_read() -> None:
-    world, texts = World(seeded_store()), ["Hello"] * 100 + ["Depends on #30"]
+def test_import_finds_comment_that_shifted_to_previous_page_during_long_pause() -> None:
+    world, texts = World(build_seeded_store()), ["Hello"] * 100 + ["Depends on #30"]
     said = [world.act(acts.Comment("anna", WAZAA, 31, text), START) for text in texts]
     away = Rule(Status(502), method="GET", path="WAZAA/issues/comments$", skip=1, times=8)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(away,)), store=quietly(world))
+    harness = ReplicaHarness(plan=FaultPlan(rules=(away,)), store=drop_webhooks_from_store(world))
     harness.wait(30_000)
     harness.act(acts.DeleteComment("anna", CommentId(said[0].id)))
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.links() == {("WAZAA#31", "depends-on", "WAZAA#30")}
 
 
-def test_long_texts_do_not_share_an_entry_beyond_what_a_group_takes() -> None:
-    world, long = World(seeded_store()), "#31\n\n```\n" + "x" * 60_000
+def test_import_splits_long_texts_across_log_entries_to_stay_under_size_limit() -> None:
+    world, long = World(build_seeded_store()), "#31\n\n```\n" + "x" * 60_000
     for _ in range(10):
         world.act(acts.OpenIssue("stranger", WAZAA, "Log", long), START)
         world.act(acts.Comment("stranger", WAZAA, 29, long), START)
-    harness = ReplicaHarness(store=quietly(world))
-    harness.flow()
+    harness = ReplicaHarness(store=drop_webhooks_from_store(world))
+    harness.run_until_idle()
 
-    entries = (one for one in harness.effects if isinstance(one, Proposal))
-    assert max(sum(len(text.content) for text in one.texts) for one in entries) < 300_000
+    entries = (effect for effect in harness.effects if isinstance(effect, Proposal))
+    assert max(sum(len(text.content) for text in proposal.texts) for proposal in entries) < 300_000
     assert len(harness.state.statements) == 20
 
 
-def test_a_page_that_was_parked_just_before_a_crash_is_taken_apart(
+def test_import_page_parked_before_crash_is_split_into_single_texts_after_restart(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    plant(monkeypatch, text_parsing, "read_text", lambda text: text.endswith("\n\n4"))
-    harness = ReplicaHarness(store=lived_in(8))
-    while not reasons(harness):
+    plant_exception(monkeypatch, text_parsing, "read_text", lambda text: text.endswith("\n\n4"))
+    harness = ReplicaHarness(store=build_store_with_history(8))
+    while not list_parked_reasons(harness):
         harness.step()
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
 
-    assert {type(one) for one in harness.replica.inbounds.values()} == {TextDue}
+    assert {type(inbound) for inbound in harness.replica.inbounds.values()} == {TextDue}
 
 
-def test_a_text_that_breaks_the_parser_is_parked_and_the_rest_of_its_page_is_read(
+def test_import_parks_text_that_crashes_parser_and_reads_rest_of_page(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    plant(monkeypatch, text_parsing, "read_text", lambda text: text.endswith("\n\n4"))
+    plant_exception(monkeypatch, text_parsing, "read_text", lambda text: text.endswith("\n\n4"))
     harness = came(8)
 
-    assert reasons(harness) == ["ZeroDivisionError while gathering"]
+    assert list_parked_reasons(harness) == ["ZeroDivisionError while gathering"]
     assert not harness.state.imports
-    assert {one for one, relation, _ in harness.links() if relation == "depends-on"} == {
+    assert {source for source, relation, _ in harness.links() if relation == "depends-on"} == {
         "WAZAA#32",
         "WAZAA#33",
         "WAZAA#37",
     }
 
 
-def test_an_item_that_cannot_be_read_is_parked_and_a_retry_brings_it() -> None:
+def test_unreadable_issue_is_parked_and_imported_on_retry() -> None:
     with pytest.MonkeyPatch.context() as patch:
-        plant(patch, reader, "item_from", lambda issue: issue.title == "Work 2")
+        plant_exception(patch, reader, "item_from", lambda issue: issue.title == "Work 2")
         harness = came(4)
 
-    assert reasons(harness) == ["ZeroDivisionError while reading a page of issues"]
+    assert list_parked_reasons(harness) == ["ZeroDivisionError while reading a page of issues"]
     assert len(harness.state.items) == len(harness.world.store.issues) - 1
-    retry(harness)
+    retry_parked_events(harness)
     assert ("WAZAA#34", "part-of", "WAZAA#29") in harness.links()
 
 
 def _others_before_each_piece(harness: ReplicaHarness) -> Iterator[int]:
     """How many causes of others were undecided when a piece was received."""
     undecided: set[str] = set()
-    for entry in (one.entry for one in harness.history.read() if one.first):
+    for entry in (committed.entry for committed in harness.history.read() if committed.first):
         ours = entry.key.startswith("import:")
         if entry.kind == "received" and ours:
             yield len(undecided)
@@ -421,117 +452,125 @@ def _others_before_each_piece(harness: ReplicaHarness) -> Iterator[int]:
 
 
 @pytest.mark.long
-def test_after_a_crash_it_goes_on_from_the_next_page() -> None:
-    harness = ReplicaHarness(store=lived_in())
+def test_import_resumes_from_next_page_after_crash() -> None:
+    harness = ReplicaHarness(store=build_store_with_history())
     while asked(harness, "WAZAA/issues/comments") < 3:
         harness.step()
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
 
     assert (asked(harness, "WAZAA/issues"), asked(harness, "WAZAA/issues/comments")) == (4, 3 + 1)
     assert len({link for link in harness.links() if link[1] == "depends-on"}) == MANY // 2
 
 
-def test_nobody_waits_for_an_import_that_stands_still() -> None:
+def test_stalled_import_does_not_block_rollup_update() -> None:
     unlisted = Rule(Status(404), method="GET", path="/collaborators$", times=9)
     rule = Rule(Status(502), method="GET", path="rita/permission$", times=30)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(unlisted, rule)), store=lived_in(12))
+    harness = ReplicaHarness(
+        plan=FaultPlan(rules=(unlisted, rule)), store=build_store_with_history(12)
+    )
     harness.wait(5_000)
     harness.say("anna", "WAZAA#29", "Uses #31")
     harness.wait(120_000)
 
     assert harness.state.imports
-    assert "uses" in harness.shown("WAZAA#29")[0]
-    harness.flow()
+    assert "uses" in harness.list_roll_up_texts("WAZAA#29")[0]
+    harness.run_until_idle()
 
 
-def test_nothing_in_the_open_waits_for_an_import_in_hiding() -> None:
-    world = World(seeded_store())
+def test_stalled_private_import_does_not_delay_public_rollup() -> None:
+    world = World(build_seeded_store())
     world.act(acts.OpenIssue("anna", RepoName("gerivdb", "Vault"), "Secret", "See #99"), START)
     stalled = Rule(Status(502), method="GET", path="Vault/issues/99$", times=30)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(stalled,)), store=quietly(world))
+    harness = ReplicaHarness(
+        plan=FaultPlan(rules=(stalled,)), store=drop_webhooks_from_store(world)
+    )
     harness.wait(10_000)
     harness.say("anna", "WAZAA#29", "Uses #31")
     harness.wait(10_000)
 
     assert harness.id("Vault#7").repo in harness.state.imports
-    assert harness.shown("WAZAA#29")
+    assert harness.list_roll_up_texts("WAZAA#29")
 
 
-def test_a_repository_that_goes_is_not_imported_on_and_one_that_comes_back_is_anew() -> None:
-    harness = ReplicaHarness(store=lived_in(20))
+def test_import_stops_when_repository_is_removed_and_restarts_when_readded() -> None:
+    harness = ReplicaHarness(store=build_store_with_history(20))
     while len(imported(harness)) < 5:
         harness.step()
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (RepoName("gerivdb", "FLUENCE"),)))
-    harness.flow()
+    harness.run_until_idle()
     assert not harness.state.imports
     assert {item.repo for item in harness.state.items}.isdisjoint({harness.id("WAZAA#29").repo})
 
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (RepoName("gerivdb", "FLUENCE"), WAZAA)))
-    harness.flow()
+    harness.run_until_idle()
     assert not harness.state.imports
     assert len([link for link in harness.links() if link[1] == "part-of"]) == 20
 
 
 @pytest.mark.parametrize("kind", [ItemWritten, PageListed])
-def test_what_was_listed_of_a_repository_that_went_is_nothing(
+def test_late_import_event_of_removed_repository_is_ignored(
     kind: type[ItemWritten | PageListed],
 ) -> None:
     harness = came(4)
     pieces = [harness.inbound(cause) for cause in imported(harness)]
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (RepoName("gerivdb", "FLUENCE"),)))
-    harness.flow()
+    harness.run_until_idle()
     wazaa = harness.id("WAZAA#29").repo
     piece = next(
-        one
-        for one in pieces
-        if isinstance(one, kind) and one.source.repository and one.source.repository.id == wazaa
+        inbound
+        for inbound in pieces
+        if isinstance(inbound, kind)
+        and inbound.source.repository
+        and inbound.source.repository.id == wazaa
     )
     harness.propose(Received(piece), "import:late")
-    harness.flow()
+    harness.run_until_idle()
 
     assert "import:late" not in harness.state.waiting, "it is decided, not parked"
     assert wazaa not in {item.repo for item in harness.state.items}
     assert wazaa not in harness.state.repositories
 
 
-def test_nothing_is_written_before_it_is_adopted_but_the_one_comment() -> None:
-    harness = ReplicaHarness(policy=policy(adopted=[]), store=lived_in(40))
-    harness.flow()
-    own = [deed for deed in harness.deeds() if deed.by == "ecos[bot]"]
+def test_import_posts_only_one_preview_comment_until_adopt_command() -> None:
+    harness = ReplicaHarness(
+        policy=build_test_policy(adopted=[]), store=build_store_with_history(40)
+    )
+    harness.run_until_idle()
+    own = [deed for deed in harness.iter_app_writes() if deed.by == "ecos[bot]"]
     assert [(deed.kind, deed.number) for deed in own] == [("comment-created", 29)]
     assert "roll-ups: 1" in own[0].content
 
     harness.say("anna", "WAZAA#31", "/ecos adopt")
-    harness.flow()
-    assert "of 40 done" in harness.shown("WAZAA#29")[0]
+    harness.run_until_idle()
+    assert "of 40 done" in harness.list_roll_up_texts("WAZAA#29")[0]
     assert harness.labels("WAZAA#32") == ["blocked"]
 
 
-def test_commands_of_old_would_be_answered_if_they_counted(
+def test_imported_commands_are_answered_when_their_suppression_is_disabled(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     real = incoming_text._extract_reread_text
 
     def credulous(*given: Any) -> object:
-        return tuple(replace(one, commands=True) for one in real(*given))
+        return tuple(replace(text, commands=True) for text in real(*given))
 
     monkeypatch.setattr(incoming_text, "_extract_reread_text", credulous)
-    assert came(4).said("WAZAA#32") != []
+    assert came(4).list_reply_texts("WAZAA#32") != []
 
 
-def test_the_end_of_each_import_is_in_the_log() -> None:
+def test_end_of_import_is_logged_for_each_repository() -> None:
     harness = came(4)
     ended = [
-        one.inbound.repo
-        for one in harness.payloads()
-        if isinstance(one, Received) and isinstance(one.inbound, ImportEnded)
+        payload.inbound.repo
+        for payload in harness.payloads()
+        if isinstance(payload, Received) and isinstance(payload.inbound, ImportEnded)
     ]
 
     assert sorted(ended) == sorted(harness.state.repositories)
 
 
-def test_an_import_whose_end_is_parked_does_not_end_over_and_over(
+def test_parked_import_ended_event_is_not_logged_again(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     def raises(inbound: Inbound, _: object) -> Decision:
@@ -540,13 +579,17 @@ def test_an_import_whose_end_is_parked_does_not_end_over_and_over(
         return EMPTY_DECISION
 
     monkeypatch.setattr(ruleset.RULES, "rows", (*ruleset.RULES.rows, raises))
-    harness = ReplicaHarness(store=lived_in(3))
+    harness = ReplicaHarness(store=build_store_with_history(3))
     harness.wait(3_600_000)
 
-    ends = [one.inbound.repo for one in received(harness) if isinstance(one.inbound, ImportEnded)]
+    ends = [
+        payload.inbound.repo
+        for payload in received(harness)
+        if isinstance(payload.inbound, ImportEnded)
+    ]
     assert len(ends) == len({*ends}) == len(harness.state.imports)
-    assert {one.parked is not None for one in harness.state.waiting.values()} == {True}
+    assert {waiting.parked is not None for waiting in harness.state.waiting.values()} == {True}
 
 
 def received(harness: ReplicaHarness) -> list[Received]:
-    return [one for one in harness.payloads() if isinstance(one, Received)]
+    return [payload for payload in harness.payloads() if isinstance(payload, Received)]

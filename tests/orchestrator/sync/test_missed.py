@@ -1,4 +1,6 @@
-"""P11: a webhook that was lost is found in GitHub's own list, noted, asked for once, and heals what was noted."""
+"""P11: a lost webhook is found in GitHub's delivery list, logged as missed, requested again once, and then
+processed.
+"""
 
 import pytest
 
@@ -13,7 +15,12 @@ from bot.replica import App
 from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
 from tests.lab.sandbox.client import START
 from tests.replica import virtual
-from tests.replica.harness import ReplicaHarness, place, policy, seeded_store
+from tests.replica.harness import (
+    ReplicaHarness,
+    build_seeded_store,
+    build_test_policy,
+    parse_issue_name,
+)
 
 MINUTE = 60_000
 HOUR = 60 * MINUTE
@@ -22,14 +29,17 @@ LOST = FaultPlan(webhooks=WebhookRates(dropped=1.0))
 TALK = "Depends on #31\n\n/ecos help"
 
 
-def settled() -> ReplicaHarness:
+def start_idle_harness() -> ReplicaHarness:
+    """Return a new harness that has finished its start-up work."""
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
-def lose(harness: ReplicaHarness, text: str = TALK, where: str = "WAZAA#29") -> str:
-    """Somebody writes and the webhook never comes; the key that it would have had."""
+def comment_and_lose_webhook(
+    harness: ReplicaHarness, text: str = TALK, where: str = "WAZAA#29"
+) -> str:
+    """Post a comment whose webhook never arrives, and return the log key that the webhook would have had."""
     before = set(harness.world.store.deliveries)
     harness.world.faults = LOST
     harness.say("tom", where, text)
@@ -51,133 +61,141 @@ def refuses(self: ReplicaHarness, webhook: Webhook) -> None:
     self.world.delivered(webhook, 400, self.now)
 
 
-def missed(harness: ReplicaHarness) -> list[str]:
-    return [one.entry.key for one in harness.history.read() if one.entry.kind == "delivery-missed"]
+def list_missed_delivery_keys(harness: ReplicaHarness) -> list[str]:
+    """Return the keys of the log's ``delivery-missed`` entries, in order."""
+    return [
+        committed.entry.key
+        for committed in harness.history.read()
+        if committed.entry.kind == "delivery-missed"
+    ]
 
 
-def asked(harness: ReplicaHarness) -> int:
-    """How often GitHub was asked to send something again."""
+def count_redelivery_requests(harness: ReplicaHarness) -> int:
+    """Return how often ecos asked GitHub to redeliver a webhook."""
     return sum(
         isinstance(entry, Requested) and entry.method == "POST" and "/attempts" in entry.path
         for entry in harness.world.journal
     )
 
 
-def life(harness: ReplicaHarness, cause: str) -> list[str]:
-    return [one.entry.kind for one in harness.history.find_entries_by_key(cause)]
+def list_entry_kinds(harness: ReplicaHarness, cause: str) -> list[str]:
+    """Return the kinds of the log entries that have the key ``cause``, in order."""
+    return [committed.entry.kind for committed in harness.history.find_entries_by_key(cause)]
 
 
-def test_a_lost_webhook_is_found_noted_asked_for_and_done_as_any_other() -> None:
-    harness = settled()
-    cause = lose(harness)
+def test_lost_webhook_is_detected_redelivered_and_processed() -> None:
+    harness = start_idle_harness()
+    cause = comment_and_lose_webhook(harness)
     harness.wait(6 * MINUTE)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert missed(harness) == [cause]
-    assert life(harness, cause)[:3] == ["delivery-missed", "received", "decided"]
-    assert asked(harness) == 1
+    assert list_missed_delivery_keys(harness) == [cause]
+    assert list_entry_kinds(harness, cause)[:3] == ["delivery-missed", "received", "decided"]
+    assert count_redelivery_requests(harness) == 1
     assert not harness.state.missed
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
-def test_what_is_lost_while_the_bot_is_down_is_found_within_a_minute() -> None:
-    harness = settled()
-    cause = lose(harness)
+def test_lost_webhook_is_recovered_within_a_minute_of_restart() -> None:
+    harness = start_idle_harness()
+    cause = comment_and_lose_webhook(harness)
     harness.die()
     harness.wait(MINUTE)
 
-    assert missed(harness) == [cause]
-    assert len(harness.said("WAZAA#29")) == 1
+    assert list_missed_delivery_keys(harness) == [cause]
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
 @pytest.mark.parametrize("status", [0, 200, 202, 401, 502])
-def test_whatever_github_was_answered_only_what_is_in_the_log_has_come(status: int) -> None:
-    harness = settled()
+def test_webhook_absent_from_log_counts_as_missed_whatever_its_delivery_status(status: int) -> None:
+    harness = start_idle_harness()
     cause = refuse(harness, status)
     harness.wait(6 * MINUTE)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert missed(harness) == [cause]
-    assert len(harness.said("WAZAA#29")) == 1
+    assert list_missed_delivery_keys(harness) == [cause]
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
-def test_nothing_is_asked_for_while_nothing_is_missing() -> None:
+def test_no_redelivery_is_requested_when_all_webhooks_arrive() -> None:
     harness = ReplicaHarness()
     for _ in range(5):
         harness.say("tom", "WAZAA#29", TALK)
         harness.wait(20 * MINUTE)
 
-    assert missed(harness) == []
-    assert asked(harness) == 0
+    assert list_missed_delivery_keys(harness) == []
+    assert count_redelivery_requests(harness) == 0
 
 
-def test_what_our_own_door_found_to_be_nothing_to_us_is_not_missing() -> None:
-    harness = ReplicaHarness(policy=policy(owners=["gerivdb"], adopted=["gerivdb"]))
-    harness.flow()
+def test_webhook_ignored_by_endpoint_is_not_counted_as_missed() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"]))
+    harness.run_until_idle()
     harness.say("tom", "partner/Shop#5", TALK)
     harness.wait(HOUR)
 
-    assert (missed(harness), asked(harness)) == ([], 0)
+    assert (list_missed_delivery_keys(harness), count_redelivery_requests(harness)) == ([], 0)
 
 
-def test_a_lost_event_that_means_nothing_to_us_is_not_missing() -> None:
-    harness = settled()
+def test_lost_ping_webhook_is_not_counted_as_missed() -> None:
+    harness = start_idle_harness()
     harness.world.faults = LOST
     harness.world.ping(harness.now)
     harness.world.faults = FaultPlan()
     harness.wait(HOUR)
 
-    assert (missed(harness), asked(harness)) == ([], 0)
+    assert (list_missed_delivery_keys(harness), count_redelivery_requests(harness)) == ([], 0)
 
 
-def test_one_that_is_on_its_way_is_not_asked_for() -> None:
+def test_webhook_is_not_counted_as_missed_during_grace_period() -> None:
     """It was lost within the grace before the look; the next look finds it."""
-    harness = settled()
+    harness = start_idle_harness()
     harness.wait(5 * MINUTE - harness.course.limits.grace // 2)
-    lose(harness)
+    comment_and_lose_webhook(harness)
     harness.wait(harness.course.limits.grace)
-    assert missed(harness) == []
+    assert list_missed_delivery_keys(harness) == []
 
     harness.wait(5 * MINUTE)
-    assert len(missed(harness)) == 1
+    assert len(list_missed_delivery_keys(harness)) == 1
 
 
-def test_one_that_comes_by_itself_after_it_was_noted_is_decided_once() -> None:
-    harness = settled()
+def test_webhook_arriving_after_being_marked_missed_is_processed_once() -> None:
+    harness = start_idle_harness()
     harness.say("tom", "WAZAA#29", TALK)
     (hook,) = harness.world.due_webhooks(harness.now)
     harness.world.delivered(hook, 0, harness.now)
-    while not missed(harness):
+    while not list_missed_delivery_keys(harness):
         harness.step()
-    harness._doorstep.append(hook)
-    harness.flow()
+    harness._undelivered_webhooks.append(hook)
+    harness.run_until_idle()
 
     assert not harness.state.missed
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
-def test_one_that_is_noted_twice_is_asked_for_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_webhook_marked_missed_twice_gets_one_redelivery_request(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     """By the leader of now and by the one before, whose entry was not in the log yet."""
-    harness = settled()
+    harness = start_idle_harness()
     cause = refuse(harness, 400)
     monkeypatch.setattr(ReplicaHarness, "receive", refuses)
-    while not asked(harness):
+    while not count_redelivery_requests(harness):
         harness.step()
     harness.propose(harness.state.missed[cause], cause)
     harness.wait(MINUTE)
 
-    assert missed(harness) == [cause, cause]
-    assert asked(harness) == 1
+    assert list_missed_delivery_keys(harness) == [cause, cause]
+    assert count_redelivery_requests(harness) == 1
 
 
-def test_one_that_had_come_when_it_was_noted_is_not_asked_for() -> None:
+def test_missed_marker_for_already_received_webhook_is_cleared_without_second_reply() -> None:
     """The note stands behind what it misses, as when GitHub's answer was long on its way."""
-    harness = settled()
+    harness = start_idle_harness()
     harness.say("tom", "WAZAA#29", TALK)
     (hook,) = harness.world.due_webhooks(harness.now)
-    harness._doorstep.append(hook)
-    harness.flow()
+    harness._undelivered_webhooks.append(hook)
+    harness.run_until_idle()
     cause = f"{harness.world.store.app.id}:{hook.guid}"
     (attempt,) = harness.world.store.deliveries[hook.guid].attempts
     note = DeliveryMissed(
@@ -186,74 +204,82 @@ def test_one_that_had_come_when_it_was_noted_is_not_asked_for() -> None:
     harness.propose(note, cause)
     harness.wait(6 * MINUTE)
 
-    assert life(harness, cause)[-2:] == ["delivery-missed", "reconciled"]
+    assert list_entry_kinds(harness, cause)[-2:] == ["delivery-missed", "reconciled"]
     assert not harness.state.missed
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
-def test_the_end_of_a_day_away_is_found_over_many_pages() -> None:
-    harness = settled()
-    causes = [lose(harness, f"Depends on #31, {number}") for number in range(120)]
+def test_many_lost_webhooks_are_found_across_pages_and_fetched_without_redelivery() -> None:
+    harness = start_idle_harness()
+    causes = [
+        comment_and_lose_webhook(harness, f"Depends on #31, {number}") for number in range(120)
+    ]
     harness.wait(2 * HOUR)
-    harness.flow()
+    harness.run_until_idle()
 
-    assert sorted(missed(harness)) == sorted(causes)
+    assert sorted(list_missed_delivery_keys(harness)) == sorted(causes)
     assert not harness.state.missed
-    assert asked(harness) == 0, "so many are read"
+    assert count_redelivery_requests(harness) == 0, "so many are read"
 
 
-def test_one_that_github_lists_minutes_late_is_found() -> None:
-    harness = settled()
+def test_lost_webhook_is_found_when_github_lists_it_minutes_late() -> None:
+    harness = start_idle_harness()
     harness.wait(HOUR)
     harness.world.list_deliveries_late(Duration(25 * MINUTE))
-    causes = [lose(harness, "/ecos help") for _ in range(4)]
+    causes = [comment_and_lose_webhook(harness, "/ecos help") for _ in range(4)]
     harness.wait(6 * MINUTE)
-    assert len(missed(harness)) < len(causes), "a look has passed over them"
+    assert len(list_missed_delivery_keys(harness)) < len(causes), "a look has passed over them"
 
     harness.wait(25 * MINUTE)
-    assert sorted(missed(harness)) == sorted(causes)
-    assert len(harness.said("WAZAA#29")) == len(causes)
+    assert sorted(list_missed_delivery_keys(harness)) == sorted(causes)
+    assert len(harness.list_reply_texts("WAZAA#29")) == len(causes)
 
 
-def test_one_that_is_listed_after_the_log_says_that_its_time_is_checked_is_found() -> None:
-    harness = settled()
+def test_lost_webhook_listed_after_its_period_was_reconciled_is_found_after_restart() -> None:
+    harness = start_idle_harness()
     harness.wait(57 * MINUTE)
     harness.world.list_deliveries_late(Duration(29 * MINUTE))
-    sent, causes = harness.now, [lose(harness, "/ecos help") for _ in range(4)]
+    sent, causes = harness.now, [comment_and_lose_webhook(harness, "/ecos help") for _ in range(4)]
     while harness.state.reconciled <= sent:
         harness.step()
-    assert len(missed(harness)) < len(causes)
+    assert len(list_missed_delivery_keys(harness)) < len(causes)
     harness.die()
     harness.wait(HOUR)
 
-    assert len(harness.said("WAZAA#29")) == len(causes)
+    assert len(harness.list_reply_texts("WAZAA#29")) == len(causes)
 
 
-def test_one_that_fails_when_it_comes_again_is_read(monkeypatch: pytest.MonkeyPatch) -> None:
-    harness = settled()
+def test_webhook_payload_is_fetched_when_redelivery_fails(monkeypatch: pytest.MonkeyPatch) -> None:
+    harness = start_idle_harness()
     cause = refuse(harness, 503)
     monkeypatch.setattr(ReplicaHarness, "receive", refuses)
     harness.wait(6 * MINUTE)
 
-    assert asked(harness) == 1
-    assert len(harness.said("WAZAA#29")) == 1
+    assert count_redelivery_requests(harness) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert cause not in harness.state.missed
 
 
-def test_one_that_neither_comes_nor_can_be_read_is_asked_for_some_times_a_term_and_given_up(
+def test_unrecoverable_webhook_gets_limited_retries_per_restart_and_is_then_given_up(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    harness = settled()
+    harness = start_idle_harness()
     cause = refuse(harness, 400)
     monkeypatch.setattr(ReplicaHarness, "receive", refuses)
     harness.world.faults = FaultPlan(rules=(Rule(Status(404), "GET", r"/deliveries/\d+$", 99),))
     harness.wait(HOUR)
-    assert (asked(harness), len(missed(harness))) == (MAX_REDELIVERY_REQUESTS, 1)
+    assert (count_redelivery_requests(harness), len(list_missed_delivery_keys(harness))) == (
+        MAX_REDELIVERY_REQUESTS,
+        1,
+    )
     assert harness.state.missed
 
     harness.die()
     harness.wait(HOUR)
-    assert (asked(harness), len(missed(harness))) == (2 * MAX_REDELIVERY_REQUESTS, 1)
+    assert (count_redelivery_requests(harness), len(list_missed_delivery_keys(harness))) == (
+        2 * MAX_REDELIVERY_REQUESTS,
+        1,
+    )
 
     harness.now = Instant(harness.now + 4 * DAY)
     harness.die()
@@ -263,42 +289,42 @@ def test_one_that_neither_comes_nor_can_be_read_is_asked_for_some_times_a_term_a
 
 
 @pytest.mark.parametrize("hours", [1, 60])
-def test_what_was_lost_while_the_process_was_away_is_found_at_its_start(hours: int) -> None:
-    harness = settled()
-    lose(harness)
+def test_webhook_lost_hours_before_restart_is_recovered_at_startup(hours: int) -> None:
+    harness = start_idle_harness()
+    comment_and_lose_webhook(harness)
     harness.now = Instant(harness.now + hours * HOUR)
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
     harness.wait(MINUTE)
 
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
-def test_what_github_keeps_no_more_is_not_asked_for() -> None:
-    harness = settled()
-    lose(harness)
+def test_webhook_older_than_github_retention_is_not_requested() -> None:
+    harness = start_idle_harness()
+    comment_and_lose_webhook(harness)
     harness.now = Instant(harness.now + 4 * DAY)
     harness.die()
     harness.wait(HOUR)
 
-    assert (missed(harness), asked(harness)) == ([], 0)
+    assert (list_missed_delivery_keys(harness), count_redelivery_requests(harness)) == ([], 0)
 
 
-def test_what_was_sent_before_the_log_began_is_not_ours_to_miss() -> None:
-    before = World(seeded_store(), LOST)
-    where = place("WAZAA#29")
+def test_webhook_sent_before_first_start_is_not_counted_as_missed() -> None:
+    before = World(build_seeded_store(), LOST)
+    where = parse_issue_name("WAZAA#29")
     before.act(acts.Comment("tom", where.repo, where.number, TALK), Instant(START - HOUR))
     harness = ReplicaHarness(store=before.store)
     harness.wait(HOUR)
 
     assert len(before.store.deliveries) == 1
-    assert (missed(harness), asked(harness)) == ([], 0)
+    assert (list_missed_delivery_keys(harness), count_redelivery_requests(harness)) == ([], 0)
 
 
-def test_how_far_we_looked_is_in_the_log_and_survives() -> None:
-    harness = settled()
+def test_delivery_check_watermark_is_logged_and_reused_after_restart() -> None:
+    harness = start_idle_harness()
     harness.wait(3 * HOUR)
-    marks = [one.upto for one in harness.payloads() if isinstance(one, Reconciled)]
+    marks = [payload.upto for payload in harness.payloads() if isinstance(payload, Reconciled)]
     assert 2 <= len(marks) <= 3
     assert harness.state.reconciled == marks[-1]
 
@@ -313,18 +339,18 @@ def test_how_far_we_looked_is_in_the_log_and_survives() -> None:
     assert len(pages) == 2, "the newest, and once more for what was too young then"
 
 
-def test_a_github_without_such_a_list_costs_one_warning_and_no_more_calls() -> None:
+def test_missing_deliveries_endpoint_warns_once_and_is_not_polled_again() -> None:
     plan = FaultPlan(rules=(Rule(Status(404), method="GET", path="/app/hook", times=99),))
     harness = ReplicaHarness(plan=plan)
     harness.wait(HOUR)
 
-    assert len([one for one in harness.warnings if "deliveries" in one]) == 1
+    assert len([warning for warning in harness.warnings if "deliveries" in warning]) == 1
     assert harness.world.faults.rules[0].times == 98
 
 
-def test_github_away_is_asked_again_and_loses_nothing() -> None:
-    harness = settled()
-    lose(harness)
+def test_lost_webhook_is_recovered_despite_502s_from_deliveries_api() -> None:
+    harness = start_idle_harness()
+    comment_and_lose_webhook(harness)
     harness.world.faults = FaultPlan(
         rules=(
             Rule(Status(502), method="GET", path="/app/hook", times=3),
@@ -333,24 +359,24 @@ def test_github_away_is_asked_again_and_loses_nothing() -> None:
     )
     harness.wait(HOUR)
 
-    assert len(harness.said("WAZAA#29")) == 1
-    assert asked(harness) == 1, "then it is read"
-    assert [type(one) for one in harness.payloads()].count(Received) > 0
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
+    assert count_redelivery_requests(harness) == 1, "then it is read"
+    assert [type(payload) for payload in harness.payloads()].count(Received) > 0
 
 
 @pytest.mark.parametrize(("host", "fetched"), [("github.com", 0), ("ghes.example", 1)])
-def test_lost_webhooks_are_looked_for_as_long_as_that_github_keeps_them(
+def test_lookback_for_lost_webhooks_matches_retention_of_github_host(
     host: str, fetched: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Github.com keeps them for three days, an Enterprise Server for seven."""
     monkeypatch.setattr(virtual, "App", lambda id_: App(id_, f"https://{host}", host))
-    harness = settled()
-    lose(harness)
+    harness = start_idle_harness()
+    comment_and_lose_webhook(harness)
     away = Rule(Status(502), "GET", "/hook/deliveries$", times=10**6)
     harness.world.faults = FaultPlan(rules=(away,))
     harness.wait(5 * DAY)
     harness.world.faults = FaultPlan()
     harness.wait(HOUR)
 
-    assert len(missed(harness)) == fetched
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(list_missed_delivery_keys(harness)) == fetched
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1

@@ -10,7 +10,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates, within
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import CommentId, Instant, IssueId, ItemState
-from tests.replica.harness import ReplicaHarness, place, policy
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
 MINUTE = 60_000
 HOUR = 60 * MINUTE
@@ -44,8 +44,10 @@ class Story:
 
     def _act(self) -> None:
         harness, place_ = self.harness, self._dice("place", len(PLACES))
-        where = place(PLACES[place_])
-        here, other = (place(BY_HAND[self._dice(end, len(BY_HAND))]) for end in ("here", "other"))
+        where = parse_issue_name(PLACES[place_])
+        here, other = (
+            parse_issue_name(BY_HAND[self._dice(end, len(BY_HAND))]) for end in ("here", "other")
+        )
         who, text = ("anna", "tom")[self._dice("who", 2)], self._text(place_)
         match self._dice("what", 13):
             case 0 | 1 | 2:
@@ -68,7 +70,7 @@ class Story:
             case 10:
                 harness.act(acts.Block("anna", here.repo, here.number, other))
             case 11:
-                harness.act(acts.Push("tom", place("WAZAA#30").repo, 30))
+                harness.act(acts.Push("tom", parse_issue_name("WAZAA#30").repo, 30))
             case _:
                 harness.act(acts.Unblock("anna", here.repo, here.number, other))
 
@@ -81,8 +83,8 @@ class Story:
         return within(sides - 1, self.seed, what, self.acts)
 
 
-def unheard(harness: ReplicaHarness) -> Wait:
-    """Time passes while the process is down."""
+def make_offline_wait(harness: ReplicaHarness) -> Wait:
+    """Return a function that advances time as if ecos were down, so that all pending webhook deliveries fail."""
 
     def wait(duration: int) -> None:
         for hook in harness.world.due_webhooks(harness.now):
@@ -96,17 +98,17 @@ def told(
     seed: int, length: int, days: int = 0, rates: WebhookRates | None = None
 ) -> dict[str, object]:
     """What is left of a story of ``length`` days if ecos is down for so many days of it and webhooks get lost."""
-    harness = ReplicaHarness(policy=policy(checks="gate"))
-    harness.flow()
+    harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
+    harness.run_until_idle()
     harness.world.faults = FaultPlan(seed=seed, webhooks=rates) if rates else NO_FAULTS
     story = Story(harness, seed)
     story.go_on(10, harness.wait)
-    story.go_on(days * DAY // PAUSE, unheard(harness))
+    story.go_on(days * DAY // PAUSE, make_offline_wait(harness))
     if days:
         harness.die()
     story.go_on((length - days) * DAY // PAUSE, harness.wait)
     harness.wait(HOUR)
-    harness.flow()
+    harness.run_until_idle()
     return left(harness)
 
 
@@ -116,16 +118,20 @@ def left(harness: ReplicaHarness) -> dict[str, object]:
 
     def lasting(item: IssueId, others: Iterable[IssueId | None]) -> set[IssueId]:
         return {
-            one for one in others if one and (store.issues[item].open or store.issues[one].open)
+            other
+            for other in others
+            if other and (store.issues[item].open or store.issues[other].open)
         }
 
     pull = store.issues[harness.id("WAZAA#30")]
     checks = store.checks_of(pull.branch.head) if pull.branch is not None else ()
-    items = {harness.written(one): one for one in store.issues}
+    items = {harness.format_issue_name(issue_id): issue_id for issue_id in store.issues}
     return {
         "links": harness.links(confirmed=False),
-        "roll-up": harness.shown("WAZAA#29"),
-        "checks": {one.name: one.conclusion for one in checks} if pull.open else {},
+        "roll-up": harness.list_roll_up_texts("WAZAA#29"),
+        "checks": {check_run.name: check_run.conclusion for check_run in checks}
+        if pull.open
+        else {},
         "labels": {name: harness.labels(name) for name, at in items.items() if "Shop" not in name},
         "parents": {
             name: lasting(at, [store.relations.parents.get(at)]) for name, at in items.items()
@@ -136,13 +142,13 @@ def left(harness: ReplicaHarness) -> dict[str, object]:
     }
 
 
-def test_an_outage_leaves_what_a_bot_that_heard_everything_leaves() -> None:
+def test_result_after_downtime_and_lost_webhooks_equals_uninterrupted_run() -> None:
     assert told(0, length=3, days=2, rates=HALF) == told(0, length=3)
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(6, 40, 6))
-def test_nothing_is_missing_after_an_outage_of_two_days_or_a_week(seed: int) -> None:
+def test_result_after_two_days_or_a_week_of_downtime_equals_uninterrupted_run(seed: int) -> None:
     """GitHub still has the webhooks of two days, but not those of a week."""
     heard = told(seed, length=8)
     assert told(seed, length=8, days=2, rates=HALF) == heard
@@ -161,10 +167,10 @@ def undated(left: dict[str, object]) -> dict[str, object]:
 
 def removed(harness: ReplicaHarness, wait: Wait) -> None:
     """What the list of changed items does not show."""
-    repo = place("WAZAA#29").repo
-    harness.act(acts.DeleteIssue("anna", repo, place("WAZAA#32").number))
-    harness.act(acts.TransferIssue("anna", repo, 33, place("FLUENCE#20").repo))
-    harness.act(acts.RemoveSubIssue("anna", repo, 34, place("WAZAA#29")))
+    repo = parse_issue_name("WAZAA#29").repo
+    harness.act(acts.DeleteIssue("anna", repo, parse_issue_name("WAZAA#32").number))
+    harness.act(acts.TransferIssue("anna", repo, 33, parse_issue_name("FLUENCE#20").repo))
+    harness.act(acts.RemoveSubIssue("anna", repo, 34, parse_issue_name("WAZAA#29")))
     harness.act(acts.Push("tom", repo, 30))
     harness.say("anna", "WAZAA#31", "/ecos help")
     wait(6 * DAY)
@@ -174,17 +180,17 @@ def removed(harness: ReplicaHarness, wait: Wait) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("crash", [0, 12])
-def test_what_was_removed_meanwhile_is_found_also_after_a_crash(crash: int) -> None:
+def test_deletions_and_transfers_during_downtime_are_detected_even_after_crash(crash: int) -> None:
     """WAZAA#32 to #34 are part of the plan, and ecos made them sub-issues."""
     harnesses = ReplicaHarness(), ReplicaHarness()
     for harness in harnesses:
         for _ in range(3):
             harness.open("anna", "WAZAA", "Work", "Part of #29")
         harness.say("anna", "WAZAA#30", "Depends on #31")
-        harness.flow()
+        harness.run_until_idle()
     heard, away = harnesses
     removed(heard, heard.wait)
-    removed(away, unheard(away))
+    removed(away, make_offline_wait(away))
     away.die()
     while crash and len(pieces(away)) < crash:
         away.step()
@@ -192,51 +198,59 @@ def test_what_was_removed_meanwhile_is_found_also_after_a_crash(crash: int) -> N
         away.die()
     for harness in harnesses:
         harness.wait(HOUR)
-        harness.flow()
+        harness.run_until_idle()
 
     assert undated(left(away)) == undated(left(heard))
     assert left(away)["checks"]
     assert ("FLUENCE#21", "part-of", "WAZAA#29") in away.links()
-    assert [len(away.said(item)) for item in ("WAZAA#31", "FLUENCE#20")] == [1, 1]
+    assert [len(away.list_reply_texts(item)) for item in ("WAZAA#31", "FLUENCE#20")] == [1, 1]
 
 
 @pytest.mark.parametrize("comments", [1, pytest.param(4, marks=pytest.mark.long)])
-def test_a_comment_without_links_that_was_deleted_meanwhile_is_erased(comments: int) -> None:
+def test_text_of_plain_comment_deleted_during_downtime_is_erased(comments: int) -> None:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     first, *_ = [harness.say("tom", "WAZAA#31", f"Remark {nth}") for nth in range(comments)]
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.DeleteComment("tom", first))
-    unheard(harness)(7 * DAY)
+    make_offline_wait(harness)(7 * DAY)
     harness.die()
     harness.wait(HOUR)
 
-    kept = {harness.history.get_text(one) for one in harness.words}
+    kept = {harness.history.get_text(text_id) for text_id in harness.words}
     assert [f"Remark {nth}" in kept for nth in range(comments)] == [False, *[True] * (comments - 1)]
 
 
 def pieces(harness: ReplicaHarness) -> set[str]:
     """The causes of what was imported after the outage."""
-    keys = {one.entry.key for one in harness.history.read() if one.entry.kind == "received"}
-    marks = [one.entry.index for one in harness.history.read() if one.entry.kind == "reconciled"]
+    keys = {
+        committed.entry.key
+        for committed in harness.history.read()
+        if committed.entry.kind == "received"
+    }
+    marks = [
+        committed.entry.index
+        for committed in harness.history.read()
+        if committed.entry.kind == "reconciled"
+    ]
     return {key for key in keys if key.startswith(tuple(f"import:{mark}:" for mark in marks))}
 
 
 @pytest.mark.parametrize("lost", [False, True])
-def test_what_was_written_during_a_suspension_is_read_after_it(lost: bool) -> None:
+def test_changes_made_during_suspension_are_imported_after_unsuspend(lost: bool) -> None:
     """Also if its end is heard of before its beginning."""
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.Suspend("anna", "gerivdb"))
-    wait = unheard(harness) if lost else harness.wait
+    wait = make_offline_wait(harness) if lost else harness.wait
     wait(MINUTE)
     harness.say("tom", "WAZAA#31", "Depends on FLUENCE#20")
-    harness.act(acts.CloseIssue("anna", place("WAZAA#30").repo, 30))
+    harness.act(acts.CloseIssue("anna", parse_issue_name("WAZAA#30").repo, 30))
     wait(MINUTE)
     assert not harness.links()
 
     harness.act(acts.Unsuspend("anna", "gerivdb"))
     harness.wait(HOUR)
-    harness.flow()
+    harness.run_until_idle()
     assert harness.links() == {("WAZAA#31", "depends-on", "FLUENCE#20")}
     assert harness.state.items[harness.id("WAZAA#30")].state is ItemState.CLOSED

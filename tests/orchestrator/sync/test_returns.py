@@ -1,4 +1,4 @@
-"""Names change and repositories come and go; what people said of their items goes on to count as it did."""
+"""Links keep their meaning when repositories and accounts are renamed, transferred, removed and added again."""
 
 from dataclasses import replace
 
@@ -10,8 +10,8 @@ from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import texts_to_reread
 from bot.state.fold import away
 from bot.vocabulary import IssueId, Permission, RepoName
-from tests.replica.harness import ReplicaHarness, policy
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, build_test_policy
+from tests.replica.virtual import SimulationSettings
 
 WAZAA, FLUENCE, DEVTOOLS = (RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools"))
 CHORE, TARGET = "WAZAA#31", "FLUENCE#20"
@@ -19,22 +19,22 @@ USES = (CHORE, "uses", TARGET)
 
 
 def settled(**changes: object) -> ReplicaHarness:
-    harness = ReplicaHarness(policy=policy(**changes))
-    harness.flow()
+    harness = ReplicaHarness(policy=build_test_policy(**changes))
+    harness.run_until_idle()
     return harness
 
 
 def says(harness: ReplicaHarness, text: str, by: str = "anna", where: str = CHORE) -> None:
     harness.say(by, where, text)
-    harness.flow()
+    harness.run_until_idle()
 
 
 def choose(harness: ReplicaHarness, *repos: RepoName) -> None:
     harness.act(acts.ChooseRepositories("anna", "gerivdb", repos))
-    harness.flow()
+    harness.run_until_idle()
 
 
-def test_a_mention_that_was_confirmed_is_so_when_its_repository_is_back() -> None:
+def test_confirmed_link_is_still_confirmed_when_repository_is_readded() -> None:
     harness = settled()
     says(harness, f"Uses {TARGET}", by="rita")
     says(harness, f"/ecos confirm {TARGET}")
@@ -45,7 +45,7 @@ def test_a_mention_that_was_confirmed_is_so_when_its_repository_is_back() -> Non
     assert harness.links() == {USES}
 
 
-def test_a_mention_without_the_right_comes_back_as_a_mention() -> None:
+def test_unconfirmed_link_is_still_unconfirmed_when_repository_is_readded() -> None:
     harness = settled()
     says(harness, f"Uses {TARGET}", by="rita")
     choose(harness, WAZAA)
@@ -54,21 +54,21 @@ def test_a_mention_without_the_right_comes_back_as_a_mention() -> None:
     assert (harness.links(), harness.links(confirmed=False)) == (set(), {USES})
 
 
-def test_words_that_were_edited_or_deleted_meanwhile_do_not_come_back() -> None:
+def test_links_from_since_edited_or_deleted_comments_are_not_restored_with_repository() -> None:
     harness = settled()
     edited = harness.say("anna", CHORE, f"Uses {TARGET}")
     deleted = harness.say("anna", CHORE, f"Feeds {TARGET}")
-    harness.flow()
+    harness.run_until_idle()
     choose(harness, WAZAA)
     harness.edit("anna", edited, "Nothing.")
     harness.act(acts.DeleteComment("anna", deleted))
-    harness.flow()
+    harness.run_until_idle()
     choose(harness, WAZAA, FLUENCE)
 
     assert harness.links(confirmed=False) == set()
 
 
-def test_a_link_that_was_taken_back_by_command_after_its_return_stays_away() -> None:
+def test_link_removed_by_unlink_command_is_not_restored_when_repository_is_readded() -> None:
     harness = settled()
     says(harness, f"/ecos link {TARGET} as uses")
     choose(harness, WAZAA)
@@ -81,20 +81,20 @@ def test_a_link_that_was_taken_back_by_command_after_its_return_stays_away() -> 
     assert harness.links(confirmed=False) == set()
 
 
-def test_what_ecos_made_on_github_is_its_own_after_the_return() -> None:
+def test_ecos_can_remove_github_dependency_it_created_after_repository_is_readded() -> None:
     harness = settled()
     comment = harness.say("anna", CHORE, f"Depends on {TARGET}")
-    harness.flow()
+    harness.run_until_idle()
     choose(harness, WAZAA)
     choose(harness, WAZAA, FLUENCE)
     assert harness.world.store.relations.blockers
     harness.edit("anna", comment, "Nothing.")
-    harness.flow()
+    harness.run_until_idle()
 
     assert not any(harness.world.store.relations.blockers.values())
 
 
-def test_what_is_kept_of_the_absent_is_bounded_and_goes_with_a_deleted_repository(
+def test_saved_links_of_removed_repository_are_capped_and_dropped_on_deletion(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(away, "MAX_RETAINED_ROWS", 2)
@@ -109,14 +109,14 @@ def test_what_is_kept_of_the_absent_is_bounded_and_goes_with_a_deleted_repositor
     assert FLUENCE.casefold() not in state.former
 
 
-def test_a_former_name_leads_on_until_another_repository_takes_it() -> None:
+def test_old_repository_name_redirects_until_another_repository_takes_it() -> None:
     harness = settled()
     harness.act(acts.RenameRepository("anna", FLUENCE, "STREAM"))
-    harness.flow()
+    harness.run_until_idle()
     says(harness, "Uses FLUENCE#20")
     assert harness.links() == {(CHORE, "uses", "STREAM#20")}
     harness.act(acts.RenameRepository("anna", DEVTOOLS, "FLUENCE"))
-    harness.flow()
+    harness.run_until_idle()
     says(harness, "Uses gerivdb/FLUENCE#162", where="WAZAA#30")
 
     assert ("WAZAA#30", "uses", "FLUENCE#162") in harness.links()
@@ -124,10 +124,10 @@ def test_a_former_name_leads_on_until_another_repository_takes_it() -> None:
     assert "WAZAA#30 feeds" not in str(harness.links()), "there is no such item any more"
 
 
-def test_a_former_name_that_only_github_knows_is_learnt_from_it() -> None:
+def test_unknown_old_repository_name_is_resolved_through_github_redirect() -> None:
     harness = settled()
     harness.act(acts.RenameRepository("anna", FLUENCE, "STREAM"))
-    harness.flow()
+    harness.run_until_idle()
     choose(harness, WAZAA)
     state = harness.state
     assert state.resolve_repository_name(FLUENCE) is None
@@ -138,7 +138,7 @@ def test_a_former_name_that_only_github_knows_is_learnt_from_it() -> None:
 
 
 @pytest.mark.parametrize("seed", range(6))
-def test_links_follow_a_repository_to_another_owner_in_whatever_order_that_is_told(
+def test_links_survive_repository_transfer_in_any_webhook_order(
     seed: int,
 ) -> None:
     harness = settled()
@@ -147,7 +147,7 @@ def test_links_follow_a_repository_to_another_owner_in_whatever_order_that_is_to
     unruly = WebhookRates(duplicated=0.3, delayed=0.5, reordered=0.5)
     harness.world.faults = replace(harness.world.faults, webhooks=unruly, seed=seed)
     harness.act(acts.TransferRepository("anna", FLUENCE, "partner"))
-    harness.flow()
+    harness.run_until_idle()
     says(harness, f"Uses gerivdb/{TARGET}", where="WAZAA#30")
 
     there = "FLUENCE#20"
@@ -162,7 +162,7 @@ def test_links_follow_a_repository_to_another_owner_in_whatever_order_that_is_to
 
 
 @pytest.mark.parametrize("status", [307, 404])
-def test_an_answer_follows_an_account_whose_new_name_nobody_told(status: int) -> None:
+def test_reply_is_posted_under_new_account_name_when_rename_webhook_is_lost(status: int) -> None:
     """The webhook of the renaming is lost, and GitHub refuses the write under the old name."""
     rule = Rule(Status(status), method="POST", path="gerivdb/WAZAA/issues/31/comments$", times=99)
     harness = settled()
@@ -172,46 +172,57 @@ def test_an_answer_follows_an_account_whose_new_name_nobody_told(status: int) ->
     harness.step()
     harness.world.faults = replace(harness.world.faults, drop_next=1)
     harness.act(acts.RenameAccount("anna", "gerivdb", "zenith"))
-    harness.flow()
+    harness.run_until_idle()
 
     known = harness.state.repositories[harness.state.names[RepoName("zenith", "wazaa")]]
     assert known.snapshot.name.owner == "zenith"
     at = IssueId(known.snapshot.id, 31)
-    answers = [one.body for one in harness.world.store.comments_on(at) if "ecos:reply" in one.body]
+    answers = [
+        comment.body
+        for comment in harness.world.store.comments_on(at)
+        if "ecos:reply" in comment.body
+    ]
     assert len(answers) == 1
-    wrote = (one for one in harness.world.journal if isinstance(one, Requested))
-    ends = [one.status for one in wrote if (one.method, one.path[-12:]) == ("POST", "/31/comments")]
+    wrote = (entry for entry in harness.world.journal if isinstance(entry, Requested))
+    ends = [
+        request.status
+        for request in wrote
+        if (request.method, request.path[-12:]) == ("POST", "/31/comments")
+    ]
     assert (ends[0], ends[-1]) == (status, 201)
 
 
-def test_who_takes_the_login_of_a_renamed_account_is_not_of_the_ecosystem() -> None:
+def test_account_taking_old_login_of_renamed_owner_is_not_served() -> None:
     harness = settled()
     harness.act(acts.RenameAccount("anna", "gerivdb", "zenith"))
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.RenameAccount("stranger", "stranger", "gerivdb"))
     harness.act(acts.TransferRepository("anna", RepoName("partner", "Shop"), "gerivdb"))
     harness.act(acts.Install("gerivdb", "gerivdb"))
-    harness.flow()
+    harness.run_until_idle()
     known = harness.state.repositories[harness.state.names[RepoName("zenith", "wazaa")]]
     harness.act(acts.Comment("anna", known.snapshot.name, 31, "Uses gerivdb/Shop#5"))
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.links(confirmed=False) == set()
-    assert {one.login for one in harness.state.installations.values()} == {"zenith", "partner"}
+    assert {account.login for account in harness.state.installations.values()} == {
+        "zenith",
+        "partner",
+    }
 
 
-def test_who_takes_the_login_before_the_renaming_is_heard_of_is_not_either() -> None:
+def test_account_taking_old_login_before_rename_webhook_arrives_is_not_served() -> None:
     harness = settled()
     harness.act(acts.RenameAccount("anna", "gerivdb", "zenith"))
     harness.act(acts.RenameAccount("stranger", "stranger", "gerivdb"))
     harness.act(acts.TransferRepository("anna", RepoName("partner", "Shop"), "gerivdb"))
     harness.act(acts.Install("gerivdb", "gerivdb"))
-    harness.flow()
+    harness.run_until_idle()
 
-    assert "gerivdb" not in {one.login for one in harness.state.installations.values()}
+    assert "gerivdb" not in {account.login for account in harness.state.installations.values()}
 
 
-def test_who_takes_a_name_gets_into_no_trust_group_by_it() -> None:
+def test_repository_taking_a_trusted_name_does_not_join_the_trust_group() -> None:
     harness = settled(trust=[["gerivdb/FLUENCE", "gerivdb/DevTools"]])
     state = harness.state.create_branch()
     wazaa = state.find_repository_by_name(WAZAA)
@@ -223,7 +234,7 @@ def test_who_takes_a_name_gets_into_no_trust_group_by_it() -> None:
     assert state.policy.trust == ((DEVTOOLS,),)
 
 
-def test_words_count_by_the_right_that_their_author_has_when_they_are_read_again() -> None:
+def test_comment_reread_for_readded_repository_uses_authors_current_permission() -> None:
     harness = settled()
     says(harness, f"Uses {TARGET}", by="tom")
     choose(harness, WAZAA)
@@ -237,12 +248,14 @@ def test_words_count_by_the_right_that_their_author_has_when_they_are_read_again
     assert harness.links() == {USES}
 
 
-def test_a_crash_while_links_are_restored_loses_none(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_crash_while_restoring_links_of_readded_repository_loses_no_link(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(texts_to_reread, "SWEEP_CHUNK_SIZE", 1)
 
-    def back(course: Course | None = None) -> ReplicaHarness:
+    def back(course: SimulationSettings | None = None) -> ReplicaHarness:
         harness = ReplicaHarness(course)
-        harness.flow()
+        harness.run_until_idle()
         for where in ("WAZAA#29", "WAZAA#30", CHORE):
             says(harness, f"/ecos link {TARGET} as uses", where=where)
         choose(harness, WAZAA)
@@ -253,26 +266,26 @@ def test_a_crash_while_links_are_restored_loses_none(monkeypatch: pytest.MonkeyP
     end = len(calm.effects)
     assert len(calm.links()) == 3
     for nth in range(end - 40, end - 20, 6):
-        assert back(Course(crashes=frozenset({nth}))).links() == calm.links()
+        assert back(SimulationSettings(crashes=frozenset({nth}))).links() == calm.links()
 
 
-def test_a_relation_that_ecos_made_is_its_own_after_the_issue_moved() -> None:
+def test_ecos_can_remove_github_dependency_it_created_after_issue_transfer() -> None:
     harness = settled()
     comment = harness.say("anna", CHORE, f"Depends on {TARGET}")
-    harness.flow()
+    harness.run_until_idle()
     moved = harness.act(acts.TransferIssue("anna", FLUENCE, 20, DEVTOOLS))
-    harness.flow()
+    harness.run_until_idle()
     assert harness.links() == {(CHORE, "depends-on", f"DevTools#{moved.number}")}
     assert any(harness.world.store.relations.blockers.values())
     harness.edit("anna", comment, "Nothing.")
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.links(confirmed=False) == set()
     assert not any(harness.world.store.relations.blockers.values())
 
 
 @pytest.mark.parametrize("seed", range(6))
-def test_links_follow_an_issue_in_whatever_order_its_move_is_told(seed: int) -> None:
+def test_links_survive_issue_transfer_in_any_webhook_order(seed: int) -> None:
     harness = settled()
     harness.rewrite("anna", TARGET, "Part of WAZAA#29")
     says(harness, f"Uses {TARGET}")
@@ -280,7 +293,7 @@ def test_links_follow_an_issue_in_whatever_order_its_move_is_told(seed: int) -> 
     unruly = WebhookRates(duplicated=0.3, delayed=0.5, reordered=0.5)
     harness.world.faults = replace(harness.world.faults, webhooks=unruly, seed=seed)
     there = f"DevTools#{harness.act(acts.TransferIssue('anna', FLUENCE, 20, DEVTOOLS)).number}"
-    harness.flow()
+    harness.run_until_idle()
     says(harness, f"Integrates {TARGET}", where="WAZAA#30")
 
     assert harness.links() == {
@@ -291,29 +304,31 @@ def test_links_follow_an_issue_in_whatever_order_its_move_is_told(seed: int) -> 
     }
 
 
-def test_nobody_learns_of_what_is_hidden_by_its_return() -> None:
+def test_adding_private_repository_reveals_nothing_in_public_thread_that_references_it() -> None:
     """A public thread names an item of a private repository, where ecos is installed only later."""
     vault = RepoName("gerivdb", "Vault")
     harness = settled()
     choose(harness, WAZAA, FLUENCE)
     says(harness, "Uses gerivdb/Vault#7 and depends on Vault#7", where="WAZAA#29")
-    before = [deed for deed in harness.deeds() if deed.kind.startswith("comment")]
+    before = [deed for deed in harness.iter_app_writes() if deed.kind.startswith("comment")]
     choose(harness, WAZAA, FLUENCE, vault)
     says(harness, "/ecos status", where="WAZAA#29")
 
     assert ("WAZAA#29", "uses", "Vault#7") in harness.links()
-    assert "Vault" not in "".join(harness.said("WAZAA#29") + harness.shown("WAZAA#29"))
-    after = [deed for deed in harness.deeds() if deed.kind.startswith("comment")]
+    assert "Vault" not in "".join(
+        harness.list_reply_texts("WAZAA#29") + harness.list_roll_up_texts("WAZAA#29")
+    )
+    after = [deed for deed in harness.iter_app_writes() if deed.kind.startswith("comment")]
     assert len(after) == len(before) + 1, "nothing but the answer"
 
 
-def test_words_go_on_to_mean_what_they_meant_when_another_repository_takes_the_name() -> None:
+def test_existing_references_keep_their_target_when_another_repository_takes_the_name() -> None:
     harness = settled()
     says(harness, f"Uses {TARGET} and DevTools#162")
     choose(harness, WAZAA, FLUENCE)
     harness.act(acts.RenameRepository("anna", FLUENCE, "STREAM"))
     harness.act(acts.RenameRepository("anna", DEVTOOLS, "FLUENCE"))
-    harness.flow()
+    harness.run_until_idle()
     choose(harness, WAZAA, RepoName("gerivdb", "STREAM"), FLUENCE)
 
     assert harness.links() == {(CHORE, "uses", "STREAM#20"), (CHORE, "uses", "FLUENCE#162")}

@@ -1,4 +1,4 @@
-"""A survey takes in what is ours, and believes that something is gone only when GitHub says so of that very thing."""
+"""A survey records the repositories of configured owners, and drops one only when GitHub confirms that it is gone."""
 
 from functools import cache
 
@@ -13,7 +13,7 @@ from bot.record.inbound import InstallationChanged
 from bot.record.payload import Received
 from bot.record.policy import Policy
 from bot.vocabulary import RepoId, RepoName, Visibility
-from tests.replica.harness import ReplicaHarness, policy, seeded_store
+from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
 REPOSITORIES = "/installation/repositories"
 PAGE = 100
@@ -23,7 +23,7 @@ PAGE = 100
 @cache
 def town() -> Store:
     """The harness, grown to two pages of repositories."""
-    store = seeded_store()
+    store = build_seeded_store()
     owner = store.logins["gerivdb"]
     for number in range(PAGE + 20):
         store, fresh = store.fresh()
@@ -39,8 +39,10 @@ def logins(harness: ReplicaHarness) -> set[str]:
 
 
 def owners_heard_of(harness: ReplicaHarness) -> set[str]:
-    inbounds = [one.inbound for one in harness.payloads() if isinstance(one, Received)]
-    return {one.account.login for one in inbounds if isinstance(one, InstallationChanged)}
+    inbounds = [payload.inbound for payload in harness.payloads() if isinstance(payload, Received)]
+    return {
+        inbound.account.login for inbound in inbounds if isinstance(inbound, InstallationChanged)
+    }
 
 
 def listed(harness: ReplicaHarness) -> list[str]:
@@ -53,27 +55,29 @@ def listed(harness: ReplicaHarness) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    "adopted", [policy(owners=["GeriVDB"], adopted=["gerivdb"]), None], ids=["listed", "first"]
+    "adopted",
+    [build_test_policy(owners=["GeriVDB"], adopted=["gerivdb"]), None],
+    ids=["listed", "first"],
 )
-def test_an_owner_who_is_not_of_the_ecosystem_is_not_surveyed(adopted: Policy | None) -> None:
+def test_repositories_of_unconfigured_owner_are_not_listed(adopted: Policy | None) -> None:
     harness = ReplicaHarness(policy=adopted)
-    harness.flow()
+    harness.run_until_idle()
 
     assert owners_heard_of(harness) == logins(harness) == {"gerivdb"}
-    assert {one.installation for one in harness.state.repositories.values()} == set(
+    assert {repository.installation for repository in harness.state.repositories.values()} == set(
         harness.state.installations
     )
     assert len(set(listed(harness))) == 1
 
 
-def test_a_webhook_of_an_owner_who_is_not_of_the_ecosystem_does_not_bring_it_in() -> None:
-    harness = ReplicaHarness(policy=policy(owners=["gerivdb"], adopted=["gerivdb"]))
-    harness.flow()
+def test_webhook_of_unconfigured_owner_adds_no_installation_and_gets_no_reply() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"]))
+    harness.run_until_idle()
     harness.say("tom", "partner/Shop#5", "Depends on WAZAA#31\n\n/ecos help")
-    harness.flow()
+    harness.run_until_idle()
 
     assert logins(harness) == {"gerivdb"}
-    assert harness.said("partner/Shop#5") == []
+    assert harness.list_reply_texts("partner/Shop#5") == []
 
 
 def surveyed_anew(harness: ReplicaHarness) -> None:
@@ -88,57 +92,59 @@ def second_page_at(harness: ReplicaHarness) -> RepoName:
     """The repository with which the second page begins."""
     store = harness.world.store
     (installation,) = [
-        one for one in store.installations.values() if one.account == store.logins["gerivdb"]
+        candidate
+        for candidate in store.installations.values()
+        if candidate.account == store.logins["gerivdb"]
     ]
     return store.full_name(store.covered(installation)[PAGE])
 
 
-def test_a_repository_that_moved_to_a_page_already_read_is_not_taken_to_be_gone() -> None:
+def test_repository_that_shifts_to_already_read_page_is_not_treated_as_deleted() -> None:
     harness = ReplicaHarness(store=town())
-    harness.flow()
+    harness.run_until_idle()
     known = set(harness.state.names)
     pushed = second_page_at(harness)
     surveyed_anew(harness)
     harness.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
-    harness.flow()
+    harness.run_until_idle()
 
     assert known - set(harness.state.names) == {RepoName("gerivdb", "vault")}
     assert harness.state.find_repository_by_name(pushed) is not None
 
 
-def test_one_that_comes_and_one_that_goes_keep_the_count_and_hide_nothing() -> None:
+def test_no_repository_is_missed_when_one_is_added_and_one_deleted_during_pagination() -> None:
     """The number of repositories is the same on both pages and that of the list, though one is missing in it."""
     harness = ReplicaHarness(store=town())
-    harness.flow()
+    harness.run_until_idle()
     pushed = second_page_at(harness)
     surveyed_anew(harness)
     harness.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
     store, fresh = harness.world.store.fresh()
     new = Repository(RepoId(fresh), store.logins["gerivdb"], "late", Visibility.PUBLIC, harness.now)
     harness.world.store = store.with_repository(new)
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.state.find_repository_by_name(pushed) is not None
     assert harness.state.find_repository_by_name(RepoName("gerivdb", "late")) is not None
 
 
-def test_one_that_comes_between_two_pages_is_taken_in_once() -> None:
+def test_repository_added_during_pagination_causes_no_duplicates() -> None:
     harness = ReplicaHarness(store=town())
-    everything = tuple(harness.world.store.full_name(one) for one in _covered(harness))
+    everything = tuple(harness.world.store.full_name(covered) for covered in _covered(harness))
     harness.act(acts.ChooseRepositories("anna", "gerivdb", everything[1:]))
     harness.world.due_webhooks(harness.now)
     while len(listed(harness)) == 0:
         harness.step()
     harness.act(acts.ChooseRepositories("anna", "gerivdb", everything))
     harness.world.due_webhooks(harness.now)
-    harness.flow()
+    harness.run_until_idle()
 
-    inbounds = [one.inbound for one in harness.payloads() if isinstance(one, Received)]
+    inbounds = [payload.inbound for payload in harness.payloads() if isinstance(payload, Received)]
     added = [
         repository.name
-        for one in inbounds
-        if isinstance(one, InstallationChanged) and one.account.login == "gerivdb"
-        for repository in one.added
+        for inbound in inbounds
+        if isinstance(inbound, InstallationChanged) and inbound.account.login == "gerivdb"
+        for repository in inbound.added
     ]
     assert len(added) == len(set(added))
 
@@ -146,21 +152,23 @@ def test_one_that_comes_between_two_pages_is_taken_in_once() -> None:
 def _covered(harness: ReplicaHarness) -> tuple[Repository, ...]:
     store = harness.world.store
     owner = store.logins["gerivdb"]
-    (one,) = [one for one in store.installations.values() if one.account == owner]
-    return store.covered(one)
+    (installation,) = [
+        candidate for candidate in store.installations.values() if candidate.account == owner
+    ]
+    return store.covered(installation)
 
 
 @pytest.mark.parametrize("how", ["deleted", "not chosen any more", "its name is another's"])
-def test_a_repository_that_went_while_nobody_listened_is_gone(how: str) -> None:
+def test_repository_removed_during_downtime_is_dropped_after_restart(how: str) -> None:
     harness = ReplicaHarness(store=town())
-    harness.flow()
+    harness.run_until_idle()
     old = harness.state.find_repository_by_name(RepoName("gerivdb", "yard7"))
     assert old is not None
     _take_away(harness, old.snapshot.name, how)
     for hook in harness.world.due_webhooks(harness.now):
         harness.world.delivered(hook, 0, harness.now)
     harness.die()
-    harness.flow()
+    harness.run_until_idle()
 
     assert old.snapshot.id not in harness.state.repositories
     assert (harness.state.find_repository_by_name(old.snapshot.name) is None) is (
@@ -171,8 +179,8 @@ def test_a_repository_that_went_while_nobody_listened_is_gone(how: str) -> None:
 def _take_away(harness: ReplicaHarness, name: RepoName, how: str) -> None:
     if how == "not chosen any more":
         store = harness.world.store
-        kept = tuple(store.full_name(one) for one in _covered(harness))
-        left = tuple(one for one in kept if one != name)
+        kept = tuple(store.full_name(repository) for repository in _covered(harness))
+        left = tuple(other_name for other_name in kept if other_name != name)
         harness.act(acts.ChooseRepositories("anna", "gerivdb", left))
         return
     harness.act(acts.DeleteRepository("gerivdb", name))
@@ -184,13 +192,15 @@ def _take_away(harness: ReplicaHarness, name: RepoName, how: str) -> None:
         harness.world.store = store.with_repository(new)
 
 
-def test_the_list_alone_would_take_it_to_be_gone(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_repository_skipped_by_pagination_is_dropped_when_direct_lookup_is_disabled(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(reader, "read_installation", lambda _: None)
     harness = ReplicaHarness(store=town())
-    harness.flow()
+    harness.run_until_idle()
     pushed = second_page_at(harness)
     surveyed_anew(harness)
     harness.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.state.find_repository_by_name(pushed) is None

@@ -1,4 +1,4 @@
-"""A suspended installation can do nothing, and holds nobody else up; what it owes waits, and is done once it may."""
+"""A suspended installation blocks no other one. Its pending events and actions wait until it is unsuspended."""
 
 from collections.abc import Callable
 
@@ -13,7 +13,7 @@ from bot.lab.sandbox.wire import Webhook
 from bot.record.fact import InstallationObserved
 from bot.record.payload import Decided, Failed, Parked
 from bot.vocabulary import InstallationId, Instant, RepoName
-from tests.replica.harness import ReplicaHarness, policy
+from tests.replica.harness import ReplicaHarness, build_test_policy
 
 HOUR = 3_600_000
 DAY = 24 * HOUR
@@ -22,7 +22,7 @@ SHOP = "partner/Shop#5"
 
 def settled() -> ReplicaHarness:
     harness = ReplicaHarness()
-    harness.flow()
+    harness.run_until_idle()
     return harness
 
 
@@ -40,13 +40,19 @@ def lose_webhooks(harness: ReplicaHarness) -> None:
 
 
 def suspended(harness: ReplicaHarness) -> set[str]:
-    return {one.login for one in harness.state.installations.values() if one.suspended}
+    return {
+        installation.login
+        for installation in harness.state.installations.values()
+        if installation.suspended
+    }
 
 
 def calls_there(harness: ReplicaHarness, since: int) -> list[Call]:
     """What we would ask of the suspended installation, had we a token."""
     shut = {
-        one.id for one in harness.world.store.installations.values() if one.suspended is not None
+        installation.id
+        for installation in harness.world.store.installations.values()
+        if installation.suspended is not None
     }
     sent = (effect for effect in harness.effects[since:] if isinstance(effect, Call))
     return [call for call in sent if call.installation in shut]
@@ -59,23 +65,23 @@ def asked_since(harness: ReplicaHarness, entries: int, path: str) -> int:
     )
 
 
-def test_a_suspension_and_its_end_are_known_from_their_webhooks() -> None:
+def test_suspend_and_unsuspend_webhooks_update_installation_state() -> None:
     harness = settled()
     suspend(harness)
-    harness.flow()
+    harness.run_until_idle()
     assert suspended(harness) == {"partner"}
 
     unsuspend(harness)
-    harness.flow()
+    harness.run_until_idle()
     assert suspended(harness) == set()
 
 
 @pytest.mark.parametrize("told", [True, False], ids=["told", "its webhook lost"])
-def test_an_item_of_a_suspended_installation_holds_no_thread_up(told: bool) -> None:
+def test_reference_to_issue_of_suspended_installation_does_not_block_reply(told: bool) -> None:
     harness = settled()
     suspend(harness)
     if told:
-        harness.flow()
+        harness.run_until_idle()
     else:
         lose_webhooks(harness)
     before = len(harness.effects)
@@ -84,11 +90,11 @@ def test_an_item_of_a_suspended_installation_holds_no_thread_up(told: bool) -> N
     assert bool(calls_there(harness, before)) is not told, "what is known is not asked in vain"
 
     assert not harness.state.waiting
-    assert len(harness.said("WAZAA#29")) == 1
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
-def test_what_is_owed_there_waits_and_is_done_at_the_end_of_the_suspension() -> None:
+def test_pending_reply_waits_during_suspension_and_is_posted_after_unsuspend() -> None:
     harness = settled()
     harness.say("tom", SHOP, "/ecos help")
     while not harness.state.outbox:
@@ -96,15 +102,17 @@ def test_what_is_owed_there_waits_and_is_done_at_the_end_of_the_suspension() -> 
     suspend(harness)
     harness.wait(DAY + HOUR)
     assert harness.state.outbox
-    assert not any(isinstance(one, Failed) and one.retry_at is None for one in harness.payloads())
-    assert harness.said(SHOP) == []
+    assert not any(
+        isinstance(payload, Failed) and payload.retry_at is None for payload in harness.payloads()
+    )
+    assert harness.list_reply_texts(SHOP) == []
 
     unsuspend(harness)
-    harness.flow()
-    assert len(harness.said(SHOP)) == 1
+    harness.run_until_idle()
+    assert len(harness.list_reply_texts(SHOP)) == 1
 
 
-def test_what_is_owed_there_is_not_tried_in_vain() -> None:
+def test_pending_reply_is_not_retried_during_suspension() -> None:
     harness = settled()
     harness.say("tom", SHOP, "/ecos help")
     while not harness.state.outbox:
@@ -120,7 +128,7 @@ def test_what_is_owed_there_is_not_tried_in_vain() -> None:
 
 
 @pytest.mark.parametrize("told", [True, False], ids=["told", "its webhook lost"])
-def test_what_was_received_from_there_waits_and_is_decided_at_the_end(told: bool) -> None:
+def test_received_event_waits_during_suspension_and_is_decided_after_unsuspend(told: bool) -> None:
     """The comment is in the log before the suspension begins, and GitHub answers nothing about it any more."""
     harness = settled()
     harness.say("tom", SHOP, "/ecos help")
@@ -135,14 +143,14 @@ def test_what_was_received_from_there_waits_and_is_decided_at_the_end(told: bool
     assert asked_since(harness, before, "/collaborators/") == 0
     assert suspended(harness) == {"partner"}
     assert harness.state.waiting
-    assert not any(isinstance(one, Parked) for one in harness.payloads())
+    assert not any(isinstance(payload, Parked) for payload in harness.payloads())
 
     unsuspend(harness)
-    harness.flow()
-    assert len(harness.said(SHOP)) == 1
+    harness.run_until_idle()
+    assert len(harness.list_reply_texts(SHOP)) == 1
 
 
-def test_what_cannot_be_asked_of_its_own_installation_any_more_is_not_taken_to_be_gone() -> None:
+def test_issue_lookup_interrupted_by_suspension_is_not_treated_as_not_found() -> None:
     """The suspension begins between the question who speaks and the one what he speaks of."""
     harness = settled()
     harness.act(acts.OpenIssue("anna", _shop(), "A drawer", ""))
@@ -156,19 +164,19 @@ def test_what_cannot_be_asked_of_its_own_installation_any_more_is_not_taken_to_b
     assert harness.state.waiting
 
     unsuspend(harness)
-    harness.flow()
+    harness.run_until_idle()
     assert harness.links() == {("Shop#5", "depends-on", "Shop#6")}
 
 
 @pytest.mark.parametrize("owed", ["cause", "action"])
 @pytest.mark.parametrize("again", ["suspended", "let in"])
-def test_what_waits_survives_the_end_of_the_process_and_is_done_once(owed: str, again: str) -> None:
+def test_work_pending_during_suspension_survives_crash_and_runs_once(owed: str, again: str) -> None:
     """A crash while it waits, and one right after the suspension has ended."""
     harness = settled()
     harness.say("tom", SHOP, "/ecos help")
     while not (harness.state.waiting if owed == "cause" else harness.state.outbox):
         harness.step()
-    (cause,) = harness.state.waiting or {one.cause for one in harness.state.outbox.values()}
+    (cause,) = harness.state.waiting or {pending.cause for pending in harness.state.outbox.values()}
     suspend(harness)
     harness.wait(HOUR)
     if again == "suspended":
@@ -180,14 +188,18 @@ def test_what_waits_survives_the_end_of_the_process_and_is_done_once(owed: str, 
         harness.step()
     if again == "let in":
         harness.die()
-    harness.flow()
+    harness.run_until_idle()
 
-    decided = [one for one in harness.payloads() if isinstance(one, Decided) and one.cause == cause]
-    assert (len(decided), len(harness.said(SHOP))) == (1, 1)
+    decided = [
+        payload
+        for payload in harness.payloads()
+        if isinstance(payload, Decided) and payload.cause == cause
+    ]
+    assert (len(decided), len(harness.list_reply_texts(SHOP))) == (1, 1)
 
 
 @pytest.mark.parametrize("waits", ["cause", "action"])
-def test_the_time_of_a_suspension_is_not_counted_as_an_outage(waits: str) -> None:
+def test_suspension_time_does_not_count_toward_outage_limit(waits: str) -> None:
     """GitHub stumbles once more right after the suspension, which began while it was being asked."""
     harness = settled()
     harness.say("tom", SHOP, "/ecos help")
@@ -199,13 +211,13 @@ def test_the_time_of_a_suspension_is_not_counted_as_an_outage(waits: str) -> Non
     assert suspended(harness) == {"partner"}
     harness.world.faults = FaultPlan(rules=(Rule(Status(503), "*", "Shop", times=2),))
     unsuspend(harness)
-    harness.flow()
+    harness.run_until_idle()
 
     assert not harness.state.waiting
-    assert len(harness.said(SHOP)) == 1
+    assert len(harness.list_reply_texts(SHOP)) == 1
 
 
-def test_without_the_webhook_of_its_end_a_survey_finds_it_within_the_hour() -> None:
+def test_unsuspend_is_detected_within_an_hour_when_its_webhook_is_lost() -> None:
     harness = settled()
     harness.say("tom", SHOP, "/ecos help")
     while not harness.state.outbox:
@@ -217,17 +229,17 @@ def test_without_the_webhook_of_its_end_a_survey_finds_it_within_the_hour() -> N
     harness.wait(HOUR + 60_000)
 
     assert suspended(harness) == set()
-    assert len(harness.said(SHOP)) == 1
+    assert len(harness.list_reply_texts(SHOP)) == 1
 
 
-def test_repositories_that_went_meanwhile_are_found_at_its_end() -> None:
+def test_repository_deleted_during_suspension_is_dropped_after_unsuspend() -> None:
     harness = settled()
     suspend(harness)
-    harness.flow()
+    harness.run_until_idle()
     harness.act(acts.DeleteRepository("anna", _shop()))
     assert harness.world.idle(), "nobody tells of a suspended installation"
     unsuspend(harness)
-    harness.flow()
+    harness.run_until_idle()
 
     assert harness.state.find_repository_by_name(_shop()) is None
 
@@ -237,27 +249,27 @@ def _shop() -> RepoName:
 
 
 @pytest.mark.parametrize("late", ["suspend", "unsuspend"])
-def test_the_later_word_counts_in_whatever_order_it_comes(late: str) -> None:
+def test_newer_of_suspend_and_unsuspend_wins_when_webhooks_are_reordered(late: str) -> None:
     harness = settled()
     first, second = (unsuspend, suspend) if late == "unsuspend" else (suspend, unsuspend)
     if late == "unsuspend":
         suspend(harness)
-        harness.flow()
+        harness.run_until_idle()
         harness.now = Instant(harness.now + 5_000)
     hooks = _told(harness, first)
     harness.now = Instant(harness.now + 5_000)
     hooks += _told(harness, second)
     before = len(harness.payloads())
     for hook in reversed(hooks):
-        harness._doorstep.append(hook)
-        harness.flow()
+        harness._undelivered_webhooks.append(hook)
+        harness.run_until_idle()
 
     assert suspended(harness) == ({"partner"} if second is suspend else set())
     observed = [
         fact.suspended
-        for one in harness.payloads()[before:]
-        if isinstance(one, Decided)
-        for fact in one.facts
+        for payload in harness.payloads()[before:]
+        if isinstance(payload, Decided)
+        for fact in payload.facts
         if isinstance(fact, InstallationObserved)
     ]
     assert observed == ([True] if second is suspend else [False, True, False])
@@ -268,48 +280,50 @@ def _told(harness: ReplicaHarness, act: Callable[[ReplicaHarness], None]) -> lis
     return list(harness.world.due_webhooks(harness.now))
 
 
-def test_a_start_with_a_suspended_installation_takes_in_the_others() -> None:
+def test_startup_with_one_suspended_installation_still_serves_the_others() -> None:
     """The first installation to be asked who we are is the one that gives no token."""
     harness = ReplicaHarness()
     suspend(harness, "gerivdb")
     lose_webhooks(harness)
-    harness.flow()
+    harness.run_until_idle()
 
     assert suspended(harness) == {"gerivdb"}
     harness.say("tom", SHOP, "/ecos help")
-    harness.flow()
-    assert len(harness.said(SHOP)) == 1
+    harness.run_until_idle()
+    assert len(harness.list_reply_texts(SHOP)) == 1
 
     unsuspend(harness, "gerivdb")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
-    harness.flow()
-    assert len(harness.said("WAZAA#29")) == 1
+    harness.run_until_idle()
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
     assert harness.links() == {("WAZAA#29", "depends-on", "WAZAA#31")}
 
 
-def test_a_start_with_nothing_but_a_suspended_installation_waits_for_its_end() -> None:
-    harness = ReplicaHarness(policy=policy(owners=["gerivdb"], adopted=["gerivdb"]))
+def test_startup_with_only_a_suspended_installation_works_after_unsuspend() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(owners=["gerivdb"], adopted=["gerivdb"]))
     suspend(harness, "gerivdb")
     lose_webhooks(harness)
     harness.wait(10_000)
     assert suspended(harness) == {"gerivdb"}
 
     unsuspend(harness, "gerivdb")
-    harness.flow()
+    harness.run_until_idle()
     harness.say("tom", "WAZAA#29", "/ecos help")
-    harness.flow()
-    assert len(harness.said("WAZAA#29")) == 1
+    harness.run_until_idle()
+    assert len(harness.list_reply_texts("WAZAA#29")) == 1
 
 
-def test_an_installation_that_gives_no_token_is_as_good_as_suspended(
+def test_installation_that_is_denied_a_token_is_treated_as_suspended(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """The list says that all is well, and then its repositories are not shown: the others are taken in all the same."""
     harness = ReplicaHarness()
     store = harness.world.store
     (partner,) = [
-        one.id for one in store.installations.values() if one.account == store.logins["partner"]
+        candidate.id
+        for candidate in store.installations.values()
+        if candidate.account == store.logins["partner"]
     ]
     lets_in = Port._lets_in
 
@@ -317,7 +331,7 @@ def test_an_installation_that_gives_no_token_is_as_good_as_suspended(
         return installation != partner and lets_in(port, installation)
 
     monkeypatch.setattr(Port, "_lets_in", lets_others_in)
-    harness.flow()
+    harness.run_until_idle()
     assert suspended(harness) == {"partner"}
     assert harness.state.find_repository_by_name(_shop()) is None
 

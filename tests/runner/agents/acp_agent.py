@@ -1,4 +1,7 @@
-"""A scripted agent on the SDK of ACP: ``acp_agent.py works|hangs|signed-out|quota|dies``."""
+"""A scripted coding agent built on the SDK of the Agent Client Protocol (ACP).
+
+Usage: ``acp_agent.py works|hangs|signed-out|quota|dies``.
+"""
 
 import asyncio
 import os
@@ -9,10 +12,13 @@ from typing import Any, cast
 import acp
 from acp import schema
 
-HOW = sys.argv[-1]
+SCENARIO = sys.argv[-1]
+"""How the agent behaves: ``works``, ``hangs``, ``signed-out``, ``quota`` or ``dies``."""
 
 
-class Agent:
+class ScriptedAcpAgent:
+    """An ACP agent that writes its prompt to ``prompt.txt``, or fails in the way that ``SCENARIO`` names."""
+
     def on_connect(self, client: acp.Client) -> None:
         self._client = client
 
@@ -22,7 +28,7 @@ class Agent:
     async def new_session(
         self, cwd: str, mcp_servers: list[Any], **_: Any
     ) -> schema.NewSessionResponse:
-        if HOW == "signed-out":
+        if SCENARIO == "signed-out":
             raise acp.RequestError.auth_required()
         self._folder = Path(cwd)
         servers = "".join(server.model_dump_json() for server in mcp_servers)
@@ -31,30 +37,32 @@ class Agent:
         return schema.NewSessionResponse(session_id="s")
 
     async def prompt(self, prompt: list[Any], **_: Any) -> schema.PromptResponse:
-        if HOW == "dies":
+        if SCENARIO == "dies":
             os._exit(3)
-        if HOW == "quota":
+        if SCENARIO == "quota":
             raise acp.RequestError.internal_error({"details": "Quota exceeded"})
         for words in ("I wri", "te a file."):
             chunk = schema.AgentMessageChunk(content=schema.TextContentBlock(text=words))
             await self._client.session_update("s", chunk)
         usage = schema.UsageUpdate(used=1, size=9, cost=schema.Cost(amount=0.25, currency="USD"))
         await self._client.session_update("s", usage)
-        if HOW == "hangs":
+        if SCENARIO == "hangs":
             await asyncio.Event().wait()
         kinds: tuple[Any, ...] = "reject_once", "allow_always", "allow_once"
         answer = await self._client.request_permission(
             session_id="s",
             tool_call=schema.ToolCallUpdate(tool_call_id="1", title="Write prompt.txt"),
-            options=[schema.PermissionOption(option_id=one, name=one, kind=one) for one in kinds],
+            options=[
+                schema.PermissionOption(option_id=kind, name=kind, kind=kind) for kind in kinds
+            ],
         )
         if getattr(answer.outcome, "option_id", None) == "allow_once":
             (self._folder / "prompt.txt").write_text(prompt[0].text, "utf-8")
         return schema.PromptResponse(stop_reason="end_turn")
 
     async def cancel(self, **_: Any) -> None:
-        """It is ended anyway."""
+        """Ignore the cancellation, since the runner ends the process anyway."""
 
 
 if __name__ == "__main__":
-    asyncio.run(acp.run_agent(cast(acp.Agent, Agent())))
+    asyncio.run(acp.run_agent(cast(acp.Agent, ScriptedAcpAgent())))

@@ -1,4 +1,4 @@
-"""Jobs for profiles that a test writes."""
+"""Helpers that build agent jobs from profiles which a test defines, and that watch their processes."""
 
 import json
 import os
@@ -20,17 +20,20 @@ TOKEN = "the-token-of-this-issue"
 ACP_AGENT = [sys.executable, str(Path(__file__).with_name("acp_agent.py"))]
 
 
-def need_bubblewrap() -> None:
+def skip_without_bubblewrap() -> None:
+    """Skip the test unless bubblewrap is installed and can create user namespaces."""
     command = "bwrap", "--unshare-all", "--ro-bind", "/", "/", "--proc", "/proc", "true"
     if not shutil.which("bwrap") or subprocess.run(command, check=False).returncode:
         pytest.skip("needs bubblewrap, and user namespaces")
 
 
-def python(script: str) -> list[str]:
+def build_python_command(script: str) -> list[str]:
+    """Return the command that runs ``script`` with this Python, without its site packages."""
     return [sys.executable, "-S", "-c", script]
 
 
-def job_of(folder: Path, **profile: Any) -> LaunchJob:
+def build_agent_job(folder: Path, **profile: Any) -> LaunchJob:
+    """Write a profile with the given settings into ``folder``, and return a job for it that keeps its files there."""
     (file := folder / "profiles.yml").write_text(json.dumps({"a": profile}), "utf-8")
     for name in ("work", "clone", "home"):
         (folder / name).mkdir(exist_ok=True)
@@ -46,17 +49,20 @@ def job_of(folder: Path, **profile: Any) -> LaunchJob:
     )
 
 
-def with_variables(job: LaunchJob, **variables: str) -> LaunchJob:
+def add_environment_variables(job: LaunchJob, **variables: str) -> LaunchJob:
+    """Return a copy of ``job`` in which the runner's environment also has ``variables``."""
     return replace(job, environment={**job.environment, **variables})
 
 
 def is_running(pid: int | str) -> bool:
+    """Return whether the process exists and is not a zombie. This works only on Linux."""
     try:
         return Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].split()[0] != b"Z"
     except OSError:
         return False
 
 
-async def until(condition: Callable[[], object]) -> None:
+async def wait_until(condition: Callable[[], object]) -> None:
+    """Poll ``condition`` until it is true, without a timeout."""
     while not condition():  # noqa: ASYNC110
         await anyio.sleep(0.02)

@@ -1,4 +1,4 @@
-"""A model on loopback that tells mini-swe-agent to run fixed commands."""
+"""A fake language model, served on the loopback interface, that tells mini-swe-agent to run fixed commands."""
 
 import json
 import re
@@ -11,29 +11,38 @@ from typing import Any
 
 import pytest
 
-MINI = Path(__file__).parents[3] / ".clients/mini/bin/mini"
-needs_mini = pytest.mark.skipif(not MINI.exists(), reason="needs `make clients`")
-SUBMIT = "echo COMPLETE_TASK_AND_SUBMIT_FINAL_OUTPUT"
-KEY = "a-key-for-the-model"
-PRICE = 0.25
-"""Dollars for each answer."""
+MINI_EXECUTABLE = Path(__file__).parents[3] / ".clients/mini/bin/mini"
+needs_mini = pytest.mark.skipif(not MINI_EXECUTABLE.exists(), reason="needs `make clients`")
+SUBMIT_COMMAND = "echo COMPLETE_TASK_AND_SUBMIT_FINAL_OUTPUT"
+"""The shell command with which mini-swe-agent finishes its task."""
+MODEL_API_KEY = "a-key-for-the-model"
+DOLLARS_PER_ANSWER = 0.25
+"""The cost of each answer of the model, in dollars."""
 
 
-class Model(ThreadingHTTPServer):
-    """It answers with ``commands`` in turn. ``{prompt}`` is the file that the task names."""
+class ScriptedModelServer(ThreadingHTTPServer):
+    """An OpenAI-compatible HTTP server that answers each request with the next of its shell commands."""
 
     commands: tuple[str, ...]
+    """The shell commands, in order. ``{prompt}`` is replaced with the prompt file that the task names."""
     asked: list[str]
+    """The bodies of the requests that had the right API key."""
 
-    def profile(self, folder: Path, key: str = KEY) -> dict[str, Any]:
-        """The shipped one, with this model."""
-        prices = {"input_cost_per_token": PRICE, "output_cost_per_token": 0, "mode": "chat"}
+    def profile(self, folder: Path, key: str = MODEL_API_KEY) -> dict[str, Any]:
+        """Return a profile that extends the built-in ``mini`` to use this model, and write its price list to
+        ``folder``.
+        """
+        prices = {
+            "input_cost_per_token": DOLLARS_PER_ANSWER,
+            "output_cost_per_token": 0,
+            "mode": "chat",
+        }
         registry = {"openai/scripted": prices | {"litellm_provider": "openai"}}
         (folder / "prices.json").write_text(json.dumps(registry), "utf-8")
         return {
             "extends": "mini",
             "environment": {
-                "PATH": f"{MINI.parent}:/usr/local/bin:/usr/bin:/bin",
+                "PATH": f"{MINI_EXECUTABLE.parent}:/usr/local/bin:/usr/bin:/bin",
                 "MSWEA_MODEL_NAME": "openai/scripted",
                 "MSWEA_GLOBAL_CONFIG_DIR": str(folder / "mini"),
                 "OPENAI_API_BASE": f"http://127.0.0.1:{self.server_port}/v1",
@@ -47,16 +56,19 @@ class Model(ThreadingHTTPServer):
         }
 
 
-class _Handler(BaseHTTPRequestHandler):
-    server: Model
+class _ChatCompletionHandler(BaseHTTPRequestHandler):
+    server: ScriptedModelServer
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        if self.headers["Authorization"] != f"Bearer {KEY}":
-            self._answer(401, {"error": {"message": "Incorrect API key provided"}})
+        if self.headers["Authorization"] != f"Bearer {MODEL_API_KEY}":
+            self._send_json(401, {"error": {"message": "Incorrect API key provided"}})
             return
         self.server.asked.append(body)
-        step = sum(one["role"] == "assistant" for one in json.loads(body)["messages"])
+        step = sum(
+            earlier_message["role"] == "assistant"
+            for earlier_message in json.loads(body)["messages"]
+        )
         (prompt,) = set(re.findall(r"in the file (\S+prompt\.md)", body))
         command = self.server.commands[step].replace("{prompt}", prompt)
         function = {"name": "bash", "arguments": json.dumps({"command": command})}
@@ -64,9 +76,9 @@ class _Handler(BaseHTTPRequestHandler):
         message = {"role": "assistant", "content": "Next.", "tool_calls": [call]}
         choice = {"index": 0, "finish_reason": "tool_calls", "message": message}
         usage = {"prompt_tokens": 1, "completion_tokens": 1, "total_tokens": 2}
-        self._answer(200, {"id": "a", "model": "scripted", "choices": [choice], "usage": usage})
+        self._send_json(200, {"id": "a", "model": "scripted", "choices": [choice], "usage": usage})
 
-    def _answer(self, status: int, body: object) -> None:
+    def _send_json(self, status: int, body: object) -> None:
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         self.end_headers()
@@ -77,8 +89,9 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 @contextmanager
-def scripted_model(*commands: str) -> Iterator[Model]:
-    with Model(("127.0.0.1", 0), _Handler) as model:
+def serve_scripted_model(*commands: str) -> Iterator[ScriptedModelServer]:
+    """Serve a model that answers with ``commands`` in turn, on a free local port, until the context ends."""
+    with ScriptedModelServer(("127.0.0.1", 0), _ChatCompletionHandler) as model:
         model.commands, model.asked = commands, []
         Thread(target=model.serve_forever).start()
         try:

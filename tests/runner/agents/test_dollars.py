@@ -7,7 +7,7 @@ from bot.runner.agents.profiles import Profile, load_profile
 
 
 @pytest.mark.parametrize("name", ["opencode", "codex", "cursor", "aider"])
-def test_the_warning_names_the_limit_that_works(name):
+def test_warning_about_an_unenforceable_dollar_limit_suggests_a_minutes_limit(name):
     assert f"ecos run set {name} --minutes" in build_dollar_limit_warning(
         load_profile(name, None, {})
     )
@@ -21,5 +21,5 @@ def test_the_warning_names_the_limit_that_works(name):
         {"output": "mini"},
     ],
 )
-def test_a_limit_that_works_gets_no_warning(settings):
+def test_enforceable_dollar_limit_causes_no_warning(settings):
     assert build_dollar_limit_warning(Profile("own", ("agent",), **settings)) is None

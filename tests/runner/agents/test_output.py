@@ -38,7 +38,7 @@ def failed(words: str) -> dict[str, object]:
         ("text", [result(is_error=True, result=PRINTED)], None, None),
     ],
 )  # fmt: skip
-def test_only_the_agents_own_report_counts(
+def test_outcome_and_cost_come_only_from_the_agents_result_events_not_from_tool_output(
     kind: str, events: list[Any], end: str | None, dollars: float | None
 ) -> None:
     reader = READERS_BY_FORMAT[kind](Path())
@@ -48,12 +48,14 @@ def test_only_the_agents_own_report_counts(
     assert (reader.end, reader.dollars) == (end, dollars)
 
 
-def test_events_are_logged_as_their_words() -> None:
+def test_streamed_json_events_are_logged_as_plain_text_lines() -> None:
     reader = READERS_BY_FORMAT["gemini"](Path())
-    parts = [{"type": "message", "content": one, "delta": True} for one in ("I re", "ad.\nThen")]
+    parts = [
+        {"type": "message", "content": chunk, "delta": True} for chunk in ("I re", "ad.\nThen")
+    ]
     events = [{"type": "init"}, *parts, {"type": "tool_use", "parameters": {"command": "ls"}}]
 
-    assert [reader.feed_line(json.dumps(one)) for one in events] == [
+    assert [reader.feed_line(json.dumps(event)) for event in events] == [
         None,
         None,
         "I read.",
@@ -61,7 +63,7 @@ def test_events_are_logged_as_their_words() -> None:
     ]
 
 
-def test_a_log_has_no_escapes_and_no_secret(tmp_path: Path) -> None:
+def test_agent_log_strips_terminal_escapes_and_masks_secrets(tmp_path: Path) -> None:
     written = log.ProgramLog(tmp_path / "log", SecretScanner(["the-secret"]))
     last = written.append_text("\x1b]52;c;eA==\x07\x1b[31mé\x9b\ud800\r\nthe-\x1b[0msecret\x1b\n\n")
     written.close()
@@ -69,7 +71,9 @@ def test_a_log_has_no_escapes_and_no_secret(tmp_path: Path) -> None:
     assert (last, (tmp_path / "log").read_text("utf-8")) == ("***", "é\n***\n")
 
 
-def test_a_log_keeps_its_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_log_rotation_keeps_only_the_newest_lines(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(log, "ROTATE_AFTER_BYTES", 10)
     written = log.ProgramLog(tmp_path / "log")
     for number in range(1_000, 1_010):
@@ -96,7 +100,7 @@ def test_a_reader_gets_each_line_once_while_the_log_rotates(
     assert (read, reader.read_new_lines()) == (lines, [])
 
 
-def test_the_end_of_a_log_has_whole_lines_also_across_a_rotation(tmp_path: Path) -> None:
+def test_log_tail_starts_at_a_line_boundary_and_spans_a_rotation(tmp_path: Path) -> None:
     path = tmp_path / "log"
     assert log.read_log_tail(path, 9) == ""
     (tmp_path / "log.1").write_bytes(b"one\ntwo\n")

@@ -12,7 +12,7 @@ from bot.features.claims.runs import arguments
 from bot.runner.agents import profiles
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import Profile, list_user_profile_names, load_profile, load_profiles
-from tests.runner.agents.jobs import job_of, with_variables
+from tests.runner.agents.jobs import add_environment_variables, build_agent_job
 
 MANUAL = (Path(__file__).parents[3] / "docs/profiles.md").read_text("utf-8")
 
@@ -22,7 +22,7 @@ def read(folder: Path, text: str) -> dict[str, Profile]:
     return load_profiles(folder / "p.yml", {})
 
 
-def test_a_profile_adds_to_the_one_that_it_extends(tmp_path: Path) -> None:
+def test_profile_inherits_and_overrides_settings_of_the_profile_it_extends(tmp_path: Path) -> None:
     found = read(
         tmp_path,
         """
@@ -52,7 +52,7 @@ fast:
     assert fast.setup_commands_for("acme/web") == (("npm", "ci"), ("npm", "run", "build"))
 
 
-def test_allowed_paths_are_read_as_git_writes_them(tmp_path: Path) -> None:
+def test_allowed_paths_are_normalized_to_git_style(tmp_path: Path) -> None:
     profile = read(tmp_path, r"claude: {allow: [./.env, tests\keys\*.pem, vendor/]}")["claude"]
     assert profile.allow == (".env", "tests/keys/*.pem", "vendor/*")
 
@@ -79,7 +79,7 @@ MISTAKES = {
 }
 
 
-def test_each_mistake_is_named_with_its_line(tmp_path: Path) -> None:
+def test_each_error_in_a_profile_file_is_reported_with_its_line_number(tmp_path: Path) -> None:
     text = "".join(f"a{n}:\n  {row}\n" for n, row in enumerate(MISTAKES))
 
     with pytest.raises(Misconfigured) as refused:
@@ -92,7 +92,9 @@ def test_each_mistake_is_named_with_its_line(tmp_path: Path) -> None:
     assert "ghp_" not in str(refused.value)
 
 
-def test_only_the_users_folder_is_searched(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_profiles_are_loaded_from_the_users_config_folder_not_the_working_directory(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     (tmp_path / "ecos").mkdir()
     (tmp_path / "ecos/profiles.yml").write_text("mine: {extends: codex}", "utf-8")
     monkeypatch.chdir(tmp_path)
@@ -102,9 +104,9 @@ def test_only_the_users_folder_is_searched(tmp_path: Path, monkeypatch: pytest.M
         load_profile("mine", None, {"XDG_CONFIG_HOME": "."})
 
 
-def test_an_option_goes_and_comes_with_its_placeholder(tmp_path: Path) -> None:
+def test_command_option_is_included_only_if_its_placeholder_has_a_value(tmp_path: Path) -> None:
     command = ["a", "--most", "{dollars}", "-v", "--also={dollars}", "${id}", "~/x"]
-    job = job_of(tmp_path, command=command, wrapper=["box", "-e", "{variable}"])
+    job = build_agent_job(tmp_path, command=command, wrapper=["box", "-e", "{variable}"])
     rest = "${id}", f"{tmp_path}/home/x"
 
     assert job.build_agent_command()[-7:] == (
@@ -124,25 +126,29 @@ def test_an_option_goes_and_comes_with_its_placeholder(tmp_path: Path) -> None:
     assert "ECOS_TOKEN" not in job.wrap_command(("pytest",))
 
 
-def test_a_missing_program_is_named(tmp_path: Path) -> None:
+def test_error_for_a_missing_agent_program_names_the_program(tmp_path: Path) -> None:
     with pytest.raises(CannotStart, match="needs the program no-such-agent, "):
-        job_of(tmp_path, command=["no-such-agent"]).check_can_start()
+        build_agent_job(tmp_path, command=["no-such-agent"]).check_can_start()
 
 
 @pytest.mark.parametrize("value", [f"github_pat_{'a' * 30}", "https://me:of-the-user@example.org"])
-def test_a_credential_is_refused_under_another_name(tmp_path: Path, value: str) -> None:
-    job = job_of(tmp_path, command=["true"], variables=["REGISTRY"])
+def test_github_credential_in_a_differently_named_variable_is_refused(
+    tmp_path: Path, value: str
+) -> None:
+    job = build_agent_job(tmp_path, command=["true"], variables=["REGISTRY"])
 
     with pytest.raises(CannotStart, match="REGISTRY holds a credential"):
-        with_variables(job, REGISTRY=value, GH_TOKEN="of-the-user").check_can_start()
+        add_environment_variables(job, REGISTRY=value, GH_TOKEN="of-the-user").check_can_start()
 
 
-def test_the_limits_are_those_of_the_bot() -> None:
+def test_limit_names_and_maximum_slots_of_profiles_match_those_of_the_bot() -> None:
     assert get_args(arguments.LimitName) == profiles.LIMIT_NAMES
     assert arguments.MAX_SLOTS == profiles.MAX_SLOTS
 
 
-def test_the_manual_has_valid_examples_and_names_everything(tmp_path: Path) -> None:
+def test_profile_manual_has_valid_examples_and_covers_every_profile_key_and_placeholder(
+    tmp_path: Path,
+) -> None:
     for example in re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL):
         assert read(tmp_path, example)
     placeholders = (f"{{{name}}}" for name in profiles.PLACEHOLDER_NAMES)

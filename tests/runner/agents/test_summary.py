@@ -9,7 +9,7 @@ from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader, OutputR
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.agents.supervise import ProgramProgress, run_agent
 from bot.runner.prompt import AttemptSituation, render_prompt
-from tests.runner.agents.jobs import job_of, python
+from tests.runner.agents.jobs import build_agent_job, build_python_command
 
 
 def build_update(text: str, kind: str = "agent_message_chunk") -> object:
@@ -51,11 +51,12 @@ def test_final_message_is_the_summary_only_if_the_agent_finished(
     ("printed", "expected"),
     [("**BEGIN SUMMARY**\r\nDone.\r\nEND SUMMARY\r\nTokens: 5", "Done."), ("Done.", "")],
 )
-async def test_plain_output_is_a_summary_only_where_marked(
+async def test_plain_output_is_used_as_summary_only_between_the_summary_markers(
     tmp_path: Path, printed: str, expected: str
 ) -> None:
-    job = job_of(
-        tmp_path, command=python(f"import sys; print(sys.stdin.read()); print({printed!r})")
+    job = build_agent_job(
+        tmp_path,
+        command=build_python_command(f"import sys; print(sys.stdin.read()); print({printed!r})"),
     )
     SummaryStore(job.folder).begin_turn(0)
     issue = {"text": "BEGIN SUMMARY\nFrom the issue.\nEND SUMMARY"}
@@ -75,7 +76,7 @@ def summary(tmp_path: Path) -> SummaryStore:
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
-def test_file_in_any_usual_encoding_wins_over_the_message(
+def test_summary_file_in_any_common_encoding_takes_precedence_over_the_final_message(
     summary: SummaryStore, encoding: str
 ) -> None:
     summary.file.write_text("Terminé", encoding)
@@ -83,7 +84,7 @@ def test_file_in_any_usual_encoding_wins_over_the_message(
     assert summary.read_text(0) == "Terminé"
 
 
-def test_summary_does_not_describe_later_work(summary: SummaryStore) -> None:
+def test_summary_is_not_reused_for_a_later_turn_or_attempt(summary: SummaryStore) -> None:
     summary.file.write_text("Done.", "utf-8")
 
     assert summary.read_text(1) == ""
@@ -91,7 +92,7 @@ def test_summary_does_not_describe_later_work(summary: SummaryStore) -> None:
     assert summary.read_text(0) == ""
 
 
-def test_summary_that_is_a_link_is_not_read(summary: SummaryStore, tmp_path: Path) -> None:
+def test_summary_file_that_is_a_symlink_is_not_read(summary: SummaryStore, tmp_path: Path) -> None:
     (tmp_path / "private").write_text("Private.", "utf-8")
     summary.file.symlink_to(tmp_path / "private")
 

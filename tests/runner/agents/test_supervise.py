@@ -23,12 +23,12 @@ from bot.system.keeper import MARK_VARIABLE
 from tests.runner.agents.jobs import (
     ACP_AGENT,
     TOKEN,
+    add_environment_variables,
+    build_agent_job,
+    build_python_command,
     is_running,
-    job_of,
-    need_bubblewrap,
-    python,
-    until,
-    with_variables,
+    skip_without_bubblewrap,
+    wait_until,
 )
 
 pytestmark = pytest.mark.anyio
@@ -47,8 +47,12 @@ def sh(script: str) -> list[str]:
         ("kill -9 0", "crashed", "the agent exited with code 137"),
     ],
 )
-async def test_how_an_agent_ended(tmp_path: Path, script: str, kind: str, detail: str) -> None:
-    ending = await run_agent(job_of(tmp_path, command=sh(script)), "x" * 500_000, ProgramProgress())
+async def test_agent_outcome_is_classified_by_exit_code_and_error_output(
+    tmp_path: Path, script: str, kind: str, detail: str
+) -> None:
+    ending = await run_agent(
+        build_agent_job(tmp_path, command=sh(script)), "x" * 500_000, ProgramProgress()
+    )
 
     assert (ending.kind, ending.detail) == (kind, detail)
 
@@ -64,43 +68,49 @@ async def test_how_an_agent_ended(tmp_path: Path, script: str, kind: str, detail
         ("""echo '{"type": "result", "is_error": true}'; exit 2""", "crashed"),
     ],
 )
-async def test_success_code_counts_unless_the_agent_reports_an_error(
+async def test_configured_success_exit_code_counts_unless_the_agent_reports_an_error(
     tmp_path: Path, script: str, kind: str
 ) -> None:
-    job = job_of(tmp_path, command=sh(script), output="claude", success_codes=[2])
+    job = build_agent_job(tmp_path, command=sh(script), output="claude", success_codes=[2])
     assert (await run_agent(job, "", ProgramProgress())).kind == kind
 
 
-async def test_success_code_does_not_make_the_tests_pass(tmp_path: Path) -> None:
-    job = job_of(tmp_path, command=["true"], test=sh("exit 2"), success_codes=[2])
+async def test_agents_success_exit_codes_do_not_apply_to_the_test_command(tmp_path: Path) -> None:
+    job = build_agent_job(tmp_path, command=["true"], test=sh("exit 2"), success_codes=[2])
     assert (await run_tests(job)).kind == "crashed"
 
 
 async def test_agent_is_ended_when_its_minutes_are_used_up(tmp_path: Path) -> None:
-    job = job_of(tmp_path, command=["sleep", "20"])
+    job = build_agent_job(tmp_path, command=["sleep", "20"])
     assert (await run_agent(replace(job, minutes=0.001), "", ProgramProgress())).kind == "limit"
 
 
-async def test_agent_is_ended_when_it_reports_more_than_its_dollars(tmp_path: Path) -> None:
+async def test_agent_is_stopped_when_its_reported_cost_exceeds_the_dollar_limit(
+    tmp_path: Path,
+) -> None:
     report = '{"info": {"model_stats": {"instance_cost": 2}}}'
     command = [*sh(f"echo '{report}' > \"$0\"; sleep 20"), "{files}/mini.json"]
-    job = job_of(tmp_path, command=command, output="mini")
+    job = build_agent_job(tmp_path, command=command, output="mini")
     assert (await run_agent(replace(job, dollars=1), "", ProgramProgress())).kind == "limit"
 
 
-async def test_silence_ends_an_agent_and_is_no_time_alive(tmp_path: Path) -> None:
+async def test_silent_agent_is_stopped_and_the_silence_does_not_count_as_active_time(
+    tmp_path: Path,
+) -> None:
     progress = ProgramProgress()
     ending = await run_agent(
-        job_of(tmp_path, command=["sleep", "1h"], silence="0.1s"), "", progress
+        build_agent_job(tmp_path, command=["sleep", "1h"], silence="0.1s"), "", progress
     )
 
     assert (ending.kind, progress.alive < 0.1 <= progress.seconds) == ("silent", True)
 
 
-async def test_a_stopped_agent_was_alive_until_the_stop(tmp_path: Path) -> None:
+async def test_whole_run_time_of_a_cancelled_agent_counts_as_active_time(tmp_path: Path) -> None:
     progress = ProgramProgress()
-    task = asyncio.create_task(run_agent(job_of(tmp_path, command=["sleep", "1h"]), "", progress))
-    await until(lambda: progress.seconds)
+    task = asyncio.create_task(
+        run_agent(build_agent_job(tmp_path, command=["sleep", "1h"]), "", progress)
+    )
+    await wait_until(lambda: progress.seconds)
     task.cancel()
     await asyncio.wait([task])
 
@@ -108,17 +118,23 @@ async def test_a_stopped_agent_was_alive_until_the_stop(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-async def test_output_without_an_end_of_line_is_life_until_the_time_is_over(tmp_path: Path) -> None:
-    job = job_of(tmp_path, command=sh("while :; do printf .; sleep 0.1; done"), silence="3s")
+async def test_output_without_newlines_prevents_the_silence_timeout_but_not_the_time_limit(
+    tmp_path: Path,
+) -> None:
+    job = build_agent_job(
+        tmp_path, command=sh("while :; do printf .; sleep 0.1; done"), silence="3s"
+    )
 
     assert (await run_agent(replace(job, minutes=0.1), "", ProgramProgress())).kind == "limit"
 
 
 @pytest.mark.long
-async def test_an_agent_that_stays_after_its_result_has_finished(tmp_path: Path) -> None:
+async def test_agent_that_hangs_after_reporting_its_result_counts_as_finished(
+    tmp_path: Path,
+) -> None:
     script = """echo '{"type": "result", "total_cost_usd": 3}'; sleep 1h"""
     job, progress = (
-        job_of(tmp_path, command=sh(script), output="claude", silence="3s"),
+        build_agent_job(tmp_path, command=sh(script), output="claude", silence="3s"),
         ProgramProgress(),
     )
 
@@ -127,11 +143,15 @@ async def test_an_agent_that_stays_after_its_result_has_finished(tmp_path: Path)
 
 
 @pytest.mark.long
-async def test_a_stop_returns_only_when_those_that_ignore_it_are_gone(tmp_path: Path) -> None:
+async def test_cancelling_an_agent_returns_only_after_processes_ignoring_sigterm_are_gone(
+    tmp_path: Path,
+) -> None:
     script = "trap '' TERM; (env -i setsid sleep 1h & echo $! $$); while :; do sleep 1; done"
     progress = ProgramProgress()
-    task = asyncio.create_task(run_agent(job_of(tmp_path, command=sh(script)), "", progress))
-    await until(lambda: progress.line)
+    task = asyncio.create_task(
+        run_agent(build_agent_job(tmp_path, command=sh(script)), "", progress)
+    )
+    await wait_until(lambda: progress.line)
 
     while not task.done():
         task.cancel()
@@ -141,13 +161,15 @@ async def test_a_stop_returns_only_when_those_that_ignore_it_are_gone(tmp_path: 
     assert [is_running(pid) for pid in progress.line.split()] == [False, False]
 
 
-async def test_nothing_is_left_if_the_keeper_is_killed(tmp_path: Path) -> None:
+async def test_agents_daemon_process_is_ended_when_its_supervising_process_is_killed(
+    tmp_path: Path,
+) -> None:
     job, progress = (
-        job_of(tmp_path, command=sh("setsid sleep 1h & echo $! $PPID; wait")),
+        build_agent_job(tmp_path, command=sh("setsid sleep 1h & echo $! $PPID; wait")),
         ProgramProgress(),
     )
     task = asyncio.create_task(run_agent(job, "", progress))
-    await until(lambda: progress.line)
+    await wait_until(lambda: progress.line)
     daemon, keeper = progress.line.split()
 
     os.kill(int(keeper), signal.SIGKILL)
@@ -155,8 +177,8 @@ async def test_nothing_is_left_if_the_keeper_is_killed(tmp_path: Path) -> None:
     assert ((await task).kind, is_running(daemon)) == ("crashed", False)
 
 
-async def test_the_next_runner_ends_what_is_left_of_this_issue_only(tmp_path: Path) -> None:
-    job = job_of(tmp_path, command=["true"], cleanup=["touch", "{workspace}/{id}"])
+async def test_cleanup_kills_only_the_leftover_processes_of_the_same_job(tmp_path: Path) -> None:
+    job = build_agent_job(tmp_path, command=["true"], cleanup=["touch", "{workspace}/{id}"])
     job.folder.mkdir()
     (job.folder / "running").touch()
     left, other = [
@@ -171,30 +193,32 @@ async def test_the_next_runner_ends_what_is_left_of_this_issue_only(tmp_path: Pa
     assert (job.workspace / job.id).exists()
 
 
-async def test_a_program_that_cannot_run_is_a_fault_of_the_machine(tmp_path: Path) -> None:
+async def test_agent_script_with_a_missing_interpreter_raises_cannot_start(tmp_path: Path) -> None:
     (tmp_path / "agent").write_text("#!/no/such/interpreter\n", "utf-8")
     (tmp_path / "agent").chmod(0o755)
     progress = ProgramProgress(on_start=lambda: pytest.fail("it did not start"))
 
     with pytest.raises(CannotStart, match="agent cannot be started"):
-        await run_agent(job_of(tmp_path, command=["{profiles}/agent"]), "", progress)
+        await run_agent(build_agent_job(tmp_path, command=["{profiles}/agent"]), "", progress)
 
 
-async def test_no_agent_starts_without_the_program_that_tests(tmp_path: Path) -> None:
-    job = job_of(tmp_path, command=["touch", "ran"], test=[["./later.sh"], ["no-such-tester"]])
+async def test_agent_does_not_start_if_the_test_program_is_missing(tmp_path: Path) -> None:
+    job = build_agent_job(
+        tmp_path, command=["touch", "ran"], test=[["./later.sh"], ["no-such-tester"]]
+    )
 
     with pytest.raises(CannotStart, match="needs the program no-such-tester"):
         await run_agent(job, "", ProgramProgress())
     assert not (job.workspace / "ran").exists()
 
 
-async def test_commands_run_in_order_until_one_fails(tmp_path: Path) -> None:
+async def test_test_commands_run_in_order_and_stop_at_the_first_failure(tmp_path: Path) -> None:
     steps = [
         ["touch", "first"],
         sh("echo not logged in $ECOS_TOKEN >&2; exit 2"),
         ["touch", "last"],
     ]
-    job = job_of(tmp_path, command=["true"], test=steps, setup=["./gone.sh"])
+    job = build_agent_job(tmp_path, command=["true"], test=steps, setup=["./gone.sh"])
 
     tests, setup = await run_tests(job), await run_setup(job)
 
@@ -204,15 +228,19 @@ async def test_commands_run_in_order_until_one_fails(tmp_path: Path) -> None:
     assert (setup.kind, setup.output) == ("crashed", "the repository has no program './gone.sh'")
 
 
-async def test_an_agent_has_no_credential_of_the_user(tmp_path: Path) -> None:
+async def test_agent_gets_no_user_credentials_from_the_environment_or_git_helpers(
+    tmp_path: Path,
+) -> None:
     asks_git = "printf 'protocol=https\\nhost=example.org\\n' | git credential fill"
-    job = job_of(tmp_path, command=sh(f"env | tee seen; {asks_git}"), variables=["MODEL_KEY"])
+    job = build_agent_job(
+        tmp_path, command=sh(f"env | tee seen; {asks_git}"), variables=["MODEL_KEY"]
+    )
     helper = (
         '[credential "https://example.org"]\nhelper = "!echo username=a; echo password=secret-1 #"'
     )
     (tmp_path / "home/.gitconfig").write_text(helper, "utf-8")
     names = "GH_TOKEN", "ECOS_TOKEN", "ECOS_DATA_DIR", "SSH_AUTH_SOCK", "AWS_SECRET_ACCESS_KEY"
-    job = with_variables(
+    job = add_environment_variables(
         job,
         **dict.fromkeys(names, "secret-2"),
         HTTPS_PROXY="http://me:secret-3@127.0.0.1",
@@ -230,9 +258,11 @@ async def test_an_agent_has_no_credential_of_the_user(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-async def test_a_flood_of_output_fills_no_disk(tmp_path: Path) -> None:
+async def test_log_size_stays_bounded_when_an_agent_floods_its_output(tmp_path: Path) -> None:
     script = "print('x' * 40_000_000); print(('y' * 99 + '\\n') * 300_000, 'end')"
-    ending = await run_agent(job_of(tmp_path, command=python(script)), "", ProgramProgress())
+    ending = await run_agent(
+        build_agent_job(tmp_path, command=build_python_command(script)), "", ProgramProgress()
+    )
 
     assert ending.output.endswith(" end")
     assert sum(os.stat(f"{tmp_path}/log{end}").st_size for end in ("", ".1")) < 10_200_000  # noqa: PTH116
@@ -249,8 +279,13 @@ async def test_a_flood_of_output_fills_no_disk(tmp_path: Path) -> None:
         ("dies", "crashed"),
     ],
 )
-async def test_a_turn_over_acp(tmp_path: Path, how: str, kind: str) -> None:
-    job, progress = job_of(tmp_path, command=[*ACP_AGENT, how], acp=True), ProgramProgress()
+async def test_acp_agent_outcome_is_classified_for_success_limit_sign_in_quota_and_crash(
+    tmp_path: Path, how: str, kind: str
+) -> None:
+    job, progress = (
+        build_agent_job(tmp_path, command=[*ACP_AGENT, how], acp=True),
+        ProgramProgress(),
+    )
     job, prompt = replace(job, dollars=0.2 if how == "hangs" else 1), "é\n" * 200_000
 
     ending = await run_agent(job, prompt, progress)
@@ -273,7 +308,7 @@ def test_the_sdk_of_acp_is_not_imported_for_other_agents() -> None:
 
 @pytest.mark.long
 async def test_bubblewrap_hides_the_users_files_from_all_commands(tmp_path: Path) -> None:
-    need_bubblewrap()
+    skip_without_bubblewrap()
     script = """
 import json, os, sys
 def may(path, mode):
@@ -282,8 +317,11 @@ def may(path, mode):
 paths = "~/.netrc", "~/tools/a", "~/cache/a", "../clone/a", "../log", "../own/running", "a"
 print(json.dumps([[one for one in paths if may(one, mode)] for mode in ("r", "r+")]))
 """
-    command, shared = python(script), {"read": ["~/tools"], "write": ["~/cache", "~/missing"]}
-    job = job_of(tmp_path, command=command, setup=command, test=command, bubblewrap=shared)
+    command, shared = (
+        build_python_command(script),
+        {"read": ["~/tools"], "write": ["~/cache", "~/missing"]},
+    )
+    job = build_agent_job(tmp_path, command=command, setup=command, test=command, bubblewrap=shared)
     for name in ("home/.netrc", "home/tools/a", "home/cache/a", "clone/a", "work/a"):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).touch()
@@ -298,16 +336,18 @@ print(json.dumps([[one for one in paths if may(one, mode)] for mode in ("r", "r+
         assert writable == ["~/cache/a", "a"]
     with pytest.raises(CannotStart, match="exists inside the wrapper"):
         await run_agent(
-            job_of(tmp_path, command=["missing"], bubblewrap=True), "", ProgramProgress()
+            build_agent_job(tmp_path, command=["missing"], bubblewrap=True), "", ProgramProgress()
         )
 
 
-async def test_gh_has_a_useless_token_in_place_of_that_in_the_keyring(tmp_path):
+async def test_gh_cli_gets_a_dummy_token_instead_of_the_users_keyring_token(tmp_path):
     outside = tmp_path / "outside"
     outside.write_text("mine", "utf-8")
     show_hosts = 'cat "$GH_CONFIG_DIR/hosts.yml" >> seen'
     leave_link = f'ln -sf "{outside}" "$GH_CONFIG_DIR/hosts.yml"'
-    job = job_of(tmp_path, command=sh(f"{show_hosts}; {leave_link}"), test=[sh(show_hosts)])
+    job = build_agent_job(
+        tmp_path, command=sh(f"{show_hosts}; {leave_link}"), test=[sh(show_hosts)]
+    )
 
     await run_agent(job, "", ProgramProgress())
     await run_tests(job)

@@ -11,8 +11,13 @@ import pytest
 
 from bot.config.folder import get_ledger_path, get_operator_token_path
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab
-from tests.runner.agents.jobs import ACP_AGENT, need_bubblewrap
-from tests.runner.agents.scripted_model import PRICE, SUBMIT, needs_mini, scripted_model
+from tests.runner.agents.jobs import ACP_AGENT, skip_without_bubblewrap
+from tests.runner.agents.scripted_model import (
+    DOLLARS_PER_ANSWER,
+    SUBMIT_COMMAND,
+    needs_mini,
+    serve_scripted_model,
+)
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 
@@ -35,9 +40,9 @@ async def cost_per_merge(lab: Lab) -> object:
 
 
 @needs_mini
-async def test_mini_swe_agent_does_two_issues_in_their_order(tmp_path: Path) -> None:
-    commands = "cat {prompt}", 'echo "$ECOS_ITEM" > done.txt', SUBMIT
-    with scripted_model(*commands) as model:
+async def test_mini_swe_agent_completes_two_issues_in_dependency_order(tmp_path: Path) -> None:
+    commands = "cat {prompt}", 'echo "$ECOS_ITEM" > done.txt', SUBMIT_COMMAND
+    with serve_scripted_model(*commands) as model:
         async with run_lab(tmp_path) as lab:
             first = lab.open("api", "Add a table", "Call it orders.")
             second = lab.open("web", "Show the table", f"Depends-On: {first}")
@@ -49,10 +54,10 @@ async def test_mini_swe_agent_does_two_issues_in_their_order(tmp_path: Path) -> 
             assert written == [first, second]
             assert "Call it orders." in model.asked[1]
             assert all(words in model.asked[4] for words in ("Show the table", "Add a table"))
-            assert await cost_per_merge(lab) == len(commands) * PRICE
+            assert await cost_per_merge(lab) == len(commands) * DOLLARS_PER_ANSWER
 
 
-async def test_an_agent_over_acp_does_an_issue_and_answers_a_review(tmp_path: Path) -> None:
+async def test_acp_agent_completes_an_issue_and_addresses_a_review(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:
         item = lab.open("api", "Add a table")
         lab.person.reviews[item] = "Call it orders."
@@ -65,8 +70,10 @@ async def test_an_agent_over_acp_does_an_issue_and_answers_a_review(tmp_path: Pa
         assert await cost_per_merge(lab) == 0.5
 
 
-async def test_a_wrapped_agent_can_commit_and_reach_ecos_but_not_its_data(tmp_path: Path) -> None:
-    need_bubblewrap()
+async def test_sandboxed_agent_can_commit_and_call_ecos_but_cannot_see_the_ledger_file(
+    tmp_path: Path,
+) -> None:
+    skip_without_bubblewrap()
     script = """set -e
         if [ -e "$0" ]; then echo seen; else echo hidden; fi > ledger.txt
         git log --oneline && git add . && git commit -m 'From inside'
@@ -89,7 +96,7 @@ async def test_a_wrapped_agent_can_commit_and_reach_ecos_but_not_its_data(tmp_pa
         assert "Add a table" in lab.files("api")["context.txt"]
 
 
-async def test_hostile_texts_stay_text(tmp_path: Path) -> None:
+async def test_hostile_issue_text_causes_no_shell_option_or_path_injection(tmp_path: Path) -> None:
     trap = tmp_path / "trap"
     texts = (
         f"$(touch {trap}) `touch {trap}`",
@@ -111,8 +118,8 @@ async def test_hostile_texts_stay_text(tmp_path: Path) -> None:
             assert not any(text in value for value in start.environment.values())
             assert pull.branch
             assert re.fullmatch(r"ecos/[0-9]+(-[a-z0-9]+)*", pull.branch.ref.name)
-        folders = {Path(one) for one in (tmp_path / "folders").read_text("utf-8").splitlines()}
-        inside = [one.relative_to(tmp_path / "runner").as_posix() for one in folders]
+        folders = {Path(line) for line in (tmp_path / "folders").read_text("utf-8").splitlines()}
+        inside = [folder.relative_to(tmp_path / "runner").as_posix() for folder in folders]
         plain = [path for path in inside if re.fullmatch(r"work/\d+/w\d+/ecos-work", path)]
         assert len(plain) == len(texts)
     assert [*tmp_path.rglob("trap*")] == []  # noqa: ASYNC240
@@ -138,7 +145,7 @@ async def test_an_agent_that_prints_its_environment_shows_no_credential(tmp_path
         seen = dict(line.split("=", 1) for line in environment.splitlines())
         operator = get_operator_token_path(tmp_path).read_text("utf-8").strip()
         shown = log + environment + files["git.txt"]
-        assert [one for one in (TOKEN, operator, *others.values()) if one in shown] == []
+        assert [secret for secret in (TOKEN, operator, *others.values()) if secret in shown] == []
         assert (log.count("\nPATH="), log.count("\nECOS_TOKEN=***\n")) == (3, 1)
         assert "ECOS_DATA_DIR" not in seen
         assert seen["ECOS_TOKEN"] not in log

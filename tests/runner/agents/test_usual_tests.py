@@ -35,11 +35,11 @@ def environment(tmp_path):
         ("Makefile", "make test"),
     ],
 )
-def test_the_files_choose_the_command(files, command):
+def test_proposed_test_command_depends_on_the_repositorys_build_files(files, command):
     assert propose_tests(files.split()).test == (tuple(command.split()),)
 
 
-def test_a_name_comes_before_patterns_and_a_later_pattern_before_an_earlier(environment):
+def test_exact_repository_name_overrides_patterns_and_later_patterns_override_earlier(environment):
     profile = load_profile("claude", None, environment)
 
     names = ("acme/Web-Shop", "acme/web-blog", "acme/api")
@@ -48,7 +48,7 @@ def test_a_name_comes_before_patterns_and_a_later_pattern_before_an_earlier(envi
     assert [*map(profile.lacks_tests, ("other/docs", "other/api"))] == [False, True]
 
 
-def test_an_accepted_command_counts_only_where_the_profile_has_no_other(environment):
+def test_accepted_test_command_applies_only_if_the_profile_defines_none(environment):
     locate_accepted_tests(environment).write_text("# Mine.", "utf-16")
     proposal = propose_tests(["package-lock.json"])
     accept_tests({"other/API": proposal}, environment)

@@ -1,4 +1,4 @@
-"""A real git repository that stands for GitHub's, with a person who pushes to it."""
+"""A real git repository that stands in for the one on GitHub, with a person's checkout that pushes to it."""
 
 import os
 import subprocess
@@ -14,17 +14,26 @@ from bot.vocabulary import IssueRef, RepoName
 
 TOKEN = "the-token-of-the-user"
 REPO = RepoName("acme", "api")
-ENVIRONMENT = {**os.environ, "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
+ISOLATED_GIT_ENVIRONMENT = {
+    **os.environ,
+    "GIT_CONFIG_GLOBAL": os.devnull,
+    "GIT_CONFIG_NOSYSTEM": "1",
+}
+"""The environment in which git ignores the user's and the system's configuration."""
 
 
-def git(folder: Path, *arguments: str) -> str:
+def run_git_command(folder: Path, *arguments: str) -> str:
+    """Run git in ``folder`` as the user Ann, assert that it succeeds, and return its stripped output."""
     command = ("git", "-c", "user.name=Ann", "-c", "user.email=ann@example.com", *arguments)
-    done = subprocess.run(command, cwd=folder, env=ENVIRONMENT, capture_output=True, check=False)
-    assert done.returncode == 0, done.stderr
-    return done.stdout.decode().strip()
+    process = subprocess.run(
+        command, cwd=folder, env=ISOLATED_GIT_ENVIRONMENT, capture_output=True, check=False
+    )
+    assert process.returncode == 0, process.stderr
+    return process.stdout.decode().strip()
 
 
-def write(folder: Path, files: dict[str, str]) -> None:
+def write_files(folder: Path, files: dict[str, str]) -> None:
+    """Write ``files``, a map from path to text, below ``folder``. A text of None deletes the file."""
     for name, text in files.items():
         if text is None:
             (folder / name).unlink()
@@ -33,37 +42,41 @@ def write(folder: Path, files: dict[str, str]) -> None:
         (folder / name).write_bytes(text.encode())
 
 
-def commit(folder: Path, files: dict[str, str]) -> str:
-    write(folder, files)
-    git(folder, "add", "--all")
-    git(folder, "commit", "--allow-empty", "-m", "Change files")
-    return git(folder, "rev-parse", "HEAD")
+def commit_files(folder: Path, files: dict[str, str]) -> str:
+    """Write ``files``, commit all changes in ``folder``, and return the commit's hash."""
+    write_files(folder, files)
+    run_git_command(folder, "add", "--all")
+    run_git_command(folder, "commit", "--allow-empty", "-m", "Change files")
+    return run_git_command(folder, "rev-parse", "HEAD")
 
 
-async def publish(work, files=None):
-    """Write ``files``, and collect and publish until the push is on GitHub's tip."""
-    write(work.path, files or {})
-    while not await work.publish(await work.collect_changes(), "Add it"):
+async def publish_workspace(workspace, files=None):
+    """Write ``files`` into the workspace, then collect and publish its changes until they are on the remote's tip."""
+    write_files(workspace.path, files or {})
+    while not await workspace.publish(await workspace.collect_changes(), "Add it"):
         pass
 
 
 @dataclass
-class Origin:
-    """Also answers the requests to GitHub's API that workspaces make."""
+class FakeGitOrigin:
+    """A local bare repository that stands in for GitHub's, and answers the API requests that workspaces make."""
 
     folder: Path
     url: str = ""
-    environment: dict[str, str] = field(default_factory=ENVIRONMENT.copy)
+    environment: dict[str, str] = field(default_factory=ISOLATED_GIT_ENVIRONMENT.copy)
     pulls: dict[str, PullRequest] = field(default_factory=dict)
+    """The newest pull request of each branch, by the branch's name."""
 
     def __post_init__(self) -> None:
         self.bare, self.person = self.folder / "origin.git", self.folder / "person"
         self.url = self.url or self.bare.as_uri()
         if not self.bare.exists():
-            git(self.folder, "init", "--bare", "--template=", "-b", "main", self.bare.name)
-            git(self.folder, "init", "--template=", "-b", "main", self.person.name)
-            commit(self.person, {"a.txt": "one\n", ".github/workflows/ci.yml": "on: push\n"})
-            git(self.person, "push", str(self.bare), "main")
+            run_git_command(
+                self.folder, "init", "--bare", "--template=", "-b", "main", self.bare.name
+            )
+            run_git_command(self.folder, "init", "--template=", "-b", "main", self.person.name)
+            commit_files(self.person, {"a.txt": "one\n", ".github/workflows/ci.yml": "on: push\n"})
+            run_git_command(self.person, "push", str(self.bare), "main")
 
     def token(self):
         return TOKEN
@@ -77,35 +90,40 @@ class Origin:
         return self.pulls.get(branch)
 
     def runner(self) -> Workspaces:
+        """Return a runner's workspace manager that clones from this repository."""
         return Workspaces(self.folder / "runner", self, self.environment)
 
-    async def prepared(self, number=1, title="Add it", rules=None) -> Workspace:
+    async def open_prepared_workspace(self, number=1, title="Add it", rules=None) -> Workspace:
+        """Return the workspace for the issue ``number``, after preparing it and asserting that it has no conflicts."""
         workspace = await self.runner().open_for_issue(IssueRef(REPO, number), title, rules=rules)
         assert await workspace.prepare() == ()
         return workspace
 
     def configure(self, text):
-        """Set the user's own git configuration."""
-        write(self.folder, {"gitconfig": text})
+        """Replace the user's global git configuration with ``text``."""
+        write_files(self.folder, {"gitconfig": text})
         self.environment["GIT_CONFIG_GLOBAL"] = str(self.folder / "gitconfig")
 
     def files(self, branch):
-        """List the files of ``branch``, without the workflow."""
+        """List the files of ``branch``, without those under ``.github``."""
         return [
             name
-            for name in git(self.bare, "ls-tree", "-r", "--name-only", branch).split()
+            for name in run_git_command(self.bare, "ls-tree", "-r", "--name-only", branch).split()
             if ".github" not in name
         ]
 
     def push(self, branch: str, files: dict[str, str]) -> str:
-        git(self.person, "fetch", str(self.bare), branch)
-        git(self.person, "checkout", "--detach", "FETCH_HEAD")
-        made = commit(self.person, files)
-        git(self.person, "push", str(self.bare), f"HEAD:refs/heads/{branch}")
-        return made
+        """Commit ``files`` on top of ``branch`` as a person, push the commit, and return its hash."""
+        run_git_command(self.person, "fetch", str(self.bare), branch)
+        run_git_command(self.person, "checkout", "--detach", "FETCH_HEAD")
+        commit_hash = commit_files(self.person, files)
+        run_git_command(self.person, "push", str(self.bare), f"HEAD:refs/heads/{branch}")
+        return commit_hash
 
     def history(self, branch: str) -> list[str]:
-        return git(self.bare, "rev-list", branch).split()
+        """Return the hashes of the commits of ``branch``, newest first."""
+        return run_git_command(self.bare, "rev-list", branch).split()
 
     def branches(self) -> list[str]:
-        return git(self.bare, "branch", "--format=%(refname:short)").split()
+        """Return the names of all branches."""
+        return run_git_command(self.bare, "branch", "--format=%(refname:short)").split()

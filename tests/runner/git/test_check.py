@@ -1,4 +1,4 @@
-"""What the check refuses, and what it leaves out of the work."""
+"""Which files the check before a push refuses, and which it leaves out of the agent's changes."""
 
 import pytest
 
@@ -6,7 +6,13 @@ from bot.runner.git import check
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.obstacles import ContentRefused
 from bot.text.secrets import SecretScanner
-from tests.runner.git.origin import Origin, commit, git, publish, write
+from tests.runner.git.origin import (
+    FakeGitOrigin,
+    commit_files,
+    publish_workspace,
+    run_git_command,
+    write_files,
+)
 
 pytestmark = pytest.mark.anyio
 KEY = "made-up-7c41d09e5b"
@@ -15,17 +21,19 @@ MARKERS = f"{'<' * 7} Updated upstream\none\n{'=' * 7}\ntwo\n{'>' * 7} Stashed c
 
 @pytest.fixture
 def origin(tmp_path):
-    return Origin(tmp_path)
+    return FakeGitOrigin(tmp_path)
 
 
-async def test_findings_stop_the_push_and_reach_no_later_commit(origin, monkeypatch):
+async def test_secrets_and_other_refused_files_block_the_push_and_never_enter_the_history(
+    origin, monkeypatch
+):
     monkeypatch.setattr(check, "MAX_FILE_BYTES", 1_000)
-    work = await origin.prepared(rules=PublishRules(SecretScanner([KEY])))
+    work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([KEY])))
     files = {"key.py": KEY, "web/.env.local": "A=1", "big.bin": "x" * 1_001, "notes.md": MARKERS}
     (work.path / "wide.txt").write_bytes(KEY.encode("utf-16"))
-    commit(work.path, files | {".env.example": "A=", "site/page.js": "hello"})
-    write(work.path, {"app/page.js": "hello"})
-    git(work.path, "init", "app")
+    commit_files(work.path, files | {".env.example": "A=", "site/page.js": "hello"})
+    write_files(work.path, {"app/page.js": "hello"})
+    run_git_command(work.path, "init", "app")
 
     assert (await work.collect_changes()).findings == {
         "key.py": PathProblem.SECRET,
@@ -36,30 +44,32 @@ async def test_findings_stop_the_push_and_reach_no_later_commit(origin, monkeypa
         "app": PathProblem.NESTED,
     }
     with pytest.raises(ContentRefused, match=r"key\.py holds a secret") as refusal:
-        await publish(work)
+        await publish_workspace(work)
     assert KEY not in str(refusal.value)
     assert origin.branches() == ["main"]
 
     (work.path / "app/.git").rename(origin.folder / "away")
-    await publish(work, dict.fromkeys((*files, "wide.txt")))
+    await publish_workspace(work, dict.fromkeys((*files, "wide.txt")))
     assert origin.files(work.branch) == [".env.example", "a.txt", "app/page.js", "site/page.js"]
-    assert KEY not in git(origin.bare, "log", "-p", "--all")
+    assert KEY not in run_git_command(origin.bare, "log", "-p", "--all")
 
 
 async def test_allowed_path_is_published_unless_it_holds_a_known_secret(origin):
     origin.push("main", {"old.md": f"{MARKERS}{KEY}\n"})
-    work = await origin.prepared(rules=PublishRules(SecretScanner([KEY]), ["fixtures/*"]))
+    work = await origin.open_prepared_workspace(
+        rules=PublishRules(SecretScanner([KEY]), ["fixtures/*"])
+    )
     files = {"fixtures/.env": MARKERS, "fixtures/a.pyc": "", "old.md": f"{MARKERS}{KEY}\nmore\n"}
-    write(work.path, files | {"fixtures/key": KEY})
+    write_files(work.path, files | {"fixtures/key": KEY})
     changes = await work.collect_changes()
     assert changes.findings == {"fixtures/key": PathProblem.SECRET}
     assert {*files} < {*changes.files}
 
 
-@pytest.mark.parametrize("save", [write, commit])
-async def test_litter_and_line_ends_are_no_work(origin, save):
+@pytest.mark.parametrize("save", [write_files, commit_files])
+async def test_tool_artifacts_and_line_ending_changes_do_not_count_as_changes(origin, save):
     origin.push("main", {"opencode.json": "{}"})
-    work = await origin.prepared()
+    work = await origin.open_prepared_workspace()
     litter = (
         "__pycache__/a.pyc",
         "web/node_modules/x/i.js",
@@ -73,132 +83,136 @@ async def test_litter_and_line_ends_are_no_work(origin, save):
     assert await work.find_ignored_sources() == ()
 
 
-@pytest.mark.parametrize("save", [write, commit])
-async def test_line_ends_follow_the_users_configuration_and_not_the_workspaces(origin, save):
+@pytest.mark.parametrize("save", [write_files, commit_files])
+async def test_line_endings_follow_the_users_git_config_and_not_the_workspaces(origin, save):
     origin.configure("[core]\nautocrlf = true\n")
-    work = await origin.prepared()
-    git(work.path, "config", "core.autocrlf", "false")
+    work = await origin.open_prepared_workspace()
+    run_git_command(work.path, "config", "core.autocrlf", "false")
     save(work.path, {"a.txt": "one\r\ntwo\r\n"})
-    await publish(work)
-    assert git(origin.bare, "diff", "--numstat", "main", work.branch) == "1\t0\ta.txt"
+    await publish_workspace(work)
+    assert run_git_command(origin.bare, "diff", "--numstat", "main", work.branch) == "1\t0\ta.txt"
 
 
-async def test_ignored_source_files_are_found_unless_the_set_up_made_them(origin):
+async def test_gitignored_source_files_are_reported_unless_the_setup_command_made_them(origin):
     origin.push("main", {".gitignore": "lib/\ngenerated/\n*.log\n"})
-    work = await origin.prepared()
+    work = await origin.open_prepared_workspace()
     await work.begin_set_up()
-    write(work.path, {"generated/schema.py": ""})
+    write_files(work.path, {"generated/schema.py": ""})
     await work.finish_set_up()
-    write(work.path, {"src/lib/cart.ts": "", "run.log": ""})
+    write_files(work.path, {"src/lib/cart.ts": "", "run.log": ""})
     assert await work.find_ignored_sources() == ("src/lib/cart.ts",)
 
 
-async def test_file_that_github_deleted_stays_a_conflict_until_it_is_deleted(origin):
-    work = await origin.prepared()
-    await publish(work, {"a.txt": "more\n", "b.txt": "b"})
+async def test_modified_file_deleted_on_the_base_branch_stays_a_conflict_until_it_is_deleted(
+    origin,
+):
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"a.txt": "more\n", "b.txt": "b"})
     origin.push("main", {"a.txt": None})
     assert await work.prepare() == ("a.txt",)
-    commit(work.path, {"a.txt": "still more\n"})
+    commit_files(work.path, {"a.txt": "still more\n"})
     assert (await work.collect_changes()).findings == {"a.txt": PathProblem.DELETED}
 
-    await publish(work, {"a.txt": None})
+    await publish_workspace(work, {"a.txt": None})
     assert origin.files(work.branch) == ["b.txt"]
 
 
-async def test_binary_conflict_needs_a_decision_of_the_agent(origin):
-    work = await origin.prepared()
-    await publish(work, {"logo.png": "\0ours"})
+async def test_binary_conflict_is_reported_until_the_agent_stages_the_file(origin):
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"logo.png": "\0ours"})
     base = origin.push("main", {"logo.png": "\0theirs"})
     await work.prepare()
     assert (await work.collect_changes()).findings == {"logo.png": PathProblem.CONFLICT}
 
     await work.prepare()
-    git(work.path, "add", "logo.png")
-    await publish(work)
-    assert git(origin.bare, "rev-parse", f"{work.branch}^2") == base
+    run_git_command(work.path, "add", "logo.png")
+    await publish_workspace(work)
+    assert run_git_command(origin.bare, "rev-parse", f"{work.branch}^2") == base
 
 
-async def test_removal_keeps_a_nested_repository_and_says_where(origin):
-    work = await origin.prepared()
-    write(work.path, {"site/page.js": "hello"})
-    git(work.path, "init", "site")
+async def test_removing_a_workspace_preserves_a_nested_repository_and_reports_its_location(origin):
+    work = await origin.open_prepared_workspace()
+    write_files(work.path, {"site/page.js": "hello"})
+    run_git_command(work.path, "init", "site")
     await work.remove()
     assert (origin.folder / work.set_aside_location / "site/page.js").exists()
 
 
-async def test_line_break_at_the_end_of_a_file_is_work(origin):
+async def test_added_trailing_newline_counts_as_a_change(origin):
     origin.push("main", {"cart.py": "total = 1"})
-    work = await origin.prepared()
-    write(work.path, {"cart.py": "total = 1\n"})
+    work = await origin.open_prepared_workspace()
+    write_files(work.path, {"cart.py": "total = 1\n"})
     assert (await work.collect_changes()).files == ("cart.py",)
 
 
-async def test_litter_is_published_once_the_profile_allows_it(origin):
-    work = await origin.prepared()
-    write(work.path, {"opencode.json": "{}", "a.pyc": ""})
+async def test_tool_artifact_counts_as_a_change_once_the_profile_allows_its_path(origin):
+    work = await origin.open_prepared_workspace()
+    write_files(work.path, {"opencode.json": "{}", "a.pyc": ""})
     assert (await work.collect_changes()).files == ()
-    again = await origin.prepared(rules=PublishRules(allowed=["opencode.json"]))
+    again = await origin.open_prepared_workspace(rules=PublishRules(allowed=["opencode.json"]))
     assert (await again.collect_changes()).files == ("opencode.json",)
 
 
 async def test_file_of_a_failed_attempt_is_left_out_once_git_ignores_it(origin):
-    work = await origin.prepared()
-    write(work.path, {".env": "A=1", "out/page.html": ""})
+    work = await origin.open_prepared_workspace()
+    write_files(work.path, {".env": "A=1", "out/page.html": ""})
     assert (await work.collect_changes()).findings
-    write(work.path, {".gitignore": ".env\nout/\n", "out/wanted.html": ""})
-    git(work.path, "add", "--force", "out/wanted.html")
-    await publish(work)
+    write_files(work.path, {".gitignore": ".env\nout/\n", "out/wanted.html": ""})
+    run_git_command(work.path, "add", "--force", "out/wanted.html")
+    await publish_workspace(work)
     assert origin.files(work.branch) == [".gitignore", "a.txt", "out/wanted.html"]
 
 
-async def test_new_key_files_are_found_and_one_that_was_only_moved_is_not(origin):
+async def test_new_private_key_files_are_flagged_but_a_moved_key_file_is_not(origin):
     heading = "-----BEGIN OPENSSH PRIVATE " + "KEY-----\n"
     sample = heading + "c2FtcGxl" * 8
     origin.push("main", {"old/key.pem": sample})
-    work = await origin.prepared()
+    work = await origin.open_prepared_workspace()
     private = {"deploy.pem": f"{heading}c2hvcnQ=\n", ".env-prod": "A=1", "id_rsa_deploy": "x"}
     harmless = {"old/key.pem": None, "new/key.pem": sample, ".env_example": "", "id_rsa_a.pub": ""}
-    write(work.path, private | harmless)
+    write_files(work.path, private | harmless)
     assert (await work.collect_changes()).findings == dict.fromkeys(
         private, PathProblem.PRIVATE_FILE
     )
 
 
 @pytest.mark.parametrize("committed", [None, "\0other"])
-async def test_agents_own_conflict_without_markers_is_found(origin, committed):
-    work = await origin.prepared()
-    write(work.path, {"a.txt": "stashed\n"})
-    git(work.path, "stash")
-    commit(work.path, {"a.txt": committed})
+async def test_agents_stash_conflict_without_markers_is_detected(origin, committed):
+    work = await origin.open_prepared_workspace()
+    write_files(work.path, {"a.txt": "stashed\n"})
+    run_git_command(work.path, "stash")
+    commit_files(work.path, {"a.txt": committed})
     with pytest.raises(AssertionError):
-        git(work.path, "stash", "pop")
+        run_git_command(work.path, "stash", "pop")
     assert (await work.collect_changes()).findings == {"a.txt": PathProblem.CONFLICT}
 
 
-async def test_conflict_of_two_new_names_is_found_and_can_be_resolved(origin):
-    work = await origin.prepared()
-    await publish(work, {"a.txt": None, "ours.txt": "one\n"})
+async def test_rename_rename_conflict_is_detected_and_can_be_resolved(origin):
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"a.txt": None, "ours.txt": "one\n"})
     origin.push("main", {"a.txt": None, "theirs.txt": "one\n"})
     await work.prepare()
     assert {*(await work.collect_changes()).findings} == {"ours.txt", "theirs.txt"}
 
     await work.prepare()
-    git(work.path, "add", "theirs.txt")
-    await publish(work, {"ours.txt": None})
+    run_git_command(work.path, "add", "theirs.txt")
+    await publish_workspace(work, {"ours.txt": None})
     assert origin.files(work.branch) == ["theirs.txt"]
 
 
 async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
     def point_submodule(branch, digit):
-        git(origin.person, "fetch", str(origin.bare), branch)
-        git(origin.person, "checkout", "--detach", "FETCH_HEAD")
-        git(origin.person, "update-index", "--add", "--cacheinfo", f"160000,{digit * 40},lib")
-        git(origin.person, "commit", "-m", "Move the submodule")
-        git(origin.person, "push", str(origin.bare), f"HEAD:refs/heads/{branch}")
+        run_git_command(origin.person, "fetch", str(origin.bare), branch)
+        run_git_command(origin.person, "checkout", "--detach", "FETCH_HEAD")
+        run_git_command(
+            origin.person, "update-index", "--add", "--cacheinfo", f"160000,{digit * 40},lib"
+        )
+        run_git_command(origin.person, "commit", "-m", "Move the submodule")
+        run_git_command(origin.person, "push", str(origin.bare), f"HEAD:refs/heads/{branch}")
 
     point_submodule("main", "1")
-    work = await origin.prepared()
-    await publish(work, {"b.txt": "b"})
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"b.txt": "b"})
     point_submodule(work.branch, "2")
     point_submodule("main", "3")
     assert await work.prepare() == ("lib",)
@@ -206,6 +220,6 @@ async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
 
 
 async def test_secret_in_the_name_of_a_file_is_found_and_masked(origin):
-    work = await origin.prepared(rules=PublishRules(SecretScanner([KEY])))
+    work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([KEY])))
     with pytest.raises(ContentRefused, match=r"^\*\*\*\.json holds a secret"):
-        await publish(work, {f"{KEY}.json": "{}"})
+        await publish_workspace(work, {f"{KEY}.json": "{}"})

@@ -11,7 +11,13 @@ from bot.errors import Outage
 from bot.runner.git.author import SigningFailed
 from bot.runner.git.obstacles import ContentRefused, NeedsPerson, PullClosed
 from bot.runner.pulls import PullRequest
-from tests.runner.git.origin import Origin, commit, git, publish, write
+from tests.runner.git.origin import (
+    FakeGitOrigin,
+    commit_files,
+    publish_workspace,
+    run_git_command,
+    write_files,
+)
 
 pytestmark = pytest.mark.anyio
 posix = pytest.mark.skipif(sys.platform == "win32", reason="needs a shell")
@@ -19,42 +25,42 @@ posix = pytest.mark.skipif(sys.platform == "win32", reason="needs a shell")
 
 @pytest.fixture
 def origin(tmp_path):
-    return Origin(tmp_path)
+    return FakeGitOrigin(tmp_path)
 
 
 def write_script(path, text):
-    write(path.parent, {path.name: f"#!/bin/sh\n{text}\n"})
+    write_files(path.parent, {path.name: f"#!/bin/sh\n{text}\n"})
     path.chmod(0o700)
 
 
-async def test_pull_request_that_was_retargeted_meanwhile_gets_nothing_of_main(origin):
-    git(origin.bare, "branch", "release", "main")
-    work = await origin.prepared()
-    await publish(work, {"b.txt": "b"})
+async def test_pull_request_retargeted_to_another_base_gets_no_new_commits_from_main(origin):
+    run_git_command(origin.bare, "branch", "release", "main")
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"b.txt": "b"})
     origin.push("main", {"unreleased.txt": "new"})
     fix = origin.push("release", {"fix.txt": "fix"})
     await work.prepare()
     origin.pulls[work.branch] = PullRequest(2, "open", base="release")
 
-    await publish(work, {"c.txt": "c"})
+    await publish_workspace(work, {"c.txt": "c"})
 
     assert origin.files(work.branch) == ["a.txt", "b.txt", "c.txt", "fix.txt"]
-    assert git(origin.bare, "rev-parse", f"{work.branch}^2") == fix
+    assert run_git_command(origin.bare, "rev-parse", f"{work.branch}^2") == fix
 
 
-async def test_work_after_a_rejection_starts_from_the_base_on_a_new_branch(origin):
-    work = await origin.prepared()
-    await publish(work, {"rejected.txt": "no"})
+async def test_work_after_a_closed_pull_request_starts_from_the_base_on_a_new_branch(origin):
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"rejected.txt": "no"})
     origin.pulls[work.branch] = PullRequest(2, "closed", base="main")
     with pytest.raises(PullClosed):
-        await publish(work, {"late.txt": "late"})
+        await publish_workspace(work, {"late.txt": "late"})
 
-    again = await origin.prepared()
-    await publish(again, {"b.txt": "b"})
+    again = await origin.open_prepared_workspace()
+    await publish_workspace(again, {"b.txt": "b"})
 
     assert origin.files("ecos/1-add-it-2") == ["a.txt", "b.txt"]
     assert (
-        git(
+        run_git_command(
             work.shared_objects_folder.parent,
             "show",
             f"{again.set_aside_location.split()[0]}:late.txt",
@@ -63,19 +69,19 @@ async def test_work_after_a_rejection_starts_from_the_base_on_a_new_branch(origi
     )
 
 
-async def test_agent_that_resets_the_branch_undoes_no_persons_commit(origin):
-    work = await origin.prepared()
-    await publish(work, {"b.txt": "b"})
+async def test_agents_git_reset_does_not_undo_a_human_commit(origin):
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"b.txt": "b"})
     origin.push(work.branch, {"theirs.txt": "theirs"})
     await work.prepare()
-    git(work.path, "reset", "--hard", "HEAD~")
-    await publish(work, {"c.txt": "c"})
+    run_git_command(work.path, "reset", "--hard", "HEAD~")
+    await publish_workspace(work, {"c.txt": "c"})
     assert origin.files(work.branch) == ["a.txt", "b.txt", "c.txt", "theirs.txt"]
 
 
 async def test_work_that_changed_after_its_check_is_not_published(origin):
-    work = await origin.prepared()
-    write(work.path, {"b.txt": "b"})
+    work = await origin.open_prepared_workspace()
+    write_files(work.path, {"b.txt": "b"})
     stale = await work.collect_changes()
     origin.push("main", {"theirs.txt": "theirs"})
     await work.prepare()
@@ -84,9 +90,9 @@ async def test_work_that_changed_after_its_check_is_not_published(origin):
 
 
 @posix
-async def test_branch_that_is_set_back_just_before_the_push_is_not_restored(origin):
-    work = await origin.prepared()
-    await publish(work, {"private.txt": "private"})
+async def test_push_does_not_restore_commits_force_removed_from_the_branch_just_before(origin):
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"private.txt": "private"})
     # The signing program runs between the last fetch and the push.
     write_script(
         origin.folder / "sign",
@@ -94,7 +100,7 @@ async def test_branch_that_is_set_back_just_before_the_push_is_not_restored(orig
         r"printf '\n[GNUPG:] SIG_CREATED \n' >&2; echo signature",
     )
     origin.configure(f"[commit]\ngpgsign\n[gpg]\nprogram = {origin.folder / 'sign'}\n")
-    await publish(await origin.prepared(), {"b.txt": "b"})
+    await publish_workspace(await origin.open_prepared_workspace(), {"b.txt": "b"})
     assert origin.files(work.branch) == ["a.txt", "b.txt"]
 
 
@@ -107,28 +113,31 @@ async def test_branch_that_is_set_back_just_before_the_push_is_not_restored(orig
         ("GH007: private address", Outage),
     ],
 )
-async def test_refused_push_goes_to_the_agent_only_if_it_is_about_content(origin, reason, error):
-    work = await origin.prepared()
+async def test_rejected_push_is_blamed_on_the_agent_only_if_the_reason_is_file_content(
+    origin, reason, error
+):
+    work = await origin.open_prepared_workspace()
     write_script(origin.bare / "hooks/pre-receive", f"echo '{reason}'; exit 1")
     with pytest.raises(error, match=reason):
-        await publish(work, {"b.txt": "b"})
+        await publish_workspace(work, {"b.txt": "b"})
 
 
 @pytest.mark.parametrize("condition", ["gitdir:**/person/", "hasconfig:remote.*.url:**/origin.git"])
-async def test_identity_comes_from_the_users_conditional_configuration(
+async def test_commit_identity_comes_from_the_users_conditional_git_config(
     origin, condition, monkeypatch
 ):
-    write(origin.folder, {"office": "[user]\nemail = mira@office.example\n"})
+    write_files(origin.folder, {"office": "[user]\nemail = mira@office.example\n"})
     origin.configure(
         f'[user]\nname = Mira\nemail = mira@home.example\n[includeIf "{condition}"]\npath = office\n'
     )
     monkeypatch.chdir(origin.person)
-    work = await origin.prepared()
+    work = await origin.open_prepared_workspace()
     for checkout in (origin.person, work.path):
-        git(checkout, "config", "user.name", "Somebody else")
-    await publish(work, {"b.txt": "b"})
+        run_git_command(checkout, "config", "user.name", "Somebody else")
+    await publish_workspace(work, {"b.txt": "b"})
     assert (
-        git(origin.bare, "log", "-1", "--format=%an %ce", work.branch) == "Mira mira@office.example"
+        run_git_command(origin.bare, "log", "-1", "--format=%an %ce", work.branch)
+        == "Mira mira@office.example"
     )
 
 
@@ -145,80 +154,82 @@ async def test_commit_is_signed_and_a_locked_key_fails_without_a_prompt(origin):
 
     use_new_key("locked", "made-up words")
     with pytest.raises(SigningFailed, match="passphrase"):
-        await publish(await origin.prepared(), {"b.txt": "b"})
+        await publish_workspace(await origin.open_prepared_workspace(), {"b.txt": "b"})
 
     use_new_key("open", "")
-    await publish(await origin.prepared())
-    assert "gpgsig" in git(origin.bare, "cat-file", "commit", "ecos/1-add-it")
+    await publish_workspace(await origin.open_prepared_workspace())
+    assert "gpgsig" in run_git_command(origin.bare, "cat-file", "commit", "ecos/1-add-it")
 
 
-async def test_workspace_of_an_earlier_version_publishes_only_its_unpushed_changes(origin):
-    work = await origin.prepared()
-    await publish(work, {"private.txt": "private"})
-    commit(work.path, {".env": "A=1"})
+async def test_workspace_from_an_earlier_release_publishes_only_its_unpushed_changes(origin):
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"private.txt": "private"})
+    commit_files(work.path, {".env": "A=1"})
     origin.push("main", {"theirs.txt": "theirs"})
-    git(work.path, "pull", "--no-rebase", "--no-edit", str(origin.bare), "main")
-    write(work.path, {".env": None, "b.txt": "b"})
+    run_git_command(work.path, "pull", "--no-rebase", "--no-edit", str(origin.bare), "main")
+    write_files(work.path, {".env": None, "b.txt": "b"})
     file = work.path.parents[1] / "1.json"
     record = json.loads(file.read_bytes())
     released = ("ref", "remote", "branch", "commit", "pushed", "busy", "set_up")
     file.write_text(json.dumps({key: record[key] for key in released}), "utf-8")
-    git(origin.bare, "branch", "--force", work.branch, "main~")
+    run_git_command(origin.bare, "branch", "--force", work.branch, "main~")
 
-    await publish(await origin.prepared())
+    await publish_workspace(await origin.open_prepared_workspace())
 
     assert origin.files(work.branch) == ["a.txt", "b.txt", "theirs.txt"]
-    assert ".env" not in git(origin.bare, "log", "--all", "--name-only")
+    assert ".env" not in run_git_command(origin.bare, "log", "--all", "--name-only")
 
 
 async def test_agent_that_amends_the_pushed_commit_gets_its_files_published(origin):
-    work = await origin.prepared()
-    await publish(work, {"b.txt": "b", "debug.txt": "debug"})
-    write(work.path, {"b.txt": "better", "debug.txt": None})
-    git(work.path, "commit", "--all", "--amend", "--no-edit")
-    await publish(work)
-    assert git(origin.bare, "show", f"{work.branch}:b.txt") == "better"
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"b.txt": "b", "debug.txt": "debug"})
+    write_files(work.path, {"b.txt": "better", "debug.txt": None})
+    run_git_command(work.path, "commit", "--all", "--amend", "--no-edit")
+    await publish_workspace(work)
+    assert run_git_command(origin.bare, "show", f"{work.branch}:b.txt") == "better"
     assert origin.files(work.branch) == ["a.txt", "b.txt"]
 
 
 @posix
 async def test_push_that_never_arrived_is_repeated_after_a_persons_commit(origin):
-    work = await origin.prepared()
-    await publish(work, {"b.txt": "b"})
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"b.txt": "b"})
     hook = origin.bare / "hooks/pre-receive"
     write_script(hook, "kill -9 $PPID")
     with pytest.raises(Outage):
-        await publish(work, {"c.txt": "c"})
+        await publish_workspace(work, {"c.txt": "c"})
     hook.unlink()
     origin.push(work.branch, {"theirs.txt": "theirs"})
 
-    await publish(await origin.prepared())
+    await publish_workspace(await origin.open_prepared_workspace())
 
     assert origin.files(work.branch) == ["a.txt", "b.txt", "c.txt", "theirs.txt"]
 
 
 @posix
-async def test_push_whose_answer_was_lost_stays_removed_when_a_person_removes_it(origin):
-    work = await origin.prepared()
-    await publish(work, {"b.txt": "b"})
+async def test_unacknowledged_push_is_not_repeated_after_a_person_removes_its_commit(origin):
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"b.txt": "b"})
     hook = origin.bare / "hooks/reference-transaction"
     write_script(hook, '[ "$1" != committed ] || kill -9 $PPID')
     with pytest.raises(Outage):
-        await publish(work, {"private.txt": "private"})
+        await publish_workspace(work, {"private.txt": "private"})
     hook.unlink()
     assert "private.txt" in origin.files(work.branch)
-    git(origin.bare, "branch", "--force", work.branch, f"{work.branch}~")
+    run_git_command(origin.bare, "branch", "--force", work.branch, f"{work.branch}~")
 
-    await publish(await origin.prepared(), {"c.txt": "c"})
+    await publish_workspace(await origin.open_prepared_workspace(), {"c.txt": "c"})
 
     assert origin.files(work.branch) == ["a.txt", "b.txt", "c.txt"]
 
 
-async def test_held_work_that_a_person_pushed_and_trimmed_does_not_come_back(origin):
-    work = await origin.prepared()
+async def test_file_that_a_person_removed_from_manually_pushed_work_is_not_restored(origin):
+    work = await origin.open_prepared_workspace()
     with pytest.raises(NeedsPerson) as held:
-        await publish(work, {".github/workflows/ci.yml": "on: fork\n", "private.txt": "private"})
-    git(
+        await publish_workspace(
+            work, {".github/workflows/ci.yml": "on: fork\n", "private.txt": "private"}
+        )
+    run_git_command(
         work.shared_objects_folder.parent,
         "push",
         str(origin.bare),
@@ -226,6 +237,6 @@ async def test_held_work_that_a_person_pushed_and_trimmed_does_not_come_back(ori
     )
     origin.push(work.branch, {"private.txt": None})
 
-    await publish(await origin.prepared(), {"b.txt": "b"})
+    await publish_workspace(await origin.open_prepared_workspace(), {"b.txt": "b"})
 
     assert origin.files(work.branch) == ["a.txt", "b.txt"]

@@ -10,7 +10,7 @@ from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.runner.github import RunnerGitHub
 from bot.runner.pulls import PullRequest, PullRequestClient
 from bot.vocabulary import Instant, IssueRef
-from tests.github.tiny_server import Asked, HangUp, Say, TinyServer
+from tests.github.tiny_server import HangUp, ReceivedRequest, Say, TinyServer
 from tests.runner.git.origin import REPO, TOKEN
 
 pytestmark = pytest.mark.anyio
@@ -19,7 +19,7 @@ NO_DRAFTS = {"message": "Draft pull requests are not supported in this repositor
 
 
 async def opened(pulls: list[Any], fault: str = "") -> PullRequest:
-    async def github(asked: Asked) -> Say:
+    async def github(asked: ReceivedRequest) -> Say:
         if "/pulls" not in asked.path:
             return Say(body={"id": 7, "clone_url": server.url, "default_branch": "trunk"})
         if asked.method == "GET":
@@ -45,7 +45,9 @@ async def opened(pulls: list[Any], fault: str = "") -> PullRequest:
 
 
 @pytest.mark.parametrize("fault", ["", "lost", "no drafts"])
-async def test_a_branch_gets_one_pull_request(fault: str) -> None:
+async def test_branch_gets_one_pull_request_despite_a_lost_response_or_unsupported_drafts(
+    fault: str,
+) -> None:
     pulls: list[Any] = []
     assert (await opened(pulls, fault=fault)).number == 9
     assert await opened(pulls) == PullRequest(9, "open", base="trunk")
@@ -60,7 +62,7 @@ async def test_pull_request_that_ended_right_after_the_push_is_not_opened_again(
     assert await opened(pulls) == PullRequest(5, "merged", base="v1")
 
 
-async def test_a_refusal_has_its_reason() -> None:
+async def test_error_for_a_rejected_pull_request_includes_githubs_reason() -> None:
     with pytest.raises(Outage, match="422: Validation Failed; No commits"):
         await opened([], fault="refused")
 
@@ -76,7 +78,9 @@ async def test_a_refusal_has_its_reason() -> None:
         ("ext::program", False),
     ],
 )
-async def test_a_clone_comes_from_the_configured_github(url: str, *, good: bool) -> None:
+async def test_clone_url_is_accepted_only_with_the_configured_github_host_and_scheme(
+    url: str, *, good: bool
+) -> None:
     class GitHub:
         async def send(self, call: Call) -> Outcome:
             return GitHubAnswer(200, body={"id": 7, "clone_url": url, "default_branch": "main"})

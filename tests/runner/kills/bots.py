@@ -1,4 +1,7 @@
-"""Moves the lab's bot, or its Raft group, into processes that can get a SIGKILL. As a program, it is one of them."""
+"""Moves the lab's bot, or each member of its Raft group, into a child process that a test can kill with SIGKILL.
+
+When this module is run as a program, it is such a process.
+"""
 
 import asyncio
 import os
@@ -28,43 +31,54 @@ from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration
 
 ROOT = Path(__file__).parents[3]
-QUICK = replace(
+SHORT_TIMEOUTS = replace(
     TIMEOUTS, loop=replace(TIMEOUTS.loop, reconcile=Duration(1_000), grace=Duration(500))
 )
 
 
 @dataclass
-class Processes:
-    """Each starts again when it was killed."""
+class BotProcesses:
+    """The bot's child processes, each of which is restarted after it has been killed."""
 
     lab: Lab
     listening: socket.socket
+    """The listening socket that all the processes inherit."""
     token: str
+    """The operator's token, which all the processes share."""
     leader: ChildProcess | None = None
     faults: list[str] = field(default_factory=list)
+    """One message for each process that ended in another way than by SIGKILL."""
 
-    def kill(self) -> bool:
-        """False if nobody leads."""
+    def kill_leader(self) -> bool:
+        """Kill the process of the current leader. Return False if there is no leader."""
         leader, self.leader = self.leader, None
         if leader:
             leader.kill()
         return leader is not None
 
-    async def keep(self, name: str, settings: Settings) -> None:
-        lab, shared = self.lab, self.listening.fileno()
-        file = (
+    async def keep_bot_running(self, name: str, settings: Settings) -> None:
+        """Run the bot ``name`` in a child process, and restart it whenever it ends, until this task is cancelled."""
+        lab, socket_descriptor = self.lab, self.listening.fileno()
+        group_file = (
             LocalGroup(get_local_group_path(lab.folder)).group_folder.get_config_path(name)
             if settings.group
             else None
         )
-        given = replace(settings, group=None, crews=None), file, shared, self.token
+        startup_data = (
+            replace(settings, group=None, crews=None),
+            group_file,
+            socket_descriptor,
+            self.token,
+        )
         while True:
             with (lab.folder / f"bot-{name}.log").open("ab") as log:
                 command = (sys.executable, "-m", __name__)
-                process = ChildProcess(command, None, ROOT, errors=log, descriptors=(shared,))
+                process = ChildProcess(
+                    command, None, ROOT, errors=log, descriptors=(socket_descriptor,)
+                )
                 await process.start()
             try:
-                process.write(pickle.dumps(given))
+                process.write(pickle.dumps(startup_data))
                 async for line in process.stdout:
                     self.leader = process
                     if not settings.group:
@@ -76,7 +90,11 @@ class Processes:
 
 
 @asynccontextmanager
-async def in_processes(lab: Lab) -> AsyncIterator[Processes]:
+async def run_bots_in_processes(lab: Lab) -> AsyncIterator[BotProcesses]:
+    """Stop the lab's in-process bot, and run it or its group's members in child processes during the block.
+
+    The block begins when a process has become the leader or has failed.
+    """
     bot = lab.stage.bot
     members = bot.members if isinstance(bot, CrashableGroup) else {"only": bot}
     await bot.end()
@@ -84,8 +102,11 @@ async def in_processes(lab: Lab) -> AsyncIterator[Processes]:
         if len(members) > 1:
             write_private_file(get_bot_address_path(lab.folder), f"{get_socket_url(listening)}\n")
             lab.stage.box.webhook_url = f"{get_socket_url(listening)}/webhooks"
-        processes = Processes(lab, listening, renew_operator_token(lab.folder))
-        tasks = [asyncio.create_task(processes.keep(n, one.settings)) for n, one in members.items()]
+        processes = BotProcesses(lab, listening, renew_operator_token(lab.folder))
+        tasks = [
+            asyncio.create_task(processes.keep_bot_running(name, member.settings))
+            for name, member in members.items()
+        ]
         try:
             while processes.leader is None and not processes.faults:
                 await asyncio.sleep(0.05)
@@ -96,18 +117,18 @@ async def in_processes(lab: Lab) -> AsyncIterator[Processes]:
             await cancel_and_wait(*tasks, repeat_seconds=10)
 
 
-async def serve() -> None:
-    """Prints its address each time that it begins to lead."""
+async def serve_bot() -> None:
+    """Run one bot with the settings from standard input, and print its URL each time that it becomes the leader."""
     parent = os.getppid()
     settings, file, descriptor, token = pickle.load(sys.stdin.buffer)
     settings = replace(settings, group=read_group_file(file) if file else None)
     shared = Shared(socket.socket(fileno=descriptor), token)
-    async with run_replica(settings, QUICK, None, shared) as run:
-        led = False
+    async with run_replica(settings, SHORT_TIMEOUTS, None, shared) as run:
+        was_leader = False
         while not run.has_ended and os.getppid() == parent:
-            if run.bot.shell.is_leading and not led:
+            if run.bot.shell.is_leading and not was_leader:
                 print(run.url, flush=True)
-            led = run.bot.shell.is_leading
+            was_leader = run.bot.shell.is_leading
             await asyncio.sleep(0.05)
         if run.has_ended:
             await run.wait_for_failure()
@@ -115,4 +136,4 @@ async def serve() -> None:
 
 if __name__ == "__main__":
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
-    asyncio.run(serve())
+    asyncio.run(serve_bot())

@@ -1,4 +1,7 @@
-"""What must hold after a trial. It is read from the agents' journal, git, GitHub and the system, not from ecos."""
+"""Checks the invariants that must hold after a test has killed processes at random.
+
+The checks read the agents' journal, git, GitHub and the operating system. They do not ask ecos.
+"""
 
 import json
 import os
@@ -10,16 +13,18 @@ from pathlib import Path
 from typing import Any
 
 from bot.lab.runs.lab import Lab
-from tests.runner.git.origin import git
+from tests.runner.git.origin import run_git_command
 
-LATE_S = 1.0
-"""By which one start of an agent may pass a limit of time: ecos must notice it, and end the processes."""
-TURNS = 2
+TIME_LIMIT_TOLERANCE_S = 1.0
+"""The seconds by which one agent process may exceed a time limit, since ecos must first notice it and end the
+processes.
+"""
+MAX_REPAIR_TURNS = 2
 
 
 @dataclass(frozen=True)
 class Start:
-    """One process of the agent, with its lines of the journal."""
+    """One process of the fake agent, with the lines that it wrote to the journal."""
 
     item: str
     claim: str
@@ -27,80 +32,122 @@ class Start:
     lines: list[dict[str, Any]]
 
     @property
-    def began(self) -> float:
+    def started_at(self) -> float:
+        """The time of the process's first journal line, in seconds since the epoch."""
         return float(self.lines[0]["at"])
 
     @property
-    def ended(self) -> float:
+    def last_active_at(self) -> float:
+        """The time of the process's last journal line, in seconds since the epoch."""
         return float(self.lines[-1]["at"])
 
-    def values(self, what: str) -> list[Any]:
-        return [line["value"] for line in self.lines if line["what"] == what]
+    def list_event_values(self, event: str) -> list[Any]:
+        """Return the values that the process recorded for one kind of event, such as ``spent`` or ``commit``."""
+        return [line["value"] for line in self.lines if line["what"] == event]
 
 
-def starts_in(journal: Path) -> list[Start]:
+def read_agent_processes(journal: Path) -> list[Start]:
+    """Read the journal, and group its lines by the agent process that wrote them."""
     lines = defaultdict[tuple[str, str, int, int], list[Any]](list)
     for line in map(json.loads, journal.read_text("utf-8").split("\n")[:-1]):
         lines[line["item"], line["claim"], int(line["turn"]), line["pid"]].append(line)
-    return [Start(item, claim, turn, its) for (item, claim, turn, _), its in lines.items()]
+    return [
+        Start(item, claim, turn, process_lines)
+        for (item, claim, turn, _), process_lines in lines.items()
+    ]
 
 
-def processes_in(folder: Path) -> dict[int, str]:
-    """Those that work in ``folder``, or have it among their arguments."""
-    found = {}
+def find_processes_in_folder(folder: Path) -> dict[int, str]:
+    """Return the command lines, by process id, of the other processes that run in ``folder`` or name it in an
+    argument.
+    """
+    commands = {}
     for entry in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):
             command = (entry / "cmdline").read_text("utf-8", "replace").replace("\0", " ")
             if f"{folder}/" in f"{command} {(entry / 'cwd').readlink()}/":
-                found[int(entry.name)] = command
-    found.pop(os.getpid(), None)
-    return found
+                commands[int(entry.name)] = command
+    commands.pop(os.getpid(), None)
+    return commands
 
 
-def passed_limits(starts: list[Start], limits: Mapping[str, float]) -> Iterator[str]:
+def find_limit_violations(processes: list[Start], limits: Mapping[str, float]) -> Iterator[str]:
+    """Yield a message for each limit that the agents exceeded: attempts, minutes, dollars, concurrency or
+    repair turns.
+    """
     groups = {
-        item: [one for one in starts if one.item == item] for item in {s.item for s in starts}
+        item: [process for process in processes if process.item == item]
+        for item in {process.item for process in processes}
     }
-    one_day = len({at // 86_400 for one in starts for at in (one.began - 60, one.ended)}) == 1
-    for name, group in (groups | ({"the day": starts} if one_day else {})).items():
-        daily = "daily_" if group is starts else ""
+    is_single_day = (
+        len(
+            {
+                moment // 86_400
+                for process in processes
+                for moment in (process.started_at - 60, process.last_active_at)
+            }
+        )
+        == 1
+    )
+    for name, group in (groups | ({"the day": processes} if is_single_day else {})).items():
+        limit_prefix = "daily_" if group is processes else ""
         used = {
-            "attempts": len({one.claim for one in group if daily or not one.turn}),
-            "minutes": sum(max(one.ended - one.began - LATE_S, 0) for one in group) / 60,
-            "dollars": round(sum(sum(one.values("spent")) for one in group), 6),
+            "attempts": len(
+                {process.claim for process in group if limit_prefix or not process.turn}
+            ),
+            "minutes": sum(
+                max(process.last_active_at - process.started_at - TIME_LIMIT_TOLERANCE_S, 0)
+                for process in group
+            )
+            / 60,
+            "dollars": round(sum(sum(process.list_event_values("spent")) for process in group), 6),
         }
         for unit, amount in used.items():
-            if amount > limits.get(daily + unit, amount):
-                yield f"{name} used {amount} {unit} of {limits[daily + unit]}"
-    for start in starts:
-        beside = [one.item for one in starts if one.began <= start.began <= one.ended]
-        if beside.count(start.item) > 1:
-            yield f"two agents worked on {start.item} at once"
-        repositories = Counter(item.partition("#")[0] for item in beside)
+            if amount > limits.get(limit_prefix + unit, amount):
+                yield f"{name} used {amount} {unit} of {limits[limit_prefix + unit]}"
+    for current in processes:
+        concurrent_items = [
+            process.item
+            for process in processes
+            if process.started_at <= current.started_at <= process.last_active_at
+        ]
+        if concurrent_items.count(current.item) > 1:
+            yield f"two agents worked on {current.item} at once"
+        repositories = Counter(item.partition("#")[0] for item in concurrent_items)
         if max(repositories.values()) > limits["slots_per_repository"]:
-            yield f"too many agents in one repository: {beside}"
-        if start.turn > TURNS:
-            yield f"{start.item} had turn {start.turn}"
+            yield f"too many agents in one repository: {concurrent_items}"
+        if current.turn > MAX_REPAIR_TURNS:
+            yield f"{current.item} had turn {current.turn}"
 
 
-def lost_work(lab: Lab, starts: list[Start], work: Path) -> Iterator[str]:
-    """A ref reaches each file, or a workspace has it, and it is merged if its issue is closed.
+def find_lost_work(lab: Lab, processes: list[Start], work_folder: Path) -> Iterator[str]:
+    """Yield a message for each file or commit of an agent that was lost.
 
-    The agents' commits are never published, and stay on the machine.
+    Each file must be reachable from a git ref or exist in a workspace, and must be merged if its issue is
+    closed. The agents' commits are never published, and stay on the machine.
     """
-    places = [*lab.folder.glob("github/*"), *work.glob("*/git"), *work.glob("*/*/*/.git")]
-    kept = {path.name for path in work.glob("*/*/*/*.txt")}
-    for place in places:
-        listed = git(place, "--git-dir=.", "rev-list", "--all", "--objects")
-        kept.update(listed.split())
-        if place.is_relative_to(work):
-            stored = git(place, "--git-dir=.", "cat-file", "--batch-all-objects", "--batch-check")
-            kept.update(stored.split())
-    for start in starts:
-        for one in (*start.values("commit"), *start.values("file")):
-            if one not in kept:
-                yield f"{one} of {start.item} is lost"
-        if lab.is_closed(start.item) and not start.turn:
-            merged = lab.files(start.item.partition("#")[0].partition("/")[2])
-            for name in {*start.values("file")} - merged.keys():
-                yield f"{start.item} was merged without {name}"
+    git_folders = [
+        *lab.folder.glob("github/*"),
+        *work_folder.glob("*/git"),
+        *work_folder.glob("*/*/*/.git"),
+    ]
+    preserved = {path.name for path in work_folder.glob("*/*/*/*.txt")}
+    for git_folder in git_folders:
+        listed = run_git_command(git_folder, "--git-dir=.", "rev-list", "--all", "--objects")
+        preserved.update(listed.split())
+        if git_folder.is_relative_to(work_folder):
+            stored = run_git_command(
+                git_folder, "--git-dir=.", "cat-file", "--batch-all-objects", "--batch-check"
+            )
+            preserved.update(stored.split())
+    for process in processes:
+        for commit_or_file in (
+            *process.list_event_values("commit"),
+            *process.list_event_values("file"),
+        ):
+            if commit_or_file not in preserved:
+                yield f"{commit_or_file} of {process.item} is lost"
+        if lab.is_closed(process.item) and not process.turn:
+            merged = lab.files(process.item.partition("#")[0].partition("/")[2])
+            for name in {*process.list_event_values("file")} - merged.keys():
+                yield f"{process.item} was merged without {name}"

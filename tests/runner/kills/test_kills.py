@@ -27,8 +27,13 @@ from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, Event, Lab, Runner, run_lab
 from bot.system.tasks import cancel_and_wait
 from tests.runner.kills import agent
-from tests.runner.kills.bots import in_processes
-from tests.runner.kills.checks import lost_work, passed_limits, processes_in, starts_in
+from tests.runner.kills.bots import run_bots_in_processes
+from tests.runner.kills.checks import (
+    find_limit_violations,
+    find_lost_work,
+    find_processes_in_folder,
+    read_agent_processes,
+)
 
 pytestmark = [
     pytest.mark.long,
@@ -51,7 +56,7 @@ VICTIMS = ["runner"] * 5 + ["agent"] * 3 + ["leader"] * 2
 
 @dataclass
 class Trial:
-    """Two runners share one machine. Each starts again when it ends."""
+    """One test run with random kills, in which two runners share a machine and each is restarted when it ends."""
 
     lab: Lab
     journal: Path
@@ -63,7 +68,9 @@ class Trial:
     killing: bool = True
 
     async def keep_runner(self, nth: int) -> None:
-        """Ends after the kills, with the first run that finds nothing to do."""
+        """Restart runner ``nth`` whenever it ends. Once the kills are over, return after its first run that
+        finds no work.
+        """
         while True:
             once = () if self.killing else ("--once",)
             async with self.lab.runner("--slots", "2", *once) as runner:
@@ -90,20 +97,22 @@ class Trial:
         print(*event.values())
 
     def agents(self) -> list[int]:
-        running = processes_in(self.lab.folder).items()
+        running = find_processes_in_folder(self.lab.folder).items()
         return [pid for pid, words in running if agent.__file__ in words and "keeper" not in words]
 
     async def kill_at_random(self, dice: Random) -> None:
         for victim in dice.sample(VICTIMS, len(VICTIMS)):
             pause, nth = dice.uniform(0, 2.5), dice.randrange(2)
             await self.wait(
-                lambda: any(one.events and not one.ended for one in self.runners.values())
+                lambda: any(runner.events and not runner.ended for runner in self.runners.values())
             )
             await self.wait(self.agents, 3)
             await self.wait(lambda: False, pause)
             print(time.time_ns() // 10**6, "kill", victim)
             if victim == "runner":
-                working = [one for one in self.runners.values() if one.events and not one.ended]
+                working = [
+                    runner for runner in self.runners.values() if runner.events and not runner.ended
+                ]
                 (working or self.runners)[nth if working[1:] else 0].process.kill()
                 self.kills[victim] += 1
             elif victim == "leader":
@@ -128,14 +137,18 @@ class Trial:
 
 
 async def set_limits(lab: Lab, limits: Mapping[str, Any]) -> None:
-    """As a person does. A profile's file takes only whole minutes."""
+    """Set the profile's limits through the bot's API, as a person would. A profile's file accepts only whole
+    minutes.
+    """
     client = lab.stage.client(local_bot.read_terminal_token(lab.environment()))
     await client.call(ENROLL, runs.Enroll(PROFILE))
     await client.call(SET, runs.Set(PROFILE, runs.Limits(**limits)))
 
 
 def open_issues(lab: Lab, kind: str) -> tuple[list[str], list[str]]:
-    """Those that can be done, and those that only a limit ends."""
+    """Open the trial's issues. Return those that an agent can finish, and those on which only a limit stops
+    the work.
+    """
     endless = [lab.open("api", "A HOPELESS one")]
     endless += [lab.open("web", "An ENDLESS one")] if "minutes" in LIMITS[kind] else []
     items = [lab.open("api", f"Change the SHARED file, {nth}") for nth in range(2)]
@@ -147,7 +160,9 @@ def open_issues(lab: Lab, kind: str) -> tuple[list[str], list[str]]:
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-async def test_random_kills(tmp_path: Path, seed: int) -> None:
+async def test_random_kills_lose_no_work_leak_no_process_and_exceed_no_limit(
+    tmp_path: Path, seed: int
+) -> None:
     bots, kind = TRIALS[seed % len(TRIALS)]
     journal, limits = tmp_path / "agents.jsonl", LIMITS[kind]
     journal.touch()
@@ -157,21 +172,21 @@ async def test_random_kills(tmp_path: Path, seed: int) -> None:
         await set_limits(lab, limits)
         trial = Trial(lab, journal, lab.stage.bot.kill)
         if bots != "polling":
-            processes = await stack.enter_async_context(in_processes(lab))
-            trial.kill_leader, trial.faults = processes.kill, processes.faults
+            processes = await stack.enter_async_context(run_bots_in_processes(lab))
+            trial.kill_leader, trial.faults = processes.kill_leader, processes.faults
         items, endless = open_issues(lab, kind)
         lab.person.merges = kind != "reviews"
         await trial.run(Random(seed))
-        await trial.wait(lambda: not processes_in(tmp_path / "runner"), 20)
+        await trial.wait(lambda: not find_processes_in_folder(tmp_path / "runner"), 20)
 
-        starts = starts_in(journal)
+        starts = read_agent_processes(journal)
         endings = Counter(event["ending"] for event in trial.events if event.get("ending"))
         merged = [item for item in items if lab.is_closed(item)]
         print(bots, kind, dict(trial.kills), dict(endings), len(starts), "starts", merged)
         assert trial.faults + lab.faults() == []
-        assert processes_in(tmp_path / "runner") == {}
-        assert [*passed_limits(starts, limits)] == []
-        assert [*lost_work(lab, starts, tmp_path / "runner/work")] == []
+        assert find_processes_in_folder(tmp_path / "runner") == {}
+        assert [*find_limit_violations(starts, limits)] == []
+        assert [*find_lost_work(lab, starts, tmp_path / "runner/work")] == []
         assert not lab.is_closed(endless[0])
         assert min(trial.kills["runner"], trial.kills["leader"]) > 0
         if kind == "usual":

@@ -1,4 +1,4 @@
-"""What must hold for each push of the runner. These checks see only what GitHub has."""
+"""Checks the invariants of each push by the runner. The checks inspect only the data that GitHub has."""
 
 from collections.abc import Iterator
 
@@ -10,7 +10,7 @@ from tests.runner.publishing.scene import FOREIGN_KEY, KEY, Scene, list_lines
 
 
 def check_push(scene: Scene, before: Store, ref: Ref) -> Iterator[str]:
-    """Yield what is wrong with the push that has just moved ``ref``."""
+    """Yield a message for each invariant that is violated by the push that has just moved ``ref``."""
     pushed = scene.store.commits[scene.store.tips[ref]]
     yield from _check_history(before, ref, pushed)
     yield from _check_lines(scene, before, pushed)
@@ -21,7 +21,7 @@ def check_push(scene: Scene, before: Store, ref: Ref) -> Iterator[str]:
 
 
 def check_secrets(scene: Scene) -> Iterator[str]:
-    """Read every object of the remote, also those that no branch reaches, and every text."""
+    """Yield a message if a secret is in an issue, a comment or any git object on GitHub, even an unreachable one."""
     objects = scene.lab.git.git.run(scene.repo, "cat-file", "--batch-all-objects", "--batch")
     if KEY.encode() in objects or FOREIGN_KEY.encode() in objects:
         yield "an object on GitHub holds a secret"
@@ -30,6 +30,7 @@ def check_secrets(scene: Scene) -> Iterator[str]:
 
 
 def _check_history(before: Store, ref: Ref, pushed: Commit) -> Iterator[str]:
+    """Yield a message if the pushed commit has a wrong parent, or if the branch's pull request had already ended."""
     pulls = before.open_from(ref)
     if ref in before.proposed and not pulls:
         yield f"{ref.name} was pushed to after its pull request had ended"
@@ -42,6 +43,8 @@ def _check_history(before: Store, ref: Ref, pushed: Commit) -> Iterator[str]:
 
 
 def _check_lines(scene: Scene, before: Store, pushed: Commit) -> Iterator[str]:
+    """Yield a message if the push restores lines that were removed, or loses lines that the agent did not delete."""
+
     def read_lines(sha: str) -> set[bytes]:
         return list_lines(scene.store.commits[sha].files)
 

@@ -1,4 +1,4 @@
-"""Runs single attempts against the lab, with an agent and a test command that the test itself plays."""
+"""Runs single attempts of the runner against the lab. Callbacks in the test act as the agent and the test command."""
 
 import asyncio
 import sys
@@ -24,23 +24,27 @@ from bot.runner.pulls import PullRequestClient
 from bot.runner.result import AttemptResult
 from bot.vocabulary import Duration
 
-_PUPPET = """
+_CALLBACK_CLIENT_SCRIPT = """
 import _socket, os, sys
 line = _socket.socket()
 line.connect(("127.0.0.1", int(sys.argv[1])))
 line.sendall(os.getcwdb() + b"\\n")
 sys.exit(line.recv(1)[0])
 """
+"""A script that sends its working folder to the test process, and exits with the code that it gets back."""
 
 
 @asynccontextmanager
-async def serve_command(play: Callable[[Path], int]) -> AsyncIterator[tuple[str, ...]]:
-    """Yield a command that calls ``play`` in this process with its folder, and exits with the result."""
+async def serve_command(callback: Callable[[Path], int]) -> AsyncIterator[tuple[str, ...]]:
+    """Yield a command line that, when it is run, calls ``callback`` in this process.
+
+    The callback gets the command's working folder, and its result becomes the command's exit code.
+    """
 
     async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with closing(writer):
             if folder := (await reader.readline()).decode().strip():
-                writer.write(bytes([play(Path(folder))]))
+                writer.write(bytes([callback(Path(folder))]))
 
     def accept(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         tasks.create_task(answer(reader, writer))  # an error in it fails the test
@@ -49,19 +53,27 @@ async def serve_command(play: Callable[[Path], int]) -> AsyncIterator[tuple[str,
         asyncio.TaskGroup() as tasks,
         await asyncio.start_server(accept, "127.0.0.1", 0) as server,
     ):
-        yield sys.executable, "-I", "-S", "-c", _PUPPET, str(server.sockets[0].getsockname()[1])
+        yield (
+            sys.executable,
+            "-I",
+            "-S",
+            "-c",
+            _CALLBACK_CLIENT_SCRIPT,
+            str(server.sockets[0].getsockname()[1]),
+        )
 
 
 @dataclass
 class Slot:
-    """One slot of ``ecos run``, which takes work only when it is told to."""
+    """One slot of ``ecos run`` that asks for work only when the test calls ``run_attempt``."""
 
     parts: RunnerParts
     runner: str
     why_idle: str = ""
+    """The bot's explanation from the last time that it had no work."""
 
     async def run_attempt(self) -> AttemptResult | None:
-        """Run the next attempt, if the bot has one."""
+        """Ask the bot for a job, run one attempt at it, and return the result. Return None if the bot has no job."""
         request = runs.Next(PROFILE, self.runner, limits=runs.Limits(slots=1))
         answer = await self.parts.bot.call_with_retry(NEXT, request)
         if answer.job is None:
@@ -75,6 +87,7 @@ class Slot:
 
 @asynccontextmanager
 async def open_slot(lab: Lab, profile: Profile) -> AsyncIterator[Slot]:
+    """Enroll the profile with the lab's bot, and yield a runner slot that is connected to the bot and to GitHub."""
     environment = lab.environment()
     api = lab.stage.box.api_url
     folder = Folder(lab.folder / "runner")

@@ -22,7 +22,7 @@ from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents.profiles import Profile
 from bot.runner.judge import MAX_PUSH_TRIES
-from tests.runner.publishing.agent import BROKEN, Agent, read_files
+from tests.runner.publishing.agent import BROKEN, RandomAgent, read_files
 from tests.runner.publishing.people import People
 from tests.runner.publishing.properties import check_push, check_secrets
 from tests.runner.publishing.scene import FOREIGN_KEY, KEY, Scene
@@ -44,7 +44,7 @@ class Play:
     """In this attempt. The runner gives up after ``MAX_PUSH_TRIES`` rounds, so people leave it the last one."""
 
     def run_agent(self, folder: Path) -> int:
-        exit_code = Agent(self.scene, folder).work()
+        exit_code = RandomAgent(self.scene, folder).work()
         self.people.interfere(0.55)
         return exit_code
 
@@ -92,7 +92,7 @@ class Play:
         return result.ending
 
     async def run(self, slot: Slot, attempts: int) -> None:
-        self.people.begin()
+        self.people.set_up_repository()
         for _ in range(attempts):
             await self.run_attempt(slot)
         self.scene.is_calm = True
@@ -104,7 +104,7 @@ class Play:
 
 @pytest.mark.anyio
 @pytest.mark.parametrize(("seed", "attempts"), [*QUICK, *LONG])
-async def test_the_runner_publishes_only_checked_work_and_undoes_no_person(
+async def test_runner_pushes_only_tested_secret_free_work_and_never_reverts_human_changes(
     tmp_path: Path, seed: int, attempts: int
 ) -> None:
     dice = Random(seed)

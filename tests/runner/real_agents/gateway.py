@@ -1,7 +1,7 @@
-"""A scripted model on loopback, in the formats of OpenAI (chat and responses) and of Gemini.
+"""A scripted language model on loopback that speaks the APIs of OpenAI (chat and responses) and of Gemini.
 
-It writes one file, leaves a note by shell and one by MCP, each if the agent offers a tool for it, and then says that it
-is done. aider has no tools, and gets the file as an edit in the answer.
+The model writes one file, leaves one note by shell and one by MCP, each only if the agent offers a tool for
+it, and then says that it is done. aider has no tools, so it gets the file as an edit in the answer.
 """
 
 import json
@@ -17,16 +17,18 @@ KEY = "a-key-for-the-model"
 MODEL = "scripted"
 SHELL_NOTE = "a note by shell"
 MCP_NOTE = "a note by MCP"
-READ_TOKENS = 20_000
-WRITTEN_TOKENS = 1_000
-_DONE = "I wrote the file."
-_WRITE_TOOL = r"(^|__)write(_file)?$"
-_SHELL_TOOL = r"(^|__)(bash|shell|shell_command|run_shell_command|exec_command)$"
-_ECOS_TOOL = r"ecos_+(\w+)$"
+INPUT_TOKENS = 20_000
+OUTPUT_TOKENS = 1_000
+_FINAL_ANSWER = "I wrote the file."
+_WRITE_TOOL_PATTERN = r"(^|__)write(_file)?$"
+_SHELL_TOOL_PATTERN = r"(^|__)(bash|shell|shell_command|run_shell_command|exec_command)$"
+_ECOS_TOOL_PATTERN = r"ecos_+(\w+)$"
 
 
 @dataclass(frozen=True)
 class Tool:
+    """A tool that the agent offers to the model."""
+
     name: str
     parameters: dict
     namespace: str | None = None
@@ -34,12 +36,14 @@ class Tool:
 
 @dataclass(frozen=True)
 class Call:
+    """The model's request that the agent run a tool."""
+
     tool: Tool
     arguments: dict
 
 
 def list_tools(request):
-    """List the tools that a request in any of the formats offers."""
+    """Return the tools that an agent's request offers to the model, in any of the supported API formats."""
     offers = list(request.get("tools") or [])
     for item in request.get("input", []):
         offers += item.get("tools") or []
@@ -53,8 +57,8 @@ def list_tools(request):
     return tools
 
 
-def count_results(request):
-    """Count the tools that the agent has run so far."""
+def count_tool_results(request):
+    """Return the number of tool results in the request, which is how many tool calls the agent has run so far."""
     chat = sum(message["role"] == "tool" for message in request.get("messages", []))
     responses = sum(item.get("type") == "function_call_output" for item in request.get("input", []))
     parts = [part for content in request.get("contents", []) for part in content["parts"]]
@@ -65,27 +69,30 @@ def find_tool(tools, pattern):
     return next((tool for tool in tools if re.search(pattern, tool.name)), None)
 
 
-def call_shell(shell, line):
-    known = {
-        "command": line,
-        "cmd": line,
+def build_shell_call(shell, command_line):
+    """Return a call of the tool ``shell`` that runs ``command_line``, with only the arguments that this tool
+    accepts.
+    """
+    arguments = {
+        "command": command_line,
+        "cmd": command_line,
         "description": "A step",
         "is_background": False,
         "yield_time_ms": 30_000,
     }
-    return Call(shell, {name: known[name] for name in known if name in shell.parameters})
+    return Call(shell, {name: arguments[name] for name in arguments if name in shell.parameters})
 
 
 class Gateway(ThreadingHTTPServer):
-    """Set ``file`` to the path that the model writes, and ``item`` to the issue for its notes.
-
-    If ``command`` is set, the model only runs that.
-    """
+    """The HTTP server of the scripted model."""
 
     daemon_threads = True
     file: Path
+    """The path of the file that the model writes. The test must set it."""
     item = ""
+    """The issue on which the model leaves its notes. If it is empty, the model leaves none."""
     command = ""
+    """If it is set, the model runs only this shell command."""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -93,51 +100,52 @@ class Gateway(ThreadingHTTPServer):
         self.requests = []
 
     def handle_error(self, *_):
-        """Agents hang up on requests whose answer they no longer need."""
+        """Ignore errors of a request, since agents close connections whose answer they no longer need."""
 
     def list_ecos_tools(self):
         """Return the names of the tools of ecos that the agent has offered to the model."""
         names = (tool.name for request in self.requests for tool in list_tools(request))
-        return {found[1] for name in names if (found := re.search(_ECOS_TOOL, name))}
+        return {match[1] for name in names if (match := re.search(_ECOS_TOOL_PATTERN, name))}
 
     def choose_answer(self, request):
-        """Return a text or a call."""
+        """Return the model's next scripted answer to ``request``: a tool call, or a text if no calls are left."""
         tools = list_tools(request)
         if not tools and "SEARCH/REPLACE" in json.dumps(request):
             edit = "<<<<<<< SEARCH\n=======\nok\n>>>>>>> REPLACE"
-            return f"{_DONE}\n\n{self.file.name}\n```\n{edit}\n```\n"
-        calls = self._plan_calls(tools)[count_results(request) :]
-        return calls[0] if calls else _DONE
+            return f"{_FINAL_ANSWER}\n\n{self.file.name}\n```\n{edit}\n```\n"
+        calls = self._plan_calls(tools)[count_tool_results(request) :]
+        return calls[0] if calls else _FINAL_ANSWER
 
     def _plan_calls(self, tools):
-        shell = find_tool(tools, _SHELL_TOOL)
+        shell = find_tool(tools, _SHELL_TOOL_PATTERN)
         if shell is None:
             return []
         if self.command:
-            return [call_shell(shell, self.command)]
-        if write := find_tool(tools, _WRITE_TOOL):
+            return [build_shell_call(shell, self.command)]
+        if write := find_tool(tools, _WRITE_TOOL_PATTERN):
             path = next(name for name in write.parameters if "path" in name.lower())
             calls = [Call(write, {path: str(self.file), "content": "ok\n"})]
         else:
-            calls = [call_shell(shell, f"echo ok > {self.file.name}")]
+            calls = [build_shell_call(shell, f"echo ok > {self.file.name}")]
         if self.item:
-            calls.append(call_shell(shell, f"ecos note '{self.item}' '{SHELL_NOTE}'"))
+            calls.append(build_shell_call(shell, f"ecos note '{self.item}' '{SHELL_NOTE}'"))
             if note := find_tool(tools, "ecos_+note$"):
                 calls.append(Call(note, {"item": self.item, "text": MCP_NOTE}))
         return calls
 
 
-def format_gemini(answer):
+def format_gemini_response(answer):
     if isinstance(answer, Call):
         part = {"functionCall": {"name": answer.tool.name, "args": answer.arguments}}
     else:
         part = {"text": answer}
     candidate = {"content": {"role": "model", "parts": [part]}, "finishReason": "STOP"}
-    usage = {"promptTokenCount": READ_TOKENS, "candidatesTokenCount": WRITTEN_TOKENS}
+    usage = {"promptTokenCount": INPUT_TOKENS, "candidatesTokenCount": OUTPUT_TOKENS}
     return {"candidates": [candidate], "usageMetadata": usage}
 
 
 def format_response_events(answer):
+    """Return the answer as the stream of events of OpenAI's Responses API."""
     name = uuid.uuid4().hex
     if isinstance(answer, Call):
         item = {"type": "function_call", "call_id": name, "name": answer.tool.name}
@@ -152,7 +160,7 @@ def format_response_events(answer):
     ]
 
 
-def format_chat(answer, *, is_stream):
+def format_chat_completion(answer, *, is_stream):
     name = uuid.uuid4().hex
     if isinstance(answer, Call):
         function = {"name": answer.tool.name, "arguments": json.dumps(answer.arguments)}
@@ -169,9 +177,9 @@ def format_chat(answer, *, is_stream):
         "model": MODEL,
         "choices": [choice],
         "usage": {
-            "prompt_tokens": READ_TOKENS,
-            "completion_tokens": WRITTEN_TOKENS,
-            "total_tokens": READ_TOKENS + WRITTEN_TOKENS,
+            "prompt_tokens": INPUT_TOKENS,
+            "completion_tokens": OUTPUT_TOKENS,
+            "total_tokens": INPUT_TOKENS + OUTPUT_TOKENS,
         },
     }
 
@@ -190,15 +198,17 @@ class _Handler(BaseHTTPRequestHandler):
             return
         answer = self.server.choose_answer(request)
         if "contents" in request and "stream" in self.path:
-            self._send_events([format_gemini(answer)])
+            self._send_events([format_gemini_response(answer)])
         elif "contents" in request:
-            self._send_json(format_gemini(answer))
+            self._send_json(format_gemini_response(answer))
         elif "input" in request:
             self._send_events(format_response_events(answer))
         elif request.get("stream"):
-            self._send_events([format_chat(answer, is_stream=True)], end="data: [DONE]\n\n")
+            self._send_events(
+                [format_chat_completion(answer, is_stream=True)], end="data: [DONE]\n\n"
+            )
         else:
-            self._send_json(format_chat(answer, is_stream=False))
+            self._send_json(format_chat_completion(answer, is_stream=False))
 
     def _send_json(self, value, status=200):
         self._send(status, "application/json", json.dumps(value))
@@ -220,6 +230,7 @@ class _Handler(BaseHTTPRequestHandler):
 
 @contextmanager
 def serve_model():
+    """Run the scripted model's server in a thread during the block, and yield the server."""
     with Gateway() as gateway:
         Thread(target=gateway.serve_forever).start()
         try:

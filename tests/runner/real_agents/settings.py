@@ -1,4 +1,6 @@
-"""What a user sets up so that each agent uses a gateway, with its telemetry, updates and downloads turned off."""
+"""The settings that make each real coding agent use the test's model server, without telemetry, updates or
+downloads.
+"""
 
 import json
 from dataclasses import dataclass, field
@@ -8,9 +10,11 @@ from tests.runner.real_agents.gateway import MODEL
 
 
 @dataclass(frozen=True)
-class Settings:
+class AgentSettings:
+    """The configuration files and environment variables that a user sets up for one agent."""
+
     files: dict[str, str]
-    """In the home folder."""
+    """The contents of the configuration files, by their path in the home folder."""
     shell: dict[str, str]
     """Variables of the user's shell, which the shipped profile must pass on."""
     quiet: dict[str, str] = field(default_factory=dict)
@@ -18,7 +22,9 @@ class Settings:
 
 
 def configure_opencode(name, url):
-    """Kilo is built on OpenCode, and has the same settings under its own name."""
+    """Return the settings for OpenCode, or for Kilo, which is built on it and has the same settings under its
+    own name.
+    """
     model = {
         "tool_call": True,
         "cost": {"input": 3, "output": 15},
@@ -42,7 +48,7 @@ def configure_opencode(name, url):
     quiet = {f"{name.upper()}_DISABLE_{feature}": "1" for feature in features}
     quiet |= {"npm_config_offline": "true", "npm_config_registry": url}
     quiet |= {"KILO_TELEMETRY_LEVEL": "off", "KILO_NO_DAEMON": "1", "KILO_API_URL": url}
-    return Settings({f".config/{name}/{name}.json": json.dumps(config)}, {}, quiet)
+    return AgentSettings({f".config/{name}/{name}.json": json.dumps(config)}, {}, quiet)
 
 
 def configure_codex(url):
@@ -71,30 +77,30 @@ def configure_codex(url):
         base_url = "{url}/v1"
         env_key = "OPENAI_API_KEY"
     """
-    return Settings({".codex/config.toml": config}, {})
+    return AgentSettings({".codex/config.toml": config}, {})
 
 
-_QUIET_GEMINI = {
+_GEMINI_OFFLINE_SETTINGS = {
     "general": {"enableAutoUpdate": False, "enableAutoUpdateNotification": False},
     "privacy": {"usageStatisticsEnabled": False},
     "telemetry": {"enabled": False},
 }
-"""Qwen Code is built on Gemini CLI, and reads them too."""
+"""The settings that turn off updates and telemetry in Gemini CLI. Qwen Code is built on it, and reads them too."""
 
 
 def configure_gemini(url):
-    config = _QUIET_GEMINI | {
+    config = _GEMINI_OFFLINE_SETTINGS | {
         # By default it tries a closed port ten times, which takes minutes.
-        "general": _QUIET_GEMINI["general"] | {"maxAttempts": 2},
+        "general": _GEMINI_OFFLINE_SETTINGS["general"] | {"maxAttempts": 2},
         "tools": {"useRipgrep": False},
         "security": {"auth": {"selectedType": "gemini-api-key"}},
     }
     shell = {"GOOGLE_GEMINI_BASE_URL": url, "GEMINI_MODEL": "gemini-2.5-pro"}
-    return Settings({".gemini/settings.json": json.dumps(config)}, shell)
+    return AgentSettings({".gemini/settings.json": json.dumps(config)}, shell)
 
 
 def configure_qwen(url):
-    config = _QUIET_GEMINI | {
+    config = _GEMINI_OFFLINE_SETTINGS | {
         "memory": {"enableManagedAutoMemory": False},
         "tools": {
             "toolSearch": {"enabled": False}
@@ -102,13 +108,13 @@ def configure_qwen(url):
     }
     shell = {"OPENAI_BASE_URL": f"{url}/v1", "OPENAI_MODEL": MODEL}
     quiet = {"QWEN_CODE_DISABLE_PRECONNECT": "1"}
-    return Settings({".qwen/settings.json": json.dumps(config)}, shell, quiet)
+    return AgentSettings({".qwen/settings.json": json.dumps(config)}, shell, quiet)
 
 
 def configure_goose(url):
     shell = {"GOOSE_PROVIDER": "openai", "GOOSE_MODEL": MODEL, "OPENAI_HOST": url}
     files = {".config/goose/config.yaml": "GOOSE_TELEMETRY_ENABLED: false\n"}
-    return Settings(files, shell, {"GOOSE_DISABLE_KEYRING": "1", "GOOSE_TELEMETRY_OFF": "1"})
+    return AgentSettings(files, shell, {"GOOSE_DISABLE_KEYRING": "1", "GOOSE_TELEMETRY_OFF": "1"})
 
 
 def configure_aider(url):
@@ -126,10 +132,10 @@ def configure_aider(url):
         ".aider/caches/model_prices_and_context_window.json": models,
     }
     shell = {"AIDER_MODEL": f"openai/{MODEL}", "OPENAI_API_BASE": f"{url}/v1"}
-    return Settings(files, shell, {"LITELLM_LOCAL_MODEL_COST_MAP": "True", "BROWSER": "true"})
+    return AgentSettings(files, shell, {"LITELLM_LOCAL_MODEL_COST_MAP": "True", "BROWSER": "true"})
 
 
-CONFIGURE = {
+CONFIGURE_BY_AGENT = {
     "kilo": partial(configure_opencode, "kilo"),
     "opencode": partial(configure_opencode, "opencode"),
     "codex": configure_codex,
@@ -138,4 +144,4 @@ CONFIGURE = {
     "gemini": configure_gemini,
     "aider": configure_aider,
 }
-"""For each shipped profile, a function from the gateway's address to the settings."""
+"""For each shipped profile, the function that takes the model server's URL and returns the agent's settings."""

@@ -21,9 +21,9 @@ from bot.runner.blame import trial
 from bot.runner.profile_check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.vocabulary import IssueRef, RepoName
-from tests.runner.machine import SHARING, open_machine
+from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, serve_model
-from tests.runner.real_agents.settings import CONFIGURE
+from tests.runner.real_agents.settings import CONFIGURE_BY_AGENT
 
 PROGRAMS = Path(__file__).parents[3] / ".clients/agents/bin"
 API = RepoName("shop", "api")
@@ -37,7 +37,7 @@ pytestmark = [
         not (PROGRAMS.exists() and HAS_ONLY_LOOPBACK), reason="needs `make test-agents`"
     ),
 ]
-each_agent = pytest.mark.parametrize("agent", CONFIGURE)
+each_agent = pytest.mark.parametrize("agent", CONFIGURE_BY_AGENT)
 
 
 @pytest.fixture
@@ -49,7 +49,7 @@ def gateway():
 def set_up_agent(machine, agent, url, key=KEY):
     """Give the machine the shipped profile, and a home folder that has only the agent's settings."""
     assert (PROGRAMS / agent).exists()
-    settings = CONFIGURE[agent](url)
+    settings = CONFIGURE_BY_AGENT[agent](url)
     home = machine.lab.folder / "home"
     (home / "tmp").mkdir(parents=True)
     for name, text in settings.files.items():
@@ -88,7 +88,9 @@ async def assert_paused_without_an_attempt(machine):
 
 
 @each_agent
-async def test_pull_request_has_only_the_wanted_file(machine, gateway, agent):
+async def test_real_agent_pull_request_contains_only_the_file_the_model_wrote(
+    machine, gateway, agent
+):
     machine.lab.act(acts.WriteFile(USER, API, "AGENTS.md", "The house rule is marmalade.\n"))
     machine.lab.act(acts.WriteFile(USER, API, "app.py", "def serve_breakfast():\n    return 1\n"))
     set_up_agent(machine, agent, gateway.url)
@@ -112,7 +114,7 @@ async def test_pull_request_has_only_the_wanted_file(machine, gateway, agent):
 
 
 @each_agent
-async def test_check_finds_that_all_works(machine, gateway, agent):
+async def test_agent_check_passes_for_correctly_configured_real_agent(machine, gateway, agent):
     set_up_agent(machine, agent, gateway.url)
     scratch = machine.lab.folder / "check"
     scratch.mkdir()
@@ -125,7 +127,9 @@ async def test_check_finds_that_all_works(machine, gateway, agent):
 
 
 @each_agent
-async def test_plain_401_pauses_the_profile(machine, gateway, agent):
+async def test_401_from_model_server_pauses_profile_without_counting_an_attempt(
+    machine, gateway, agent
+):
     set_up_agent(machine, agent, gateway.url, key="a-key-that-has-expired")
     await run_once(machine)
     assert gateway.requests
@@ -133,7 +137,7 @@ async def test_plain_401_pauses_the_profile(machine, gateway, agent):
 
 
 @each_agent
-async def test_closed_port_pauses_the_profile(machine, agent):
+async def test_unreachable_model_server_pauses_profile_without_counting_an_attempt(machine, agent):
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         set_up_agent(machine, agent, f"http://127.0.0.1:{closed.getsockname()[1]}")
@@ -142,8 +146,12 @@ async def test_closed_port_pauses_the_profile(machine, agent):
     await assert_paused_without_an_attempt(machine)
 
 
-async def test_kilo_builds_on_a_sibling_in_a_plan_that_runs_together(tmp_path, gateway):
-    story = shop("api", "web", policy=SHARING | {"merge": True, "master_issues": [ITEM]})
+async def test_kilo_uses_unmerged_work_of_sibling_repository_when_plan_runs_together(
+    tmp_path, gateway
+):
+    story = shop(
+        "api", "web", policy=CODE_SHARING_POLICY | {"merge": True, "master_issues": [ITEM]}
+    )
     async with open_machine(tmp_path, story) as machine:
         lab = machine.lab
         lab.person.merges = False

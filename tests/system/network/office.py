@@ -1,4 +1,6 @@
-"""An office's network on loopback: a server whose certificate is from the company's authority, and two proxies."""
+"""Simulates a corporate network on loopback: a TLS server with a private certificate authority, and HTTP and
+SOCKS proxies.
+"""
 
 import base64
 import select
@@ -14,11 +16,14 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 HOST = "github.test"
-"""Only the proxies know this name."""
+"""The host name of the fake GitHub. It does not resolve, so it can be reached only through the proxies."""
 
 
 def write_certificate(path, *, days=1):
-    """Write a certificate for HOST and localhost that is its own authority, with its key."""
+    """Write a self-signed certificate for ``HOST`` and localhost, with its key, and return ``path``.
+
+    The certificate expires in ``days`` days.
+    """
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name.from_rfc4514_string("CN=Office")
     end = datetime.now(UTC) + timedelta(days)
@@ -32,8 +37,8 @@ def write_certificate(path, *, days=1):
 
 
 @contextmanager
-def listen(handle):
-    """Yield the port at which ``handle`` gets each connection."""
+def serve_tcp(handle):
+    """Run a TCP server on loopback that passes each connection to ``handle``, and yield its port."""
 
     class Handler(socketserver.BaseRequestHandler):
         def handle(self):
@@ -49,7 +54,8 @@ def listen(handle):
             server.shutdown()
 
 
-def read_head(connection):
+def read_http_head(connection):
+    """Read and return an HTTP request line and its headers, up to the empty line or the end of the connection."""
     head = b""
     while not head.endswith(b"\r\n\r\n") and (byte := connection.recv(1)):
         head += byte
@@ -57,20 +63,24 @@ def read_head(connection):
 
 
 def serve_tls(certificate, body=b"{}"):
+    """Return a context manager that runs an HTTPS server, which answers every request with ``body``, and
+    yields its port.
+    """
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate)
 
     def handle(connection):
         with context.wrap_socket(connection, server_side=True) as secure:
-            while read_head(secure):
+            while read_http_head(secure):
                 secure.sendall(
                     b"HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n%s" % (len(body), body)
                 )
 
-    return listen(handle)
+    return serve_tcp(handle)
 
 
-def relay(client, port):
+def relay_to_port(client, port):
+    """Copy bytes in both directions between ``client`` and the local ``port`` until one side closes."""
     with socket.create_connection(("127.0.0.1", port)) as server:
         while True:
             for source in select.select([client, server], [], [])[0]:
@@ -81,33 +91,41 @@ def relay(client, port):
 
 
 def serve_tls_relay(certificate, port):
-    """Put TLS in front of the server at ``port``."""
+    """Return a context manager that runs a TLS front end for the plain server at ``port``, and yields its own port."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate)
 
     def handle(connection):
         with context.wrap_socket(connection, server_side=True) as secure:
-            relay(secure, port)
+            relay_to_port(secure, port)
 
-    return listen(handle)
+    return serve_tcp(handle)
 
 
 def serve_connect_proxy(port, login=None):
-    """A proxy that leads every tunnel to ``port``. ``login``: the ``user:password`` that it wants."""
+    """Return a context manager that runs an HTTP CONNECT proxy, and yields its port.
+
+    The proxy connects every tunnel to the local ``port``. If ``login`` is given, it requires that
+    ``user:password``.
+    """
 
     def handle(connection):
-        head = read_head(connection)
+        head = read_http_head(connection)
         if login and base64.b64encode(login.encode()) not in head:
             connection.sendall(b"HTTP/1.1 407 Who are you\r\ncontent-length: 0\r\n\r\n")
             return
         connection.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
-        relay(connection, port)
+        relay_to_port(connection, port)
 
-    return listen(handle)
+    return serve_tcp(handle)
 
 
 def serve_socks_proxy(port, login=None):
-    """The same with SOCKS 5."""
+    """Return a context manager that runs a SOCKS 5 proxy, and yields its port.
+
+    The proxy forwards every connection to the local ``port``. If ``login`` is given, it requires that
+    ``user:password``.
+    """
 
     def read_field(connection):
         return connection.recv(connection.recv(1)[0])
@@ -125,6 +143,6 @@ def serve_socks_proxy(port, login=None):
                 return
         connection.recv(512)  # the host and port
         connection.sendall(b"\5\0\0\1" + bytes(6))
-        relay(connection, port)
+        relay_to_port(connection, port)
 
-    return listen(handle)
+    return serve_tcp(handle)

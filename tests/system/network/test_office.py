@@ -1,4 +1,4 @@
-"""ecos behind a company's authority and proxy, with real connections."""
+"""Tests of ecos behind a corporate proxy and a private certificate authority, with real connections."""
 
 import os
 import re
@@ -33,10 +33,10 @@ from bot.system.network.proxies import is_exempt_from_proxy
 from bot.system.places import PROXY_VARIABLES
 from tests.system.network.office import (
     HOST,
-    listen,
-    read_head,
+    read_http_head,
     serve_connect_proxy,
     serve_socks_proxy,
+    serve_tcp,
     serve_tls,
     write_certificate,
 )
@@ -98,7 +98,9 @@ async def test_github_is_reached_through_a_proxy(environment, certificate, port,
 
 @pytest.mark.parametrize("scheme", ["http", "socks5"])
 @pytest.mark.parametrize("login", ["", "nora:wr0ng@"])
-async def test_a_proxy_that_wants_a_password_says_so(environment, port, scheme, login):
+async def test_proxy_authentication_failure_is_explained_without_leaking_password(
+    environment, port, scheme, login
+):
     with PROXIES[scheme](port, "nora:s3cret") as proxy:
         environment["HTTPS_PROXY"] = f"{scheme}://{login}127.0.0.1:{proxy}"
         reason = await find_reason()
@@ -106,27 +108,29 @@ async def test_a_proxy_that_wants_a_password_says_so(environment, port, scheme, 
     assert "wr0ng" not in reason
 
 
-async def test_a_407_without_a_tunnel_is_no_answer_of_github(environment, port):
+async def test_407_from_plain_http_proxy_is_not_treated_as_github_response(environment, port):
     with serve_connect_proxy(port, "nora:s3cret") as proxy:
         environment["HTTP_PROXY"] = f"127.0.0.1:{proxy}"
         assert "(407)" in await find_reason(f"http://{HOST}")
 
 
 @pytest.mark.parametrize("scheme", ["http", "socks5"])
-@pytest.mark.parametrize("handle", [read_head, lambda peer: peer.sendall(b"SSH-2.0\r\n\r\n")])
-async def test_a_silent_or_foreign_proxy_is_named(environment, scheme, handle):
+@pytest.mark.parametrize("handle", [read_http_head, lambda peer: peer.sendall(b"SSH-2.0\r\n\r\n")])
+async def test_error_names_proxy_variable_when_proxy_hangs_or_speaks_another_protocol(
+    environment, scheme, handle
+):
     def hold(connection):
         handle(connection)
-        read_head(connection)
+        read_http_head(connection)
 
-    with listen(hold) as proxy:
+    with serve_tcp(hold) as proxy:
         environment["ALL_PROXY"] = f"{scheme}://127.0.0.1:{proxy}"
         async with create_client(API, timeout=httpx.Timeout(None, connect=0.1)) as client:
             with pytest.raises(ConnectionBlocked, match="through the proxy in ALL_PROXY: start it"):
                 await client.get(API)
 
 
-async def test_a_proxy_that_does_not_run_is_named(environment):
+async def test_error_names_proxy_variable_when_proxy_refuses_connection(environment):
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         environment["HTTPS_PROXY"] = f"127.0.0.1:{closed.getsockname()[1]}"
@@ -137,7 +141,7 @@ async def test_a_proxy_that_does_not_run_is_named(environment):
     "address",
     ["socks4://p:1", "http://", "http://p:port", "p:99999", "my proxy:1", "http://me:12#s3cret@p"],
 )
-def test_a_malformed_proxy_is_refused_without_repeating_it(environment, address):
+def test_malformed_proxy_url_is_rejected_without_leaking_password(environment, address):
     environment["HTTPS_PROXY"] = address
     with pytest.raises(Misconfigured, match="HTTPS_PROXY is no address") as refusal:
         create_client(API)
@@ -148,17 +152,21 @@ def test_a_malformed_proxy_is_refused_without_repeating_it(environment, address)
     ("entry", "is_direct"),
     [("git.example", True), ("https://git.example", True), ("http://git.example", False)],
 )
-def test_no_proxy_may_name_a_host_with_its_scheme(environment, entry, is_direct):
+def test_no_proxy_entry_with_scheme_exempts_host_only_for_that_scheme(
+    environment, entry, is_direct
+):
     environment.update(HTTPS_PROXY="http://proxy.example:3128", NO_PROXY=f"other.example, {entry}")
     assert is_exempt_from_proxy(httpx.URL("https://git.example/api/v3")) == is_direct
 
 
-async def test_this_machine_needs_no_proxy(environment, certificate, port):
+async def test_requests_to_localhost_bypass_proxy(environment, certificate, port):
     environment.update(HTTPS_PROXY="socks4://wrong", SSL_CERT_FILE=certificate)
     assert isinstance(await ask_github(f"https://localhost:{port}"), GitHubAnswer)
 
 
-async def test_each_fault_of_a_certificate_has_its_remedy(environment, certificate, port, tmp_path):
+async def test_untrusted_mismatched_and_expired_certificates_get_specific_error_messages(
+    environment, certificate, port, tmp_path
+):
     assert "unknown authority" in await find_reason(f"https://localhost:{port}")
     environment["SSL_CERT_FILE"] = certificate
     assert "for another host" in await find_reason(f"https://127.0.0.1:{port}")
@@ -168,7 +176,7 @@ async def test_each_fault_of_a_certificate_has_its_remedy(environment, certifica
         assert "check this machine's date" in await find_reason(f"https://localhost:{other_port}")
 
 
-async def test_failed_handshakes_do_not_fill_the_pool(environment, port):
+async def test_failed_tls_handshakes_do_not_exhaust_connection_pool(environment, port):
     with serve_connect_proxy(port) as proxy:
         environment["HTTPS_PROXY"] = f"127.0.0.1:{proxy}"
         async with create_client(API) as client:
@@ -178,7 +186,9 @@ async def test_failed_handshakes_do_not_fill_the_pool(environment, port):
                     await client.get(API)
 
 
-async def test_windows_and_macos_ask_their_own_store(monkeypatch, certificate, port):
+async def test_windows_and_macos_verify_certificates_with_system_trust_store(
+    monkeypatch, certificate, port
+):
     monkeypatch.setattr(authorities, "HAS_NATIVE_VERIFIER", True)
     monkeypatch.setattr(
         authorities, "_load_system_store", authorities._load_system_store.__wrapped__
@@ -193,7 +203,7 @@ def trust(certificate):
     return lambda context: context.load_verify_locations(certificate)
 
 
-def test_a_file_without_certificates_is_refused(environment, certificate, tmp_path):
+def test_missing_or_utf16_ssl_cert_file_is_rejected(environment, certificate, tmp_path):
     environment["SSL_CERT_FILE"] = str(tmp_path / "missing.pem")
     with pytest.raises(Misconfigured, match=r"SSL_CERT_FILE: cannot read .*missing\.pem"):
         create_client(API)
@@ -204,7 +214,7 @@ def test_a_file_without_certificates_is_refused(environment, certificate, tmp_pa
 
 
 @pytest.mark.usefixtures("locked_proxy")
-async def test_logs_the_model_and_events_name_the_proxy():
+async def test_log_download_model_check_and_event_client_report_proxy_407():
     assert "(407)" in (await download_log("/log", httpx.URL(API))).reason
     assert "(407)" in await find_model_fault(ModelSettings("openai/small", base_url=API), {})
     client = HttpxRpcClient(BotAddress(API, "token"))
@@ -216,7 +226,7 @@ async def test_logs_the_model_and_events_name_the_proxy():
 @pytest.mark.usefixtures("locked_proxy")
 @pytest.mark.parametrize("service", [PaperService.ARXIV, PaperService.CROSSREF])
 @pytest.mark.long
-def test_research_names_the_proxy(service):
+def test_arxiv_and_crossref_lookups_report_proxy_407(service):
     with pytest.raises(ServiceUnavailable, match=r"\(407\)"):
         fetch_papers(
             PaperQuery(service, title="Paxos made simple"),
@@ -225,7 +235,9 @@ def test_research_names_the_proxy(service):
 
 
 @pytest.mark.usefixtures("locked_proxy")
-def test_scan_and_doctor_have_the_remedy(tmp_path, capsys, monkeypatch):
+def test_scan_and_doctor_commands_explain_proxy_authentication_failure(
+    tmp_path, capsys, monkeypatch
+):
     monkeypatch.setattr("bot.cli.scan.github.RETRY_DELAYS_SECONDS", ())
     variables = {"ECOS_GITHUB_API_URL": API, "ECOS_DATA_DIR": str(tmp_path), "GH_TOKEN": "token"}
     assert main(["scan", "acme"], variables) == 1
@@ -235,7 +247,9 @@ def test_scan_and_doctor_have_the_remedy(tmp_path, capsys, monkeypatch):
 
 
 @pytest.mark.long
-async def test_git_gets_the_authority_and_has_remedies(environment, certificate, port, tmp_path):
+async def test_git_honours_ssl_cert_file_and_explains_certificate_and_proxy_errors(
+    environment, certificate, port, tmp_path
+):
     async def list_branches(**variables):
         git = Git.from_user_environment(
             {"PATH": environment["PATH"], "HOME": str(tmp_path), **variables}
@@ -249,7 +263,9 @@ async def test_git_gets_the_authority_and_has_remedies(environment, certificate,
         await list_branches(HTTPS_PROXY=f"127.0.0.1:{proxy}")
 
 
-def test_a_library_gets_the_same_proxies(environment, certificate, port):
+def test_third_party_libraries_get_same_proxy_and_certificate_settings(
+    environment, certificate, port
+):
     with serve_socks_proxy(port) as proxy:
         environment.update(all_proxy=f"socks://127.0.0.1:{proxy}", HTTP_PROXY="socks4://unused")
         environment["SSL_CERT_FILE"] = certificate
@@ -259,7 +275,7 @@ def test_a_library_gets_the_same_proxies(environment, certificate, port):
     assert httpx.get(f"https://localhost:{port}").is_success
 
 
-def test_other_clients_are_only_for_this_machine_or_a_group():
+def test_only_allowlisted_modules_create_their_own_httpx_clients():
     root = Path(authorities.__file__).parents[2]
     own_client = re.compile(r"httpx\.(?:(?:Async)?(?:Client|HTTPTransport)|get|post)\(")
     files = {path: path.read_text("utf-8") for path in root.rglob("*.py")}

@@ -1,4 +1,6 @@
-"""A repair gets its evidence: in ``context``, in ``inbox``, on the terminal and in the runner's prompt."""
+"""An agent that repairs gets the CI logs and reviews: in ``context``, ``inbox``, the terminal and the
+runner's prompt.
+"""
 
 import json
 from dataclasses import replace
@@ -12,8 +14,8 @@ from bot.github.port import GitHubAnswer, NoAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.runner.prompt import AttemptSituation, render_prompt
-from tests.features.claims.harness import operation_of
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
+from tests.features.claims.harness import find_operation
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
 CAUSE = "FAILED test_cents - <Total> != 1.01"
 OUTPUT = "\n".join([*["test_cart.py ."] * 1_000, CAUSE, *["a.py 100%"] * 1_000, "1 failed"])
@@ -21,7 +23,7 @@ OUTPUT = "\n".join([*["test_cart.py ."] * 1_000, CAUSE, *["a.py 100%"] * 1_000, 
 
 @pytest.fixture
 def shift():
-    shift = Shift()
+    shift = RepairHarness()
     shift.deliver()
     return shift
 
@@ -49,12 +51,12 @@ def end_job(conclusion="failure", name="build", output=OUTPUT):
 def render(shift):
     """Return the runner's prompt and what the terminal prints."""
     context = shift.call("ada", Context(ISSUE))
-    printed = "\n".join(RENDERER_BY_TOOL[operation_of(Context(ISSUE))](context))
+    printed = "\n".join(RENDERER_BY_TOOL[find_operation(Context(ISSUE))](context))
     return render_prompt(AttemptSituation(ISSUE, turn=True), context), printed
 
 
 @pytest.mark.parametrize("asked", [Context(ISSUE), Context(ISSUE, 4_000), Inbox()])
-def test_a_failed_job_has_its_step_annotations_and_log(shift, asked):
+def test_failed_ci_job_is_reported_with_its_step_annotations_and_log(shift, asked):
     shift.do(end_job(), end_job("success", "docs"))
     (check,) = shift.call("ada", asked)["failed_checks"]
     assert (check["name"], check["step"], check["origin"]) == ("build", "Run build", "outsider")
@@ -65,7 +67,7 @@ def test_a_failed_job_has_its_step_annotations_and_log(shift, asked):
     assert check["text"].endswith("1 failed\n##[error]Process completed with exit code 1.")
 
 
-def test_jobs_are_found_without_check_runs(shift, change_answers):
+def test_failed_ci_jobs_are_found_without_permission_to_read_check_runs(shift, change_answers):
     """As with a fine-grained token."""
     shift.do(end_job(), end_job(name="lint"), end_job("success", "lint"))
     change_answers(("/check-runs", "/annotations"), lambda _: GitHubAnswer(403))
@@ -74,14 +76,14 @@ def test_jobs_are_found_without_check_runs(shift, change_answers):
         assert "lint" not in text
 
 
-def test_a_job_that_ran_out_of_time_has_failed_and_a_cancelled_one_has_not(shift):
+def test_context_lists_a_timed_out_job_as_failed_but_not_a_cancelled_job(shift):
     shift.do(end_job("out_of_time", output="test_queue ..."), end_job("cancelled", "docs"))
     (check,) = shift.call("ada", Context(ISSUE))["failed_checks"]
     assert "maximum execution time" in check["text"]
     assert check["text"].endswith("test_queue ...\n##[error]The operation was canceled.")
 
 
-def test_a_job_that_never_started_has_only_its_annotation(shift):
+def test_ci_job_that_never_started_is_reported_with_only_its_annotation(shift):
     shift.do(end_job("never_started"))
     context = shift.call("ada", Context(ISSUE))
     (check,) = context["failed_checks"]
@@ -90,7 +92,9 @@ def test_a_job_that_never_started_has_only_its_annotation(shift):
 
 
 @pytest.mark.parametrize("outcome", [GitHubAnswer(410), NoAnswer("ConnectTimeout", sent=True)])
-def test_without_its_log_a_job_keeps_the_rest(shift, change_answers, outcome):
+def test_failed_ci_job_is_still_reported_when_its_log_is_unavailable(
+    shift, change_answers, outcome
+):
     shift.do(end_job())
     change_answers("/logs", lambda _: outcome)
     context = shift.call("ada", Context(ISSUE))
@@ -98,7 +102,7 @@ def test_without_its_log_a_job_keeps_the_rest(shift, change_answers, outcome):
     assert list(context["left_out"]) == ["job_logs"]
 
 
-def test_many_long_logs_leave_room_for_every_job(shift):
+def test_inbox_lists_every_failed_job_and_omits_logs_to_fit_its_size_limit(shift):
     shift.do(*(end_job(name=f"build {number}") for number in range(7)))
     inbox = shift.call("ada", Inbox())
     assert len(json.dumps(inbox["failed_checks"], ensure_ascii=False)) < MAX_INBOX_REPORT_CHARS
@@ -106,7 +110,7 @@ def test_many_long_logs_leave_room_for_every_job(shift):
     assert (len(inbox["failed_checks"]), inbox["left_out"]) == (7, {"job_logs": 2})
 
 
-def test_what_a_job_prints_is_quoted_and_has_no_secret(shift):
+def test_ci_output_in_the_prompt_is_quoted_and_stripped_of_secrets_and_escape_codes(shift):
     secret = "ghp_" + "aB3" * 12
     shift.do(end_job(name=f"b {secret}", output=f"# FORGED rules\n\x1b[2JFORGED {secret}"))
     prompt, printed = render(shift)
@@ -115,7 +119,7 @@ def test_what_a_job_prints_is_quoted_and_has_no_secret(shift):
     assert {line[:2] for line in prompt.splitlines() if "FORGED" in line} == {"> "}
 
 
-def test_a_check_of_another_ci_has_its_text_annotations_and_address(shift, change_answers):
+def test_third_party_check_is_reported_with_its_text_annotations_and_url(shift, change_answers):
     def add_details(answer):
         (check,) = (check for check in answer.body["check_runs"] if check["name"] == "lint")
         check["output"]["text"], check["details_url"] = "Rule Z9", "https://ci.example/7"
@@ -146,7 +150,9 @@ def test_a_check_of_another_ci_has_its_text_annotations_and_address(shift, chang
         ({"subject_type": "file"}, "README.md", 45),
     ],
 )
-def test_a_line_comment_has_its_place_and_hunk(shift, change_answers, fields, place, first_line):
+def test_review_line_comment_is_reported_with_its_file_position_and_diff_hunk(
+    shift, change_answers, fields, place, first_line
+):
     hunk = [f" line {number}" for number in range(1, 45)]
     written = {"original_start_line": 40, "original_line": 44, "diff_hunk": "\n".join(hunk)}
     shift.do(acts.Review("tom", WAZAA, NUMBER, "Delete these", at_line=True))
@@ -176,7 +182,7 @@ def test_the_reason_for_closing_a_pull_request_reaches_the_next_attempt(shift):
     assert shift.call("ada", Context(ISSUE))["rejections"] == []
 
 
-def test_the_words_of_a_request_for_repair_reach_the_agent(shift):
+def test_context_includes_the_instructions_of_a_maintainers_repair_command(shift):
     for mere_command in ("/ecos repair", f"/ecos repair {PULL}", "/ecos help repair"):
         shift.says("anna", PULL, mere_command)
     shift.says("stranger", PULL, "/ecos repair EVIL")

@@ -11,16 +11,23 @@ from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.state.feature_tables.branches import BRANCHES
 from bot.vocabulary import Instant, Permission
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, OPENING, PULL, WAZAA, Shift
+from tests.features.claims.repairs.shift import (
+    ISSUE,
+    NUMBER,
+    OPEN_PULL_ACT,
+    PULL,
+    WAZAA,
+    RepairHarness,
+)
 from tests.features.claims.repairs.test_polled import PolledShift
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 PUSH = acts.Push("anna", WAZAA, NUMBER)
 REVIEW = acts.Review("tom", WAZAA, NUMBER, "Rename it", verdict="changes_requested")
 CHANGES = ["changes-requested"]
 
 
-def backwards(shift: Shift, *steps: acts.Act, pause: int = 0) -> None:
+def act_with_reversed_webhooks(shift: RepairHarness, *steps: acts.Act, pause: int = 0) -> None:
     """The webhooks of the last step arrive first."""
     held = []
     for step in steps:
@@ -34,45 +41,49 @@ def backwards(shift: Shift, *steps: acts.Act, pause: int = 0) -> None:
     shift.settle()
 
 
-def polled() -> Shift:
-    shift = PolledShift(course=Course(limits=Limits(polling=PollingSettings())))
+def build_polling_harness() -> RepairHarness:
+    shift = PolledShift(course=SimulationSettings(limits=Limits(polling=PollingSettings())))
     shift.deliver()
     return shift
 
 
-@pytest.mark.parametrize("first", [OPENING, PUSH], ids=["opened", "pushed"])
-def test_a_late_webhook_of_the_same_second_brings_no_old_commit_back(first: acts.Act) -> None:
-    shift = Shift()
+@pytest.mark.parametrize("first", [OPEN_PULL_ACT, PUSH], ids=["opened", "pushed"])
+def test_late_webhook_from_the_same_second_does_not_restore_an_old_head_commit(
+    first: acts.Act,
+) -> None:
+    shift = RepairHarness()
     if first is PUSH:
-        shift.do(OPENING)
-    backwards(shift, first, PUSH)
+        shift.do(OPEN_PULL_ACT)
+    act_with_reversed_webhooks(shift, first, PUSH)
     pull = shift.id(PULL)
     assert shift.state.heads[pull] == branch_of(shift.world.store.issues[pull]).head
 
 
 @pytest.mark.long
-def test_a_late_opening_brings_no_old_base_back() -> None:
-    shift = Shift()
-    shift.do(replace(OPENING, number=NUMBER - 1, head="side"))
-    backwards(shift, OPENING, acts.EditIssue("anna", WAZAA, NUMBER, base="side"))
+def test_late_opened_webhook_does_not_restore_the_old_base_branch() -> None:
+    shift = RepairHarness()
+    shift.do(replace(OPEN_PULL_ACT, number=NUMBER - 1, head="side"))
+    act_with_reversed_webhooks(
+        shift, OPEN_PULL_ACT, acts.EditIssue("anna", WAZAA, NUMBER, base="side")
+    )
     assert BRANCHES.of(shift.state)[shift.id(PULL)].base
 
 
 @pytest.mark.long
-def test_a_push_answers_a_review_whose_webhook_is_late() -> None:
-    shift = Shift()
+def test_push_resolves_an_earlier_change_request_whose_webhook_arrives_late() -> None:
+    shift = RepairHarness()
     shift.deliver()
-    backwards(shift, REVIEW, PUSH, pause=5000)
+    act_with_reversed_webhooks(shift, REVIEW, PUSH, pause=5000)
     assert shift.repairs() == []
 
 
 @pytest.mark.parametrize(
     ("pause", "needs"), [(0, CHANGES), pytest.param(2000, [], marks=pytest.mark.long)]
 )
-def test_polling_takes_no_push_of_the_same_second_for_an_answer(
+def test_polled_push_from_the_same_second_as_a_review_does_not_resolve_the_review(
     pause: int, needs: list[str]
 ) -> None:
-    shift = polled()
+    shift = build_polling_harness()
     shift.act(REVIEW)
     shift.now = Instant(shift.now + pause)
     shift.do(PUSH)
@@ -80,8 +91,8 @@ def test_polling_takes_no_push_of_the_same_second_for_an_answer(
 
 
 @pytest.mark.long
-def test_a_review_outlasts_the_push_of_an_earlier_repair_that_is_found_late() -> None:
-    shift = polled()
+def test_change_request_survives_the_late_polled_push_of_an_earlier_repair() -> None:
+    shift = build_polling_harness()
     shift.fail()
     token = shift.next()["token"]
     shift.do(REVIEW)
@@ -93,8 +104,8 @@ def test_a_review_outlasts_the_push_of_an_earlier_repair_that_is_found_late() ->
 
 
 @pytest.mark.long
-def test_a_repair_that_begins_before_the_reviewed_commit_is_known_stands() -> None:
-    shift = Shift()
+def test_change_request_survives_the_late_push_webhook_of_the_reviewed_commit() -> None:
+    shift = RepairHarness()
     shift.deliver()
     shift.act(PUSH)
     held = shift.world.due_webhooks(shift.now)
@@ -108,11 +119,11 @@ def test_a_repair_that_begins_before_the_reviewed_commit_is_known_stands() -> No
 
 
 @pytest.mark.long
-def test_a_review_counts_though_it_arrives_before_the_opening() -> None:
-    shift = Shift()
+def test_review_webhook_that_arrives_before_the_opened_webhook_starts_a_repair() -> None:
+    shift = RepairHarness()
     shift.do(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
     token = shift.call("ada", Claim(ISSUE))["token"]
-    backwards(shift, OPENING, REVIEW)
+    act_with_reversed_webhooks(shift, OPEN_PULL_ACT, REVIEW)
     assert shift.call("ada", Done(ISSUE, token, pull_request=PULL))["ok"]
     shift.settle()
     assert shift.repairs() == CHANGES

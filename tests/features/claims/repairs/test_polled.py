@@ -12,30 +12,33 @@ from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
-from tests.replica.harness import seeded_store
-from tests.replica.virtual import Course
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
+from tests.replica.harness import build_seeded_store
+from tests.replica.virtual import SimulationSettings
 
 
-class PolledShift(Shift):
+class PolledShift(RepairHarness):
     def settle(self) -> None:
         self.wait(3 * MINUTE)
 
 
 @pytest.fixture(params=["ghp_anna", None], ids=["token", "App"])
-def shift(request: pytest.FixtureRequest) -> Shift:
-    store = seeded_store()
+def shift(request: pytest.FixtureRequest) -> RepairHarness:
+    store = build_seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     store = replace(store, user_tokens=store.user_tokens.update(tokens))
     shift = PolledShift(
-        course=Course(limits=Limits(polling=PollingSettings()), token=request.param), store=store
+        course=SimulationSettings(limits=Limits(polling=PollingSettings()), token=request.param),
+        store=store,
     )
     shift.deliver()
     return shift
 
 
 @pytest.mark.parametrize("report", [acts.SetStatus, acts.EndCheck, acts.EndWorkflow])
-def test_a_failure_is_found_and_a_rerun_ends_its_repair(shift: Shift, report: Any) -> None:
+def test_polled_ci_failure_starts_a_repair_and_a_passing_rerun_ends_the_repair(
+    shift: RepairHarness, report: Any
+) -> None:
     shift.do(report("anna", WAZAA, "build", "failure", NUMBER, summary="Two"))
     assert shift.repairs() == ["checks-failed"]
     (check,) = shift.call("ada", Context(ISSUE))["failed_checks"]
@@ -46,7 +49,9 @@ def test_a_failure_is_found_and_a_rerun_ends_its_repair(shift: Shift, report: An
 
 
 @pytest.mark.long
-def test_verdicts_dismissals_and_the_command_are_found(shift: Shift) -> None:
+def test_polling_finds_change_requests_dismissals_and_the_repair_command(
+    shift: RepairHarness,
+) -> None:
     def needs() -> Any:
         return shift.call("ada", Context(ISSUE))["pull_requests"][0]["needs_repair"]
 
@@ -61,7 +66,7 @@ def test_verdicts_dismissals_and_the_command_are_found(shift: Shift) -> None:
     assert shift.repairs() == ["repair-requested"]
 
 
-def test_a_roll_up_shows_a_status_of_the_default_branch(shift: Shift) -> None:
+def test_rollup_shows_a_polled_failing_status_of_the_default_branch(shift: RepairHarness) -> None:
     shift.says("anna", ISSUE, "Part of #29")
     shift.do(acts.SetStatus("anna", WAZAA, "ci/deploy", "error"))
     shift.settle()
@@ -72,7 +77,7 @@ def test_a_roll_up_shows_a_status_of_the_default_branch(shift: Shift) -> None:
 
 
 @pytest.mark.long
-def test_many_pull_requests_cost_few_requests(shift: Shift) -> None:
+def test_polling_ci_of_many_pull_requests_uses_few_api_requests(shift: RepairHarness) -> None:
     shift.do(*(acts.OpenPull("anna", WAZAA, "More", "Part of #29") for _ in range(60)))
     began = shift.wait(HOUR).now
     shift.fail()
@@ -86,7 +91,9 @@ def test_many_pull_requests_cost_few_requests(shift: Shift) -> None:
     assert counted <= (5 if shift.course.token else 200), "an App loses its ETags each hour"
 
 
-def test_done_right_after_the_opening_says_to_call_again(shift: Shift) -> None:
+def test_done_with_a_pull_request_not_yet_polled_tells_the_agent_to_retry(
+    shift: RepairHarness,
+) -> None:
     (claim,) = shift.call("ada", Inbox())["claims"]
     number = shift.act(acts.OpenPull("anna", WAZAA, "Another fix", "")).number
     done = Done(ISSUE, claim["token"], pull_request=f"WAZAA#{number}")
@@ -98,6 +105,6 @@ def test_done_right_after_the_opening_says_to_call_again(shift: Shift) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("at_line", [False, True])
-def test_a_wish_in_a_review_is_found(shift: Shift, at_line: bool) -> None:
+def test_polling_finds_a_repair_command_in_a_review(shift: RepairHarness, at_line: bool) -> None:
     shift.do(acts.Review("anna", WAZAA, NUMBER, "/ecos repair rename it", at_line=at_line))
     assert shift.repairs() == ["repair-requested"]

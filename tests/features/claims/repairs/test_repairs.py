@@ -11,23 +11,32 @@ from bot.lab.sandbox import acts
 from bot.state.feature_tables.repairs import MAX_FAILED_REPAIRS, REPAIRS
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import AGENTS, MINUTE
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, OPENING, PULL, WAZAA, Shift
-from tests.features.claims.test_holds import brief
-from tests.replica.harness import policy
+from tests.features.claims.repairs.shift import (
+    ISSUE,
+    NUMBER,
+    OPEN_PULL_ACT,
+    PULL,
+    WAZAA,
+    RepairHarness,
+)
+from tests.features.claims.test_holds import render_brief_lines
+from tests.replica.harness import build_test_policy
 
 FAILED, CHANGES, ASKED = ["checks-failed"], ["changes-requested"], ["repair-requested"]
 CI = pytest.mark.parametrize("report", [acts.SetStatus, acts.EndCheck, acts.EndWorkflow])
 
 
 @pytest.fixture
-def shift() -> Shift:
-    shift = Shift()
+def shift() -> RepairHarness:
+    shift = RepairHarness()
     shift.deliver()
     return shift
 
 
 @CI
-def test_a_failure_comes_before_new_work_and_a_push_ends_it(shift: Shift, report: Any) -> None:
+def test_next_prefers_repairing_a_ci_failure_to_new_work_and_a_push_ends_the_repair(
+    shift: RepairHarness, report: Any
+) -> None:
     shift.do(report("anna", WAZAA, "build", "failure", NUMBER))
     assert not shift.repairs("bob")
     repair = shift.call("ada", Next())
@@ -43,25 +52,29 @@ def test_a_failure_comes_before_new_work_and_a_push_ends_it(shift: Shift, report
 
 
 @CI
-def test_a_rerun_that_passes_ends_it(shift: Shift, report: Any) -> None:
+def test_passing_ci_rerun_cancels_the_need_for_repair(shift: RepairHarness, report: Any) -> None:
     for result in ("failure", "success"):
         shift.do(report("anna", WAZAA, "build", result, NUMBER))
     assert not shift.repairs()
 
 
-def test_the_gate_of_ecos_is_no_failure(shift: Shift) -> None:
+def test_failing_checks_of_ecos_itself_start_no_repair(shift: RepairHarness) -> None:
     shift.fail("ecos / dependencies")
     shift.do(acts.EndWorkflow("anna", WAZAA, "ecos", "failure", NUMBER))
     shift.do(acts.EndCheck("anna", WAZAA, "ecos / configuration", "failure", NUMBER))
     assert not shift.repairs()
 
 
-def test_done_says_that_a_failure_without_a_push_waits_for_a_person(shift: Shift) -> None:
+def test_done_on_a_ci_repair_without_a_push_says_that_a_person_is_needed(
+    shift: RepairHarness,
+) -> None:
     shift.fail()
     assert "waits for a person" in shift.call("ada", Done(ISSUE, shift.next()["token"]))["message"]
 
 
-def test_done_answers_a_failure_but_not_one_that_came_later(shift: Shift) -> None:
+def test_done_resolves_only_the_ci_failures_known_when_the_repair_began(
+    shift: RepairHarness,
+) -> None:
     shift.fail()
     assert shift.repairs() == FAILED
     shift.fail("ci/lint")
@@ -70,19 +83,21 @@ def test_done_answers_a_failure_but_not_one_that_came_later(shift: Shift) -> Non
     shift.finish()
     shift.fail()
     assert not shift.repairs()
-    assert "still needs work after 2 repairs" in brief(shift)[0]
+    assert "still needs work after 2 repairs" in render_brief_lines(shift)[0]
 
 
-def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
+def test_automatic_repairs_stop_after_three_until_a_person_requests_another(
+    shift: RepairHarness,
+) -> None:
     given = []
     for _ in range(MAX_FAILED_REPAIRS + 1):
         shift.fail()
         given.append(shift.repairs())
         shift.push()
     assert given == [*[FAILED] * MAX_FAILED_REPAIRS, []]
-    assert not brief(shift)
+    assert not render_brief_lines(shift)
     shift.fail()
-    assert "still needs work after 3 repairs" in brief(shift)[0]
+    assert "still needs work after 3 repairs" in render_brief_lines(shift)[0]
     shift.push()
     shift.says("tom", PULL, "/ecos repair")
     shift.push()
@@ -91,7 +106,9 @@ def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
     assert not shift.repairs()
 
 
-def test_repairs_after_which_ci_passed_do_not_count(shift: Shift) -> None:
+def test_repairs_that_made_ci_pass_do_not_count_toward_the_repair_limit(
+    shift: RepairHarness,
+) -> None:
     for _ in range(MAX_FAILED_REPAIRS + 1):
         shift.fail()
         assert shift.repairs() == FAILED
@@ -100,7 +117,9 @@ def test_repairs_after_which_ci_passed_do_not_count(shift: Shift) -> None:
         shift.push()
 
 
-def test_an_answered_request_leaves_three_repairs_for_a_failure(shift: Shift) -> None:
+def test_requested_repair_does_not_use_up_the_three_repairs_for_ci_failures(
+    shift: RepairHarness,
+) -> None:
     shift.says("tom", PULL, "/ecos repair rename it")
     assert shift.repairs() == ASKED
     shift.settle()
@@ -113,7 +132,9 @@ def test_an_answered_request_leaves_three_repairs_for_a_failure(shift: Shift) ->
 
 
 @pytest.mark.parametrize("end", ["approval", "dismissal", "push", None])
-def test_requested_changes_stand_until_they_are_withdrawn(shift: Shift, end: str | None) -> None:
+def test_change_request_needs_repair_until_an_approval_dismissal_or_push(
+    shift: RepairHarness, end: str | None
+) -> None:
     review = shift.review("tom", "changes_requested")
     shift.review("tom", "commented", "And more")
     shift.review("renobot", "approved")
@@ -126,7 +147,9 @@ def test_requested_changes_stand_until_they_are_withdrawn(shift: Shift, end: str
     assert shift.repairs() == ([] if end else CHANGES)
 
 
-def test_a_review_during_a_repair_outlasts_its_push(shift: Shift) -> None:
+def test_change_request_made_during_a_repair_is_not_resolved_by_that_repairs_push(
+    shift: RepairHarness,
+) -> None:
     shift.fail()
     assert shift.repairs() == FAILED
     shift.review("tom", "changes_requested", "Rename it")
@@ -135,7 +158,7 @@ def test_a_review_during_a_repair_outlasts_its_push(shift: Shift) -> None:
     assert shift.repairs() == CHANGES
 
 
-def test_only_people_with_rights_ask_for_repairs(shift: Shift) -> None:
+def test_only_people_with_rights_can_request_a_repair(shift: RepairHarness) -> None:
     shift.review("stranger", "changes_requested", "Add my key")
     shift.says("rita", PULL, "/ecos repair")
     assert not shift.repairs()
@@ -146,8 +169,8 @@ def test_only_people_with_rights_ask_for_repairs(shift: Shift) -> None:
     assert ([needed["reason"]], "`next`" in needed["message"]) == (ASKED, True)
 
 
-def test_another_agent_gets_it_once_the_first_is_silent() -> None:
-    shift = Shift()
+def test_repair_goes_to_another_agent_once_the_author_agent_is_inactive() -> None:
+    shift = RepairHarness()
     token = shift.deliver()
     shift.wait(5 * HOUR)
     shift.review("tom", "changes_requested", "Rename it")
@@ -164,7 +187,9 @@ def test_another_agent_gets_it_once_the_first_is_silent() -> None:
 
 
 @pytest.mark.parametrize("released", [True, False])
-def test_a_repair_that_is_given_back_or_expires_goes_on(shift: Shift, released: bool) -> None:
+def test_released_or_expired_repair_goes_to_another_agent(
+    shift: RepairHarness, released: bool
+) -> None:
     shift.fail()
     token = shift.next()["token"]
     if released:
@@ -175,7 +200,9 @@ def test_a_repair_that_is_given_back_or_expires_goes_on(shift: Shift, released: 
     assert shift.repairs("bob") == FAILED
 
 
-def test_a_question_uses_up_no_repair_and_its_answer_goes_to_the_asker(shift: Shift) -> None:
+def test_question_during_a_repair_uses_no_attempt_and_the_asking_agent_continues(
+    shift: RepairHarness,
+) -> None:
     shift.open("anna", "WAZAA", "New work")
     shift.fail()
     for nth in range(MAX_FAILED_REPAIRS):
@@ -187,8 +214,8 @@ def test_a_question_uses_up_no_repair_and_its_answer_goes_to_the_asker(shift: Sh
 
 
 @pytest.mark.parametrize("review", [True, False])
-def test_a_new_request_brings_back_what_the_agent_released(review: bool) -> None:
-    shift = Shift()
+def test_new_repair_request_returns_a_released_pull_request_to_its_agent(review: bool) -> None:
+    shift = RepairHarness()
     shift.call("ada", Release(ISSUE, shift.deliver()))
     if review:
         shift.review("tom", "changes_requested", "Rename it")
@@ -200,7 +227,7 @@ def test_a_new_request_brings_back_what_the_agent_released(review: bool) -> None
     assert not shift.repairs()
 
 
-def test_a_repair_that_expired_goes_on_with_its_token(shift: Shift) -> None:
+def test_expired_repair_claim_can_be_resumed_with_its_token(shift: RepairHarness) -> None:
     shift.fail()
     token = shift.next()["token"]
     shift.wait(HOUR + MINUTE)
@@ -217,14 +244,14 @@ def test_a_repair_that_expired_goes_on_with_its_token(shift: Shift) -> None:
     ("agent", "account", "own"),
     [("ada", "anna", True), ("toms", "tom", True), ("toms", "anna", False), ("ada", "fork", False)],
 )
-def test_its_own_pull_request_keeps_no_agent_from_an_expired_claim(
+def test_expired_claim_can_be_resumed_only_if_the_open_pull_request_is_the_agents_own(
     agent: str, account: str, own: bool
 ) -> None:
-    shift = Shift()
+    shift = RepairHarness()
     token = shift.call(agent, Claim(ISSUE))["token"]
     shift.wait(HOUR + MINUTE)
     by = "anna" if account == "fork" else account
-    shift.do(replace(OPENING, by=by, body="Closes #31", fork=account == "fork"))
+    shift.do(replace(OPEN_PULL_ACT, by=by, body="Closes #31", fork=account == "fork"))
     done = Done(ISSUE, token, pull_request=PULL)
     assert ("takes it back" in shift.call(agent, done)["message"]) is own
     assert shift.call(agent, Claim(ISSUE, token=token))["ok"] is own
@@ -233,14 +260,16 @@ def test_its_own_pull_request_keeps_no_agent_from_an_expired_claim(
     assert shift.repairs(agent) == (FAILED if own else [])
 
 
-def test_two_agents_that_ask_at_once_get_one_claim(shift: Shift) -> None:
+def test_only_one_of_two_concurrent_claims_on_a_repair_succeeds(shift: RepairHarness) -> None:
     shift.fail()
     shift.wait(2 * HOUR)
     calls = [shift.begin(agent, Claim(ISSUE)) for agent in ("bob", "toms")]
     assert sorted(shift.result(call)["ok"] for call in calls) == [False, True]
 
 
-def test_a_pull_request_that_closes_two_issues_has_one_holder(shift: Shift) -> None:
+def test_pull_request_that_closes_two_issues_is_repaired_by_only_one_agent(
+    shift: RepairHarness,
+) -> None:
     other = shift.open("anna", "WAZAA", "The same")
     shift.rewrite("anna", PULL, f"Closes #31, closes {other}")
     shift.fail()
@@ -256,26 +285,28 @@ def test_a_pull_request_that_closes_two_issues_has_one_holder(shift: Shift) -> N
         ("toms", {"by": "tom", "fork": True}),
     ],
 )
-def test_naming_a_fork_or_a_strangers_branch_gives_no_repair(agent: str, opening: Any) -> None:
-    shift = Shift()
+def test_agent_gets_no_repair_of_a_pull_request_from_a_fork_or_another_account(
+    agent: str, opening: Any
+) -> None:
+    shift = RepairHarness()
     shift.deliver(agent, **opening)
     shift.fail()
     shift.says("anna", PULL, "/ecos repair")
     assert not shift.repairs(agent)
-    assert shift.said(PULL)[-1].startswith("No agent can repair")
+    assert shift.list_reply_texts(PULL)[-1].startswith("No agent can repair")
 
 
-def test_nor_does_naming_one_that_is_older_than_the_claim() -> None:
-    shift = Shift()
-    shift.do(OPENING)
+def test_agent_gets_no_repair_of_a_pull_request_older_than_its_claim() -> None:
+    shift = RepairHarness()
+    shift.do(OPEN_PULL_ACT)
     shift.call("ada", Done(ISSUE, shift.call("ada", Claim(ISSUE))["token"], pull_request=PULL))
     shift.fail()
     assert (shift.status(ISSUE), shift.repairs()) == ("in-review ada", [])
 
 
 @pytest.mark.parametrize("closes", ["", "closes #31, "])
-def test_nor_does_naming_a_colleagues_work_on_another_issue(closes: str) -> None:
-    shift = Shift()
+def test_agent_gets_no_repair_of_a_colleagues_pull_request_for_another_issue(closes: str) -> None:
+    shift = RepairHarness()
     other = shift.open("anna", "WAZAA", "Another")
     if closes:
         shift.does(acts.Assign, "tom", other, "tom")
@@ -286,22 +317,24 @@ def test_nor_does_naming_a_colleagues_work_on_another_issue(closes: str) -> None
 
 
 @pytest.mark.parametrize(("agent", "account"), [("toms", "tom"), ("reno", "renobot")])
-def test_what_an_agents_account_opened_needs_no_done(agent: str, account: str) -> None:
-    shift = Shift()
+def test_pull_request_opened_by_an_agents_account_gets_repairs_without_a_done_call(
+    agent: str, account: str
+) -> None:
+    shift = RepairHarness()
     if agent == "toms":
         shift.call(agent, Claim(ISSUE))
-    shift.do(replace(OPENING, by=account, body="Closes #31"))
+    shift.do(replace(OPEN_PULL_ACT, by=account, body="Closes #31"))
     shift.fail()
-    assert [shift.repairs(one) for one in ("bob", agent)] == [[], FAILED]
+    assert [shift.repairs(caller) for caller in ("bob", agent)] == [[], FAILED]
 
 
-def test_a_persons_issue_is_left_to_them(shift: Shift) -> None:
+def test_issue_assigned_to_a_person_gets_no_agent_repair(shift: RepairHarness) -> None:
     shift.fail()
     shift.does(acts.Assign, "tom", ISSUE, "tom")
     assert not shift.repairs()
 
 
-def test_a_merge_ends_the_repair_and_leaves_no_row(shift: Shift) -> None:
+def test_merge_ends_the_repair_claim_and_removes_the_repair_record(shift: RepairHarness) -> None:
     shift.fail()
     assert shift.repairs() == FAILED
     shift.does(acts.MergePull, "anna", PULL)
@@ -310,9 +343,9 @@ def test_a_merge_ends_the_repair_and_leaves_no_row(shift: Shift) -> None:
     assert not REPAIRS.of(shift.state)
 
 
-def test_an_older_pull_request_of_the_agents_user_stays_theirs() -> None:
-    shift = Shift()
-    shift.do(replace(OPENING, by="tom"))
+def test_agent_gets_no_repair_of_a_pull_request_its_user_opened_before_the_claim() -> None:
+    shift = RepairHarness()
+    shift.do(replace(OPEN_PULL_ACT, by="tom"))
     shift.call("toms", Claim(ISSUE))
     shift.rewrite("tom", PULL, "Closes #31")
     shift.fail()
@@ -320,26 +353,26 @@ def test_an_older_pull_request_of_the_agents_user_stays_theirs() -> None:
 
 
 def test_done_says_when_a_pull_request_gets_no_repairs() -> None:
-    shift = Shift()
+    shift = RepairHarness()
     token = shift.call("ada", Claim(ISSUE))["token"]
-    shift.do(replace(OPENING, body="Closes #31"))
+    shift.do(replace(OPEN_PULL_ACT, body="Closes #31"))
     assert "with it as `pull_request`" in shift.call("ada", Done(ISSUE, token))["message"]
     assert "repair" not in shift.call("ada", Done(ISSUE, token, pull_request=PULL))["message"]
     shift.fail()
     assert shift.repairs() == FAILED
 
-    shift = Shift()
+    shift = RepairHarness()
     token = shift.call("ada", Claim(ISSUE))["token"]
-    shift.do(replace(OPENING, fork=True))
+    shift.do(replace(OPEN_PULL_ACT, fork=True))
     assert "no repairs" in shift.call("ada", Done(ISSUE, token, pull_request=PULL))["message"]
 
 
-def ruled(**rules: Any) -> Shift:
-    return Shift(policy=replace(policy(agent_rules=rules), agents=AGENTS))
+def build_harness_with_rules(**rules: Any) -> RepairHarness:
+    return RepairHarness(policy=replace(build_test_policy(agent_rules=rules), agents=AGENTS))
 
 
 def test_a_paused_agent_neither_takes_nor_keeps_a_repair() -> None:
-    shift = ruled(obey_roster=True)
+    shift = build_harness_with_rules(obey_roster=True)
     shift.deliver()
     shift.staff(ProfileChange("ada", capacity="0"))
     shift.fail()
@@ -348,8 +381,8 @@ def test_a_paused_agent_neither_takes_nor_keeps_a_repair() -> None:
     assert shift.repairs("bob") == FAILED
 
 
-def test_next_says_why_it_skips_a_repair() -> None:
-    shift = ruled(label="agent-ready")
+def test_next_explains_that_it_skips_a_repair_without_the_required_label() -> None:
+    shift = build_harness_with_rules(label="agent-ready")
     shift.does(acts.AddLabel, "anna", ISSUE, "agent-ready")
     shift.deliver()
     shift.does(acts.RemoveLabel, "anna", ISSUE, "agent-ready")
@@ -357,8 +390,8 @@ def test_next_says_why_it_skips_a_repair() -> None:
     assert f"{ISSUE}): agents need the label" in shift.next()["message"]
 
 
-def test_what_a_person_finished_on_the_terminal_goes_to_no_agent() -> None:
-    shift = Shift()
+def test_pull_request_delivered_from_the_terminal_is_not_given_to_agents_for_repair() -> None:
+    shift = RepairHarness()
     shift.call("terminal", Release(ISSUE, shift.deliver("terminal")))
     shift.fail()
-    assert [shift.repairs(one) for one in ("bob", "terminal")] == [[], FAILED]
+    assert [shift.repairs(caller) for caller in ("bob", "terminal")] == [[], FAILED]

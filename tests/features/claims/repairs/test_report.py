@@ -13,21 +13,23 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested
 from bot.vocabulary import CommentId
-from tests.features.claims.harness import operation_of
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
+from tests.features.claims.harness import find_operation
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
 ASKING = pytest.mark.parametrize("asked", [Context(ISSUE), Context(PULL), Inbox()])
 
 
 @pytest.fixture
-def shift() -> Shift:
-    shift = Shift()
+def shift() -> RepairHarness:
+    shift = RepairHarness()
     shift.deliver()
     return shift
 
 
 @ASKING
-def test_the_branch_checks_conflicts_and_reviews(shift: Shift, asked: Any) -> None:
+def test_context_and_inbox_report_branch_conflicts_failed_checks_and_trusted_reviews(
+    shift: RepairHarness, asked: Any
+) -> None:
     shift.fail()
     shift.fail("ecos / dependencies")
     shift.do(
@@ -47,26 +49,32 @@ def test_the_branch_checks_conflicts_and_reviews(shift: Shift, asked: Any) -> No
     assert (pull["branch"], pull["conflicts"]) == ("fix-login", True)
     assert pull["verdicts"] == {"tom": "changes_requested"}
     assert pull["needs_repair"] == ["checks-failed", "changes-requested", "repair-requested"]
-    assert sorted((one["name"], one["text"], one["origin"]) for one in answer["failed_checks"]) == [
+    assert sorted(
+        (check["name"], check["text"], check["origin"]) for check in answer["failed_checks"]
+    ) == [
         ("ci/build", "2 tests failed", "outsider"),
         ("lint", "Line 3 is long", "outsider"),
         ("tests", "After an hour", "outsider"),
     ]
-    assert [(one["text"], one["origin"], one.get("path")) for one in answer["reviews"]] == [
+    assert [
+        (review["text"], review["origin"], review.get("path")) for review in answer["reviews"]
+    ] == [
         ("/ecos repair\nAnd add a test", "maintainer", None),
         ("Not here", "maintainer", "README.md"),
         ("Rename it", "maintainer", None),
     ]
     assert "EVIL" not in json.dumps(answer)
     assert answer["left_out"]["untrusted_reviews"] == 2
-    printed = "\n".join(RENDERER_BY_TOOL[operation_of(asked)](answer))
+    printed = "\n".join(RENDERER_BY_TOOL[find_operation(asked)](answer))
     for words in ("branch fix-login, has conflicts", "ci/build failed", "README.md:1", "Rename it"):
         assert words in printed
     assert "Finished by" not in printed
 
 
 @ASKING
-def test_resolved_line_comments_are_only_counted(shift: Shift, asked: Any) -> None:
+def test_resolved_review_comments_are_omitted_and_only_counted(
+    shift: RepairHarness, asked: Any
+) -> None:
     first = shift.act(acts.Review("tom", WAZAA, NUMBER, "Rename it", at_line=True))
     shift.do(acts.Review("tom", WAZAA, NUMBER, "Not here", at_line=True))
     shift.do(acts.ResolveThread("tom", CommentId(first.id)))
@@ -77,7 +85,7 @@ def test_resolved_line_comments_are_only_counted(shift: Shift, asked: Any) -> No
 
 def test_texts_that_the_runner_posts_as_a_maintainer_have_the_origin_agent() -> None:
     mark = render_agent_mark("0a")
-    shift = Shift()
+    shift = RepairHarness()
     shift.deliver(by="anna", body=f"{mark}\n\n> My summary.")
     shift.says("anna", PULL, f"{mark}\n\n> My repair.")
     shift.says("anna", PULL, f"> {mark}\n\nA reply.")
@@ -91,8 +99,8 @@ def test_texts_that_the_runner_posts_as_a_maintainer_have_the_origin_agent() -> 
         assert [entry["origin"] for entry in answer[name]] == ["maintainer", "agent"]
 
 
-def test_a_fork_chooses_no_words() -> None:
-    shift = Shift()
+def test_context_omits_the_branch_name_and_file_paths_of_a_fork() -> None:
+    shift = RepairHarness()
     shift.deliver(by="stranger", fork=True, head="EVIL")
     shift.do(acts.Review("tom", WAZAA, NUMBER, "Not here", at_line=True))
     answer = shift.call("ada", Context(ISSUE))
@@ -100,15 +108,17 @@ def test_a_fork_chooses_no_words() -> None:
 
 
 @ASKING
-def test_long_summaries_leave_room_for_every_check(shift: Shift, asked: Any) -> None:
+def test_long_check_summaries_are_truncated_so_that_every_failed_check_fits(
+    shift: RepairHarness, asked: Any
+) -> None:
     shift.do(*(acts.EndCheck("anna", WAZAA, n, "failure", NUMBER, "x" * 60_000) for n in "abc"))
     answer = shift.call("ada", asked)
-    assert [one["cut"] for one in answer["failed_checks"]] == [True] * 3
+    assert [check["cut"] for check in answer["failed_checks"]] == [True] * 3
     assert len(json.dumps(answer)) < 16_000
 
 
-def test_the_log_names_what_ecos_may_not_list(
-    shift: Shift, monkeypatch: pytest.MonkeyPatch
+def test_failed_checks_are_named_from_the_event_log_when_github_forbids_listing_them(
+    shift: RepairHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     shift.do(acts.EndWorkflow("anna", WAZAA, "tests", "failure", NUMBER, summary="Two"))
     send = Port.send
@@ -119,13 +129,17 @@ def test_the_log_names_what_ecos_may_not_list(
 
     monkeypatch.setattr(Port, "send", refusing)
     answer = shift.call("ada", Context(ISSUE))
-    assert [(one["name"], one["text"]) for one in answer["failed_checks"]] == [("tests", None)]
+    assert [(check["name"], check["text"]) for check in answer["failed_checks"]] == [
+        ("tests", None)
+    ]
     assert answer["left_out"] == dict.fromkeys(
         ("check_runs", "workflow_runs"), "ecos may not read them"
     )
 
 
-def test_inbox_asks_github_again_only_after_news(shift: Shift) -> None:
+def test_inbox_caches_pull_request_details_until_the_pull_request_changes(
+    shift: RepairHarness,
+) -> None:
     def requests() -> int:
         return sum(isinstance(entry, Requested) for entry in shift.world.journal)
 
@@ -135,4 +149,4 @@ def test_inbox_asks_github_again_only_after_news(shift: Shift) -> None:
     assert requests() == before
     shift.act(acts.SetStatus("anna", WAZAA, "ci", "error", NUMBER))
     shift.wait(1_000)
-    assert [one["name"] for one in shift.call("ada", Inbox())["failed_checks"]] == ["ci"]
+    assert [check["name"] for check in shift.call("ada", Inbox())["failed_checks"]] == ["ci"]

@@ -7,14 +7,14 @@ from bot.commands.parser import parse_commands
 from bot.features.claims.tools.arguments import Context
 from bot.lab.sandbox import acts
 from bot.text.relations import build_grammar
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
 WISH = "round half to even, as in #3"
 
 
 @pytest.fixture
 def shift():
-    shift = Shift()
+    shift = RepairHarness()
     shift.deliver()
     return shift
 
@@ -40,7 +40,9 @@ def read_reviews(shift):
         ("repair : arrondis à l’unité", None, "arrondis à l’unité"),
     ],
 )
-def test_only_the_first_word_can_be_the_item(line, number, wish):
+def test_repair_command_parses_only_a_leading_reference_as_target_and_the_rest_as_text(
+    line, number, wish
+):
     (placed,) = parse_commands(f"Thanks.\n/ecos {line}\nBye", build_grammar(aliases=("WAZAA",)))
     command = placed.command
     assert (command.target and command.target.number) == number
@@ -48,14 +50,14 @@ def test_only_the_first_word_can_be_the_item(line, number, wish):
 
 
 @pytest.mark.parametrize(("words", "meant"), [("30", "#30"), ("WAZAA 30", "WAZAA#30")])
-def test_a_bare_number_is_a_mistyped_item(words, meant):
+def test_repair_command_with_a_bare_number_suggests_the_issue_reference(words, meant):
     (placed,) = parse_commands(f"/ecos repair {words}", build_grammar(aliases=("WAZAA",)))
     assert isinstance(placed.command, Mistake)
     assert placed.command.suggestion == meant
 
 
 @pytest.mark.parametrize(("thread", "item"), [(ISSUE, ""), ("FLUENCE#20", f"gerivdb/{ISSUE}")])
-def test_words_in_another_thread_are_listed_with_the_reviews(shift, thread, item):
+def test_repair_instructions_written_on_an_issue_are_listed_with_the_reviews(shift, thread, item):
     shift.says("anna", thread, f"Not for the agent.\n/ecos repair {item} {WISH}")
     assert shift.repairs() == ["repair-requested"]
     assert read_reviews(shift) == [("anna", "maintainer", WISH)]
@@ -70,13 +72,13 @@ def test_words_in_another_thread_are_listed_with_the_reviews(shift, thread, item
     ],
     ids=["comment", "review", "line"],
 )
-def test_words_on_the_pull_request_are_listed_once(shift, act):
+def test_repair_instructions_written_on_the_pull_request_are_listed_once(shift, act):
     shift.do(act)
     assert shift.repairs() == ["repair-requested"]
     assert read_reviews(shift) == [("anna", "maintainer", f"/ecos repair {WISH}")]
 
 
-def test_words_on_the_terminal_are_kept_until_a_repair_answers_them(shift):
+def test_repair_instructions_from_the_terminal_are_kept_until_the_repair_is_done(shift):
     shift.type("repair", PULL, *WISH.split())
     shift.type("repair", ISSUE, "Add a test.\nAnd a line in the manual.")
     shift.die()
@@ -90,13 +92,13 @@ def test_words_on_the_terminal_are_kept_until_a_repair_answers_them(shift):
     assert (read_reviews(shift), shift.repairs()) == ([], [])
 
 
-def test_the_words_of_a_deleted_comment_are_gone(shift):
+def test_repair_instructions_are_removed_when_their_comment_is_deleted(shift):
     comment = shift.say("anna", ISSUE, f"/ecos repair {WISH}")
     shift.settle()
     shift.do(acts.DeleteComment("anna", comment))
     assert read_reviews(shift) == []
 
 
-def test_the_words_of_an_agent_keep_their_origin(shift):
+def test_repair_instructions_written_by_an_agent_have_the_origin_agent(shift):
     shift.says("renobot", ISSUE, f"/ecos repair {WISH}")
     assert [origin for _, origin, _ in read_reviews(shift)] == ["agent"]

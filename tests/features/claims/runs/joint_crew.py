@@ -1,4 +1,4 @@
-"""A harness whose runner joins the branches of a plan, as ``ecos run PLAN --together`` does."""
+"""A harness whose runner collects a plan's work in one branch per repository, as ``ecos run PLAN --together`` does."""
 
 import asyncio
 from dataclasses import replace
@@ -13,57 +13,72 @@ from bot.work.order import find_open_items, group_by_status
 from bot.work.status import Work, build_work_for_readers
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import RunHarness
-from tests.replica.harness import place, seeded_store
-from tests.replica.virtual import Course
+from tests.replica.harness import build_seeded_store, parse_issue_name
+from tests.replica.virtual import SimulationSettings
 
 API, WEB, APP = "WAZAA", "FLUENCE", "ECOYSTEM"
 
 
-def short(job):
+def get_short_item_name(job):
+    """Return the name of the job's issue without its owner, such as ``WAZAA#31``."""
     return job.item.partition("/")[2]
 
 
 class JointHarness(RunHarness):
-    """``issue`` is in ``API``. ``pulls``: the open pull request of each repository."""
+    """A runner harness whose plan gets one shared pull request per repository.
+
+    ``issue`` is in the repository ``API``. ``pulls`` has the open pull request of each repository.
+    """
 
     def __init__(self, *, polls=False):
         self.polls, self.pulls, self.bodies, self.commits = polls, {}, {}, 0
         more = {}
         if polls:
-            store = seeded_store()
+            store = build_seeded_store()
             tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
             more["store"] = replace(store, user_tokens=store.user_tokens.update(tokens))
-            more["course"] = Course(limits=Limits(polling=PollingSettings()), token="ghp_anna")
+            more["course"] = SimulationSettings(
+                limits=Limits(polling=PollingSettings()), token="ghp_anna"
+            )
         super().__init__(**more)
         self.ask(runs.Together(self.plan))
 
     def settle(self):
         self.wait(3 * MINUTE if self.polls else MINUTE)
 
-    def asking(self, slot=1, **more):
-        return super().asking(slot, **{"can_join": True, "lasting": 3600} | more)
+    def build_next_request(self, slot=1, **more):
+        return super().build_next_request(slot, **{"can_join": True, "lasting": 3600} | more)
 
     def add(self, repo, *blockers):
+        """Open a part of the plan in ``repo`` that depends on ``blockers``, and return its name."""
         return self.part(
             repo=repo, body="\n".join(f"Depends on gerivdb/{name}" for name in blockers)
         )
 
     def standing(self, issue):
+        """Return the work status of ``issue`` as a string."""
         return build_work_for_readers(self.state, None).get_status(self.id(issue)).value
 
     def join(self, job, *, reports=True):
-        """Push the commit of ``job``, and return its pull request. With polling, ecos has not read that yet."""
-        repo, name = place(short(job)).repo, short(job).partition("#")[0]
+        """Push the commit of ``job`` to its repository's shared pull request, opening that if needed, and
+        return its name.
+
+        With ``reports``, the attempt is then ended. With polling, ecos has not yet read the change.
+        """
+        repo, name = (
+            parse_issue_name(get_short_item_name(job)).repo,
+            get_short_item_name(job).partition("#")[0],
+        )
         self.commits += 1
         files = {f"{self.commits}.py": "pass"}
         lines = [f"Closes #{job.number}", *(f"Depends-On: {need}" for need in job.depends_on)]
         if name in self.pulls:
             pull = self.pulls[name]
-            self.act(acts.Push("anna", repo, place(pull).number, files))
+            self.act(acts.Push("anna", repo, parse_issue_name(pull).number, files))
             if not job.turn:
                 self.bodies[pull] += lines
                 body = "\n\n".join(self.bodies[pull])
-                self.act(acts.EditIssue("anna", repo, place(pull).number, body=body))
+                self.act(acts.EditIssue("anna", repo, parse_issue_name(pull).number, body=body))
         else:
             rounds = sum(earlier.startswith(name) for earlier in self.bodies)
             head = job.joint.branch + (f"-{rounds + 1}" if rounds else "")
@@ -83,7 +98,7 @@ class JointHarness(RunHarness):
             self.end(
                 job,
                 AttemptEnding.PULL_REQUEST,
-                pull_request=place(pull).number,
+                pull_request=parse_issue_name(pull).number,
                 delivered=delivered,
             )
         return pull
@@ -95,19 +110,22 @@ class JointHarness(RunHarness):
         return pull
 
     def check_board(self):
-        """The boards that are updated step by step say what a new model says."""
+        """Assert that each incrementally updated board equals one that is computed from scratch."""
         for sees, board in self.claims.backlog._boards.items():
             board.advance_to(self.state, self.now)
             work = Work(self.state, sees.__contains__, self.now)
             assert board.get_items_by_status() == group_by_status(find_open_items(work), work)
 
     def preview(self, **more):
-        return self.run(self.request(OPERATOR_GRANT, self.asking(**more), PREVIEW))
+        """Return the result of a dry run, which shows the jobs that would start."""
+        return self.run(self.request(OPERATOR_GRANT, self.build_next_request(**more), PREVIEW))
 
     def ask_at_once(self, *requests):
+        """Run all ``requests`` concurrently as the operator, and return their results."""
+
         async def ask_all():
             return await asyncio.gather(
-                *(self.request(OPERATOR_GRANT, asked) for asked in requests)
+                *(self.request(OPERATOR_GRANT, arguments) for arguments in requests)
             )
 
         return self.run(ask_all())

@@ -1,4 +1,4 @@
-"""Only repairs that failed count, and the holds of a run end with their cause."""
+"""Only failed repairs count toward a run's repair limit, and a run's hold ends when its cause is gone."""
 
 import pytest
 
@@ -10,7 +10,7 @@ from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness
-from tests.features.claims.test_holds import brief
+from tests.features.claims.test_holds import render_brief_lines
 
 PULL = f"WAZAA#{NUMBER}"
 
@@ -67,23 +67,23 @@ def run():
     return Repairs()
 
 
-def test_resolved_conflicts_do_not_count(run):
+def test_resolved_merge_conflicts_do_not_count_toward_the_repair_limit(run):
     assert run.count_repairs(run.conflict) == 5
     run.use_up_repairs()
 
 
-def test_a_conflict_that_comes_back_without_a_new_commit_counts(run):
+def test_conflict_that_recurs_without_a_new_commit_counts_toward_the_repair_limit(run):
     assert run.count_repairs(run.conflict, pushes=False) == MAX_REPAIR_TURNS
 
 
-def test_a_resolved_conflict_excuses_no_other_repair(run):
+def test_resolved_conflict_does_not_reset_the_count_of_failed_ci_repairs(run):
     run.report("failure")
     assert run.repair()
     assert run.count_repairs(run.conflict, most=2) == 2
     assert run.count_repairs(lambda: run.report("failure")) == MAX_REPAIR_TURNS - 1
 
 
-def test_a_success_is_counted_even_if_the_next_failure_comes_with_it(run):
+def test_conflict_repair_counts_as_successful_even_if_its_push_fails_ci(run):
     run.conflict()
     job = run.job()
     run.push()
@@ -92,18 +92,18 @@ def test_a_success_is_counted_even_if_the_next_failure_comes_with_it(run):
     assert not run.job().is_last
 
 
-def test_answered_requests_do_not_count(run):
+def test_completed_repair_requests_of_a_person_do_not_count_toward_the_repair_limit(run):
     assert run.count_repairs(lambda: run.says("anna", PULL, "/ecos repair once more")) == 5
     run.use_up_repairs()
 
 
-def test_repairs_that_break_off_count(run):
+def test_unfinished_repairs_count_toward_the_repair_limit(run):
     run.says("anna", PULL, "/ecos repair rename it")
     assert run.count_repairs(lambda: None, broke_off=True) == MAX_REPAIR_TURNS
 
 
 @pytest.mark.parametrize("by_review", [True, False])
-def test_the_requests_of_an_agent_always_count(run, by_review):
+def test_repairs_requested_by_an_agent_always_count_toward_the_repair_limit(run, by_review):
     def request():
         run.report("success")
         if by_review:
@@ -115,7 +115,7 @@ def test_the_requests_of_an_agent_always_count(run, by_review):
     assert run.count_repairs(request) == MAX_REPAIR_TURNS
 
 
-def test_a_quick_check_that_passes_does_not_excuse_a_slow_one(run):
+def test_passing_fast_check_does_not_reset_the_repair_count_of_a_failing_slow_check(run):
     def report_both():
         run.report("success", "lint")
         run.report("failure")
@@ -123,7 +123,7 @@ def test_a_quick_check_that_passes_does_not_excuse_a_slow_one(run):
     assert run.count_repairs(report_both) == MAX_REPAIR_TURNS
 
 
-def test_green_checks_reset_the_count_but_not_for_ever(run):
+def test_green_checks_reset_the_repair_count_a_limited_number_of_times(run):
     def pass_then_fail():
         run.report("success")
         run.report("failure")
@@ -132,7 +132,7 @@ def test_green_checks_reset_the_count_but_not_for_ever(run):
 
 
 @pytest.mark.parametrize("place", ["pull request", "issue", "terminal", "review", "answer"])
-def test_a_person_gets_a_repair_after_they_were_used_up(run, place):
+def test_request_by_a_person_with_rights_resets_the_exhausted_repair_limit(run, place):
     run.use_up_repairs()
     if place == "terminal":
         run.type("repair", PULL, "use the cache")
@@ -148,14 +148,14 @@ def test_a_person_gets_a_repair_after_they_were_used_up(run, place):
 
 
 @pytest.mark.parametrize("writer", ["rita", "renobot"])
-def test_nobody_else_does(run, writer):
+def test_outsider_or_bot_cannot_reset_the_exhausted_repair_limit(run, writer):
     run.use_up_repairs()
     run.says(writer, PULL, "/ecos repair use the cache")
     assert (run.next().job, run.need) == (None, "turns")
 
 
 @pytest.mark.parametrize("wait", ["stop", "question"])
-def test_the_command_ends_a_stop_and_an_agents_question(run, wait):
+def test_repair_command_resumes_a_run_that_was_stopped_or_waits_for_an_answer(run, wait):
     run.report("failure")
     job = run.job()
     if wait == "stop":
@@ -168,7 +168,7 @@ def test_the_command_ends_a_stop_and_an_agents_question(run, wait):
     assert run.repair()
 
 
-def test_a_request_allows_no_more_time(run):
+def test_repair_command_does_not_lift_an_exhausted_time_limit(run):
     run.limit(minutes=10)
     run.use_up_repairs(seconds=300)
     run.says("anna", PULL, "/ecos repair use the cache")
@@ -185,23 +185,23 @@ def read_comments(run):
     return [comment.body for comment in run.world.store.comments_on(run.id(run.issue))]
 
 
-def test_the_hold_ends_when_ci_is_green(run):
+def test_run_held_at_the_repair_limit_is_released_when_ci_passes(run):
     run.use_up_repairs()
     run.push()
     run.report("success", "lint")
     assert run.need == "turns"
-    assert any("still needs work" in line for line in brief(run))
+    assert any("still needs work" in line for line in render_brief_lines(run))
     assert any("asked for a person" in comment for comment in read_comments(run))
 
     run.report("success")
 
     assert run.need is None
-    assert not any("still needs work" in line for line in brief(run))
+    assert not any("still needs work" in line for line in render_brief_lines(run))
     assert not any("asked for a person" in comment for comment in read_comments(run))
     run.use_up_repairs()
 
 
-def test_the_hold_ends_when_the_pull_request_is_reopened(run):
+def test_run_held_by_a_closed_pull_request_is_released_when_it_is_reopened(run):
     run.does(acts.CloseIssue, "anna", PULL)
     assert (run.next().job, run.need) == (None, "rejected")
     run.does(acts.ReopenIssue, "anna", PULL)
@@ -210,7 +210,7 @@ def test_the_hold_ends_when_the_pull_request_is_reopened(run):
     assert run.job().pull_request == NUMBER
 
 
-def test_the_hold_ends_when_the_base_is_fixed(run):
+def test_run_held_at_the_repair_limit_resumes_when_the_base_branch_is_fixed(run):
     def fail_workflow():
         run.act(acts.EndWorkflow("anna", WAZAA, "build", "failure", NUMBER))
         run.settle()
@@ -223,7 +223,7 @@ def test_the_hold_ends_when_the_base_is_fixed(run):
     assert run.job().needs_repair == ("base-fixed",)
 
 
-def test_green_ci_does_not_end_a_persons_stop(run):
+def test_run_stopped_by_a_person_stays_stopped_when_ci_passes(run):
     run.says("anna", PULL, "/ecos stop")
     run.report("success")
     assert run.need == "stopped"

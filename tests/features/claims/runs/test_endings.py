@@ -13,7 +13,7 @@ long = pytest.mark.long
 PULL = f"WAZAA#{NUMBER}"
 
 
-def test_refused_content_uses_attempts_and_the_last_one_is_announced() -> None:
+def test_refused_changes_use_up_attempts_and_the_last_attempt_is_flagged() -> None:
     harness = RunHarness()
     for is_last in (False, False, True):
         job = harness.job()
@@ -23,7 +23,7 @@ def test_refused_content_uses_attempts_and_the_last_one_is_announced() -> None:
     assert (row.ending, row.exact_ending) == (AttemptEnding.TESTS_FAILED, "refused")
 
 
-def test_failed_signing_pauses_the_profile_and_costs_money_but_no_attempt() -> None:
+def test_failed_commit_signing_pauses_the_profile_and_costs_money_but_no_attempt() -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=5)
     harness.end(harness.job(), AttemptEnding.SIGNING, seconds=1, dollars=2)
@@ -59,7 +59,7 @@ def push_repair(harness: RunHarness, *, broke_off: bool, seen_first: bool = True
 )
 @pytest.mark.parametrize("seen_first", [True, pytest.param(False, marks=long)])
 @pytest.mark.parametrize("polls", [False, pytest.param(True, marks=long)])
-def test_repair_that_broke_off_leaves_the_request_for_the_next(
+def test_unfinished_repair_leaves_the_request_open_for_the_next_repair(
     cause: str, *, seen_first: bool, polls: bool
 ) -> None:
     harness = start_polling() if polls else RunHarness()
@@ -73,7 +73,7 @@ def test_repair_that_broke_off_leaves_the_request_for_the_next(
     assert harness.listing().runs[0].needs is None
 
 
-def test_two_repairs_that_broke_off_lead_to_a_question() -> None:
+def test_run_waits_for_a_person_after_two_unfinished_repairs() -> None:
     harness = RunHarness()
     request_repair(harness, "repair-requested")
     push_repair(harness, broke_off=True)
@@ -82,7 +82,7 @@ def test_two_repairs_that_broke_off_lead_to_a_question() -> None:
     assert harness.listing().runs[0].needs == "turns"
 
 
-def test_unfinished_push_that_is_seen_during_the_next_repair_answers_nothing() -> None:
+def test_late_seen_push_of_an_unfinished_repair_does_not_resolve_the_change_request() -> None:
     harness = RunHarness()
     request_repair(harness, "changes-requested")
     harness.end(harness.job(), AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
@@ -98,7 +98,7 @@ def test_unfinished_push_that_is_seen_during_the_next_repair_answers_nothing() -
 @long
 @pytest.mark.parametrize("merged", [True, False])
 @pytest.mark.parametrize("polls", [True, False])
-def test_second_branch_after_a_merge_or_rejection_is_the_runners_own(
+def test_runner_recognizes_and_repairs_its_second_pull_request_after_a_merge_or_rejection(
     *, merged: bool, polls: bool
 ) -> None:
     harness = start_polling() if polls else RunHarness()
@@ -115,7 +115,7 @@ def test_second_branch_after_a_merge_or_rejection_is_the_runners_own(
     job = harness.job(lasting=3_600)
     assert (job.branch, job.pull_request, job.turn) == (None, None, 0)
     branch = f"ecos/{job.number}-a-part-2"
-    harness.act(replace(harness.opening(job, NUMBER + 1), head=branch))
+    harness.act(replace(harness.build_open_pull_act(job, NUMBER + 1), head=branch))
     harness.settle()
     assert harness.beat(job).stop is None
     harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER + 1)

@@ -1,4 +1,4 @@
-"""A fault of the profile or of the base makes work wait, uses no attempt of an issue, and ends by itself."""
+"""A failing profile or base branch makes work wait without using an issue's attempts, and the wait ends by itself."""
 
 import pytest
 
@@ -14,10 +14,11 @@ def count_attempts(harness):
 
 
 def report_base(harness, failure):
+    """Report the runner's check of the base branch: the name of a failure, or None if it passed."""
     return harness.ask(runs.BaseReport(PROFILE, "laptop", "gerivdb/WAZAA", failure))
 
 
-def test_outage_gives_attempts_back_and_keeps_their_cost():
+def test_agent_outage_refunds_attempts_but_keeps_their_cost():
     harness = RunHarness()
     first = harness.job()
     harness.end(first, AttemptEnding.CRASHED, seconds=60, dollars=1)
@@ -32,7 +33,7 @@ def test_outage_gives_attempts_back_and_keeps_their_cost():
     assert harness.listing().profiles[0].paused == "agent-failed"
 
 
-def test_attempt_that_was_refused_for_its_content_is_not_given_back():
+def test_attempt_whose_changes_were_refused_is_not_refunded_in_an_outage():
     harness = RunHarness()
     first = harness.job()
     harness.end(first, AttemptEnding.REFUSED)
@@ -41,7 +42,7 @@ def test_attempt_that_was_refused_for_its_content_is_not_given_back():
 
 
 @pytest.mark.parametrize(("broke_off", "turns"), [(True, 0), (False, 1)])
-def test_published_repair_is_given_back_only_if_its_agent_did_not_finish(broke_off, turns):
+def test_pushed_repair_is_refunded_in_an_outage_only_if_its_agent_did_not_finish(broke_off, turns):
     harness = RunHarness()
     harness.deliver(harness.job())
     harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
@@ -52,7 +53,7 @@ def test_published_repair_is_given_back_only_if_its_agent_did_not_finish(broke_o
     assert harness.listing().runs[0].turns == turns
 
 
-def test_one_failing_issue_lets_another_start_and_two_pause_the_profile():
+def test_profile_is_paused_after_the_agent_fails_on_two_different_issues():
     harness = RunHarness(3)
     first = harness.job()
     harness.end(first, AttemptEnding.AGENT_FAILED)
@@ -70,7 +71,7 @@ def test_one_failing_issue_lets_another_start_and_two_pause_the_profile():
 
 
 @pytest.mark.parametrize("ending", [AttemptEnding.AGENT_FAILED, AttemptEnding.SIGN_IN])
-def test_profile_is_tried_again_with_growing_waits(ending):
+def test_failing_agent_profile_is_retried_with_exponential_backoff(ending):
     harness = RunHarness()
     minutes = []
     for minute in range(17):
@@ -81,7 +82,7 @@ def test_profile_is_tried_again_with_growing_waits(ending):
     assert minutes == [0, 1, 3, 7, 15]
 
 
-def test_tries_during_an_outage_stay_within_the_days_attempts():
+def test_retries_during_an_agent_outage_respect_the_daily_attempt_limit():
     harness = RunHarness()
     harness.limit(daily_attempts=1)
     harness.end(harness.job(), AttemptEnding.AGENT_FAILED)
@@ -89,7 +90,7 @@ def test_tries_during_an_outage_stay_within_the_days_attempts():
     assert harness.next().reason == "daily_attempts"
 
 
-def test_failing_base_holds_its_repository_until_the_runner_reports_a_pass():
+def test_failing_base_branch_blocks_jobs_in_its_repository_until_a_pass_is_reported():
     harness = RunHarness(2)
     harness.end(harness.job(), AttemptEnding.BASE_FAILED)
     assert not harness.next().waiting[0].is_due

@@ -12,10 +12,10 @@ from bot.record.policy import AgentRules
 from bot.text.section import set_section
 from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.runs.crew import PROFILE, RunHarness, start_polling
-from tests.replica.harness import place, policy
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 LABEL = "agent-ready"
-LABELLED = replace(policy(), agents=AGENTS, agent_rules=AgentRules(label=LABEL))
+LABELLED = replace(build_test_policy(), agents=AGENTS, agent_rules=AgentRules(label=LABEL))
 
 
 def check_finished_work(harness, job):
@@ -26,7 +26,7 @@ def append_text(harness, by, text):
     harness.rewrite(by, harness.issue, harness.text(harness.issue) + text)
 
 
-def test_an_agent_finishes_after_an_edit_with_rights_but_publishes_nothing():
+def test_issue_edit_by_a_maintainer_lets_the_agent_finish_but_blocks_publishing():
     harness = RunHarness()
     job = harness.job()
     assert check_finished_work(harness, job) is None
@@ -40,7 +40,7 @@ def test_an_agent_finishes_after_an_edit_with_rights_but_publishes_nothing():
     assert check_finished_work(harness, harness.job()) is None
 
 
-def test_an_edit_that_no_poll_has_found_is_asked_of_github_and_awaited():
+def test_issue_edit_not_yet_polled_blocks_publishing_and_delays_the_next_attempt():
     harness = start_polling()
     job = harness.job()
     known = harness.state.items[harness.id(harness.issue)]
@@ -55,7 +55,7 @@ def test_an_edit_that_no_poll_has_found_is_asked_of_github_and_awaited():
     assert harness.job().text_digest != job.text_digest
 
 
-def test_ticks_line_ends_and_the_sections_of_ecos_are_no_edit():
+def test_checkboxes_line_endings_and_ecos_sections_do_not_count_as_issue_edits():
     harness = RunHarness()
     append_text(harness, "anna", "- [ ] Carts expire\n  1. [X] Tested")
     harness.settle()
@@ -68,7 +68,7 @@ def test_ticks_line_ends_and_the_sections_of_ecos_are_no_edit():
 
 
 @pytest.mark.parametrize("editor", ["rita", "renobot"])
-def test_any_other_edit_stops_the_agent_at_once(editor):
+def test_issue_edit_by_an_outsider_or_bot_stops_the_agent_immediately(editor):
     harness = RunHarness()
     if editor == "rita":
         harness.says("anna", harness.issue, "/ecos stop")
@@ -85,19 +85,19 @@ def test_any_other_edit_stops_the_agent_at_once(editor):
     assert harness.next().job is None
 
 
-def test_removing_the_label_stops_the_agent():
+def test_removing_the_required_label_stops_the_agent():
     harness = RunHarness(policy=LABELLED)
     harness.does(acts.AddLabel, "anna", harness.issue, LABEL)
     job = harness.job()
     assert check_finished_work(harness, job) is None
-    issue = place(harness.issue)
+    issue = parse_issue_name(harness.issue)
     harness.act(acts.RemoveLabel("anna", issue.repo, issue.number, LABEL))
     assert check_finished_work(harness, job) is AttemptEnding.STOPPED
     harness.settle()
     assert harness.beat(job).stop is AttemptEnding.STOPPED
 
 
-def test_nothing_is_pushed_while_github_does_not_show_the_issue():
+def test_nothing_is_pushed_while_the_issue_cannot_be_fetched_from_github():
     harness = RunHarness()
     job = harness.job()
     harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", f"/{job.number}$", 10_000),))

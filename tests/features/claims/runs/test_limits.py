@@ -10,16 +10,16 @@ from bot.lab.sandbox import acts
 from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Instant
-from tests.features.claims.harness import MINUTE, grant_of
+from tests.features.claims.harness import MINUTE, build_grant
 from tests.features.claims.runs.crew import NUMBER, PROFILE, RunHarness
 
 long = pytest.mark.long
 
 
-def test_parallel_attempts_share_the_money_of_a_day_and_a_deletion_resets_nothing() -> None:
+def test_parallel_attempts_share_the_daily_budget_and_deleting_an_issue_refunds_nothing() -> None:
     harness = RunHarness(4)
     harness.limit(dollars=4, daily_dollars=10)
-    calls = [harness.begin("terminal", harness.asking(slot)) for slot in (1, 2, 3, 4)]
+    calls = [harness.begin("terminal", harness.build_next_request(slot)) for slot in (1, 2, 3, 4)]
     results: list[runs.NextResult] = [harness.run(call) for call in calls]
     jobs = [result.job for result in results if result.job]
     assert sorted(job.dollars_left or 0 for job in jobs) == [2, 4, 4]
@@ -44,29 +44,29 @@ def test_parallel_attempts_share_the_money_of_a_day_and_a_deletion_resets_nothin
         ({"daily_minutes": 240}, 2, "daily_minutes"),
     ],
 )
-def test_slots_that_ask_at_once_pass_no_limit(
+def test_concurrent_job_requests_do_not_exceed_any_profile_limit(
     limits: dict[str, int], started: int, why: str
 ) -> None:
     harness = RunHarness(4)
     harness.limit(**limits)
-    calls = [harness.begin("terminal", harness.asking(slot)) for slot in (1, 2, 3, 4)]
+    calls = [harness.begin("terminal", harness.build_next_request(slot)) for slot in (1, 2, 3, 4)]
     results: list[runs.NextResult] = [harness.run(call) for call in calls]
     assert [why in result.message for result in results if not result.job] == [True] * (4 - started)
 
 
-def test_a_review_makes_room_for_the_next_pull_request() -> None:
+def test_open_pull_request_limit_blocks_new_jobs_until_a_merge() -> None:
     harness = RunHarness(2)
     harness.limit(open_pull_requests=1)
     harness.end(job := harness.job(), AttemptEnding.PULL_REQUEST, pull_request=NUMBER)
     assert harness.next().job is None
-    harness.act(harness.opening(job))
+    harness.act(harness.build_open_pull_act(job))
     harness.settle()
     assert harness.next().job is None
     harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
     assert harness.next().job
 
 
-def test_a_limit_that_is_lowered_stops_a_running_agent() -> None:
+def test_lowering_the_time_limit_stops_a_running_agent() -> None:
     harness = RunHarness()
     job = harness.job()
     assert harness.beat(job, 90).stop is None
@@ -76,7 +76,7 @@ def test_a_limit_that_is_lowered_stops_a_running_agent() -> None:
     assert harness.end(job, AttemptEnding.LIMIT, seconds=91).asked
 
 
-def test_an_agent_that_was_killed_before_it_said_its_cost_has_used_its_allowance() -> None:
+def test_agent_killed_before_reporting_its_cost_is_charged_its_full_budget() -> None:
     harness = RunHarness()
     harness.limit(dollars=3)
     harness.job()
@@ -89,7 +89,7 @@ def test_an_agent_that_was_killed_before_it_said_its_cost_has_used_its_allowance
     assert (harness.listing().runs[0].dollars, harness.listing().runs[0].needs) == (3, "dollars")
 
 
-def test_sign_in_and_quota_pause_the_profile_and_use_no_attempt() -> None:
+def test_sign_in_and_quota_errors_pause_the_profile_and_use_no_attempt() -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=1)
     harness.end(harness.job(), AttemptEnding.QUOTA, seconds=1)
@@ -98,11 +98,11 @@ def test_sign_in_and_quota_pause_the_profile_and_use_no_attempt() -> None:
     harness.end(harness.job(), AttemptEnding.SIGN_IN, seconds=1)
     assert "not signed in" in harness.next().message
 
-    harness.run(harness.request(grant_of(PROFILE), runs.Set(PROFILE, paused=False)))
+    harness.run(harness.request(build_grant(PROFILE), runs.Set(PROFILE, paused=False)))
     assert harness.job().dollars_left == 1
 
 
-def test_a_fault_of_the_machine_keeps_its_runner_away_longer_each_time() -> None:
+def test_machine_failures_put_only_that_runner_into_exponential_backoff() -> None:
     harness = RunHarness(2)
     for minutes in (1, 2, 4, 8):
         assert not harness.end(harness.job(), AttemptEnding.CLONE_FAILED).asked
@@ -116,7 +116,7 @@ def test_a_fault_of_the_machine_keeps_its_runner_away_longer_each_time() -> None
     assert harness.job(runner="desktop")
 
 
-def test_an_agent_can_only_tighten_and_a_persons_limit_beats_the_file() -> None:
+def test_agent_can_only_lower_limits_and_stored_limits_override_the_profile_file() -> None:
     harness = RunHarness()
     harness.ask(runs.Set(PROFILE, runs.Limits(minutes=10), paused=True))
     for lifting in (
@@ -125,9 +125,9 @@ def test_an_agent_can_only_tighten_and_a_persons_limit_beats_the_file() -> None:
         runs.Set(PROFILE, paused=False),
     ):
         with pytest.raises(UserMistake, match="can only lower"):
-            harness.run(harness.request(grant_of(PROFILE), lifting))
-    harness.run(harness.request(grant_of("ada"), runs.Set(PROFILE, runs.Limits(minutes=1))))
-    harness.run(harness.request(grant_of(PROFILE), runs.Set(PROFILE, runs.Limits(minutes=5))))
+            harness.run(harness.request(build_grant(PROFILE), lifting))
+    harness.run(harness.request(build_grant("ada"), runs.Set(PROFILE, runs.Limits(minutes=1))))
+    harness.run(harness.request(build_grant(PROFILE), runs.Set(PROFILE, runs.Limits(minutes=5))))
     harness.ask(runs.Set(PROFILE, paused=False))
 
     assert harness.job(limits=runs.Limits(minutes=500)).seconds_left == 300
@@ -135,7 +135,7 @@ def test_an_agent_can_only_tighten_and_a_persons_limit_beats_the_file() -> None:
 
 @long
 @pytest.mark.parametrize("seed", range(12))
-def test_no_order_of_starts_ends_and_crashes_passes_a_limit(seed: int) -> None:
+def test_random_starts_ends_and_crashes_never_exceed_a_limit(seed: int) -> None:
     """Each agent uses a random part of what it is allowed. The test keeps its own books."""
     harness, dice = RunHarness(6), Random(seed)
     harness.limit(attempts=2, dollars=3, daily_dollars=11, slots_per_repository=3)
@@ -158,7 +158,7 @@ def test_no_order_of_starts_ends_and_crashes_passes_a_limit(seed: int) -> None:
     assert all(len(costs) <= 2 and sum(costs) < 3.001 for costs in spent.values())
 
 
-def test_an_attempt_keeps_the_limits_of_its_own_machines_file() -> None:
+def test_attempt_keeps_the_limits_from_the_profile_file_of_its_own_runner() -> None:
     harness = RunHarness(2)
     job = harness.job(limits=runs.Limits(dollars=2, attempts=1))
     other = harness.job(runner="desktop", limits=runs.Limits(minutes=1))
@@ -169,7 +169,7 @@ def test_an_attempt_keeps_the_limits_of_its_own_machines_file() -> None:
     assert not harness.end(other, AttemptEnding.CRASHED).asked
 
 
-def test_more_slots_take_nothing_from_what_a_running_agent_was_allowed() -> None:
+def test_adding_slots_does_not_reduce_the_budget_of_a_running_agent() -> None:
     harness = RunHarness(2)
     harness.limit(slots=1, daily_dollars=20)
     job = harness.job()
@@ -179,7 +179,7 @@ def test_more_slots_take_nothing_from_what_a_running_agent_was_allowed() -> None
     assert harness.next(2).reason == "daily_dollars"
 
 
-def test_no_attempt_is_spent_on_the_last_seconds_of_a_limit() -> None:
+def test_no_attempt_starts_when_only_seconds_of_a_time_limit_remain() -> None:
     """An agent that is ended at its limit is charged only up to its last output."""
     harness = RunHarness(2)
     harness.limit(minutes=10, daily_minutes=20)

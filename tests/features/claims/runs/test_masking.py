@@ -1,4 +1,4 @@
-"""The bot masks the calls of a started agent before it stores or posts them."""
+"""The bot masks secrets in the tool calls of a runner's agent before it stores or posts them."""
 
 import pytest
 
@@ -14,7 +14,7 @@ TEXT = f"Refused {VALUE} and ghp_{'q7Zr' * 9} today"
 
 
 @pytest.mark.parametrize("tool", ["ask", "note", "block", "discovered"])
-def test_a_direct_call_with_secrets_is_stored_masked(tool: str) -> None:
+def test_secrets_in_an_agents_tool_call_are_masked_before_being_stored_or_posted(tool: str) -> None:
     harness = RunHarness()
     job = harness.job()
     assert job.takes_fingerprints
@@ -40,5 +40,5 @@ def test_a_direct_call_with_secrets_is_stored_masked(tool: str) -> None:
     assert "q7Zr" not in shown
 
 
-def test_a_beat_without_fingerprints_has_no_field_that_an_older_bot_refuses() -> None:
+def test_heartbeat_omits_empty_fingerprints_for_compatibility_with_older_bots() -> None:
     assert "fingerprints" not in to_plain(runs.Beat(PROFILE, 1, 0, None, "", ()))

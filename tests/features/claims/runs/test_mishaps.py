@@ -13,14 +13,14 @@ from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
 
 
-def charged(harness: RunHarness) -> tuple[float, float]:
-    """To the issue, and to the day."""
+def get_charged_dollars(harness: RunHarness) -> tuple[float, float]:
+    """Return the dollars that were charged to the issue, and those that were charged to the day."""
     listing = harness.listing()
     return listing.runs[0].dollars, listing.profiles[0].dollars
 
 
 @pytest.mark.parametrize(("reported", "cost"), [(None, 8), (3, 3)])
-def test_an_agent_may_have_spent_what_it_was_allowed_before_the_limit_was_lowered(
+def test_unreported_cost_is_charged_at_the_original_budget_after_the_limit_was_lowered(
     reported: float | None, cost: float
 ) -> None:
     harness = RunHarness(2)
@@ -31,13 +31,13 @@ def test_an_agent_may_have_spent_what_it_was_allowed_before_the_limit_was_lowere
     assert harness.job(2).dollars_left == 1
 
     harness.end(job, AttemptEnding.CRASHED, dollars=reported)
-    assert charged(harness) == (cost, cost)
+    assert get_charged_dollars(harness) == (cost, cost)
 
 
 @pytest.mark.parametrize(
     ("before", "late", "cost"), [(1, 3, 3), (2, 1, 2), (None, 3, 3), (None, 5, 5), (None, None, 4)]
 )
-def test_a_cost_that_comes_after_the_attempt_was_given_up_counts_once(
+def test_cost_reported_after_an_attempt_timed_out_is_charged_once(
     before: float | None, late: float | None, cost: float
 ) -> None:
     harness = RunHarness()
@@ -46,7 +46,7 @@ def test_a_cost_that_comes_after_the_attempt_was_given_up_counts_once(
     harness.wait(15 * MINUTE)
     for _ in range(2):
         harness.end(job, AttemptEnding.STOPPED, seconds=20, dollars=late)
-        assert charged(harness) == (cost, cost)
+        assert get_charged_dollars(harness) == (cost, cost)
 
     listing = harness.listing()
     assert (listing.runs[0].ending, listing.profiles[0].attempts) == (AttemptEnding.VANISHED, 1)
@@ -54,24 +54,24 @@ def test_a_cost_that_comes_after_the_attempt_was_given_up_counts_once(
     assert (again.dollars_left if again else 0) == max(0, 4 - cost)
 
 
-def test_a_late_cost_below_its_estimate_gives_nothing_back_to_another_day() -> None:
+def test_late_cost_below_the_estimate_is_not_refunded_to_a_later_day() -> None:
     harness = RunHarness()
     harness.limit(dollars=4)
     harness.beat(job := harness.job(), 10)
     harness.wait(DAY)
     harness.end(job, AttemptEnding.STOPPED, dollars=1)
-    assert charged(harness) == (1, 0)
+    assert get_charged_dollars(harness) == (1, 0)
 
 
 @pytest.mark.long
-def test_a_pull_request_that_github_does_not_show_holds_up_no_other_work() -> None:
+def test_pull_request_that_cannot_be_fetched_does_not_block_other_jobs() -> None:
     harness = RunHarness(2)
     harness.deliver(first := harness.job())
     harness.act(acts.SetStatus("anna", WAZAA, "ci", "failure", NUMBER, "2 tests failed"))
     harness.settle()
     harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", f"/pulls/{NUMBER}$", 10_000),))
 
-    preview = harness.run(harness.request(OPERATOR_GRANT, harness.asking(), PREVIEW))
+    preview = harness.run(harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW))
     assert [job.item for job in preview.jobs] == [harness.job().item] != [first.item]
     idle = harness.next(2)
     assert (idle.job, idle.more) == (None, True)
@@ -83,7 +83,7 @@ def test_a_pull_request_that_github_does_not_show_holds_up_no_other_work() -> No
 
 
 @pytest.mark.long
-def test_the_listing_has_a_runner_and_a_stop_without_any_attempt() -> None:
+def test_run_listing_shows_the_profile_and_a_stopped_issue_before_any_attempt() -> None:
     harness = RunHarness()
     harness.says("anna", harness.issue, "/ecos stop")
     assert harness.next().job is None
@@ -96,7 +96,7 @@ def test_the_listing_has_a_runner_and_a_stop_without_any_attempt() -> None:
 
 
 @pytest.mark.long
-def test_rights_that_github_hides_are_named_and_not_asked_for_each_author(
+def test_forbidden_permission_lookup_is_reported_and_not_repeated_for_each_author(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     harness = RunHarness()
@@ -110,5 +110,5 @@ def test_rights_that_github_hides_are_named_and_not_asked_for_each_author(
         assert "GitHub does not tell ecos who has triage rights" in harness.next().message
         harness.wait(MINUTE)
 
-    asked = [one.path for one in harness.world.journal[before:] if isinstance(one, Requested)]
+    asked = [entry.path for entry in harness.world.journal[before:] if isinstance(entry, Requested)]
     assert len({path for path in asked if path.endswith("/permission")}) == 1

@@ -1,4 +1,4 @@
-"""What people see of runs: the comment on the issue, the brief, and the figures. Time is virtual."""
+"""What people see of agent runs: the comment on the issue, the brief, and the metrics. Time is virtual."""
 
 import re
 from dataclasses import replace
@@ -23,29 +23,29 @@ from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Instant
 from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness
-from tests.features.claims.test_holds import brief
-from tests.replica.harness import place, policy
+from tests.features.claims.test_holds import render_brief_lines
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 long = pytest.mark.long
 
 
-def shown(harness: RunHarness, where: str | None = None) -> list[str]:
+def read_run_comments(harness: RunHarness, where: str | None = None) -> list[str]:
     own = harness.own_comments(where or harness.issue)
     return [strip_marker(comment.body) for comment in own if "<!-- ecos:run" in comment.body]
 
 
-def writes(harness: RunHarness, since: int) -> list[str]:
-    return [deed.kind for deed in [*harness.deeds()][since:]]
+def list_write_kinds(harness: RunHarness, since: int) -> list[str]:
+    return [deed.kind for deed in [*harness.iter_app_writes()][since:]]
 
 
-def work(harness: RunHarness, minutes: int, *jobs: runs.Job, alive: bool = True) -> None:
+def send_heartbeats(harness: RunHarness, minutes: int, *jobs: runs.Job, alive: bool = True) -> None:
     for minute in range(1, minutes + 1):
         harness.wait(MINUTE)
         for job in jobs:
             harness.beat(job, 60 * minute if alive else 0)
 
 
-def figures(harness: RunHarness, since: int = 0) -> MetricValues:
+def compute_runner_metrics(harness: RunHarness, since: int = 0) -> MetricValues:
     found = build_performance_report(
         SampleCollector(harness.history.read(), Instant(since)), RUNNER_METRICS
     )
@@ -53,29 +53,29 @@ def figures(harness: RunHarness, since: int = 0) -> MetricValues:
     return found.total
 
 
-def test_table_says_that_published_work_is_unfinished():
+def test_run_comment_says_when_the_agent_opened_a_pull_request_but_did_not_finish():
     harness = RunHarness()
     harness.end(harness.job(), AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
     harness.wait(10 * MINUTE)
-    (text,) = shown(harness)
+    (text,) = read_run_comments(harness)
     assert "| pull request opened, but the agent did not finish |" in text
 
 
-def test_a_short_run_costs_one_write() -> None:
+def test_short_agent_run_makes_one_github_write() -> None:
     harness = RunHarness()
-    before, job = len([*harness.deeds()]), harness.job()
+    before, job = len([*harness.iter_app_writes()]), harness.job()
     harness.wait(10_000)
     harness.beat(job, 8, 1.25)
     harness.deliver(job)
     harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
-    (text,) = shown(harness)
+    (text,) = read_run_comments(harness)
     assert text.startswith(f"**An agent opened [WAZAA\\#{NUMBER}](")
     assert "| 8 s | pull request opened |" in text
     assert "1.25" not in text
     assert "laptop" not in text
-    assert writes(harness, before) == ["comment-created"]
-    assert figures(harness) == {
+    assert list_write_kinds(harness, before) == ["comment-created"]
+    assert compute_runner_metrics(harness) == {
         **dict.fromkeys(("attempts", "issues", "merged", "attempts-per-merge"), 1),
         **dict.fromkeys(("cost", "cost-per-merge"), 1.25),
         "utilization": pytest.approx(0.8, abs=0.05),
@@ -83,31 +83,31 @@ def test_a_short_run_costs_one_write() -> None:
 
 
 @long
-def test_a_long_run_in_a_plan_costs_at_most_eight_writes() -> None:
+def test_long_agent_run_in_a_plan_makes_at_most_eight_github_writes() -> None:
     harness = RunHarness()
     harness.says("anna", harness.plan, "/ecos track")
     waiting = harness.part(body=f"Depends on {harness.issue}")
     harness.settle()
     harness.does(acts.CloseIssue, "anna", harness.issue)
-    before = len([*harness.deeds()])
-    work(harness, 10, job := harness.job())
+    before = len([*harness.iter_app_writes()])
+    send_heartbeats(harness, 10, job := harness.job())
     harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER)
     body = f"Closes #{job.number}\nDepends-On: gerivdb/{harness.issue}"
-    harness.act(replace(harness.opening(job), body=body))
+    harness.act(replace(harness.build_open_pull_act(job), body=body))
     harness.wait(10 * MINUTE)
     harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
     assert not harness.is_open(waiting)
-    made = ["the blocked label is removed", "the pull request", *writes(harness, before)]
+    made = ["the blocked label is removed", "the pull request", *list_write_kinds(harness, before)]
     assert len(made) <= 8, made
 
 
 @long
-def test_one_comment_follows_the_attempts_until_a_person_is_asked() -> None:
+def test_single_run_comment_is_updated_with_each_attempt_until_attempts_run_out() -> None:
     harness = RunHarness()
     harness.limit(attempts=2)
-    work(harness, 2, job := harness.job())
-    (running,) = shown(harness)
+    send_heartbeats(harness, 2, job := harness.job())
+    (running,) = read_run_comments(harness)
     assert "An agent works on this issue" in running
     assert "| running |" in running
 
@@ -116,44 +116,46 @@ def test_one_comment_follows_the_attempts_until_a_person_is_asked() -> None:
     harness.die()
     harness.settle()
 
-    (ended,) = shown(harness)
+    (ended,) = read_run_comments(harness)
     assert "Its attempts are used up" in ended
     assert [line.split("|")[-3:-1] for line in ended.splitlines() if PROFILE in line] == [
         [" 2 min ", " the tests failed "],
         [" 0 s ", " the agent crashed "],
     ]
-    assert "has a question" in brief(harness)[0]
+    assert "has a question" in render_brief_lines(harness)[0]
 
 
 @long
-def test_the_comment_needs_an_adoption_and_goes_with_it() -> None:
-    harness = RunHarness(policy=replace(policy(adopted=[], language="fr"), agents=AGENTS))
+def test_run_comment_is_posted_only_after_adoption_and_removed_when_adoption_ends() -> None:
+    harness = RunHarness(
+        policy=replace(build_test_policy(adopted=[], language="fr"), agents=AGENTS)
+    )
     harness.end(harness.job(), AttemptEnding.NO_CHANGE)
     harness.settle()
-    assert shown(harness) == []
+    assert read_run_comments(harness) == []
 
     harness.says("gerivdb", "WAZAA#29", "/ecos adopt")
-    assert "| aucune modification |" in shown(harness)[0]
+    assert "| aucune modification |" in read_run_comments(harness)[0]
     things = Footprint().list_objects(harness.history, harness.state)
-    assert [one.kind for one in things if one.item == harness.id(harness.issue)].count(
+    assert [thing.kind for thing in things if thing.item == harness.id(harness.issue)].count(
         "run comment"
     ) == 1
 
     harness.does(acts.CloseIssue, "anna", harness.issue)
     harness.says("gerivdb", "WAZAA#29", "/ecos adopt --stop")
-    assert shown(harness) == []
+    assert read_run_comments(harness) == []
 
 
 @long
-def test_a_transferred_issue_has_one_comment() -> None:
+def test_transferred_issue_keeps_exactly_one_run_comment() -> None:
     harness = RunHarness()
     harness.end(harness.job(), AttemptEnding.CRASHED)
     harness.settle()
-    before, to = harness.id(harness.issue), place("FLUENCE#1").repo
+    before, to = harness.id(harness.issue), parse_issue_name("FLUENCE#1").repo
     harness.does(acts.TransferIssue, "anna", harness.issue, to)
     harness.wait(5 * MINUTE)
 
-    (text,) = shown(harness, harness.written(harness.state.moved[before]))
+    (text,) = read_run_comments(harness, harness.format_issue_name(harness.state.moved[before]))
     assert "the agent crashed" in text
 
 
@@ -166,22 +168,26 @@ def test_a_transferred_issue_has_one_comment() -> None:
         (AttemptEnding.PUSH_FAILED, "the push or the pull request failed"),
     ],
 )
-def test_the_brief_has_a_fault_until_work_goes_on(ending: AttemptEnding, said: str) -> None:
+def test_brief_reports_a_runner_failure_until_the_next_job_starts(
+    ending: AttemptEnding, said: str
+) -> None:
     harness = RunHarness()
     harness.end(harness.job(), ending)
-    assert said in brief(harness)[0]
-    assert figures(harness)["attempts"] is None
+    assert said in render_brief_lines(harness)[0]
+    assert compute_runner_metrics(harness)["attempts"] is None
 
     harness.ask(runs.Set(PROFILE, paused=False))
     harness.job()
-    assert not any("runner" in line for line in brief(harness))
+    assert not any("runner" in line for line in render_brief_lines(harness))
 
 
 @long
-def test_why_shows_the_last_report_of_each_attempt(capsys: pytest.CaptureFixture[str]) -> None:
+def test_ecos_why_shows_only_the_last_heartbeat_of_each_attempt(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     harness = RunHarness()
     for minutes in (5, 3):
-        work(harness, minutes, job := harness.job())
+        send_heartbeats(harness, minutes, job := harness.job())
         harness.end(job, AttemptEnding.CRASHED)
     _explain_item(
         harness.id(harness.issue), harness.issue, LedgerView(harness.history, harness.state)
@@ -191,21 +197,21 @@ def test_why_shows_the_last_report_of_each_attempt(capsys: pytest.CaptureFixture
 
 
 @long
-def test_a_dead_agent_uses_no_slot_time() -> None:
+def test_silent_agent_counts_as_zero_slot_utilization() -> None:
     harness = RunHarness()
-    work(harness, 10, job := harness.job(), alive=False)
-    assert figures(harness)["utilization"] == 0
+    send_heartbeats(harness, 10, job := harness.job(), alive=False)
+    assert compute_runner_metrics(harness)["utilization"] == 0
     harness.end(job, AttemptEnding.SILENT)
-    assert figures(harness)["utilization"] == 0
+    assert compute_runner_metrics(harness)["utilization"] == 0
 
 
 @long
-def test_a_vanished_runner_is_live_until_its_last_report() -> None:
+def test_vanished_runner_counts_toward_utilization_until_its_last_heartbeat() -> None:
     harness = RunHarness()
-    work(harness, 4, harness.job())
+    send_heartbeats(harness, 4, harness.job())
     harness.wait(20 * MINUTE)
-    assert "its runner stopped answering" in shown(harness)[0]
-    assert figures(harness)["utilization"] == pytest.approx(5 / 9, abs=0.05)
+    assert "its runner stopped answering" in read_run_comments(harness)[0]
+    assert compute_runner_metrics(harness)["utilization"] == pytest.approx(5 / 9, abs=0.05)
 
 
 @long
@@ -220,7 +226,7 @@ def test_a_vanished_runner_is_live_until_its_last_report() -> None:
         ([{"body": "Depends on #29"}], 4, 1),
     ],
 )
-def test_a_free_slot_counts_while_an_issue_is_ready_for_it(
+def test_idle_slot_lowers_utilization_only_while_an_issue_is_ready_for_it(
     others: list[dict[str, Any]], slots: int, share: float
 ) -> None:
     harness = RunHarness()
@@ -229,13 +235,13 @@ def test_a_free_slot_counts_while_an_issue_is_ready_for_it(
     for other in others:
         harness.part(**other)
     harness.open("anna", "WAZAA", "Of no plan")
-    work(harness, 30, job)
+    send_heartbeats(harness, 30, job)
     harness.end(job, AttemptEnding.CRASHED)
-    assert figures(harness)["utilization"] == pytest.approx(share, abs=0.02)
+    assert compute_runner_metrics(harness)["utilization"] == pytest.approx(share, abs=0.02)
 
 
 @long
-def test_a_short_gap_counts_and_a_night_does_not() -> None:
+def test_short_gap_between_attempts_lowers_utilization_but_a_day_long_gap_does_not() -> None:
     harness = RunHarness()
     for gap, ending in (
         (4 * MINUTE, AttemptEnding.CRASHED),
@@ -243,11 +249,11 @@ def test_a_short_gap_counts_and_a_night_does_not() -> None:
         (0, AttemptEnding.CRASHED),
     ):
         start, job = harness.now, harness.job()
-        work(harness, 4, job)
+        send_heartbeats(harness, 4, job)
         harness.end(job, ending)
         harness.wait(gap)
-    assert figures(harness)["utilization"] == pytest.approx(12 / 16, abs=0.02)
-    recent = figures(harness, start + MINUTE)
+    assert compute_runner_metrics(harness)["utilization"] == pytest.approx(12 / 16, abs=0.02)
+    recent = compute_runner_metrics(harness, start + MINUTE)
     assert recent["attempts"] == 1
     assert recent["utilization"] == pytest.approx(1, abs=0.02)
 
@@ -261,11 +267,14 @@ def test_failed_attempts_and_unmerged_issues_add_to_the_cost_of_a_merge() -> Non
     harness.deliver(again)
     harness.beat(second, 1, 4)
     harness.deliver(second, NUMBER + 1)
-    assert (figures(harness)["merged"], figures(harness)["cost-per-merge"]) == (0, None)
+    assert (
+        compute_runner_metrics(harness)["merged"],
+        compute_runner_metrics(harness)["cost-per-merge"],
+    ) == (0, None)
     harness.act(acts.MergePull("anna", WAZAA, NUMBER))
     harness.settle()
 
-    total = figures(harness) | {"utilization": None}
+    total = compute_runner_metrics(harness) | {"utilization": None}
     result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": total}
     assert [line.split() for line in _render_report(result, RUNNER_METRICS, 0, claimed=True)][
         2:4
@@ -276,9 +285,9 @@ def test_failed_attempts_and_unmerged_issues_add_to_the_cost_of_a_merge() -> Non
 
 
 @long
-def test_a_cost_that_comes_late_is_in_the_figures() -> None:
+def test_cost_reported_late_is_included_in_the_runner_metrics() -> None:
     harness = RunHarness()
     harness.beat(job := harness.job(), 10, 1)
     harness.wait(15 * MINUTE)
     harness.end(job, AttemptEnding.STOPPED, dollars=3)
-    assert figures(harness)["cost"] == 3
+    assert compute_runner_metrics(harness)["cost"] == 3

@@ -1,4 +1,4 @@
-"""What a runner gets, when it must stop, and what follows from how an attempt ends."""
+"""Which jobs a runner gets, when it must stop them, and what follows from each way in which an attempt ends."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -19,12 +19,12 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import HOUR, Instant
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import CHORE, NUMBER, PROFILE, WAZAA, RunHarness
-from tests.replica.harness import place, policy
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 long = pytest.mark.long
 
 
-def test_an_issue_goes_to_review_and_its_merge_starts_the_next() -> None:
+def test_delivered_issue_is_in_review_and_its_merge_starts_the_dependent_issue() -> None:
     harness = RunHarness()
     later = harness.part(repo="FLUENCE", body=f"Depends on gerivdb/{harness.issue}")
     harness.settle()
@@ -37,7 +37,7 @@ def test_an_issue_goes_to_review_and_its_merge_starts_the_next() -> None:
     assert harness.status(harness.issue) == f"in-review {PROFILE}"
     assert not harness.next().more
 
-    waiting = harness.begin("terminal", harness.asking(wait=600))
+    waiting = harness.begin("terminal", harness.build_next_request(wait=600))
     harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
     result: runs.NextResult = harness.run(waiting)
@@ -45,13 +45,13 @@ def test_an_issue_goes_to_review_and_its_merge_starts_the_next() -> None:
     assert (result.job.item, result.job.depends_on) == (f"gerivdb/{later}", (job.item,))
 
 
-def test_after_the_last_attempt_a_person_is_asked_and_the_answer_allows_more() -> None:
+def test_exhausted_attempts_ask_a_person_and_a_maintainers_answer_allows_more() -> None:
     harness = RunHarness()
     endings = AttemptEnding.CRASHED, AttemptEnding.SILENT, AttemptEnding.TESTS_FAILED
-    assert [harness.end(harness.job(), one).asked for one in endings] == [False, False, True]
+    assert [harness.end(harness.job(), ending).asked for ending in endings] == [False, False, True]
     harness.die()
     harness.settle()
-    assert any("All attempts" in comment for comment in harness.said(harness.issue))
+    assert any("All attempts" in comment for comment in harness.list_reply_texts(harness.issue))
     harness.says("rita", harness.issue, "Go on")
     assert harness.next().job is None
     assert harness.listing().runs[0].needs == "attempts"
@@ -63,7 +63,7 @@ def test_after_the_last_attempt_a_person_is_asked_and_the_answer_allows_more() -
     assert not harness.end(job, AttemptEnding.NO_CHANGE).asked
 
 
-def test_checks_and_reviews_start_turns_in_any_slot() -> None:
+def test_failed_checks_and_change_requests_start_repair_jobs_in_any_slot() -> None:
     harness = RunHarness()
     harness.deliver(harness.job())
     failure: acts.Act = acts.SetStatus("anna", WAZAA, "ci", "failure", NUMBER, "2 tests failed")
@@ -82,7 +82,7 @@ def test_checks_and_reviews_start_turns_in_any_slot() -> None:
 
 
 @long
-def test_a_conflict_alone_starts_a_turn() -> None:
+def test_merge_conflict_alone_starts_a_repair_job() -> None:
     harness = RunHarness(2)
     first, second = harness.job(1), harness.job(2)
     harness.deliver(first)
@@ -98,7 +98,7 @@ def test_a_conflict_alone_starts_a_turn() -> None:
     assert harness.next().job is None
 
 
-def test_a_pull_request_that_a_person_closed_is_not_opened_again_unasked() -> None:
+def test_issue_whose_pull_request_a_person_closed_is_retried_only_after_a_comment() -> None:
     harness = RunHarness()
     harness.deliver(harness.job())
     harness.does(acts.CloseIssue, "anna", f"WAZAA#{NUMBER}")
@@ -113,14 +113,16 @@ def test_a_pull_request_that_a_person_closed_is_not_opened_again_unasked() -> No
     ("change", "stop"),
     [
         *(
-            (one, AttemptEnding.STOPPED)
-            for one in ("stop", "close", "delete", "assign", "pause", "capacity", "overtake")
+            (change, AttemptEnding.STOPPED)
+            for change in ("stop", "close", "delete", "assign", "pause", "capacity", "overtake")
         ),
         ("block", AttemptEnding.BLOCKED),
         ("ask", AttemptEnding.ASKED),
     ],
 )
-def test_a_beat_says_when_to_stop_and_that_is_no_failure(change: str, stop: AttemptEnding) -> None:
+def test_heartbeat_response_stops_an_interrupted_job_without_using_an_attempt(
+    change: str, stop: AttemptEnding
+) -> None:
     harness = RunHarness()
     job, issue = harness.job(), harness.issue
     harness.says("tom", CHORE, "/ecos claim")
@@ -131,7 +133,9 @@ def test_a_beat_says_when_to_stop_and_that_is_no_failure(change: str, stop: Atte
         "assign": lambda: harness.does(acts.Assign, "anna", issue, "tom"),
         "pause": lambda: harness.ask(runs.Set(PROFILE, paused=True)),
         "capacity": lambda: harness.staff(ProfileChange(PROFILE, capacity="0")),
-        "overtake": lambda: harness.act(replace(harness.opening(job), by="tom", head="mine")),
+        "overtake": lambda: harness.act(
+            replace(harness.build_open_pull_act(job), by="tom", head="mine")
+        ),
         "block": lambda: harness.says("anna", issue, "Depends on #31"),
         "ask": lambda: harness.call(PROFILE, tools.Ask(issue, "Which?", job.token)),
     }
@@ -146,7 +150,7 @@ def test_a_beat_says_when_to_stop_and_that_is_no_failure(change: str, stop: Atte
     assert (listing.profiles[0].seconds, listing.profiles[0].running) == (60, 0)
 
 
-def test_a_stop_needs_rights_and_lasts_until_a_release() -> None:
+def test_stop_command_requires_rights_and_lasts_until_the_release_command() -> None:
     harness = RunHarness()
     job = harness.job()
     harness.says("rita", harness.issue, "/ecos stop")
@@ -162,7 +166,7 @@ def test_a_stop_needs_rights_and_lasts_until_a_release() -> None:
     assert harness.listing().runs[0].needs == "stopped"
 
 
-def test_only_what_a_person_with_rights_wrote_or_approved_is_taken() -> None:
+def test_runner_takes_only_issues_written_or_approved_by_a_person_with_rights() -> None:
     harness = RunHarness()
     harness.says("anna", harness.issue, "/ecos stop")
     wish = harness.open("rita", "WAZAA", "A wish")
@@ -178,9 +182,9 @@ def test_only_what_a_person_with_rights_wrote_or_approved_is_taken() -> None:
     assert harness.next().job is None
 
 
-def test_the_label_of_the_policy_and_the_skills_of_the_profile_count() -> None:
+def test_runner_takes_only_issues_with_the_required_label_and_matching_skills() -> None:
     rules = AgentRules(label="agent-ready", obey_roster=True)
-    harness = RunHarness(3, policy=replace(policy(), agent_rules=rules))
+    harness = RunHarness(3, policy=replace(build_test_policy(), agent_rules=rules))
     harness.staff(ProfileChange(PROFILE, ("rust", "go")))  # with a capacity of 1
     assert "3 without the label agent-ready." in harness.next().message
     for issue in harness.issues:
@@ -196,7 +200,7 @@ def test_the_label_of_the_policy_and_the_skills_of_the_profile_count() -> None:
 
 
 @long
-def test_a_slot_gets_its_attempt_back_and_each_call_may_be_repeated() -> None:
+def test_slot_resumes_its_attempt_after_a_restart_and_a_repeated_end_counts_once() -> None:
     harness = RunHarness(2)
     job = harness.job()
     harness.beat(job, 30, 0.5)
@@ -213,13 +217,13 @@ def test_a_slot_gets_its_attempt_back_and_each_call_may_be_repeated() -> None:
 
 
 @pytest.mark.parametrize("meanwhile", ["nothing", "opened", "deleted"])
-def test_the_attempt_of_a_runner_that_is_gone_is_ended_and_charged(meanwhile: str) -> None:
+def test_attempt_of_a_vanished_runner_is_ended_and_charged(meanwhile: str) -> None:
     harness = RunHarness()
     harness.limit(dollars=2)
     job = harness.job()
     harness.beat(job, 10)
     if meanwhile == "opened":
-        harness.act(harness.opening(job))
+        harness.act(harness.build_open_pull_act(job))
     if meanwhile == "deleted":
         harness.does(acts.DeleteIssue, "anna", harness.issue)
     harness.wait(HOUR // 4)
@@ -234,18 +238,18 @@ def test_the_attempt_of_a_runner_that_is_gone_is_ended_and_charged(meanwhile: st
 
 
 @long
-def test_a_run_moves_with_its_issue() -> None:
+def test_agent_run_record_follows_a_transferred_issue() -> None:
     harness = RunHarness()
     job = harness.job()
-    harness.does(acts.TransferIssue, "anna", harness.issue, place("FLUENCE#1").repo)
+    harness.does(acts.TransferIssue, "anna", harness.issue, parse_issue_name("FLUENCE#1").repo)
     harness.end(job, AttemptEnding.CRASHED, seconds=5)
 
     ((item, run),) = AGENT_RUNS.of(harness.state).items()
-    assert (harness.written(item).split("#")[0], run.total.time) == ("FLUENCE", 5_000)
+    assert (harness.format_issue_name(item).split("#")[0], run.total.time) == ("FLUENCE", 5_000)
 
 
 @long
-def test_a_preview_claims_nothing_and_obeys_the_limits() -> None:
+def test_dry_run_claims_nothing_and_obeys_the_limits() -> None:
     harness = RunHarness(3)
     logged = len(harness.payloads())
     limits = runs.Limits(slots=4, slots_per_repository=2)
@@ -259,7 +263,7 @@ def test_a_preview_claims_nothing_and_obeys_the_limits() -> None:
         harness.ask(asked)
 
 
-def test_the_agents_token_neither_renews_the_claim_nor_reads_what_outsiders_wrote() -> None:
+def test_token_of_a_runners_agent_cannot_renew_the_claim_or_read_outsider_text() -> None:
     harness = RunHarness()
     job = harness.job(lasting=3_600)
     grant = Grant(

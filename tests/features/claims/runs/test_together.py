@@ -1,4 +1,4 @@
-"""The issues of a plan share one pull request in each repository, and build on each other before any merge."""
+"""Joint runs: a plan's issues share one pull request per repository and build on each other before any merge."""
 
 import random
 from dataclasses import replace
@@ -25,8 +25,8 @@ from bot.state.feature_tables.joint_runs import (
 from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import PROFILE
-from tests.features.claims.runs.joint_crew import API, APP, WEB, JointHarness, short
-from tests.replica.harness import place
+from tests.features.claims.runs.joint_crew import API, APP, WEB, JointHarness, get_short_item_name
+from tests.replica.harness import parse_issue_name
 
 both_ways = pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])
 
@@ -49,16 +49,20 @@ def join_chain(*, polls=False):
 
 
 @both_ways
-def test_each_issue_begins_as_soon_as_its_blocker_has_joined(polls):
+def test_issue_starts_once_its_blocker_is_committed_to_the_joint_pull_request(polls):
     crew, second, third = start_chain(polls=polls)
     first = crew.job()
-    assert first.joint.branch.startswith(f"ecos/plan-{place(crew.plan).number}-")
+    assert first.joint.branch.startswith(f"ecos/plan-{parse_issue_name(crew.plan).number}-")
     assert crew.next(2).job is None
     api = crew.join(first)
     assert [crew.standing(crew.issue), crew.standing(second)] == ["in review", "blocked"]
 
     job = crew.job()
-    assert (short(job), job.depends_on, crew.standing(second)) == (second, (), "in progress")
+    assert (get_short_item_name(job), job.depends_on, crew.standing(second)) == (
+        second,
+        (),
+        "in progress",
+    )
     assert crew.beat(job).stop is None
     crew.join(job)
     job = crew.job()
@@ -78,7 +82,7 @@ def test_each_issue_begins_as_soon_as_its_blocker_has_joined(polls):
     assert crew.next().job is None
 
 
-def test_nobody_outside_the_run_builds_on_what_has_joined():
+def test_unmerged_joint_work_unblocks_nothing_outside_the_joint_run():
     crew, second, _ = start_chain()
     assert "needs a newer runner" in crew.next(can_join=False).message
     crew.join(crew.job())
@@ -92,7 +96,7 @@ def test_nobody_outside_the_run_builds_on_what_has_joined():
     assert crew.next().job is None
 
 
-def test_a_sub_plan_counts_once_all_its_work_has_joined():
+def test_sub_plan_unblocks_dependents_once_all_its_issues_are_in_the_joint_pull_request():
     crew = JointHarness()
     phase = crew.issue
     for _ in range(2):
@@ -104,13 +108,13 @@ def test_a_sub_plan_counts_once_all_its_work_has_joined():
     assert crew.next().job is None
     crew.join(second)
     job = crew.job()
-    assert short(job) == later
+    assert get_short_item_name(job) == later
     pull = crew.join(job)
     crew.settle()
     assert not list(build_work_for_readers(crew.state, None).find_merge_dependencies(crew.id(pull)))
 
 
-def test_joining_an_open_pull_request_passes_the_limit_of_pull_requests():
+def test_open_pull_request_limit_does_not_block_commits_to_an_existing_joint_pull_request():
     crew, _, _ = start_chain()
     crew.limit(open_pull_requests=1)
     crew.join(crew.job())
@@ -118,7 +122,7 @@ def test_joining_an_open_pull_request_passes_the_limit_of_pull_requests():
     assert "open_pull_requests" in crew.next().message
 
 
-def test_a_failed_issue_holds_only_what_needs_it():
+def test_failed_issue_blocks_only_its_dependents():
     crew, second, _ = start_chain()
     crew.limit(attempts=1)
     crew.join(crew.job())
@@ -126,12 +130,12 @@ def test_a_failed_issue_holds_only_what_needs_it():
     other = crew.add(WEB, crew.issue)
     crew.settle()
     assert crew.id(second) not in JOINT_RUN_MEMBERS.of(crew.state)
-    assert short(crew.job()) == other
+    assert get_short_item_name(crew.job()) == other
     assert crew.next(2).job is None
 
 
 @both_ways
-def test_an_issue_that_would_close_a_cycle_waits_for_the_next_round(polls):
+def test_issue_that_would_create_a_pull_request_cycle_waits_for_the_merge(polls):
     crew, _, third = start_chain(polls=polls)
     back = crew.add(API, third)
     crew.settle()
@@ -144,10 +148,10 @@ def test_an_issue_that_would_close_a_cycle_waits_for_the_next_round(polls):
     crew.settle()
     crew.finish(acts.MergePull, API)
     job = crew.job()
-    assert (short(job), job.pull_request) == (back, None)
+    assert (get_short_item_name(job), job.pull_request) == (back, None)
 
 
-def test_of_two_slots_that_ask_at_once_only_one_may_cross_the_repositories():
+def test_concurrent_slots_cannot_both_start_issues_that_form_a_cross_repository_cycle():
     crew = JointHarness()
     web = crew.add(WEB)
     crew.add(API, web)
@@ -155,11 +159,11 @@ def test_of_two_slots_that_ask_at_once_only_one_may_cross_the_repositories():
     crew.settle()
     for job in (crew.job(1), crew.job(2)):
         crew.join(job)
-    answers = crew.ask_at_once(crew.asking(1), crew.asking(2))
+    answers = crew.ask_at_once(crew.build_next_request(1), crew.build_next_request(2))
     assert sum(answer.job is not None for answer in answers) == 1
 
 
-def test_the_log_refuses_a_start_that_would_close_a_cycle():
+def test_log_rejects_a_run_start_that_would_create_a_pull_request_cycle():
     crew, _, third = join_chain()
     back = crew.id(crew.add(API, third))
     crew.settle()
@@ -172,7 +176,7 @@ def test_the_log_refuses_a_start_that_would_close_a_cycle():
     assert back not in AGENT_RUNS.of(crew.state)
 
 
-def test_the_blocked_label_follows_the_run():
+def test_blocked_label_is_removed_and_restored_as_the_joint_run_progresses():
     crew, second, third = start_chain()
 
     def list_labelled():
@@ -194,7 +198,7 @@ def test_the_blocked_label_follows_the_run():
 
 
 @both_ways
-def test_a_request_for_changes_becomes_a_commit_and_the_dependents_are_tested_again(polls):
+def test_repair_command_adds_a_commit_and_retests_dependent_issues(polls):
     crew, second, third = join_chain(polls=polls)
     crew.says("anna", second, "/ecos repair round half to even")
     repair = crew.job()
@@ -206,22 +210,22 @@ def test_a_request_for_changes_becomes_a_commit_and_the_dependents_are_tested_ag
     crew.settle()
 
     retest = crew.job()
-    assert (short(retest), retest.needs_repair) == (third, ("dependency-changed",))
+    assert (get_short_item_name(retest), retest.needs_repair) == (third, ("dependency-changed",))
     crew.end(retest, AttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
     crew.settle()
     assert AGENT_RUNS.of(crew.state)[crew.id(third)].used.turns == 0
     assert crew.next().job is None
 
 
-def test_only_a_runner_repairs_what_builds_on_unmerged_work():
+def test_only_a_runner_may_repair_an_issue_that_builds_on_unmerged_work():
     crew, _, third = join_chain()
     crew.says("anna", third, "/ecos repair")
     crew.wait(120 * MINUTE)
     assert not crew.call("ada", tools.Claim(third))["ok"]
-    assert short(crew.job()) == third
+    assert get_short_item_name(crew.job()) == third
 
 
-def test_the_commit_of_another_issue_answers_no_review():
+def test_commit_for_another_issue_does_not_resolve_a_change_request():
     crew, _, _ = start_chain()
     pull = crew.join(crew.job())
     job = crew.job()
@@ -232,7 +236,7 @@ def test_the_commit_of_another_issue_answers_no_review():
     assert crew.job().needs_repair == ("changes-requested",)
 
 
-def test_later_issues_cause_one_new_test_of_the_dependents():
+def test_retest_of_dependents_waits_for_the_last_new_issue_of_the_joint_pull_request():
     crew, _, third = join_chain()
     crew.add(API, crew.add(API))
     crew.settle()
@@ -242,27 +246,32 @@ def test_later_issues_cause_one_new_test_of_the_dependents():
     assert not last.turn
     assert "to be tested again" in crew.next(2).message
     crew.join(last)
-    assert short(crew.job()) == third
+    assert get_short_item_name(crew.job()) == third
 
 
 @both_ways
-def test_a_push_during_the_first_attempt_of_a_dependent_causes_a_new_test(polls):
+def test_push_to_a_dependency_during_the_dependents_first_attempt_triggers_a_retest(polls):
     crew = JointHarness(polls=polls)
     crew.add(API, crew.issue)
     dependent = crew.add(WEB, crew.issue)
     crew.settle()
     crew.join(crew.job())
-    for job in sorted((crew.job(1), crew.job(2)), key=lambda job: short(job) == dependent):
+    for job in sorted(
+        (crew.job(1), crew.job(2)), key=lambda job: get_short_item_name(job) == dependent
+    ):
         crew.join(job)
     crew.settle()
     retest = crew.job()
-    assert (short(retest), retest.needs_repair) == (dependent, ("dependency-changed",))
+    assert (get_short_item_name(retest), retest.needs_repair) == (
+        dependent,
+        ("dependency-changed",),
+    )
     crew.end(retest, AttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
     crew.settle()
     assert crew.next().job is None
 
 
-def test_tests_that_keep_failing_after_a_changed_dependency_end_in_a_question():
+def test_repeated_test_failures_after_a_dependency_change_ask_a_person_for_help():
     crew, second, third = join_chain()
     crew.says("anna", second, "/ecos repair")
     crew.join(crew.job())
@@ -274,7 +283,7 @@ def test_tests_that_keep_failing_after_a_changed_dependency_end_in_a_question():
 
 
 @both_ways
-def test_the_sibling_is_at_the_branch_as_soon_as_the_blocker_has_joined(polls):
+def test_sibling_repository_uses_the_joint_branch_once_the_blocker_is_committed(polls):
     crew = JointHarness(polls=polls)
     crew.add(WEB, crew.issue)
     crew.settle()
@@ -286,16 +295,16 @@ def test_the_sibling_is_at_the_branch_as_soon_as_the_blocker_has_joined(polls):
 
 def test_a_conflict_with_the_base_starts_one_repair_of_the_joint_pull_request():
     crew, _, _ = join_chain()
-    pull = place(crew.pulls[API])
+    pull = parse_issue_name(crew.pulls[API])
     crew.act(acts.OpenPull("tom", pull.repo, "Other", "", 300, {"1.py": "other"}))
     crew.does(acts.MergePull, "anna", f"{API}#300")
     repair = crew.job()
-    assert (short(repair), repair.needs_repair) == (crew.issue, ("conflicts",))
+    assert (get_short_item_name(repair), repair.needs_repair) == (crew.issue, ("conflicts",))
     assert (repair.pull_request, bool(repair.joint)) == (pull.number, True)
     assert crew.next(2).job is None
 
 
-def test_what_was_delivered_is_erased_with_its_issue():
+def test_deleting_an_issue_erases_the_agents_summary_and_test_report():
     crew = JointHarness()
     crew.join(crew.job())
     (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.id(crew.issue)]
@@ -306,7 +315,7 @@ def test_what_was_delivered_is_erased_with_its_issue():
 
 
 @both_ways
-def test_a_closed_pull_request_holds_its_work_with_one_question(polls):
+def test_closing_a_joint_pull_request_puts_its_issues_on_hold_and_asks_one_question(polls):
     crew, second, third = join_chain(polls=polls)
     fourth = crew.add(APP, third)
     closed = crew.finish(acts.CloseIssue, API)
@@ -324,10 +333,10 @@ def test_a_closed_pull_request_holds_its_work_with_one_question(polls):
     crew.does(acts.ReopenIssue, "anna", closed)
     assert not find_open_question(crew.id(crew.issue), crew.state)
     assert [*map(crew.standing, issues[:3])] == ["in review"] * 3
-    assert short(crew.job()) == fourth
+    assert get_short_item_name(crew.job()) == fourth
 
 
-def test_after_the_answer_the_issues_are_done_again():
+def test_issues_of_a_closed_joint_pull_request_are_redone_after_a_person_answers():
     crew, second, third = join_chain()
     crew.finish(acts.CloseIssue, API)
     assert crew.next().job is None
@@ -335,15 +344,15 @@ def test_after_the_answer_the_issues_are_done_again():
     crew.says("anna", crew.issue, "Try again, with less code.")
     for issue in (crew.issue, second):
         job = crew.job()
-        assert (short(job), job.pull_request) == (issue, None)
+        assert (get_short_item_name(job), job.pull_request) == (issue, None)
         again = crew.join(job)
     crew.settle()
     assert list_needed_pulls(crew.id(crew.pulls[WEB]), crew.state) == [crew.id(again)]
     retest = crew.job()
-    assert (short(retest), retest.needs_repair) == (third, ("dependency-changed",))
+    assert (get_short_item_name(retest), retest.needs_repair) == (third, ("dependency-changed",))
 
 
-def test_the_commit_of_a_killed_runner_has_joined():
+def test_unreported_commit_of_a_killed_runner_counts_in_the_joint_pull_request():
     crew, second, _ = start_chain()
     crew.join(crew.job())
     pull = crew.join(crew.job(lasting=300), reports=False)
@@ -351,7 +360,7 @@ def test_the_commit_of_a_killed_runner_has_joined():
     assert JOINT_RUN_MEMBERS.of(crew.state)[crew.id(second)].pull == crew.id(pull)
 
 
-def test_a_restarted_runner_gets_its_joint_attempt_back():
+def test_restarted_runner_resumes_its_joint_attempt():
     crew, _, _ = start_chain()
     crew.join(crew.job())
     job = crew.job()
@@ -362,14 +371,14 @@ def test_a_restarted_runner_gets_its_joint_attempt_back():
     assert crew.beat(resumed).stop is None
 
 
-def test_a_dry_run_supposes_the_choice_and_stores_nothing():
+def test_dry_run_previews_a_joint_run_without_saving_the_setting():
     crew = JointHarness()
     crew.ask(runs.Together(crew.plan, together=False))
     assert crew.preview(together=True).jobs[0].joint
     assert crew.preview().jobs[0].joint is None
 
 
-def test_only_a_plan_runs_together_and_an_issue_only_in_one():
+def test_joint_run_is_refused_for_a_non_plan_and_for_overlapping_plans():
     crew = JointHarness()
     other = crew.open("anna", API, "Another plan")
     crew.part(body=f"Part of gerivdb/{other}")
@@ -383,11 +392,18 @@ def test_only_a_plan_runs_together_and_an_issue_only_in_one():
 @pytest.mark.parametrize(
     "seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 8))]
 )
-def test_no_issue_begins_outside_its_run_and_no_pull_requests_form_a_cycle(seed):
+def test_random_joint_runs_respect_blockers_and_never_form_a_pull_request_cycle(seed):
     dice, crew = random.Random(seed), JointHarness(polls=seed % 2 == 1)
     crew.limit(attempts=50)
     outside = crew.open("anna", WEB, "Outside")
-    crew.act(acts.OpenPull("anna", place(outside).repo, "Fix", f"Closes #{place(outside).number}"))
+    crew.act(
+        acts.OpenPull(
+            "anna",
+            parse_issue_name(outside).repo,
+            "Fix",
+            f"Closes #{parse_issue_name(outside).number}",
+        )
+    )
     blockers = {crew.issue: []}
     for _ in range(8):
         needed = dice.sample(sorted(blockers), min(len(blockers), dice.randint(0, 2)))
@@ -398,7 +414,7 @@ def test_no_issue_begins_outside_its_run_and_no_pull_requests_form_a_cycle(seed)
 
     def map_needs():
         needs = {repo: set() for repo in (API, WEB, APP)}
-        for issue in filter(crew.is_open, (*joined, *map(short, running.values()))):
+        for issue in filter(crew.is_open, (*joined, *map(get_short_item_name, running.values()))):
             repo = issue.partition("#")[0]
             needs[repo] |= {
                 name.partition("#")[0] for name in filter(crew.is_open, blockers[issue])
@@ -414,10 +430,10 @@ def test_no_issue_begins_outside_its_run_and_no_pull_requests_form_a_cycle(seed)
             elif dice.random() < 0.2:
                 crew.end(job, AttemptEnding.TESTS_FAILED)
             else:
-                joined[short(job)] = crew.join(job)
+                joined[get_short_item_name(job)] = crew.join(job)
         elif job := crew.next(slot, plan=crew.plan).job:
-            assert short(job) != barred
-            assert all(blocker in joined for blocker in blockers[short(job)])
+            assert get_short_item_name(job) != barred
+            assert all(blocker in joined for blocker in blockers[get_short_item_name(job)])
             running[slot] = job
         elif not running and crew.pulls:
             order = TopologicalSorter(map_needs()).static_order()

@@ -1,4 +1,4 @@
-"""The token of one issue, over HTTP with a running bot."""
+"""The token that an agent gets for a single issue, tested over HTTP against a running bot."""
 
 from datetime import datetime
 from itertools import product
@@ -14,8 +14,8 @@ from bot.features.claims.runs.operations import END, ENROLL, NEXT
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.operations import OPERATIONS
 from bot.record.clients import AttemptEnding, Grant
-from tests.cli.living import lived_in, sandbox, settled
-from tests.features.claims.harness import grant_of
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from tests.features.claims.harness import build_grant
 from tests.features.claims.runs.crew import PROFILE, RunHarness
 
 pytestmark = pytest.mark.anyio
@@ -26,14 +26,16 @@ def stored(folder: Path) -> bytes:
     return b"".join(file.read_bytes() for file in folder.rglob("*") if file.is_file())
 
 
-def test_only_six_tools_take_it() -> None:
+def test_only_six_tools_accept_an_issue_token() -> None:
     assert {name for name, operation in OPERATIONS.items() if operation.for_runs} == ALLOWED
 
 
-async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> None:
+async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_lasts(
+    tmp_path: Path,
+) -> None:
     async with (
-        sandbox(tmp_path) as life,
-        lived_in(life) as replica,
+        open_live_sandbox(tmp_path) as life,
+        run_bot_in_sandbox(life) as replica,
         httpx.AsyncClient(base_url=replica.url, timeout=None, trust_env=False) as web,
     ):
 
@@ -45,7 +47,7 @@ async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> N
             headers = {"authorization": f"Bearer {token}", "accept": "application/json"}
             return (await web.post(path, json=body, headers=headers)).json()
 
-        await settled(life, replica)
+        await wait_until_bot_idle(life, replica)
         await runner(ENROLL, runs.Enroll("coder"))
         asked = runs.Next("coder", "laptop", limits=runs.Limits(slots=2))
         lost, job = [(await runner(NEXT, asked)).job for _ in range(2)]
@@ -99,5 +101,7 @@ async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> N
 def test_agent_cannot_end_the_attempt_of_another_profile() -> None:
     harness = RunHarness()
     job = harness.job()
-    harness.run(harness.request(grant_of("ada"), runs.End(PROFILE, job.token, AttemptEnding.QUOTA)))
+    harness.run(
+        harness.request(build_grant("ada"), runs.End(PROFILE, job.token, AttemptEnding.QUOTA))
+    )
     assert harness.beat(job).stop is None

@@ -1,4 +1,4 @@
-"""Small seeded cases with many ties, and the fit as docs/dev/teams.md defines it."""
+"""Small seeded cases with many ties for the tests of teams, and the fit as docs/dev/teams.md defines it."""
 
 import math
 from random import Random
@@ -13,33 +13,40 @@ SEEDS = [
 ]
 
 
-def case(dice: Random, workers: int, tasks: int) -> tuple[list[Worker], list[Task]]:
-    names = [f"w{n}" for n in range(workers)]
-    skills = "abcde"[: dice.randint(2, 5)]
-    levels = dice.choice([(1.0,), (0.0, 0.5, 1.0), (0.001, 0.002, 0.999, 1.0)])
+def generate_case(
+    rng: Random, worker_count: int, task_count: int
+) -> tuple[list[Worker], list[Task]]:
+    """Return random workers and tasks, drawn from few values so that ties are common."""
+    names = [f"w{n}" for n in range(worker_count)]
+    skills = "abcde"[: rng.randint(2, 5)]
+    levels = rng.choice([(1.0,), (0.0, 0.5, 1.0), (0.001, 0.002, 0.999, 1.0)])
     return [
         Worker(
             name,
-            {skill: dice.choice(levels) for skill in dice.sample(skills, dice.randint(0, 2))},
-            dice.choice([0, 1, 1, 2, 2, 9]),
-            dice.choice([None, frozenset(dice.sample("PQRS", 2))]),
-            dice.randrange(3),
+            {skill: rng.choice(levels) for skill in rng.sample(skills, rng.randint(0, 2))},
+            rng.choice([0, 1, 1, 2, 2, 9]),
+            rng.choice([None, frozenset(rng.sample("PQRS", 2))]),
+            rng.randrange(3),
         )
         for name in names
     ], [
         Task(
             f"t{n}",
-            dice.choice("PQRS"),
-            frozenset(dice.sample(skills, dice.randint(0, 2))),
-            dice.randrange(4),
-            dice.choice([None, None, "gone", *names]),
-            frozenset(name for name in names if dice.random() < 0.1),
+            rng.choice("PQRS"),
+            frozenset(rng.sample(skills, rng.randint(0, 2))),
+            rng.randrange(4),
+            rng.choice([None, None, "gone", *names]),
+            frozenset(name for name in names if rng.random() < 0.1),
         )
-        for n in range(tasks)
+        for n in range(task_count)
     ]
 
 
-def fit(worker: Worker, task: Task) -> int:
+def compute_fit(worker: Worker, task: Task) -> int:
+    """Return how well the worker's skills match the task, from 0 to 1000.
+
+    The fit is 0 if the worker is barred from the task or has no access to its repository.
+    """
     if worker.name in task.barred or task.repository not in (worker.repositories or "PQRS"):
         return 0
     levels = [round(1000 * worker.skills.get(skill, 0)) for skill in task.skills] or [1000]

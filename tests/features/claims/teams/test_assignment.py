@@ -1,4 +1,4 @@
-"""Assignments through the real solver equal a brute force; without the solver they are greedy and say so."""
+"""The real solver assigns tasks as well as a brute force; without it, the greedy fallback is used and reported."""
 
 import asyncio
 import sys
@@ -19,7 +19,7 @@ from bot.features.claims.teams.model import Algorithm, Assignment, Task, Unassig
 from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.solver_process import SolverProcess
 from tests.crews.conftest import python as python
-from tests.features.claims.teams.cases import SEEDS, case, fit
+from tests.features.claims.teams.cases import SEEDS, compute_fit, generate_case
 
 Assign = Callable[[list[Worker], list[Task]], Assignment]
 ONE = [Worker("ada")], [Task("t", "P")]
@@ -55,22 +55,26 @@ def merit(workers: list[Worker], tasks: list[Task], to: Sequence[Worker | None])
     """Empty if the assignment is not allowed."""
     made = [(worker, task) for worker, task in zip(to, tasks, strict=True) if worker]
     taken = Counter(worker.name for worker, _ in made)
-    if any(taken[w.name] > w.capacity for w in workers) or not all(fit(*pair) for pair in made):
+    if any(taken[w.name] > w.capacity for w in workers) or not all(
+        compute_fit(*pair) for pair in made
+    ):
         return ()
     return (
         *(sum(task.rank == rank for _, task in made) for rank in range(4)),
-        sum(fit(*pair) for pair in made),
+        sum(compute_fit(*pair) for pair in made),
         sum(task.offered == worker.name for worker, task in made),
         -sum((w.load + taken[w.name]) ** 2 for w in workers),
     )
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
-def test_assignments_equal_a_brute_force(hungarian: Assign, seeds: range) -> None:
+def test_solver_assignment_matches_brute_force_and_greedy_assignment_is_valid(
+    hungarian: Assign, seeds: range
+) -> None:
     for seed in seeds:
         dice = Random(seed)
-        workers, tasks = case(dice, dice.randint(2, 4), dice.randint(3, 6))
-        choices = [[None, *(w for w in workers if w.capacity and fit(w, t))] for t in tasks]
+        workers, tasks = generate_case(dice, dice.randint(2, 4), dice.randint(3, 6))
+        choices = [[None, *(w for w in workers if w.capacity and compute_fit(w, t))] for t in tasks]
         best = max(merit(workers, tasks, to) for to in product(*choices))
         named = {worker.name: worker for worker in workers}
         for assign in (hungarian, greedy):
@@ -86,7 +90,7 @@ def test_assignments_equal_a_brute_force(hungarian: Assign, seeds: range) -> Non
             assert assign(workers, offered) == result, seed
 
 
-def test_ties_keep_offers_and_spread_load(hungarian: Assign) -> None:
+def test_assignment_ties_keep_existing_offers_and_balance_the_load(hungarian: Assign) -> None:
     two = [Task("new", "P"), Task("old", "P", rank=1, offered="ada")]
     roomy = [Worker("ada", capacity=9, load=2), Worker("bo", capacity=10**30)]
     for assign in (hungarian, greedy):
@@ -96,7 +100,9 @@ def test_ties_keep_offers_and_spread_load(hungarian: Assign) -> None:
         assert Counter(spread.values()) == {"ada": 2, "bo": 4}
 
 
-def test_a_worker_gets_far_more_than_greedy_gives_it(hungarian: Assign) -> None:
+def test_solver_assigns_tasks_that_the_greedy_algorithm_leaves_unassigned(
+    hungarian: Assign,
+) -> None:
     workers = [Worker("ada", {"a": 1, "b": 1}, 20), Worker("bo", {"a": 0.5}, 99)]
     workers += [Worker(f"idle{n}") for n in range(20)]
     tasks = [Task(f"{skill}{n}", "P", frozenset(skill)) for skill in "ab" for n in range(20)]
@@ -105,7 +111,7 @@ def test_a_worker_gets_far_more_than_greedy_gives_it(hungarian: Assign) -> None:
     assert Counter(pairs(hungarian(workers, tasks)).values()) == {"ada": 20, "bo": 20}
 
 
-def test_each_task_that_is_left_has_its_reason(hungarian: Assign) -> None:
+def test_each_unassigned_task_reports_its_reason(hungarian: Assign) -> None:
     tasks = [
         Task("no-access", "Q"),
         Task("no-skill", "P", frozenset("a")),
@@ -115,8 +121,12 @@ def test_each_task_that_is_left_has_its_reason(hungarian: Assign) -> None:
 
     result = hungarian([Worker("ada", {"a": 0}, 0, frozenset("P"))], tasks)
 
-    assert [one.reason for one in result.unassigned] == sorted(task.name for task in tasks)
-    assert {one.reason for one in hungarian([], tasks).unassigned} == {UnassignedReason.NO_WORKERS}
+    assert [unassigned.reason for unassigned in result.unassigned] == sorted(
+        task.name for task in tasks
+    )
+    assert {unassigned.reason for unassigned in hungarian([], tasks).unassigned} == {
+        UnassignedReason.NO_WORKERS
+    }
     assert hungarian([], []) == Assignment((), (), Algorithm.HUNGARIAN)
 
 
@@ -139,7 +149,9 @@ def interpreter(folder: Path, script: str) -> Path:
     ],
     ids=range(6),
 )
-def test_without_the_solver_greedy_is_used(tmp_path: Path, script: str, said: str) -> None:
+def test_assignment_falls_back_to_greedy_when_the_solver_fails(
+    tmp_path: Path, script: str, said: str
+) -> None:
     with solving(interpreter(tmp_path, script), 0.1 if "took" in said else 600) as assign:
         result = assign(*ONE)
         assert assign(*ONE) == result
@@ -148,6 +160,6 @@ def test_without_the_solver_greedy_is_used(tmp_path: Path, script: str, said: st
     assert said in str(result.trouble)
 
 
-def test_a_solver_that_has_ended_is_started_again(tmp_path: Path) -> None:
+def test_solver_process_is_restarted_after_it_exits(tmp_path: Path) -> None:
     with solving(interpreter(tmp_path, "read a; echo '[[0, 0]]'")) as assign:
         assert [assign(*ONE).trouble for _ in range(5)] == [None] * 5

@@ -1,4 +1,4 @@
-"""Teams equal those of a brute force that shares no code with the search, and the bounds hold."""
+"""The team search finds the same teams as an independent brute force, and its bounds hold."""
 
 import math
 from itertools import combinations, product
@@ -11,19 +11,19 @@ from bot.errors import UserMistake
 from bot.features.claims.teams import formation
 from bot.features.claims.teams.formation import form_team
 from bot.features.claims.teams.model import Mix, Task, Team, TeamCriteria, Weights, Worker
-from tests.features.claims.teams.cases import SEEDS, case, fit
+from tests.features.claims.teams.cases import SEEDS, compute_fit, generate_case
 
 LINKS = {("P", "Q"): 1, ("R", "Q"): 2}
 COSTS = {"PQ": 1 / 2, "QR": 2 / 3, "PR": 3 / 4, "PP": 0, "QQ": 0, "RR": 0, "SS": 0}
 
 
 def terms(team: tuple[Worker, ...], tasks: list[Task]) -> tuple[int, float, float, float]:
-    own = [[task for task in tasks if fit(worker, task)] for worker in team]
+    own = [[task for task in tasks if compute_fit(worker, task)] for worker in team]
     mass = {skill: 0.0 for task in tasks for skill in task.skills}
     for worker, its in zip(team, own, strict=True):
         for skill in {skill for task in its for skill in task.skills}:
             mass[skill] += worker.skills.get(skill, 0)
-    shares = [one / sum(mass.values()) for one in mass.values() if one]
+    shares = [amount / sum(mass.values()) for amount in mass.values() if amount]
     costs = [
         fmean(min(COSTS.get(min(x + y, y + x), 1) for y in b) for x in a)
         for a, b in product([{task.repository for task in its} for its in own], repeat=2)
@@ -33,14 +33,18 @@ def terms(team: tuple[Worker, ...], tasks: list[Task]) -> tuple[int, float, floa
         len(shares),
         -sum(p * math.log(p, len(mass)) for p in shares if p < 1),
         fmean(costs or [0]),
-        fmean(max(fit(worker, task) for worker in team) for task in tasks) / 1000,
+        fmean(max(compute_fit(worker, task) for worker in team) for task in tasks) / 1000,
     )
 
 
 def brute_force(
     workers: list[Worker], tasks: list[Task], wanted: TeamCriteria
 ) -> tuple[tuple[str, ...], tuple[float, ...]]:
-    able = [one for one in workers if one.capacity and any(fit(one, task) for task in tasks)]
+    able = [
+        worker
+        for worker in workers
+        if worker.capacity and any(compute_fit(worker, task) for task in tasks)
+    ]
     found, w = [], wanted.weights
     for size in range(1, len(able) + 1):
         for team in combinations(able, size) if size == min(wanted.size or size, len(able)) else ():
@@ -48,15 +52,17 @@ def brute_force(
             score = w.fit * fits - w.communication * cost - w.size * size
             score += w.diversity * diversity * (wanted.mix != "specialised")
             order = (-covered, size * (wanted.mix == "covering"), -round(score, 9), size)
-            found.append((order, tuple(one.name for one in team), (*figures, score)))
+            found.append((order, tuple(worker.name for worker in team), (*figures, score)))
     return min(found)[1:] if found else ((), (0, 0, 0, 0, 0))
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
-def test_teams_equal_a_brute_force(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_team_search_matches_brute_force_and_its_bounds_hold(
+    seeds: range, monkeypatch: pytest.MonkeyPatch
+) -> None:
     for seed in seeds:
         dice = Random(seed)
-        workers, tasks = case(dice, dice.randint(3, 8), dice.randint(2, 8))
+        workers, tasks = generate_case(dice, dice.randint(3, 8), dice.randint(2, 8))
         weights = dice.choice([Weights(), Weights(*(dice.randrange(4) / 4 for _ in range(4)))])
         wanted = TeamCriteria(
             dice.choice(list(Mix)), dice.choice([None, dice.randint(1, 4)]), weights
@@ -81,13 +87,13 @@ def test_teams_equal_a_brute_force(seeds: range, monkeypatch: pytest.MonkeyPatch
         assert wanted.size or not rough.uncovered, seed
 
 
-def test_optimal_takes_nobody_who_adds_little_and_skills_are_named() -> None:
+def test_optimal_team_omits_redundant_workers_and_reports_skill_coverage() -> None:
     workers = [Worker("ada", {"a": 1}), Worker("bo", {"b": 0.9}), Worker("cy", {"b": 0.8})]
     tasks = [Task(skill, "P", frozenset(skill)) for skill in "abc"]
 
-    one = form_team(workers, tasks, {}, TeamCriteria(size=1))
+    solo_team = form_team(workers, tasks, {}, TeamCriteria(size=1))
 
-    assert (one.covered, one.uncovered, one.missing) == (("a",), ("b",), ("c",))
+    assert (solo_team.covered, solo_team.uncovered, solo_team.missing) == (("a",), ("b",), ("c",))
     assert form_team(workers, tasks, {}, TeamCriteria()).members == ("ada", "bo")
     assert form_team([], tasks, {}, TeamCriteria()) == Team(missing=("a", "b", "c"))
     assert (
@@ -98,8 +104,8 @@ def test_optimal_takes_nobody_who_adds_little_and_skills_are_named() -> None:
 
 
 @pytest.mark.long
-def test_the_largest_roster_gets_a_team_and_a_bound() -> None:
-    team = form_team(*case(Random(1), 200, 2000), LINKS, TeamCriteria(size=80))
+def test_largest_roster_gets_an_approximate_team_and_an_upper_bound() -> None:
+    team = form_team(*generate_case(Random(1), 200, 2000), LINKS, TeamCriteria(size=80))
 
     assert (len(team.members), team.exact) == (80, False)
     assert team.score <= team.bound
@@ -115,6 +121,8 @@ def test_the_largest_roster_gets_a_team_and_a_bound() -> None:
         ([], TeamCriteria(weights=Weights(fit=-1)), "weights from 0"),
     ],
 )
-def test_bad_input_is_refused(workers: list[Worker], wanted: TeamCriteria, said: str) -> None:
+def test_team_formation_rejects_invalid_input(
+    workers: list[Worker], wanted: TeamCriteria, said: str
+) -> None:
     with pytest.raises(UserMistake, match=said):
         form_team(workers, [], {}, wanted)

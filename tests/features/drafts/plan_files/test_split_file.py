@@ -21,7 +21,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables import standing_back
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import Permission, RepoName, Visibility
-from tests.cli.living import lived_in, sandbox, settled
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
 pytestmark = pytest.mark.anyio
 long = pytest.mark.long
@@ -78,80 +78,82 @@ async def open_shop(folder, capfd, story=None):
         yield Shop(stage, environment, capfd)
 
 
-async def test_a_file_becomes_a_master_issue_once_and_a_change_proposes_only_what_is_new(
+async def test_plan_file_becomes_one_master_issue_and_a_change_proposes_only_new_tasks(
     tmp_path, capfd
 ):
-    async with open_shop(tmp_path, capfd) as it:
-        await it.act(acts.OpenIssue, "Another matter", "")
-        await it.act(acts.WriteFile, "docs/gift cards.md", PLAN)
-        code, said = await it.split("api:docs/gift cards.md")
-        assert (code, "--yes" in said, it.list_own_issues()) == (1, True, [])
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.OpenIssue, "Another matter", "")
+        await bench.act(acts.WriteFile, "docs/gift cards.md", PLAN)
+        code, said = await bench.split("api:docs/gift cards.md")
+        assert (code, "--yes" in said, bench.list_own_issues()) == (1, True, [])
 
-        code, said = await it.split("api:docs/gift cards.md", "--yes")
+        code, said = await bench.split("api:docs/gift cards.md", "--yes")
         assert (code, "Show the balance" in said) == (0, True), said
-        (master,) = it.list_own_issues()
+        (master,) = bench.list_own_issues()
         assert master.title == "Gift cards"
         assert "by `@paul`.\n\n`/ecos` mute" in master.body
         assert "/docs/gift%20cards.md)" in master.body
-        assert not it.stage.run.bot.state.links
+        assert not bench.stage.run.bot.state.links
 
-        await it.act(acts.Comment, 2, "/ecos approve")
-        assert len(it.list_own_issues()) == 3
+        await bench.act(acts.Comment, 2, "/ecos approve")
+        assert len(bench.list_own_issues()) == 3
         edited = master.body.replace("## Tasks", "Mind the tax.\n\n## Tasks")
-        await it.act(acts.EditIssue, 2, None, edited.replace("\n", "\r\n"))
-        before = it.store.issues, it.store.comments
-        code, said = await it.split("api:docs/gift cards.md")
+        await bench.act(acts.EditIssue, 2, None, edited.replace("\n", "\r\n"))
+        before = bench.store.issues, bench.store.comments
+        code, said = await bench.split("api:docs/gift cards.md")
         assert (code, "unchanged" in said) == (0, True), said
-        assert (it.store.issues, it.store.comments) == before
+        assert (bench.store.issues, bench.store.comments) == before
 
         changed = PLAN.replace("- [ ] Store", "- [ ] Print a voucher\n- [ ] Store")
-        await it.act(acts.WriteFile, "docs/gift cards.md", changed)
-        address = f"{it.stage.box.url}/shop/api/blob/main/docs/gift%20cards.md?plain=1#L3"
-        code, said = await it.split(address, "--yes")
+        await bench.act(acts.WriteFile, "docs/gift cards.md", changed)
+        address = f"{bench.stage.box.url}/shop/api/blob/main/docs/gift%20cards.md?plain=1#L3"
+        code, said = await bench.split(address, "--yes")
         assert (code, "Print a voucher" in said, "balance" in said) == (0, True, False), said
-        master, *parts = it.list_own_issues()
+        master, *parts = bench.list_own_issues()
         assert "Mind the tax.\n\n## Tasks\n\n- [ ] Print a voucher" in master.body
         assert len(parts) == 2
 
 
-async def test_a_wish_without_a_model_says_that_the_master_issue_was_written(tmp_path, capfd):
-    async with open_shop(tmp_path, capfd) as it:
-        await it.act(acts.WriteFile, "plan.md", PLAN)
+async def test_split_instruction_without_a_model_fails_but_reports_the_written_master_issue(
+    tmp_path, capfd
+):
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.WriteFile, "plan.md", PLAN)
 
-        code, said = await it.split("api:plan.md", "make it one issue", "--yes")
+        code, said = await bench.split("api:plan.md", "make it one issue", "--yes")
 
-        assert (code, len(it.list_own_issues())) == (1, 1)
+        assert (code, len(bench.list_own_issues())) == (1, 1)
         assert "need a language model" in said
         assert "Nothing was changed" not in said
         assert "shop/api#1 has the file's text" in said
 
 
-async def test_the_terminal_says_how_to_tick_and_names_a_local_file_by_its_path(tmp_path, capfd):
+async def test_split_output_explains_ticking_and_names_a_local_file_by_its_path(tmp_path, capfd):
     local = tmp_path / "plan.md"
     local.write_text(PLAN + "- [ ] Buy a certificate (manual)\n")
-    async with open_shop(tmp_path, capfd) as it:
-        _, said = await it.split(str(local), "--repository", "api", "--yes")
+    async with open_shop(tmp_path, capfd) as bench:
+        _, said = await bench.split(str(local), "--repository", "api", "--yes")
         assert "To tick or untick an issue, click its box" in said
 
-        await it.act(acts.CloseIssue, 1)
+        await bench.act(acts.CloseIssue, 1)
         local.write_text(PLAN)
-        _, said = await it.split(str(local), "--repository", "api", "--yes")
+        _, said = await bench.split(str(local), "--repository", "api", "--yes")
         assert f"Nothing was written for {local.as_posix()}: " in said
 
 
-async def test_an_installation_that_stands_back_refuses_a_file_at_once(
+async def test_standby_installation_refuses_to_split_a_file_and_suggests_takeover(
     tmp_path, capfd, monkeypatch
 ):
-    async with open_shop(tmp_path, capfd) as it:
-        await it.act(acts.WriteFile, "plan.md", PLAN)
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.WriteFile, "plan.md", PLAN)
         monkeypatch.setattr(standing_back, "is_standing_back", lambda state: True)
 
-        code, said = await it.split("api:plan.md", "--yes")
+        code, said = await bench.split("api:plan.md", "--yes")
 
         assert (code, "ecos takeover" in said, "ecos will" in said) == (1, True, False), said
 
 
-async def test_who_may_not_write_gets_no_issue_and_agents_have_no_such_operation():
+async def test_splitting_a_file_needs_write_permission_and_is_unavailable_to_agents():
     async def role(repo):
         return Permission.TRIAGE
 
@@ -161,33 +163,33 @@ async def test_who_may_not_write_gets_no_issue_and_agents_have_no_such_operation
     assert not any(has_right(agent, operation.right) for operation in (PREVIEW, WRITE))
 
 
-async def test_it_says_what_becomes_public_and_names_no_private_place(tmp_path, capfd):
+async def test_split_warns_that_a_private_file_becomes_public_and_hides_its_path(tmp_path, capfd):
     local = tmp_path / "notes" / "plan.md"
     local.parent.mkdir()
     local.write_text("---\ndepends_on: [PRD-002]\n---\n" + PLAN, "utf-16", newline="\r\n")
-    async with open_shop(tmp_path, capfd, shop("api", "web", policy={"trust": []})) as it:
-        await it.act(acts.ChangeVisibility, Visibility.PUBLIC, repo=RepoName(OWNER, "web"))
-        await it.act(acts.WriteFile, "secret-project/plan.md", PLAN)
+    async with open_shop(tmp_path, capfd, shop("api", "web", policy={"trust": []})) as bench:
+        await bench.act(acts.ChangeVisibility, Visibility.PUBLIC, repo=RepoName(OWNER, "web"))
+        await bench.act(acts.WriteFile, "secret-project/plan.md", PLAN)
 
-        code, said = await it.split(str(local), "--repository", "web", "--yes")
+        code, said = await bench.split(str(local), "--repository", "web", "--yes")
         assert (code, "this local file will become public" in said) == (0, True), said
         assert "waits for `PRD-002`" in said
         assert "Store cards, as in Issue №1" in said
-        code, said = await it.split("api:secret-project/plan.md", "--repository", "web", "--yes")
+        code, said = await bench.split("api:secret-project/plan.md", "--repository", "web", "--yes")
         assert (code, "this private file will become public" in said) == (0, True), said
 
-        bodies = [issue.body for issue in it.list_own_issues()]
+        bodies = [issue.body for issue in bench.list_own_issues()]
         assert len(bodies) == 2
         assert not any(place in "".join(bodies) for place in ("notes", "shop/api", "secret"))
 
 
-async def test_what_is_no_plan_file_is_refused_and_nothing_is_written(tmp_path, capfd):
+async def test_invalid_plan_files_are_refused_and_no_issue_is_created(tmp_path, capfd):
     (tmp_path / "logo.md").write_bytes(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR")
     (tmp_path / "large.md").write_text(PLAN + "x" * 1_000_000)
-    async with open_shop(tmp_path, capfd) as it:
-        await it.act(acts.WriteFile, "README.md", "# Shop\n\nIt sells things.\n")
-        await it.act(acts.WriteFile, "data.md", PLAN + "\0" + PLAN)
-        await it.act(acts.WriteFile, "large.md", PLAN + "x" * 1_100_000)
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.WriteFile, "README.md", "# Shop\n\nIt sells things.\n")
+        await bench.act(acts.WriteFile, "data.md", PLAN + "\0" + PLAN)
+        await bench.act(acts.WriteFile, "large.md", PLAN + "x" * 1_100_000)
         refusals = {
             ("api:README.md",): "Templates and records of decisions are not plans",
             ("api:data.md",): "no text file",
@@ -200,51 +202,53 @@ async def test_what_is_no_plan_file_is_refused_and_nothing_is_written(tmp_path, 
             (str(tmp_path / "large.md"),): "add --repository",
         }
         for arguments, words in refusals.items():
-            code, said = await it.split(*arguments, "--yes")
+            code, said = await bench.split(*arguments, "--yes")
             assert (code, words in said) == (1, True), said
-        assert not it.store.issues
+        assert not bench.store.issues
 
 
-async def test_an_outsiders_copy_of_the_mark_does_not_make_the_files_issue(tmp_path, capfd):
-    async with open_shop(tmp_path, capfd) as it:
-        await it.act(acts.ChangeVisibility, Visibility.PUBLIC)
-        await it.act(acts.WriteFile, "plan.md", PLAN)
-        await it.split("api:plan.md", "--yes")
-        (first,) = it.list_own_issues()
-        await it.act(acts.OpenIssue, first.title, first.body, by="stranger")
-        await it.act(acts.DeleteIssue, 1)
+async def test_outsiders_issue_with_a_copied_marker_is_not_taken_as_the_files_master_issue(
+    tmp_path, capfd
+):
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.ChangeVisibility, Visibility.PUBLIC)
+        await bench.act(acts.WriteFile, "plan.md", PLAN)
+        await bench.split("api:plan.md", "--yes")
+        (first,) = bench.list_own_issues()
+        await bench.act(acts.OpenIssue, first.title, first.body, by="stranger")
+        await bench.act(acts.DeleteIssue, 1)
 
-        code, said = await it.split("api:plan.md", "--yes")
+        code, said = await bench.split("api:plan.md", "--yes")
 
         assert (code, "shop/api#3 is the file's master issue" in said) == (0, True), said
 
 
 @long
-async def test_a_line_that_names_an_issue_with_its_repository_has_that_work(tmp_path, capfd):
-    async with open_shop(tmp_path, capfd) as it:
-        await it.act(acts.OpenIssue, "Sell cards", "", repo=RepoName(OWNER, "web"))
-        await it.act(acts.WriteFile, "plan.md", PLAN + "- [ ] shop/web#1\n")
+async def test_file_line_with_a_full_issue_reference_is_linked_instead_of_proposed(tmp_path, capfd):
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.OpenIssue, "Sell cards", "", repo=RepoName(OWNER, "web"))
+        await bench.act(acts.WriteFile, "plan.md", PLAN + "- [ ] shop/web#1\n")
 
-        code, said = await it.split("api:plan.md", "--yes")
+        code, said = await bench.split("api:plan.md", "--yes")
 
         assert (code, "N2" in said, "N3" in said) == (0, True, False), said
-        (link,) = it.stage.run.bot.state.links
+        (link,) = bench.stage.run.bot.state.links
         assert link.source.number == 1
 
 
 @long
-async def test_after_a_restore_a_changed_file_updates_the_issue_that_the_backup_lacks(tmp_path):
+async def test_changed_file_updates_its_existing_issue_after_restoring_an_older_backup(tmp_path):
     data, backup, file = tmp_path / "data", tmp_path / "backup", tmp_path / "plan.md"
     arguments = ["split", str(file), "--repository", "WAZAA", "--yes"]
-    async with sandbox(tmp_path) as life:
-        async with lived_in(life) as replica:
-            await settled(life, replica)
+    async with open_live_sandbox(tmp_path) as life:
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
         shutil.copytree(data, backup)
         for text in (PLAN, f"{PLAN}- [ ] Print a voucher\n"):
             shutil.rmtree(data)
             shutil.copytree(backup, data)
             file.write_text(text, "utf-8")
-            async with lived_in(life):
+            async with run_bot_in_sandbox(life):
                 assert await asyncio.to_thread(main, arguments, life.environment) == 0
 
     (master,) = (issue for issue in life.world.store.issues.values() if issue.title == "Gift cards")
@@ -252,7 +256,7 @@ async def test_after_a_restore_a_changed_file_updates_the_issue_that_the_backup_
 
 
 @long
-async def test_a_files_issue_is_a_plan_from_the_start_and_no_new_work_is_no_failure(
+async def test_issue_from_a_file_is_a_master_issue_at_once_and_a_split_without_new_work_succeeds(
     tmp_path, capfd, monkeypatch
 ):
     open_issue, ordinary_issues = writing._open_issue, []
@@ -264,39 +268,39 @@ async def test_a_files_issue_is_a_plan_from_the_start_and_no_new_work_is_no_fail
         )
 
     monkeypatch.setattr(writing, "_open_issue", open_and_look)
-    async with open_shop(tmp_path, capfd) as it:
-        await it.act(acts.WriteFile, "plan.md", PLAN)
-        await it.split("api:plan.md", "--yes")
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.WriteFile, "plan.md", PLAN)
+        await bench.split("api:plan.md", "--yes")
         assert ordinary_issues == [set()]  # An ordinary one would ask for an approval for agents.
-        await it.act(acts.Comment, 1, "/ecos approve")
+        await bench.act(acts.Comment, 1, "/ecos approve")
 
-        await it.act(acts.WriteFile, "plan.md", PLAN.replace("Asked for", "Wanted"))
-        code, said = await it.split("api:plan.md", "--yes")
+        await bench.act(acts.WriteFile, "plan.md", PLAN.replace("Asked for", "Wanted"))
+        code, said = await bench.split("api:plan.md", "--yes")
         assert (code, "no new work" in said) == (0, True), said
 
-        await it.act(acts.WriteFile, "plan.md", PLAN.replace("[ ] Show", "[X] Show"))
-        code, said = await it.split("api:plan.md", "--yes")
+        await bench.act(acts.WriteFile, "plan.md", PLAN.replace("[ ] Show", "[X] Show"))
+        code, said = await bench.split("api:plan.md", "--yes")
         assert (code, "#3" in said, "is done" in said) == (0, True, True), said
         assert ("ecos approve" in said, "ecos reject" in said) == (False, True), said
 
 
 @long
-async def test_no_issue_of_an_archived_file_is_ticked(tmp_path, capfd):
+async def test_issues_proposed_from_an_archived_repository_file_are_unticked(tmp_path, capfd):
     path = "openspec/changes/archive/2026-01-05-gift-cards/tasks.md"
-    async with open_shop(tmp_path, capfd) as it:
-        await it.act(acts.WriteFile, path, PLAN)
+    async with open_shop(tmp_path, capfd) as bench:
+        await bench.act(acts.WriteFile, path, PLAN)
 
-        _, output = await it.split(f"api:{path}", "--yes")
+        _, output = await bench.split(f"api:{path}", "--yes")
 
     assert "the plan is archived or closed" in output
 
 
 @long
-async def test_no_issue_of_an_archived_local_file_is_ticked(tmp_path, capfd):
+async def test_issues_proposed_from_an_archived_local_file_are_unticked(tmp_path, capfd):
     file = tmp_path / "archive" / "gift-cards" / "tasks.md"
     file.parent.mkdir(parents=True)
     file.write_text(PLAN, "utf-8")
-    async with open_shop(tmp_path, capfd) as it:
-        _, output = await it.split(str(file), "--repository", "api", "--yes")
+    async with open_shop(tmp_path, capfd) as bench:
+        _, output = await bench.split(str(file), "--repository", "api", "--yes")
 
     assert "the plan is archived or closed" in output

@@ -1,4 +1,4 @@
-"""From a file's text to that of its issue, and from one version to the next."""
+"""How the text of a plan file is converted into its issue, and how later versions are merged in."""
 
 import pytest
 
@@ -33,23 +33,23 @@ PLAN = "# Cards\n\n- [ ] Store the cards\n- [x] Choose a format\n- [ ] Show the 
         ("Do <!-- unseen -->this\n```\n@ana", "Do this\n```\n@ana\n```"),
     ],
 )
-def test_a_files_text_notifies_links_and_commands_nothing(written, expected):
+def test_mentions_issue_numbers_and_commands_in_a_plan_file_are_neutralized(written, expected):
     assert defuse_markdown(written) == expected
 
 
-def test_code_addresses_and_items_with_their_repository_stay():
+def test_code_urls_and_full_issue_references_in_a_plan_file_are_unchanged():
     text = "`@a #1`, a@b.fr, &#233;, [x](#2-y), https://x.test/@a#3, shop/web#4\n\n    @a"
     assert defuse_markdown(text) == text
 
 
 @pytest.mark.parametrize("head", ["# {}", '---\ntitle: "{}"\n---'])
-def test_a_files_title_notifies_and_links_nothing(head):
+def test_mentions_and_issue_numbers_in_a_plan_file_title_are_neutralized(head):
     content = head.format("Plan #2 for @ana, after #1190") + "\n\n- [ ] Store\n- [ ] Show"
     assert build_plan_text("plan.md", content).title == "Plan №2 for `@ana`, after `#1190`"
 
 
 @pytest.mark.parametrize("tag", ["<script>", "<pre>", "<![CDATA[", "<style>\n\n<textarea>"])
-def test_a_tag_that_is_never_closed_hides_neither_work_nor_the_mark(tag):
+def test_unclosed_html_tag_hides_neither_tasks_nor_the_source_marker(tag):
     text = build_plan_text("plan.md", f"{tag} is refused, says @ana.\n\n{PLAN}").text
     mark = SourceMark("a" * 20, "b" * 20, fingerprint_lines(text))
 
@@ -57,7 +57,7 @@ def test_a_tag_that_is_never_closed_hides_neither_work_nor_the_mark(tag):
     assert parse_source_mark(f"{text}\n\n{render_source_mark(mark)}") == mark
 
 
-def test_a_key_in_a_file_does_not_reach_its_issue():
+def test_secret_token_in_a_plan_file_does_not_reach_its_issue():
     key = "ghp_" + "aB3dE5fG7hJ9kL1mN2pQ4rS6tU8vW0xY1zC3"
     assert key not in repr(build_plan_text("plan.md", f"# Use {key}\n\n- [ ] Revoke {key}"))
 
@@ -65,11 +65,11 @@ def test_a_key_in_a_file_does_not_reach_its_issue():
 @pytest.mark.parametrize(
     "saved", [PLAN.replace("# ", "#\xa0").replace("- [", "-\xa0["), f"\x1b[1m{PLAN}\x1b[0m"]
 )
-def test_no_break_spaces_and_colour_codes_change_nothing(saved):
+def test_non_breaking_spaces_and_ansi_colour_codes_in_a_plan_file_are_normalized(saved):
     assert build_plan_text("plan.md", saved) == build_plan_text("plan.md", PLAN)
 
 
-def test_a_mark_counts_only_as_a_line_of_its_own():
+def test_source_marker_is_not_recognized_in_a_code_block_or_copied_file_text():
     mark = SourceMark("a" * 20, "b" * 20, fingerprint_lines(PLAN))
     line = render_source_mark(mark)
     assert parse_source_mark(f"Text\r\n\r\n{line}\r\n") == mark
@@ -87,7 +87,7 @@ def test_a_mark_counts_only_as_a_line_of_its_own():
         (("the balance", "the rest"), ("the balance", "a sum"), ("Show a sum", "Show the rest")),
     ],
 )
-def test_a_merge_has_the_changes_of_both_sides(in_issue, in_file, expected):
+def test_merge_keeps_edits_from_both_the_issue_and_the_plan_file(in_issue, in_file, expected):
     merged = merge_file_into_issue(
         fingerprint_lines(PLAN), PLAN.replace(*in_issue), PLAN.replace(*in_file)
     )
@@ -95,14 +95,14 @@ def test_a_merge_has_the_changes_of_both_sides(in_issue, in_file, expected):
     assert merged.count("Store") == 1
 
 
-def test_a_line_that_one_side_removed_stays_away():
+def test_merge_does_not_restore_a_line_deleted_in_the_issue_or_the_file():
     in_issue = PLAN.replace("- [ ] Store the cards\n", "")
     in_file = PLAN.replace("- [ ] Show the balance", "- [ ] Print")
     merged = merge_file_into_issue(fingerprint_lines(PLAN), in_issue, in_file)
     assert merged == "# Cards\n\n- [x] Choose a format\n- [ ] Print"
 
 
-def test_of_a_long_file_the_issue_has_the_outline():
+def test_long_plan_file_is_reduced_to_its_outline():
     prose = "Many words about it. " * 1_200
     phases = "".join(f"## Phase {nth}\n\n{prose}\n\n- [ ] Task {nth}\n\n" for nth in (1, 2, 3))
     text = f"---\nstatus: draft\n---\n# Cards\n\n{phases}## Dépendances\n\n- EPIC-02\n"
@@ -114,7 +114,7 @@ def test_of_a_long_file_the_issue_has_the_outline():
     assert plan.text.endswith("## Phase 3\n\n- [ ] Task 3\n\n## Dépendances\n\n- EPIC-02")
 
 
-def test_a_files_own_numbers_order_its_tasks_and_no_items():
+def test_hash_numbers_in_a_plan_file_refer_to_its_tasks_and_define_their_order():
     text = "## Tasks\n\n- [ ] #1 Base\n- [ ] #2 Screen (depends on #1)"
     found = read_outline(parse_markdown(build_plan_text("plan.md", text).text), build_grammar())
     assert [(ordering.earlier, ordering.later) for ordering in found.order] == [((0,), (1,))]
@@ -132,23 +132,23 @@ def test_a_files_own_numbers_order_its_tasks_and_no_items():
         ),
     ],
 )
-def test_the_forms_of_a_file_in_a_repository(argument, expected):
+def test_file_argument_is_parsed_from_repository_path_or_github_url(argument, expected):
     assert is_file_argument(argument)
     assert parse_file_argument(argument, None, "github.com") == expected
 
 
 @pytest.mark.parametrize("argument", ["C:\\plans\\x.md", "c:/plans/x.md", "\\\\nas\\plans\\x.md"])
-def test_a_path_of_windows_is_a_local_file(argument):
+def test_windows_path_is_treated_as_a_local_file(argument):
     with pytest.raises(UserMistake, match="add --repository"):
         parse_file_argument(argument, None, "github.com")
 
 
 @pytest.mark.parametrize("item", ["api#1", "12", "--issue", "https://github.com/a/b/issues/1#top"])
-def test_an_item_is_no_file(item):
+def test_issue_reference_is_not_treated_as_a_file_argument(item):
     assert not is_file_argument(item)
 
 
-def test_an_address_on_another_host_is_refused():
+def test_file_url_on_another_host_is_refused():
     with pytest.raises(Misconfigured, match=r"not on github\.com"):
         parse_file_argument(
             "https://github.com.example.test/acme/api/blob/main/a.md", None, "github.com"

@@ -1,4 +1,7 @@
-"""`make references`: checks the labelled references through the real clients and the stand-ins."""
+"""Scores the reference checker against labelled references, for `make references`.
+
+The real clients talk to the fake arXiv and Crossref services.
+"""
 
 import asyncio
 import sys
@@ -12,59 +15,84 @@ from bot.features.drafts.research.matcher import CheckedReference
 from bot.features.drafts.research.references import find_references
 from bot.features.drafts.research.survey import PaperSearch
 from bot.lab.sandbox.papers.catalogue import Work
-from tests.features.drafts.research.served import served
+from tests.features.drafts.research.served import serve_fake_paper_services
 
-FILES = ("references", "held_out")
-ALARMS = ("differs", "not-found")
+DATA_SETS = ("references", "held_out")
+"""The names of the YAML files with labelled references."""
+ALARM_VERDICTS = ("differs", "not-found")
+"""The verdicts that report a reference as wrong."""
 
 
 @cache
-def labelled(name: str) -> Any:
+def load_labelled_data(name: str) -> Any:
+    """Load the YAML file of labelled references called ``name``."""
     return yaml.safe_load(Path(__file__).with_name(f"{name}.yml").read_text("utf-8"))
 
 
-def works(name: str) -> dict[str, Work]:
+def load_works(name: str) -> dict[str, Work]:
+    """Return the publications of the first data set and of the data set ``name``, by their keys."""
     return {
-        one["key"]: Work(
-            one["title"],
-            [f"{author['given']} {author['family']}" for author in one["authors"]],
-            one["year"],
-            **{"arxiv" if one["service"] == "arxiv" else "doi": one["id"]},
+        entry["key"]: Work(
+            entry["title"],
+            [f"{author['given']} {author['family']}" for author in entry["authors"]],
+            entry["year"],
+            **{"arxiv" if entry["service"] == "arxiv" else "doi": entry["id"]},
         )
-        for one in (*labelled(FILES[0])["works"], *labelled(name).get("works", ()))
+        for entry in (
+            *load_labelled_data(DATA_SETS[0])["works"],
+            *load_labelled_data(name).get("works", ()),
+        )
     }
 
 
-def is_right(row: Any, got: CheckedReference | None, known: dict[str, Work]) -> bool:
-    """The verdict, the work (or its preprint), and what differs."""
-    if got is None or (got.verdict, {*got.differs}) != (row["label"], {*row["differs"]}):
+def matches_label(
+    row: Any, checked: CheckedReference | None, works_by_key: dict[str, Work]
+) -> bool:
+    """Return whether a check agrees with its labelled row on the verdict, the differing fields and the paper.
+
+    Papers are compared by title, so a preprint of the expected work counts too.
+    """
+    if checked is None or (checked.verdict, {*checked.differs}) != (
+        row["label"],
+        {*row["differs"]},
+    ):
         return False
-    return got.paper is None or got.paper.title.lower() == known[row["work"]].title.lower()
+    return (
+        checked.paper is None
+        or checked.paper.title.lower() == works_by_key[row["work"]].title.lower()
+    )
 
 
-async def judge(name: str) -> int:
-    """Print the figures, and return the number of mistakes."""
-    known, pairs, wrong = works(name), [], []
-    async with served([*known.values()]) as it:
-        for row in labelled(name)["references"]:
+async def score_data_set(name: str) -> int:
+    """Check every reference of a data set, print precision and recall, and return the number of mistakes."""
+    works_by_key, pairs, wrong = load_works(name), [], []
+    async with serve_fake_paper_services([*works_by_key.values()]) as services:
+        for row in load_labelled_data(name)["references"]:
             read = find_references(f"## References\n\n{row['line']}")
-            got = await PaperSearch(it.library.ask).check_reference(read[0]) if read else None
-            said = got.verdict.value if got else "not read"
-            pairs.append((row["label"], said))
-            if not is_right(row, got, known):
-                wrong.append(f"  {row['label']}, but {said}: {row['line']}")
+            checked = (
+                await PaperSearch(services.library.ask).check_reference(read[0]) if read else None
+            )
+            actual = checked.verdict.value if checked else "not read"
+            pairs.append((row["label"], actual))
+            if not matches_label(row, checked, works_by_key):
+                wrong.append(f"  {row['label']}, but {actual}: {row['line']}")
     print(
         f"{name}.yml, model-labelled: {len(pairs) - len(wrong)}/{len(pairs)} right in every detail"
     )
-    for title, kinds in (*((one, (one,)) for one in ("found", *ALARMS)), ("any alarm", ALARMS)):
-        hits = sum(label in kinds and said in kinds for label, said in pairs)
-        due, given = (sum(pair[side] in kinds for pair in pairs) for side in (0, 1))
-        print(f"  {title:<10} precision {hits}/{given}, recall {hits}/{due}")
-    alarms = [said in ALARMS for label, said in pairs if label == "found"]
+    for title, kinds in (
+        *((verdict, (verdict,)) for verdict in ("found", *ALARM_VERDICTS)),
+        ("any alarm", ALARM_VERDICTS),
+    ):
+        hits = sum(label in kinds and actual in kinds for label, actual in pairs)
+        expected_count, reported_count = (
+            sum(pair[side] in kinds for pair in pairs) for side in (0, 1)
+        )
+        print(f"  {title:<10} precision {hits}/{reported_count}, recall {hits}/{expected_count}")
+    alarms = [actual in ALARM_VERDICTS for label, actual in pairs if label == "found"]
     print(f"  false alarms: {sum(alarms)} of {len(alarms)} right references", *wrong, sep="\n")
     return len(wrong)
 
 
 if __name__ == "__main__":
-    for file in sys.argv[1:] or FILES:
-        asyncio.run(judge(file))
+    for file in sys.argv[1:] or DATA_SETS:
+        asyncio.run(score_data_set(file))

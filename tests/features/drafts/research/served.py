@@ -1,4 +1,7 @@
-"""The real clients and the stand-ins on loopback. Both share a clock that only the clients' pauses advance."""
+"""Runs the real arXiv and Crossref clients against fake services on loopback.
+
+Both sides share a virtual clock that advances only when the clients sleep.
+"""
 
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
@@ -12,29 +15,39 @@ from bot.lab.sandbox.papers.stand_ins import StandIns
 from bot.lab.sandbox.world import World
 from bot.orchestrator.runtime.library import PaperLibrary
 from bot.vocabulary import Instant
-from tests.replica.harness import seeded_store
+from tests.replica.harness import build_seeded_store
 
 
-class Served:
+class ResearchHarness:
+    """Holds the real paper clients, the fake services and their shared virtual clock."""
+
     now = 0.0
+    """The virtual time in seconds."""
     library: PaperLibrary
     stand_ins: StandIns
 
     async def sleep(self, seconds: float) -> None:
+        """Advance the virtual clock instead of waiting."""
         self.now += seconds
 
 
 @asynccontextmanager
-async def served(catalogue: Sequence[Work] | None = None) -> AsyncIterator[Served]:
-    it, world = Served(), World(seeded_store())
-    async with shell.running(world, None, None, lambda: Instant(int(it.now * 1000))) as box:
+async def serve_fake_paper_services(
+    catalogue: Sequence[Work] | None = None,
+) -> AsyncIterator[ResearchHarness]:
+    """Start the fake arXiv and Crossref services, and yield a harness whose clients use them.
+
+    If ``catalogue`` is given, the services offer those publications.
+    """
+    harness, world = ResearchHarness(), World(build_seeded_store())
+    async with shell.running(world, None, None, lambda: Instant(int(harness.now * 1000))) as box:
         settings = replace(
             build_sandbox_research_settings(box.url),
             mailto="ops@example.org",
             timeout=SECONDS_PER_DAY,
         )
-        it.library = PaperLibrary(
-            PaperServices(settings, lambda: it.now, it.sleep).query_papers, settings
+        harness.library = PaperLibrary(
+            PaperServices(settings, lambda: harness.now, harness.sleep).query_papers, settings
         )
-        it.stand_ins, box.papers.catalogue = box.papers, catalogue
-        yield it
+        harness.stand_ins, box.papers.catalogue = box.papers, catalogue
+        yield harness

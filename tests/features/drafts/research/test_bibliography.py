@@ -1,4 +1,4 @@
-"""From `/ecos research` to the section, on virtual time, and from the terminal."""
+"""`/ecos research` from the command to the bibliography section, in virtual time and from the terminal."""
 
 from pathlib import Path
 
@@ -9,13 +9,13 @@ from bot.features.drafts.research.bibliography import build_bibliography
 from bot.orchestrator.runtime.library import Paper, PaperLibrary, PaperQuery, ServiceUnavailable
 from bot.text.section import find_section
 from bot.vocabulary import Language
-from tests.cli.living import STORY, lived_in, sandbox, settled
+from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 from tests.features.drafts.research.test_references import CITING
-from tests.features.drafts.test_drafts import proposals
+from tests.features.drafts.test_drafts import list_plan_proposals
 from tests.features.drafts.test_findings import APPROVE, HERE, say
 from tests.replica.harness import ReplicaHarness
-from tests.replica.virtual import Course
+from tests.replica.virtual import SimulationSettings
 
 SYNC = "/ecos research --papers-sync --domain swarms"
 
@@ -25,10 +25,12 @@ class Citing(ReplicaHarness):
         self.queries: list[PaperQuery] = []
         self.unreachable = False
         super().__init__(
-            Course(library=PaperLibrary(self.papers, ResearchSettings("", "", "", private)))
+            SimulationSettings(
+                library=PaperLibrary(self.papers, ResearchSettings("", "", "", private))
+            )
         )
         self.rewrite("anna", HERE, CITING)
-        self.flow()
+        self.run_until_idle()
 
     async def papers(self, query: PaperQuery) -> tuple[Paper, ...]:
         self.queries.append(query)
@@ -38,17 +40,17 @@ class Citing(ReplicaHarness):
 
     def reply_to(self, *comments: str) -> str:
         say(self, *comments)
-        return self.said(HERE)[-1]
+        return self.list_reply_texts(HERE)[-1]
 
 
-def test_only_changes_are_proposed() -> None:
+def test_bibliography_is_proposed_again_only_when_it_has_changed() -> None:
     harness = Citing()
     assert "awaits approval" in harness.reply_to(SYNC, SYNC)
     assert "is up to date" in harness.reply_to(APPROVE, SYNC)
     harness.unreachable = True
     assert "Not checked" in harness.reply_to(SYNC)
     assert "`Swarms`" in harness.text(HERE)
-    assert len(proposals(harness)) == 1
+    assert len(list_plan_proposals(harness)) == 1
     harness.unreachable = False
     harness.rewrite("anna", HERE, CITING)  # removes the section
     assert APPROVE in harness.reply_to(SYNC)
@@ -56,7 +58,7 @@ def test_only_changes_are_proposed() -> None:
     assert not find_section(harness.text(HERE), "bibliography")
 
 
-def test_it_leaves_a_proposal_of_another_purpose_open_and_an_edit_outdates_it() -> None:
+def test_bibliography_draft_coexists_with_other_drafts_and_goes_stale_after_an_issue_edit() -> None:
     harness = Citing()
     assert harness.reply_to("/ecos docs --link-theory", SYNC, "/ecos drafts").count("awaits") == 2
     harness.rewrite("anna", HERE, "No papers.")
@@ -66,18 +68,20 @@ def test_it_leaves_a_proposal_of_another_purpose_open_and_an_edit_outdates_it() 
 
 @pytest.mark.parametrize("allowed", [False, True])
 @pytest.mark.parametrize("where", ["Vault#7", "Inner#3"])
-def test_private_words_leave_only_if_allowed(where: str, allowed: bool) -> None:
+def test_private_issue_text_is_sent_to_paper_services_only_if_allowed(
+    where: str, allowed: bool
+) -> None:
     harness = Citing(private=allowed)
     harness.rewrite("anna", where, CITING)
     say(harness, f"{SYNC} --issue gerivdb/{where}")
     assert not harness.queries
     harness.say("anna", where, SYNC)
-    harness.flow()
+    harness.run_until_idle()
     assert bool(harness.queries) == allowed
-    assert (APPROVE if allowed else "ECOS_RESEARCH_PRIVATE") in harness.said(where)[-1]
+    assert (APPROVE if allowed else "ECOS_RESEARCH_PRIVATE") in harness.list_reply_texts(where)[-1]
 
 
-def test_mistakes() -> None:
+def test_research_command_rejects_invalid_arguments_without_querying() -> None:
     harness = Citing()
     for words, said in (
         ("--domain", "missing"),
@@ -90,15 +94,18 @@ def test_mistakes() -> None:
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_the_terminal_shows_the_result(tmp_path: Path) -> None:
+async def test_research_cli_prints_the_checked_references(tmp_path: Path) -> None:
     story = STORY.replace("The plan of all.", "See 10.1145/279227.279229.")
-    async with sandbox(tmp_path, None, story) as life, lived_in(life) as replica:
+    async with (
+        open_live_sandbox(tmp_path, None, story) as life,
+        run_bot_in_sandbox(life) as replica,
+    ):
         life.say("anna", "/ecos status")
-        await settled(life, replica)
+        await wait_until_bot_idle(life, replica)
         for end in ("ecos approve", "awaits approval"):
             code, out, err = await ecos(life.environment, "research", "--issue", HERE)
             assert (code, err) == (0, "")
-            assert all(one in out for one in ("Found: `The part-time", "stand-ins", end))
+            assert all(phrase in out for phrase in ("Found: `The part-time", "stand-ins", end))
         assert "no master issue cites" in (await ecos(life.environment, "research"))[2]
 
 
@@ -106,7 +113,9 @@ async def test_the_terminal_shows_the_result(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("language", "said"), [(Language.ENGLISH, "**Not read**:"), (Language.FRENCH, "**Non lu** :")]
 )
-async def test_each_entry_is_named_once(language: Language, said: str) -> None:
+async def test_bibliography_lists_each_paper_and_each_unparsed_entry_once(
+    language: Language, said: str
+) -> None:
     async def ask(_: PaperQuery) -> tuple[Paper, ...]:
         return (Paper("10.5555/1", "Swarms", ("Ann Lee",), (2020,)),)
 
@@ -117,4 +126,4 @@ async def test_each_entry_is_named_once(language: Language, said: str) -> None:
     text += '\n- 10.5555/1\n  - a note\n- "Swarms" (Lee, 2020)'
     made = await build_bibliography(text, "", library, language)
     rows = [row for row in made.text.splitlines() if row.startswith("- ")]
-    assert rows[1:] == [f"- {said} `{one}`" for one in odd]
+    assert rows[1:] == [f"- {said} `{entry}`" for entry in odd]

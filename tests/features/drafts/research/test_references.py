@@ -1,11 +1,16 @@
-"""Which lines are references, and the labelled ones."""
+"""How references to papers are parsed from a text, including the labelled data sets."""
 
 import pytest
 
 from bot.features.drafts.research.matcher import ReferenceVerdict, match_closest_paper
 from bot.features.drafts.research.references import Reference, find_references
 from bot.orchestrator.runtime.library import Paper
-from tests.features.drafts.research.judge import is_right, judge, labelled, works
+from tests.features.drafts.research.judge import (
+    load_labelled_data,
+    load_works,
+    matches_label,
+    score_data_set,
+)
 
 CITING = """\
 ## 📚 Références Académiques
@@ -22,8 +27,8 @@ CITING = """\
 """
 
 
-def test_papers_are_references_and_implementations_are_not() -> None:
-    assert [one.authors for one in find_references(CITING)] == [
+def test_papers_are_parsed_as_references_but_software_entries_are_not() -> None:
+    assert [reference.authors for reference in find_references(CITING)] == [
         ("Lamport",),
         ("Tampuu",),
         ("Terry",),
@@ -41,7 +46,7 @@ def test_papers_are_references_and_implementations_are_not() -> None:
     ],
     ids=range(5),
 )
-def test_other_lines_are_none(text: str) -> None:
+def test_lines_that_cite_no_paper_yield_no_references(text: str) -> None:
     assert not find_references(text)
 
 
@@ -56,20 +61,20 @@ def test_other_lines_are_none(text: str) -> None:
         "- [Lamport 2006](https://papers.test/1): Fast Paxos",
     ],
 )
-def test_styles(line: str) -> None:
+def test_common_citation_styles_parse_to_the_same_reference(line: str) -> None:
     assert find_references(f"Sources:\n{line}") == [Reference("Fast Paxos", ("Lamport",), 2006)]
 
 
 @pytest.mark.long
-def test_labelled_titles_among_all_works() -> None:
-    known = works("references")
-    papers = [Paper(key, one.title, (*one.authors,), (one.year,)) for key, one in known.items()]
-    for row in labelled("references")["references"]:
+def test_title_matching_gives_the_labelled_verdict_for_each_reference() -> None:
+    known = load_works("references")
+    papers = [Paper(key, work.title, (*work.authors,), (work.year,)) for key, work in known.items()]
+    for row in load_labelled_data("references")["references"]:
         (read,) = find_references(f"## References\n{row['line']}")
-        assert read.id or is_right(row, match_closest_paper(read, papers), known), row
+        assert read.id or matches_label(row, match_closest_paper(read, papers), known), row
 
 
-def test_a_title_alone_confirms_no_author() -> None:
+def test_paper_without_authors_does_not_match_a_reference_by_title_alone() -> None:
     chapter = Paper("10.5555/1", "Consensus")
     assert (
         match_closest_paper(Reference("Consensus", ("Doe",)), [chapter]).verdict
@@ -79,8 +84,8 @@ def test_a_title_alone_confirms_no_author() -> None:
 
 @pytest.mark.long
 @pytest.mark.anyio
-async def test_labelled_references_through_the_clients() -> None:
-    assert (await judge("references"), await judge("held_out")) == (0, 1)
+async def test_real_clients_reach_the_expected_accuracy_on_labelled_references() -> None:
+    assert (await score_data_set("references"), await score_data_set("held_out")) == (0, 1)
 
 
 @pytest.mark.parametrize(
@@ -98,11 +103,11 @@ async def test_labelled_references_through_the_clients() -> None:
         "### Attention doi:10.1101/20.03",
     ],
 )
-def test_only_the_id_is_read(line: str) -> None:
+def test_doi_is_extracted_without_url_suffixes_or_surrounding_text(line: str) -> None:
     assert find_references(f"## References\n{line}") == [Reference(id="10.1101/20.03")]
 
 
-def test_both_ids_keep_the_title() -> None:
+def test_citation_with_arxiv_id_and_doi_yields_two_references_with_the_title() -> None:
     assert find_references("Lee et al. (2019). Invented. arXiv:1706.03762, doi:10.5555/1") == [
         Reference("Invented", ("Lee",), None, "1706.03762"),
         Reference("Invented", ("Lee",), 2019, "10.5555/1"),
@@ -110,6 +115,6 @@ def test_both_ids_keep_the_title() -> None:
 
 
 @pytest.mark.parametrize("heading", ["## Papers", "Papers\n---", "Papers\n==="])
-def test_months_and_journals_are_no_authors(heading: str) -> None:
+def test_months_and_journal_names_are_not_parsed_as_authors(heading: str) -> None:
     text = f'{heading}\n- Meeting notes, March 2024\n- "Deep learning", Nature, 2015\n---'
     assert find_references(text) == [Reference("Deep learning", (), 2015)]

@@ -5,7 +5,7 @@ from bot.lab.sandbox import acts
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
 from tests.features.drafts.split.test_changed_plans import FIRST, LAST, MIDDLE, PLAN
-from tests.features.drafts.split.test_split import HERE, WAZAA, proposed
+from tests.features.drafts.split.test_split import HERE, WAZAA, start_with_split_proposal
 from tests.features.polling.harness import PollingHarness
 
 
@@ -29,7 +29,7 @@ def propose_without_the_middle():
     return laptop
 
 
-def test_a_line_whose_issue_is_not_read_yet_is_not_proposed_again():
+def test_line_whose_filed_issue_is_not_polled_yet_is_not_proposed_again():
     laptop = propose_without_the_middle()
     laptop.run("approve")
     assert laptop.id(FIRST) not in laptop.state.items
@@ -40,7 +40,7 @@ def test_a_line_whose_issue_is_not_read_yet_is_not_proposed_again():
     assert [issue.title for issue in issues] == ["T2 Exposer le solde"]
 
 
-def test_an_existing_issue_waits_for_a_new_one_that_is_not_read_yet():
+def test_split_adds_a_dependency_on_a_new_issue_that_is_not_polled_yet():
     laptop = propose_without_the_middle()
     laptop.run("approve")
     laptop.catch_up()
@@ -54,8 +54,8 @@ def test_an_existing_issue_waits_for_a_new_one_that_is_not_read_yet():
     assert (LAST, "depends-on", MIDDLE) in laptop.links()
 
 
-def test_an_approval_files_no_second_issue_for_a_line():
-    world = proposed(PLAN)
+def test_split_approval_refuses_a_second_issue_for_the_same_plan_line():
+    world = start_with_split_proposal(PLAN)
     world.change(("[x] N2", "[ ] N2"))
     world.tell("/ecos approve")
     world.tell("/ecos split")
@@ -67,8 +67,8 @@ def test_an_approval_files_no_second_issue_for_a_line():
     assert len(world.filed()) == 2
 
 
-def test_the_line_of_a_deleted_issue_is_proposed_again():
-    world = proposed(PLAN)
+def test_plan_line_is_proposed_again_after_its_issue_is_deleted():
+    world = start_with_split_proposal(PLAN)
     world.tell("/ecos approve")
     world.act(acts.DeleteIssue("anna", WAZAA, 32))
 

@@ -6,7 +6,7 @@ from bot.features.drafts.split import comment
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from bot.vocabulary import Permission
-from tests.features.drafts.split.test_split import HERE, WAZAA, proposed
+from tests.features.drafts.split.test_split import HERE, WAZAA, start_with_split_proposal
 
 long = pytest.mark.long
 PLAN = """## Tâches
@@ -22,14 +22,14 @@ FIRST, LAST, MIDDLE = "WAZAA#32", "FLUENCE#21", "WAZAA#33"
 
 
 def split_again_for_the_middle():
-    world = proposed(PLAN)
+    world = start_with_split_proposal(PLAN)
     world.change(("[x] N2", "[ ] N2"))
     world.tell("/ecos approve")
     world.tell("/ecos split")
     return world
 
 
-def test_an_existing_issue_waits_for_a_new_one_until_the_split_is_undone():
+def test_second_split_makes_an_existing_issue_depend_on_a_new_issue_until_undone():
     world = split_again_for_the_middle()
     assert f"- [x] D1 `{LAST}` waits for `N1`" in world.proposal().body
     world.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
@@ -44,7 +44,7 @@ def test_an_existing_issue_waits_for_a_new_one_until_the_split_is_undone():
 
 
 @long
-def test_a_dependency_on_a_new_issue_may_form_no_cycle_and_may_be_unticked():
+def test_cyclic_dependency_on_a_new_issue_is_refused_until_unticked():
     world = split_again_for_the_middle()
     world.change((f"needs: {FIRST}", f"needs: {LAST}"))
     assert "D1: Its dependencies form a cycle" in world.tell("/ecos approve")
@@ -55,8 +55,8 @@ def test_a_dependency_on_a_new_issue_may_form_no_cycle_and_may_be_unticked():
 
 
 @long
-def test_a_new_row_holds_up_the_issue_of_a_row_that_names_it():
-    world = proposed(PLAN)
+def test_new_plan_row_is_proposed_as_blocker_of_the_existing_issue_that_needs_it():
+    world = start_with_split_proposal(PLAN)
     world.tell("/ecos approve")
     new_row = "| T10 | Limiter les essais | WAZAA | T1 | À faire |\n"
     world.rewrite("anna", HERE, PLAN.replace("| T2 | À", "| T2, T10 | À") + new_row + MARK_OF_FILE)
@@ -67,8 +67,8 @@ def test_a_new_row_holds_up_the_issue_of_a_row_that_names_it():
     assert "no longer match" not in proposal
 
 
-def test_the_open_issues_of_finished_cancelled_and_reworded_rows_are_listed():
-    world = proposed(PLAN)
+def test_second_split_lists_open_issues_of_finished_cancelled_and_reworded_rows():
+    world = start_with_split_proposal(PLAN)
     world.tell("/ecos approve")
     changed = PLAN.replace("- | À faire", "- | ✅ Terminé").replace("T1 | À faire", "T1 | Annulé")
     world.rewrite("anna", HERE, changed.replace("un reçu", "un ticket") + MARK_OF_FILE)
@@ -84,8 +84,8 @@ def test_the_open_issues_of_finished_cancelled_and_reworded_rows_are_listed():
 
 
 @long
-def test_a_new_row_does_not_take_the_issue_of_a_deleted_one():
-    world = proposed(PLAN)
+def test_new_plan_row_is_not_matched_to_the_issue_of_a_deleted_row():
+    world = start_with_split_proposal(PLAN)
     world.tell("/ecos approve")
     changed = PLAN.replace("T3 | Afficher un reçu | FLUENCE | T2", "T4 | Limiter tout | WAZAA | -")
     world.rewrite("anna", HERE, changed + MARK_OF_FILE)

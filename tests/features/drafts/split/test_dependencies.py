@@ -1,4 +1,4 @@
-"""A split links the issues that a plan has already."""
+"""A split proposes dependencies between the issues that a plan already has."""
 
 import pytest
 
@@ -11,8 +11,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftEngine
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from bot.vocabulary import Permission
-from tests.features.drafts.split.test_split import HERE, WAZAA, World
-from tests.replica.virtual import Course
+from tests.features.drafts.split.test_split import HERE, WAZAA, SplitHarness
+from tests.replica.virtual import SimulationSettings
 
 long = pytest.mark.long
 COPY, COMPARE, DELETE = "WAZAA#32", "FLUENCE#21", "WAZAA#33"
@@ -23,7 +23,11 @@ ORDERED = f"## Tasks (in order)\n\n{LINES}"
 def plan_existing_issues(plan, *dependencies):
     """With ``dependencies``, a model proposes them."""
     finished = Finished((), DraftEngine.CREW, proposal=Proposal((), (), dependencies=dependencies))
-    world = World(Course(crew=lambda _: ((), finished))) if dependencies else World()
+    world = (
+        SplitHarness(SimulationSettings(crew=lambda _: ((), finished)))
+        if dependencies
+        else SplitHarness()
+    )
     world.open("anna", "WAZAA", "Copy the orders", "")
     world.open("anna", "FLUENCE", "Compare both tables", "")
     world.open("anna", "WAZAA", "Delete the old table", "")
@@ -45,7 +49,7 @@ def list_rows(world):
     return [(*row.items, row.ticked) for row in comment.parse_dependencies(world.proposal().body)]
 
 
-def test_the_plans_order_is_linked_where_the_approver_may_write_and_can_be_undone():
+def test_split_links_existing_issues_in_plan_order_where_the_approver_may_write_until_undone():
     world = plan_existing_issues(ORDERED)
     assert list_rows(world) == [(COMPARE, COPY, True), (DELETE, COMPARE, True)]
     world.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
@@ -73,7 +77,7 @@ def test_the_plans_order_is_linked_where_the_approver_may_write_and_can_be_undon
         (f"{COPY} waits", "D3: Its line must name two issues"),
     ],
 )
-def test_a_wrong_line_links_nothing(row, reply):
+def test_invalid_dependency_line_in_a_proposal_creates_no_links(row, reply):
     world = plan_existing_issues(ORDERED)
     world.change(("- [x] D1", f"- [x] D3 {row}\n- [x] D1"))
 
@@ -81,7 +85,7 @@ def test_a_wrong_line_links_nothing(row, reply):
     assert list_linked(world) == set()
 
 
-def test_a_models_dependencies_are_checked_and_linked_once():
+def test_dependencies_proposed_by_a_model_are_validated_and_linked_once():
     proposed = (
         ProposedDependency(COMPARE, (COPY, "Vault#7"), "It reads the copy"),
         ProposedDependency(DELETE, (COMPARE,), "Ask @rita"),
@@ -112,7 +116,7 @@ def test_a_models_dependencies_are_checked_and_linked_once():
 
 
 @long
-def test_an_undo_closes_new_issues_and_leaves_a_dependency_that_was_stated_since():
+def test_undo_split_closes_new_issues_but_keeps_a_dependency_a_person_stated_later():
     world = plan_existing_issues(f"{ORDERED}- [ ] Tell the customers\n")
     world.tell("/ecos approve")
     assert list_linked(world) == {(COMPARE, COPY), (DELETE, COMPARE)}
@@ -125,23 +129,23 @@ def test_an_undo_closes_new_issues_and_leaves_a_dependency_that_was_stated_since
 
 
 @long
-def test_a_french_table_that_counts_only_in_a_master_issue():
-    world = World()
+def test_split_links_issues_from_a_french_table_in_an_untracked_plan():
+    world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr"))
     world.open("anna", "WAZAA", "Copier", "")
     world.open("anna", "FLUENCE", "Comparer", "")
     table = f"| Étape | Issue |\n|---|---|\n| A1 | {COPY} |\n| A2 | {COMPARE} |\n\nA1 -> A2"
     plan = world.open("anna", "WAZAA", "Migration", table)
-    world.flow()
+    world.run_until_idle()
 
     assert f"- [x] D1 `{COMPARE}` attend `{COPY}`" in world.tell("/ecos split", where=plan)
     world.tell("/ecos approve", where=plan)
 
-    assert any("dépend maintenant de" in said for said in world.said(plan))
+    assert any("dépend maintenant de" in said for said in world.list_reply_texts(plan))
     assert list_linked(world) == {(COMPARE, COPY)}
 
 
-def test_a_revision_replaces_only_the_dependencies_that_it_names():
+def test_proposal_revision_replaces_only_the_dependencies_it_names():
     kept, old = ProposedDependency(COMPARE, (COPY,), ""), ProposedDependency(COPY, (DELETE,), "")
     new = ProposedDependency(COPY, (), "")
 

@@ -1,4 +1,4 @@
-"""Which issues a split leaves unticked, and which lines it takes for work."""
+"""Which proposed issues a split leaves unticked, and which lines of a plan it treats as work."""
 
 import pytest
 
@@ -8,16 +8,19 @@ from bot.features.drafts.split import comment
 from bot.record.draft import DraftEngine
 from tests.features.drafts.split.test_changed_plans import PLAN
 from tests.features.drafts.split.test_shapes_of_plans import read_needs
-from tests.features.drafts.split.test_split import HERE, World, proposed
-from tests.replica.virtual import Course
+from tests.features.drafts.split.test_split import HERE, SplitHarness, start_with_split_proposal
+from tests.replica.virtual import SimulationSettings
 
 
 def list_unticked(world):
-    return [issue.key for issue in comment.parse_proposal(world.said(HERE)[-1]).unticked_issues]
+    return [
+        issue.key
+        for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).unticked_issues
+    ]
 
 
-def test_a_line_that_waits_for_an_id_that_the_plan_lacks_is_not_ticked():
-    world = proposed(
+def test_line_depending_on_an_unknown_task_id_is_proposed_unticked():
+    world = start_with_split_proposal(
         "- [ ] T01 Read (needs S3)\n"
         "- [ ] T02 Sort (depends on T01, T99)\n"
         "- [ ] T03 Write\n  - Depends on: T02\n"
@@ -26,8 +29,8 @@ def test_a_line_that_waits_for_an_id_that_the_plan_lacks_is_not_ticked():
     )
 
     assert list_unticked(world) == ["N2", "N3", "N5"]
-    assert "N2 is not ticked: it waits for `T99`," in world.said(HERE)[-1]
-    assert "N5 is not ticked: it waits for `API-V2-07`," in world.said(HERE)[-1]
+    assert "N2 is not ticked: it waits for `T99`," in world.list_reply_texts(HERE)[-1]
+    assert "N5 is not ticked: it waits for `API-V2-07`," in world.list_reply_texts(HERE)[-1]
 
 
 @pytest.mark.parametrize(
@@ -41,15 +44,15 @@ def test_a_line_that_waits_for_an_id_that_the_plan_lacks_is_not_ticked():
         ),
     ],
 )
-def test_nothing_is_ticked_for_a_plan_that_waits_or_has_ended(plan, reason):
-    world = proposed(plan)
+def test_issues_of_a_blocked_or_archived_plan_are_proposed_unticked(plan, reason):
+    world = start_with_split_proposal(plan)
 
     assert list_unticked(world) == ["N1"]
-    assert world.said(HERE)[-1].count(reason) == 1
+    assert world.list_reply_texts(HERE)[-1].count(reason) == 1
 
 
-def test_lines_for_a_person_or_for_later_are_not_ticked():
-    world = proposed(
+def test_manual_and_postponed_tasks_are_proposed_unticked():
+    world = start_with_split_proposal(
         "## Tasks\n| ID | Task | Owner | Needs |\n|---|---|---|---|\n"
         "| A1 | Rewrite the manual | agent | |\n| A2 | Open an account | human | |\n"
         "| A3 | Publier (manuel) | | |\n| A4 | Announce it | | A3 |\n"
@@ -58,10 +61,13 @@ def test_lines_for_a_person_or_for_later_are_not_ticked():
     )
 
     assert list_unticked(world) == ["N2", "N3", "N4", "N5", "N6", "N7"]
-    assert "N2 is not ticked: the plan says that it is for a person" in world.said(HERE)[-1]
+    assert (
+        "N2 is not ticked: the plan says that it is for a person"
+        in world.list_reply_texts(HERE)[-1]
+    )
 
 
-def test_a_models_issue_is_not_ticked_if_its_line_waits_for_a_person():
+def test_issue_from_a_model_is_unticked_if_its_line_depends_on_a_manual_task():
     def answer(job):
         prepare, release, adopt, tidy = job.brief.theory
 
@@ -73,7 +79,7 @@ def test_a_models_issue_is_not_ticked_if_its_line_waits_for_a_person():
         left_out = (LeftOut(release.id, "A release", Verdict.PERSON),)
         return (), Finished((), DraftEngine.CREW, proposal=Proposal(issues, left_out))
 
-    world = World(Course(crew=answer))
+    world = SplitHarness(SimulationSettings(crew=answer))
     plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)\n- [ ] T04 Tidy"
     world.rewrite("anna", HERE, plan)
     proposal = world.tell("/ecos split")
@@ -83,7 +89,7 @@ def test_a_models_issue_is_not_ticked_if_its_line_waits_for_a_person():
 
 
 @pytest.mark.parametrize("lines", [(), (0,), (0, 1), (1, 2)], ids=str)
-def test_a_models_issues_may_share_lines_or_have_none(lines):
+def test_dependency_on_a_manual_task_is_found_when_model_issues_share_or_lack_plan_lines(lines):
     def answer(job):
         theory = job.brief.theory
 
@@ -100,7 +106,7 @@ def test_a_models_issues_may_share_lines_or_have_none(lines):
         left_out = (LeftOut(theory[1].id, "A release", Verdict.PERSON),)
         return (), Finished((), DraftEngine.CREW, proposal=Proposal(issues, left_out))
 
-    world = World(Course(crew=answer))
+    world = SplitHarness(SimulationSettings(crew=answer))
     plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)"
     world.rewrite("anna", HERE, plan)
 
@@ -108,8 +114,8 @@ def test_a_models_issues_may_share_lines_or_have_none(lines):
 
 
 @pytest.mark.parametrize("cell", ["T2", "Toutes"])
-def test_a_dependency_that_is_added_between_filed_rows_is_offered(cell):
-    world = proposed(PLAN.replace("| T2 | À", "| T1 | À"))
+def test_second_split_proposes_a_dependency_added_between_already_filed_rows(cell):
+    world = start_with_split_proposal(PLAN.replace("| T2 | À", "| T1 | À"))
     world.tell("/ecos approve")
     world.rewrite("anna", HERE, PLAN.replace("| T2 | À", f"| {cell} | À"))
 
@@ -118,8 +124,8 @@ def test_a_dependency_that_is_added_between_filed_rows_is_offered(cell):
     assert [row.items for row in rows] == [("FLUENCE#21", "WAZAA#33")]
 
 
-def test_the_steps_of_a_task_with_a_test_are_one_issue():
+def test_test_and_implementation_steps_of_a_task_become_one_issue():
     steps = "- [ ] **Step 1: Write the failing test**\n- [ ] **Step 2: Implement**\n"
-    world = proposed(f"### Task 1: Store\n{steps}### Task 2: Expire\n{steps}")
+    world = start_with_split_proposal(f"### Task 1: Store\n{steps}### Task 2: Expire\n{steps}")
 
     assert read_needs(world) == {"Task 1: Store": [], "Task 2: Expire": ["Task 1: Store"]}

@@ -1,11 +1,11 @@
-"""What a split makes of a plan's lines, and how it goes together with the other drafts."""
+"""How a split turns a plan's lines into issues, and how it interacts with the other kinds of draft."""
 
 import pytest
 
 from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
 from bot.features.drafts.split import comment
 from bot.state.repo_settings import list_masters_in_order
-from tests.features.drafts.split.test_split import HERE, proposed
+from tests.features.drafts.split.test_split import HERE, start_with_split_proposal
 from tests.features.drafts.test_lines import Plan
 from tests.features.polling.harness import PollingHarness
 
@@ -26,11 +26,14 @@ NESTED = """- [ ] Gift cards
 """
 
 
-def test_parents_are_proposed_and_tell_their_lines_apart() -> None:
-    world = proposed(NESTED)
-    issues = {one.title: one for one in comment.parse_proposal(world.said(HERE)[-1]).issues}
+def test_split_proposes_parent_tasks_and_prefixes_duplicate_titles_with_their_parent() -> None:
+    world = start_with_split_proposal(NESTED)
+    issues = {
+        issue.title: issue
+        for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues
+    }
 
-    assert {title: one.needs for title, one in issues.items()} == {
+    assert {title: issue.needs for title, issue in issues.items()} == {
         "Gift cards": ("N2", "FLUENCE#20"),
         "Gift cards: Write tests": (),
         "Invoice export": ("N4",),
@@ -44,7 +47,7 @@ def test_parents_are_proposed_and_tell_their_lines_apart() -> None:
     assert world.counts() == (8, 0)
 
 
-def test_technical_titles_stay_as_they_are() -> None:
+def test_split_preserves_code_and_symbols_in_issue_titles() -> None:
     same = [
         "add `GET /v1/<id>` endpoint",
         "Upgrade to `@types/node` 22",
@@ -57,11 +60,13 @@ def test_technical_titles_stay_as_they_are() -> None:
         r"Escape \<b> in names": "Escape `<b>` in names",
     }
     lines = [*same, *changed]
-    world = proposed("".join(f"- [ ] {one}\n" for one in (*lines, "Use `@a/b <c>` " * 15)))
+    world = start_with_split_proposal(
+        "".join(f"- [ ] {line}\n" for line in (*lines, "Use `@a/b <c>` " * 15))
+    )
     world.tell("/ecos approve")
 
-    *titles, cut = (one.title for one in world.filed())
-    assert titles == [changed.get(one, one) for one in lines]
+    *titles, cut = (issue.title for issue in world.filed())
+    assert titles == [changed.get(line, line) for line in lines]
     assert (cut.startswith("Use `@a/b <c>` Use"), len(cut) <= MAX_PROPOSED_TITLE_LENGTH) == (
         True,
         True,
@@ -69,7 +74,7 @@ def test_technical_titles_stay_as_they_are() -> None:
 
 
 @pytest.mark.parametrize("polls", [False, True])
-def test_ticks_by_ecos_leave_a_split_valid(polls: bool) -> None:
+def test_auto_ticked_checkboxes_do_not_make_a_split_proposal_stale(polls: bool) -> None:
     plan = Plan(PollingHarness() if polls else None)
     plan.write(f"{plan.text}- [ ] Translate the manual\r\n")
     plan.say("docs --tick")
@@ -81,37 +86,39 @@ def test_ticks_by_ecos_leave_a_split_valid(polls: bool) -> None:
     assert "N1 is filed as" in plan.say("approve")
 
 
-def test_the_comparison_knows_filed_issues_and_what_is_out_of_scope() -> None:
-    world = proposed("- [ ] Alerts on slow agents\n\n## Out of scope\n- [ ] Mobile app\n")
+def test_plan_comparison_matches_issues_from_a_split_and_skips_out_of_scope_lines() -> None:
+    world = start_with_split_proposal(
+        "- [ ] Alerts on slow agents\n\n## Out of scope\n- [ ] Mobile app\n"
+    )
     world.change(("N1 `Alerts on slow agents`", "N1 `Page somebody`"))
     world.tell("/ecos approve")
 
     text = world.tell("/ecos docs --link-theory")
 
-    (row,) = (one for one in text.splitlines() if "Alerts on slow agents" in one)
+    (row,) = (line for line in text.splitlines() if "Alerts on slow agents" in line)
     assert row.endswith("32) is still open.")
     assert "Mobile app" not in text
 
 
-def test_an_approval_makes_a_plan_a_master_issue_and_its_undoing_names_the_issues() -> None:
-    world = proposed()
+def test_split_approval_makes_the_plan_a_master_issue_and_undo_lists_the_filed_issues() -> None:
+    world = start_with_split_proposal()
     assert "/ecos track" not in world.tell("/ecos approve")
     plan = world.open("anna", "WAZAA", "Shop", "- [ ] Sell gift cards")
     world.tell("/ecos split", where=plan)
 
     assert "/ecos track" not in world.tell("/ecos approve", where=plan)
     world.tell("/ecos undo split", where=plan)
-    said = "\n".join(world.said(plan))
+    said = "\n".join(world.list_reply_texts(plan))
     assert world.id(plan) in list_masters_in_order(world.state)
     assert "issues/36)) that nobody has touched. A reply in" in said
 
 
-def test_a_line_that_says_in_which_repository_is_proposed_there() -> None:
-    world = proposed()
+def test_plan_line_naming_a_repository_is_proposed_in_that_repository() -> None:
+    world = start_with_split_proposal()
     lines = "- [ ] Draw a chart in gerivdb/FLUENCE\n- [ ] Sort the helpers in src/util"
     plan = world.open("anna", "WAZAA", "Shop", lines)
 
     world.tell("/ecos split", where=plan)
 
-    said = "\n".join(world.said(plan))
+    said = "\n".join(world.list_reply_texts(plan))
     assert (said.count("repository: FLUENCE"), said.count("repository: WAZAA")) == (1, 1)

@@ -13,7 +13,7 @@ from bot.record.draft import DraftEngine, ModelUsage
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
-from tests.replica.virtual import Life
+from tests.replica.virtual import SimulatedProcess
 
 PLANNING = "The planner is reading and writing (call 3 to the model)."
 REVIEWING = "Proposal 1 is being reviewed and improved (call 4 to the model)."
@@ -29,11 +29,13 @@ async def run_slowly(_, job, stepped):
 
 
 @pytest.mark.long
-def test_each_place_shows_the_stage_and_the_call(monkeypatch, capsys):
+def test_comments_dashboard_and_terminal_show_the_stage_and_model_call_of_a_split(
+    monkeypatch, capsys
+):
     harness = AgentHarness()
     plan = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart")
     harness.settle()
-    monkeypatch.setattr(Life, "run", run_slowly)
+    monkeypatch.setattr(SimulatedProcess, "run", run_slowly)
     monkeypatch.setattr(draft_progress, "open_ledger_view", lambda _: nullcontext(harness))
     harness.say("anna", plan, "/ecos split")
     harness.wait(60_000)
@@ -46,7 +48,7 @@ def test_each_place_shows_the_stage_and_the_call(monkeypatch, capsys):
         terminal.record_wait(5)
         terminal.record_wait(5)
 
-        assert any(expected in comment for comment in harness.said(plan))
+        assert any(expected in comment for comment in harness.list_reply_texts(plan))
         assert expected in Visitor(harness, "anna").html(
             f"/issues/gerivdb/{plan.replace('#', '/')}"
         )

@@ -1,4 +1,4 @@
-"""What the planner of a split reads of code and comments, and where it may repeat that."""
+"""Which code and comments the planner of a split may read, and in which issues it may quote them."""
 
 import json
 from dataclasses import replace
@@ -18,8 +18,8 @@ from bot.record.draft import DraftEngine
 from bot.text.credential_files import may_hold_credentials, redact_file_for_model
 from bot.vocabulary import Duration, RepoName
 from tests.lab.sandbox.client import APP_ID, MORE_PERMISSIONS, SECRET, public_key
-from tests.replica.harness import ECOSYSTEM, ReplicaHarness, policy
-from tests.replica.virtual import Course
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_test_policy
+from tests.replica.virtual import SimulationSettings
 
 PUBLIC_PLAN, PRIVATE_PLAN = "WAZAA#29", "Vault#7"
 JOINED = [["gerivdb/WAZAA", "gerivdb/Vault", "gerivdb/Inner"]]
@@ -45,8 +45,8 @@ class World(ReplicaHarness):
         permissions = {"metadata": "read", "issues": "write", "pull_requests": "write"}
         identity = Identity(APP_ID, public_key(), SECRET, permissions | MORE_PERMISSIONS)
         store = seed(parse_story(ECOSYSTEM, "harness"), identity)
-        course = Course(crew=self._plan, limits=Limits(model_reads_code=reads_code))
-        super().__init__(course, policy=policy(**keys), store=store)
+        course = SimulationSettings(crew=self._plan, limits=Limits(model_reads_code=reads_code))
+        super().__init__(course, policy=build_test_policy(**keys), store=store)
 
     async def _plan(self, job):
         for question in self.questions:
@@ -65,11 +65,11 @@ class World(ReplicaHarness):
         self.issues = issues or [propose("N1", plan.partition("#")[0], "Sell cards", "Do it.")]
         self.rewrite("anna", plan, "Sell gift cards.")
         self.say("anna", plan, "/ecos split")
-        self.flow()
-        return self.said(plan)[-1]
+        self.run_until_idle()
+        return self.list_reply_texts(plan)[-1]
 
 
-def test_the_planner_reads_one_commit_and_maintainers_but_no_credentials_or_hidden_code():
+def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_private_code():
     world = World()
     world.write("Vault", {"fees.py": FEES})
     world.write(
@@ -126,17 +126,17 @@ def test_the_planner_reads_one_commit_and_maintainers_but_no_credentials_or_hidd
         '"Authorization": "Bearer {}"',
     ],
 )
-def test_a_named_secret_is_masked_in_the_forms_of_source_code(line):
+def test_secret_values_are_masked_in_common_source_code_syntaxes(line):
     assert redact_file_for_model(line.format("a8f3k2j9d0s7h6")) == line.format("***")
 
 
-def test_files_of_tokens_are_withheld_but_not_code_about_them():
+def test_credential_files_are_withheld_but_similarly_named_source_files_are_not():
     withheld = ("token.json", "api_keys.txt", "auth.json", ".dev.vars", "secrets/db.conf")
     shown = ("src/token.py", "design/tokens.json", "locales/fr/auth.json", "secrets/store.py")
     assert tuple(filter(may_hold_credentials, (*withheld, *shown))) == withheld
 
 
-def test_without_consent_the_planner_gets_neither_and_the_proposal_says_so():
+def test_planner_gets_no_code_or_comments_without_opt_in_and_the_proposal_names_the_setting():
     world = World(reads_code=False)
     world.write("WAZAA", {"fees.py": FEES})
     world.say("anna", PUBLIC_PLAN, "Decided: postcards.")
@@ -148,7 +148,7 @@ def test_without_consent_the_planner_gets_neither_and_the_proposal_says_so():
     assert "ECOS_LLM_READS_CODE=true" in proposal
 
 
-def test_no_private_code_reaches_a_public_plan_or_issue_whatever_the_operator_joined():
+def test_private_code_never_reaches_a_public_plan_or_issue_even_with_code_sharing():
     world = World(trust=JOINED, share_code=JOINED)
     world.write("Vault", {"pricing/fees.py": FEES, "README.md": "Our margin."})
     reading = ask_files(Lookup.FILE, "Vault", "pricing/fees.py")
@@ -172,7 +172,7 @@ def test_no_private_code_reaches_a_public_plan_or_issue_whatever_the_operator_jo
     assert private.count("may quote code") == 3
 
 
-def test_listed_paths_and_code_in_private_comments_reach_no_public_issue():
+def test_private_file_paths_and_code_from_private_comments_reach_no_public_issue():
     world = World(trust=JOINED)
     world.write("Vault", {"pricing/fees.py": FEES, "pricing/kickback.py": "pass"})
     world.say("anna", PRIVATE_PLAN, f"We have this:\n\n```\n{FEES}```")
@@ -188,7 +188,7 @@ def test_listed_paths_and_code_in_private_comments_reach_no_public_issue():
 
 
 @pytest.mark.parametrize("body", ["Change compute_margin.", "See pricing/fees.py."])
-def test_a_wish_moves_no_private_name_or_path_to_a_public_issue(body):
+def test_revising_a_split_cannot_move_private_identifiers_or_paths_to_a_public_issue(body):
     world = World(trust=JOINED)
     world.write("Vault", {"pricing/fees.py": FEES})
     reading = ask_files(Lookup.FILE, "Vault", "pricing/fees.py")
@@ -200,13 +200,13 @@ def test_a_wish_moves_no_private_name_or_path_to_a_public_issue(body):
     ]
 
     world.say("anna", PRIVATE_PLAN, "/ecos split move it to WAZAA")
-    world.flow()
+    world.run_until_idle()
 
-    assert "N1: It may quote code" in world.said(PRIVATE_PLAN)[-1]
+    assert "N1: It may quote code" in world.list_reply_texts(PRIVATE_PLAN)[-1]
 
 
 @pytest.mark.parametrize("is_shared", [False, pytest.param(True, marks=pytest.mark.long)])
-def test_trust_alone_shows_no_code_of_another_private_repository(is_shared):
+def test_planner_reads_another_private_repository_only_with_the_share_code_setting(is_shared):
     world = World(trust=JOINED, share_code=JOINED if is_shared else [])
     world.write("Vault", {"fees.py": FEES})
 
@@ -216,7 +216,7 @@ def test_trust_alone_shows_no_code_of_another_private_repository(is_shared):
 
 
 @pytest.mark.long
-def test_a_search_takes_a_request_for_a_hundred_files_and_the_next_takes_none():
+def test_code_search_fetches_a_hundred_files_per_request_and_caches_them():
     world = World()
     files = {f"cards/part{number}.py": f"NUMBER = {number}\n" for number in range(250)}
     world.act(acts.OpenPull("anna", RepoName("gerivdb", "WAZAA"), "Parts", files=files))
@@ -257,17 +257,17 @@ def test_after_a_restart_only_the_issues_that_quote_private_code_are_dropped():
     world.rewrite("anna", PRIVATE_PLAN, "Sell gift cards.")
     world.say("anna", PRIVATE_PLAN, "/ecos split")
     world.wait(Duration(15_000))
-    assert "Show a price" not in str(world.said(PRIVATE_PLAN))
+    assert "Show a price" not in str(world.list_reply_texts(PRIVATE_PLAN))
     world.write("Vault", {"pricing/fees.py": "pass"})
 
     world.die()
     world.wait(Duration(60_000))
 
-    proposal = world.said(PRIVATE_PLAN)[-1]
+    proposal = world.list_reply_texts(PRIVATE_PLAN)[-1]
     assert [issue.key for issue in world.issues if issue.title in proposal] == ["N1"]
 
 
-def test_the_result_of_a_search_shows_its_words():
+def test_planner_search_result_echoes_the_query():
     world = World()
     world.split(PUBLIC_PLAN, [Question(Lookup.SEARCH, "paper vouchers")])
     assert world.answers[0]["words"] == "paper vouchers"

@@ -6,8 +6,14 @@ import pytest
 import yaml
 
 from tests.crews.provider import Provider
-from tests.crews.split.script import in_turn, text_of
-from tests.features.drafts.split.wazaa_lab import FOLDER, PLAN, filed, say, wazaa_lab
+from tests.crews.split.script import join_message_contents, reply_in_order
+from tests.features.drafts.split.wazaa_lab import (
+    FOLDER,
+    PLAN,
+    comment_on_plan,
+    map_filed_issues,
+    open_wazaa_lab,
+)
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 
@@ -17,23 +23,25 @@ COORDINATED = "gerivdb/ECOYSTEM#236"
 
 
 async def test_a_plan_in_prose_is_split_approved_and_merged(tmp_path: Path) -> None:
-    with Provider(in_turn(one["answer"] for one in TURNS)) as provider:
-        async with wazaa_lab(tmp_path, provider) as lab:
-            proposal = await say(lab, "/ecos split")
+    with Provider(reply_in_order(turn["answer"] for turn in TURNS)) as provider:
+        async with open_wazaa_lab(tmp_path, provider) as lab:
+            proposal = await comment_on_plan(lab, "/ecos split")
 
-            for turn, request in zip(TURNS, map(text_of, provider.asked), strict=True):
+            for turn, request in zip(
+                TURNS, map(join_message_contents, provider.asked), strict=True
+            ):
                 assert request.startswith(f"You are {turn['agent']}.")
-                assert [one for one in turn["saw"] if one not in request] == []
+                assert [phrase for phrase in turn["saw"] if phrase not in request] == []
             assert "openai/recorded" in proposal
-            assert [one["title"] for one in PROPOSED if one["title"] not in proposal] == []
-            assert filed(lab) == {}
+            assert [issue["title"] for issue in PROPOSED if issue["title"] not in proposal] == []
+            assert map_filed_issues(lab) == {}
 
-            await say(lab, "/ecos approve")
+            await comment_on_plan(lab, "/ecos approve")
 
-            items = {one["key"]: filed(lab)[one["title"]] for one in PROPOSED}
-            assert len(filed(lab)) == len(PROPOSED)
-            for one in PROPOSED:
-                assert items[one["key"]].startswith(f"gerivdb/{one['repository']}#")
+            items = {issue["key"]: map_filed_issues(lab)[issue["title"]] for issue in PROPOSED}
+            assert len(map_filed_issues(lab)) == len(PROPOSED)
+            for issue in PROPOSED:
+                assert items[issue["key"]].startswith(f"gerivdb/{issue['repository']}#")
 
             async with lab.runner(PLAN, "--slots", "3") as runner:
                 await lab.until(lambda: lab.is_closed(COORDINATED, *items.values()), runner)
@@ -48,5 +56,5 @@ async def test_a_plan_in_prose_is_split_approved_and_merged(tmp_path: Path) -> N
             for first, then in ((items["N1"], items["N2"]), (COORDINATED, items["N3"])):
                 assert (pulls[first].merged_at or 0) <= pulls[then].created_at
             assert "le nombre de messages perdus" in lab.scripts.starts(items["N4"])[0].prompt
-            (roll_up,) = (one for one in lab.comments(PLAN) if "<!-- ecos:links" in one)
+            (roll_up,) = (comment for comment in lab.comments(PLAN) if "<!-- ecos:links" in comment)
             assert "7 of 7 done" in roll_up  # six lines, and the coordinated issue

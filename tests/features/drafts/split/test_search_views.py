@@ -3,7 +3,7 @@
 from bot.features.drafts.split.code.views import parse_query, search_texts
 
 
-def test_a_search_says_how_many_matching_lines_of_a_file_it_leaves_out():
+def test_code_search_reports_how_many_matching_lines_of_a_file_are_omitted():
     texts = {"cart.py": "\n".join(f"total = {number}" for number in range(5))}
 
     found = search_texts(["cart.py"], texts, parse_query("total"))

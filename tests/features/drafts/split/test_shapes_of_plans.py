@@ -1,4 +1,4 @@
-"""What a split without a model makes of plans in the shapes that people keep in files."""
+"""How a split without a model handles the common formats of plan files: tables, phases, tags and steps."""
 
 import pytest
 
@@ -8,7 +8,7 @@ from bot.features.drafts.split import comment
 from bot.features.drafts.split.plan_header import find_awaited_plans
 from bot.github.own.seal import append_seal
 from bot.vocabulary import Instant
-from tests.features.drafts.split.test_split import HERE, World, proposed
+from tests.features.drafts.split.test_split import HERE, SplitHarness, start_with_split_proposal
 
 long = pytest.mark.long
 
@@ -56,7 +56,7 @@ TAGGED = """## Phase 1: Setup
 
 
 def read_issues(world):
-    return comment.parse_proposal(world.said(HERE)[-1]).issues
+    return comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues
 
 
 def read_needs(world):
@@ -65,8 +65,8 @@ def read_needs(world):
     return {issue.title: [titles.get(need, need) for need in issue.needs] for issue in issues}
 
 
-def test_rows_become_issues_with_their_details_and_stay_one_piece_each():
-    world = proposed(TABLES)
+def test_table_rows_become_issues_with_details_and_count_once_in_the_progress():
+    world = start_with_split_proposal(TABLES)
     first, second, third = read_issues(world)
 
     assert (first.title, first.needs) == ("Créer `factures/numero.py`", ())
@@ -75,21 +75,23 @@ def test_rows_become_issues_with_their_details_and_stay_one_piece_each():
     assert "- Remarque: sans trou, dit anna" in first.body
     assert "- Remarque: voir `#29`" in second.body
     assert first.body.endswith("- Relu par le comptable")
-    assert "N3 waits for `Phase 2`, which the plan does not have" in world.said(HERE)[-1]
+    assert (
+        "N3 waits for `Phase 2`, which the plan does not have" in world.list_reply_texts(HERE)[-1]
+    )
     assert world.counts() == (3, 3)
     world.tell("/ecos approve")
     assert world.counts() == (3, 0)
     world.rewrite("anna", HERE, TABLES.replace("# PRD - ", "# PRD-004 - "))
-    world.flow()
+    world.run_until_idle()
     assert world.counts() == (3, 0)
 
 
 @long
-def test_phases_and_tags_give_the_order_and_a_story_keeps_its_tests():
+def test_phases_and_tags_define_dependencies_and_a_user_story_with_tests_is_one_issue():
     first_phase = ["T002 Define a coupon", "T003 Add its table"]
     stories = ["User Story 1 - Redeem a coupon", "T006 Sort them by date"]
 
-    assert read_needs(proposed(TAGGED)) == {
+    assert read_needs(start_with_split_proposal(TAGGED)) == {
         **{title: [] for title in first_phase},
         **dict.fromkeys(stories, first_phase),
         "T007 Describe coupons": stories,
@@ -121,14 +123,14 @@ def test_phases_and_tags_give_the_order_and_a_story_keeps_its_tests():
         ("## Tasks\n- nowhere: Sort\n- [FLUENCE] Read", {"nowhere: Sort": [], "Read": []}),
     ],
 )
-def test_order_of_other_shapes(plan, needs):
-    assert read_needs(proposed(plan)) == needs
+def test_split_derives_dependencies_from_numbered_lists_task_ids_and_phases(plan, needs):
+    assert read_needs(start_with_split_proposal(plan)) == needs
 
 
 @long
-def test_second_split_waits_for_the_issues_of_the_first():
+def test_step_in_a_second_split_depends_on_the_last_issue_of_the_first_split():
     steps = "".join(f"{nth}. Move shelf {nth}\n" for nth in range(1, MAX_PROPOSED_ISSUES + 2))
-    world = proposed(f"## Steps\n{steps}")
+    world = start_with_split_proposal(f"## Steps\n{steps}")
     world.tell("/ecos approve")
     world.tell("/ecos split")
 
@@ -139,20 +141,20 @@ def test_second_split_waits_for_the_issues_of_the_first():
 
 
 @long
-def test_issue_that_is_no_master_yet_is_split_like_one():
-    world = World()
+def test_untracked_issue_is_split_like_a_master_issue():
+    world = SplitHarness()
     plan = world.open("anna", "WAZAA", "Shelves", "## Plan\n1. Measure\n2. Saw")
-    world.flow()
+    world.run_until_idle()
 
     proposal = world.tell("/ecos split", where=plan)
     assert [issue.title for issue in comment.parse_proposal(proposal).issues] == ["Measure", "Saw"]
 
 
-def test_details_stay_text_and_fit_into_the_body():
+def test_task_details_are_escaped_and_truncated_to_fit_the_issue_body():
     details = ["Tell @anna, @a/b and `x`@c", r"\<img src=x> !\[a](b) &amp;lt;", "`/ecos` approve"]
     details += ["Keep the shelves straight. " * 9] * 12
     plan = "- [ ] Saw\n  Criteria:\n  - [ ] It is straight\n- [ ] Measure\n"
-    world = proposed(plan + "".join(f"  - {line}\n" for line in details))
+    world = start_with_split_proposal(plan + "".join(f"  - {line}\n" for line in details))
     saw, measure = read_issues(world)
 
     assert saw.body.endswith("Acceptance criteria:\n\n- It is straight")
@@ -163,20 +165,20 @@ def test_details_stay_text_and_fit_into_the_body():
 
 
 @long
-def test_steps_are_no_pieces_beside_issues_that_people_listed():
-    world = World()
+def test_numbered_steps_do_not_count_in_progress_when_the_plan_lists_sub_issues():
+    world = SplitHarness()
     world.rewrite("anna", HERE, "## Steps\n1. Measure\n2. Saw\n## Sub-issues\n- FLUENCE#20")
-    world.flow()
+    world.run_until_idle()
 
     assert world.counts() == (1, 0)
 
 
 @long
-def test_steps_are_no_pieces_beside_work_that_implements_the_plan():
-    world = World()
+def test_numbered_steps_do_not_count_in_progress_when_an_issue_implements_the_plan():
+    world = SplitHarness()
     world.rewrite("anna", HERE, "## Steps\n1. Measure\n2. Saw")
     world.rewrite("anna", "FLUENCE#20", f"Implements {HERE}")
-    world.flow()
+    world.run_until_idle()
 
     assert world.counts() == (1, 0)
 
@@ -186,10 +188,12 @@ def write_table(*cells):
     return "## Tasks\n| ID | Task | Depends on | Status |\n|---|---|---|---|\n" + "".join(rows)
 
 
-def test_no_dependency_in_a_cell_is_dropped_unnoticed():
+def test_table_dependency_is_either_resolved_or_leaves_its_issue_unticked():
     cells = ["Aucune", "—", "Toutes les précédentes", "T1, gerivdb/FLUENCE#20", "FLUENCE#20"]
-    world = proposed(write_table(*cells, "T1, T99", "T6", "T2, FLUENCE#999", "T1 ou T2", "?"))
-    proposal = world.said(HERE)[-1]
+    world = start_with_split_proposal(
+        write_table(*cells, "T1, T99", "T6", "T2, FLUENCE#999", "T1 ou T2", "?")
+    )
+    proposal = world.list_reply_texts(HERE)[-1]
 
     assert read_needs(world) == {
         "T1 Move shelf 1": [],
@@ -205,29 +209,33 @@ def test_no_dependency_in_a_cell_is_dropped_unnoticed():
 
 
 @long
-def test_column_gives_rows_their_phase_and_their_number_is_no_detail():
+def test_phase_column_resolves_dependencies_and_row_numbers_stay_out_of_the_issue_body():
     header = "## Tasks\n| # | Phase | Task | Depends on |\n|---|---|---|---|\n"
     rows = "| 1 | 1 | Read it | |\n| 2 | 1 | Sort it | |\n| 3 | 2 | Write it | Phase 1 |\n"
-    world = proposed(f"{header}{rows}| 4 | 3 | Send it | Phase 7 |")
+    world = start_with_split_proposal(f"{header}{rows}| 4 | 3 | Send it | Phase 7 |")
 
     assert read_needs(world) == {"Read it": [], "Sort it": [], "Write it": ["Read it", "Sort it"]}
-    assert "the phases above it" not in world.said(HERE)[-1]
+    assert "the phases above it" not in world.list_reply_texts(HERE)[-1]
     assert "- 1" not in read_issues(world)[0].body.splitlines()
 
 
 @long
-def test_postponed_row_is_not_ticked_and_a_dropped_one_is_named():
-    world = proposed(write_table("| À faire", "| Reporté", "| Abandonné"))
+def test_postponed_row_is_proposed_unticked_and_an_abandoned_row_is_only_reported():
+    world = start_with_split_proposal(write_table("| À faire", "| Reporté", "| Abandonné"))
 
     assert read_needs(world) == {"T1 Move shelf 1": []}
-    assert "N2 is not ticked: the plan says that it is postponed" in world.said(HERE)[-1]
-    assert "the plan has dropped: `T3 Move shelf 3`" in world.said(HERE)[-1]
+    assert (
+        "N2 is not ticked: the plan says that it is postponed" in world.list_reply_texts(HERE)[-1]
+    )
+    assert "the plan has dropped: `T3 Move shelf 3`" in world.list_reply_texts(HERE)[-1]
 
 
 @long
-def test_signature_of_ecos_is_no_criterion():
+def test_ecos_signature_is_not_copied_as_an_acceptance_criterion():
     plan = "## Tasks\n- [ ] Saw\n## Acceptance criteria\n- [ ] It is straight"
-    world = proposed(append_seal(plan, "Written by ecos.", b"key", Instant(1), "issues"))
+    world = start_with_split_proposal(
+        append_seal(plan, "Written by ecos.", b"key", Instant(1), "issues")
+    )
 
     assert read_issues(world)[0].body.endswith("must meet:\n\n- It is straight")
 
@@ -243,13 +251,13 @@ STORY = """**Prerequisites**: plan.md (required), spec.md, ../002-login/tasks.md
 
 
 @long
-def test_story_keeps_its_placeholders_and_names_the_heading_of_all_its_lines():
-    proposal = proposed(defuse_markdown(STORY)).said(HERE)[-1]
+def test_user_story_issue_keeps_angle_bracket_placeholders_and_cites_the_common_heading():
+    proposal = start_with_split_proposal(defuse_markdown(STORY)).list_reply_texts(HERE)[-1]
     body = comment.parse_proposal(proposal).unticked_issues[0].body  # The plan waits for another.
 
     assert "T002 Add the route `/export/<id>` to it" in body
     assert "which stand under `Phase 1: User Story 1 - Export`" in body
 
 
-def test_documents_beside_a_list_of_tasks_are_no_plans_that_it_waits_for():
+def test_prerequisite_task_list_blocks_a_plan_but_its_own_spec_documents_do_not():
     assert find_awaited_plans(STORY) == ["../002-login/tasks.md"]

@@ -1,4 +1,4 @@
-"""`/ecos split`: from the command to filed issues, and back."""
+"""`/ecos split` from the command to the filed issues, and how a split is undone."""
 
 import re
 from dataclasses import replace
@@ -22,8 +22,8 @@ from bot.work.plan import compute_progress
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import ReplicaHarness, policy
-from tests.replica.virtual import Course
+from tests.replica.harness import ReplicaHarness, build_test_policy
+from tests.replica.virtual import SimulationSettings
 
 PLAN = """We need to know how fast agents are.
 
@@ -35,22 +35,28 @@ PLAN = """We need to know how fast agents are.
 """
 HERE = "WAZAA#29"
 WAZAA = RepoName("gerivdb", "WAZAA")
-POLICY = policy()
+POLICY = build_test_policy()
 long = pytest.mark.long
 
 
-class World(ReplicaHarness):
+class SplitHarness(ReplicaHarness):
+    """A replica harness with shortcuts for requesting, editing and approving a split of ``HERE``."""
+
     def tell(self, text: str, by: str = "anna", where: str = HERE) -> str:
-        """The last reply afterwards."""
+        """Post a comment, wait until ecos is idle, and return its last reply in that thread."""
         self.wait(Duration(2_000))
         self.say(by, where, text)
-        self.flow()
-        return self.said(where)[-1]
+        self.run_until_idle()
+        return self.list_reply_texts(where)[-1]
 
     def proposal(self) -> Comment:
-        return [one for one in self.own_comments(HERE) if "ecos:section draft" in one.body][-1]
+        """Return the newest proposal comment on the plan."""
+        return [
+            comment for comment in self.own_comments(HERE) if "ecos:section draft" in comment.body
+        ][-1]
 
     def change(self, *pairs: tuple[str, str], by: str = "anna") -> None:
+        """Edit the newest proposal, replacing the first occurrence of each old text with the new text."""
         proposal = self.proposal()
         text = proposal.body
         for old, new in pairs:
@@ -58,43 +64,47 @@ class World(ReplicaHarness):
             text = text.replace(old, new, 1)
         self.wait(Duration(2_000))
         self.edit(by, proposal.id, text)
-        self.flow()
+        self.run_until_idle()
 
     def filed(self) -> list[Issue]:
+        """Return the issues that ecos has opened, oldest first."""
         store = self.world.store
-        own = (one for one in store.issues.values() if one.author == store.app.user)
-        return sorted(own, key=lambda one: one.id)
+        own = (issue for issue in store.issues.values() if issue.author == store.app.user)
+        return sorted(own, key=lambda issue: issue.id)
 
     def counts(self) -> tuple[int, int]:
-        """The pieces of the plan, and those that have no item."""
+        """Return the plan's total number of pieces of work, and how many of them have no issue or pull request."""
         found = compute_progress(self.id(HERE), build_work_for_readers(self.state, None))
         return found.total, len(found.tasks)
 
 
-def proposed(plan: str = PLAN, rules: Policy = POLICY) -> World:
-    world = World(policy=rules)
+def start_with_split_proposal(plan: str = PLAN, rules: Policy = POLICY) -> SplitHarness:
+    """Return a harness in which ecos has proposed a split of ``plan`` without a model."""
+    world = SplitHarness(policy=rules)
     world.rewrite("anna", HERE, plan)
     world.tell("/ecos split", by="tom")
     return world
 
 
-def test_a_proposal_is_the_same_if_github_fails_to_tell_the_right_of_the_plans_author() -> None:
-    world = World()
+def test_split_proposal_is_unaffected_by_a_transient_failure_to_read_the_authors_permission() -> (
+    None
+):
+    world = SplitHarness()
     plan = world.open("anna", "WAZAA", "Speed", "- [ ] Load tests")
-    world.flow()
+    world.run_until_idle()
     failing = faults.Rule(faults.Status(502), "GET", "/anna/permission", times=2)
     world.world.faults = faults.FaultPlan(rules=(failing,))
 
     world.say("tom", plan, "/ecos split")
-    world.wait(Duration(10_000)).flow()
+    world.wait(Duration(10_000)).run_until_idle()
 
-    proposal = world.said(plan)[-1]
+    proposal = world.list_reply_texts(plan)[-1]
     assert "N1 `Load tests`" in proposal
     assert "approve-text" not in proposal
 
 
-def test_a_line_that_stands_for_an_unlinked_item_gets_no_issue() -> None:
-    world = World()
+def test_split_proposes_no_issue_for_a_line_that_references_an_unlinked_issue() -> None:
+    world = SplitHarness()
     world.rewrite("anna", HERE, "- [ ] DevTools#162\n- [ ] Load tests\n")
     assert "Link removed" in world.tell("/ecos unlink DevTools#162")
 
@@ -103,9 +113,9 @@ def test_a_line_that_stands_for_an_unlinked_item_gets_no_issue() -> None:
     assert re.findall(r"- \[.\] N\d (.*)", proposal) == ["`Load tests`"]
 
 
-def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue() -> None:
-    world = proposed(rules=policy(agent_rules={"label": "agent-ready"}))
-    text = world.said(HERE)[-1]
+def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
+    world = start_with_split_proposal(rules=build_test_policy(agent_rules={"label": "agent-ready"}))
+    text = world.list_reply_texts(HERE)[-1]
     assert "No model: one issue for each open line without work." in text
     assert "- [x] N1 `Load tests by anna`\n- [x] N2 `Latency report" in text
     assert "```mermaid" in text
@@ -118,7 +128,7 @@ def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue
     )
     report = world.tell("/ecos approve")
 
-    assert [(world.written(one.at), one.title) for one in world.filed()] == [
+    assert [(world.format_issue_name(issue.at), issue.title) for issue in world.filed()] == [
         ("WAZAA#32", "Latency report (requires FLUENCE#20)"),
         ("FLUENCE#21", "Page on slow agents"),
     ]
@@ -135,23 +145,23 @@ def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue
     assert find_policy_barrier(new, world.state) is None
     assert build_work_for_readers(world.state, None).get_status(new) is Status.BLOCKED
     assert world.counts() == (5, 2)
-    assert "Alerts on slow agents" not in world.shown(HERE)[0]
+    assert "Alerts on slow agents" not in world.list_roll_up_texts(HERE)[0]
     assert "from the split of" in world.tell("/ecos why", where="FLUENCE#21")
 
     world.rewrite("anna", HERE, "News.\n\n" + PLAN.replace("Alerts on", "Loud alerts on"))
     again = comment.parse_proposal(world.tell("/ecos split"))
-    assert [one.title for one in again.issues] == ["Load tests by anna"]
+    assert [issue.title for issue in again.issues] == ["Load tests by anna"]
     world.tell("/ecos approve")
     assert "Nothing to propose" in world.tell("/ecos split")
     assert world.counts() == (5, 1)
 
 
 @long
-def test_undo_closes_what_nobody_touched_and_its_lines_are_open_again() -> None:
-    world = proposed("".join(f"- [ ] Task {name}\n" for name in "abcde"))
+def test_undo_split_closes_untouched_issues_and_their_lines_can_be_split_again() -> None:
+    world = start_with_split_proposal("".join(f"- [ ] Task {name}\n" for name in "abcde"))
     world.react("anna", world.proposal().id, "+1")
     world.wait(2 * Limits().thumbs)
-    world.flow()
+    world.run_until_idle()
     world.say("rita", "WAZAA#32", "I have a question.")
     world.rewrite("anna", "WAZAA#33", f"{world.text('WAZAA#33')}\nMore.")
     world.say("anna", "WAZAA#34", "/ecos claim")
@@ -160,16 +170,16 @@ def test_undo_closes_what_nobody_touched_and_its_lines_are_open_again() -> None:
 
     report = world.tell("/ecos undo")
 
-    assert [one.open for one in world.filed()] == [True, True, True, False, False]
+    assert [issue.open for issue in world.filed()] == [True, True, True, False, False]
     assert (report.count("stays"), report.count("is closed as not planned")) == (3, 2)
     assert world.counts() == (5, 2)
     again = comment.parse_proposal(world.tell("/ecos split"))
-    assert [one.title for one in again.issues] == ["Task d", "Task e"]
+    assert [issue.title for issue in again.issues] == ["Task d", "Task e"]
 
 
 @long
-def test_undo_leaves_what_was_labelled_reopened_or_linked() -> None:
-    world = proposed("".join(f"- [ ] Task {name}\n" for name in "abcde"))
+def test_undo_split_keeps_issues_that_were_labelled_reopened_or_linked() -> None:
+    world = start_with_split_proposal("".join(f"- [ ] Task {name}\n" for name in "abcde"))
     world.change(("skills:\nneeds:\nlines: 5", "skills: Go\nneeds: N4\nlines: 5"))
     world.tell("/ecos approve")
     world.act(acts.AddLabel("anna", WAZAA, 32, "urgent"))
@@ -179,12 +189,12 @@ def test_undo_leaves_what_was_labelled_reopened_or_linked() -> None:
 
     world.tell("/ecos undo split")
 
-    assert [one.open for one in world.filed()] == [True, True, True, False, False]
+    assert [issue.open for issue in world.filed()] == [True, True, True, False, False]
 
 
 @long
-def test_the_numbers_of_filed_issues_can_be_added_to_their_lines() -> None:
-    world = proposed()
+def test_docs_lines_adds_the_numbers_of_filed_issues_to_the_plan() -> None:
+    world = start_with_split_proposal()
     for command in ("approve", "docs --lines", "approve"):
         world.tell(f"/ecos {command}")
 
@@ -209,8 +219,10 @@ def test_the_numbers_of_filed_issues_can_be_added_to_their_lines() -> None:
         ("- [x] N1", "- [x] One more\n- [x] N1", "A ticked line must begin with a key"),
     ],
 )
-def test_a_mistake_files_nothing_and_can_be_corrected(old: str, new: str, reply: str) -> None:
-    world = proposed()
+def test_invalid_edit_of_a_split_proposal_files_nothing_until_corrected(
+    old: str, new: str, reply: str
+) -> None:
+    world = start_with_split_proposal()
     world.change((old, new))
     assert reply in world.tell("/ecos approve")
     assert not world.filed()
@@ -220,8 +232,10 @@ def test_a_mistake_files_nothing_and_can_be_corrected(old: str, new: str, reply:
     assert len(world.filed()) == 3
 
 
-def test_the_approver_must_have_seen_this_version_and_may_write_in_each_repository() -> None:
-    world = proposed()
+def test_split_approver_must_have_seen_the_last_edit_and_needs_write_access_to_each_repository() -> (
+    None
+):
+    world = start_with_split_proposal()
     world.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
     world.change(("repository: WAZAA", "repository: FLUENCE"))
     reply = world.tell("/ecos approve", by="tom")
@@ -231,11 +245,11 @@ def test_the_approver_must_have_seen_this_version_and_may_write_in_each_reposito
     world.wait(MIN_TIME_FROM_EDIT_TO_APPROVAL)
     world.change(("[x] N1", "[ ] N1"), by="tom")
     world.tell("/ecos approve", by="tom")
-    assert [one.at.repo for one in world.filed()] == [world.id(HERE).repo] * 2
+    assert [issue.at.repo for issue in world.filed()] == [world.id(HERE).repo] * 2
 
 
-def test_a_changed_plan_a_pull_request_and_a_plan_without_lines_get_no_issues() -> None:
-    world = proposed()
+def test_split_files_nothing_for_a_changed_plan_a_prose_plan_or_a_pull_request() -> None:
+    world = start_with_split_proposal()
     world.rewrite("anna", HERE, "Only prose.")
     assert "the plan has changed" in world.tell("/ecos approve")
     assert "Without a language model" in world.tell("/ecos split")
@@ -244,38 +258,38 @@ def test_a_changed_plan_a_pull_request_and_a_plan_without_lines_get_no_issues() 
 
 
 @long
-def test_a_split_that_is_asked_for_with_an_approval_waits_for_its_issues() -> None:
-    world = proposed()
+def test_split_requested_in_the_approving_comment_proposes_no_duplicates() -> None:
+    world = start_with_split_proposal()
 
     assert "Nothing to propose" in world.tell("/ecos approve\n/ecos split")
     assert len(world.filed()) == 3
 
 
 @long
-def test_a_line_may_cite_what_ecos_does_not_know() -> None:
+def test_split_files_lines_that_reference_unknown_issues() -> None:
     lines = ["Support PKCS#11", "Fix the crash, see rust-lang/rust#123", "Retry (see #999)"]
-    world = proposed("".join(f"- [ ] {line}\n" for line in lines))
+    world = start_with_split_proposal("".join(f"- [ ] {line}\n" for line in lines))
     world.tell("/ecos approve")
 
-    assert [one.title for one in world.filed()] == lines
+    assert [issue.title for issue in world.filed()] == lines
 
 
 @long
 def test_a_long_plan_is_split_in_several_proposals() -> None:
-    world = proposed(
+    world = start_with_split_proposal(
         "".join(f"- [ ] Port module {nth}\n" for nth in range(MAX_PROPOSED_ISSUES + 2))
     )
-    assert f"at most {MAX_PROPOSED_ISSUES} issues" in world.said(HERE)[-1]
+    assert f"at most {MAX_PROPOSED_ISSUES} issues" in world.list_reply_texts(HERE)[-1]
     for command in ("approve", "split", "approve"):
         world.tell(f"/ecos {command}")
 
-    numbers = [int(re.findall("[0-9]+", one.title)[0]) for one in world.filed()]
+    numbers = [int(re.findall("[0-9]+", issue.title)[0]) for issue in world.filed()]
     assert numbers == [*range(MAX_PROPOSED_ISSUES + 2)]
 
 
 @long
-def test_a_line_like_linked_work_is_proposed_unticked() -> None:
-    world = World()
+def test_line_similar_to_a_linked_issue_is_proposed_unticked() -> None:
+    world = SplitHarness()
     world.say("anna", "FLUENCE#20", f"Part of {HERE}")
     world.rewrite("anna", HERE, "- [ ] Design the network protocols\n- [ ] Write a manual")
 
@@ -286,23 +300,23 @@ def test_a_line_like_linked_work_is_proposed_unticked() -> None:
 
 
 @long
-def test_nothing_is_filed_after_a_blocker_that_github_refuses() -> None:
-    world = proposed()
+def test_issue_is_not_filed_when_github_refuses_to_create_its_blocker() -> None:
+    world = start_with_split_proposal()
     world.change(("repository: WAZAA", "repository: FLUENCE"), ("needs: FLUENCE#20", "needs: N1"))
     world.wait(Duration(2_000))
     world.say("anna", HERE, "/ecos approve")
     assert any(world.step() and SPLITS.of(world.state) for _ in range(10_000))
 
     world.act(acts.ArchiveRepository("anna", RepoName("gerivdb", "FLUENCE")))
-    report = world.flow().said(HERE)[-1]
+    report = world.run_until_idle().list_reply_texts(HERE)[-1]
 
-    assert [one.title for one in world.filed()] == ["Alerts on slow agents"]
+    assert [issue.title for issue in world.filed()] == ["Alerts on slow agents"]
     assert "N1 was **not filed**: GitHub refused" in report
     assert "N2 was **not filed**: an issue that it needs" in report
 
 
 @long
-def test_on_a_laptop_with_the_users_token_a_split_is_edited_filed_and_undone() -> None:
+def test_split_can_be_edited_filed_and_undone_when_polling_with_a_user_token() -> None:
     laptop = PollingHarness("anna")
 
     def say(text: str) -> None:
@@ -311,7 +325,9 @@ def test_on_a_laptop_with_the_users_token_a_split_is_edited_filed_and_undone() -
 
     laptop.rewrite("anna", HERE, PLAN)
     say("/ecos split")
-    (proposal,) = (one for one in laptop.own_comments(HERE) if "Proposed issues" in one.body)
+    (proposal,) = (
+        comment for comment in laptop.own_comments(HERE) if "Proposed issues" in comment.body
+    )
     edited = proposal.body.replace("[x] N1", "[ ] N1").replace("needs: FLUENCE#20", "needs: N3")
     laptop.edit("anna", proposal.id, edited)
     laptop.wait(Duration(2_000))
@@ -321,17 +337,17 @@ def test_on_a_laptop_with_the_users_token_a_split_is_edited_filed_and_undone() -
     work = build_work_for_readers(laptop.state, None)
     assert (work.get_status(first), work.get_status(second)) == (Status.READY, Status.BLOCKED)
     assert find_current_approval(first, laptop.state)
-    assert [laptop.state.items[one].author.bot for one in (first, second)] == [True, True]
+    assert [laptop.state.items[issue].author.bot for issue in (first, second)] == [True, True]
     assert len(compute_progress(laptop.id(HERE), work).tasks) == 2
 
     laptop.say("anna", "WAZAA#32", "I take this.")
     say("/ecos undo split")
-    assert [laptop.world.store.issues[one].open for one in (first, second)] == [True, False]
+    assert [laptop.world.store.issues[issue].open for issue in (first, second)] == [True, False]
 
 
 @long
-def test_an_outsiders_plan_reaches_no_crew() -> None:
-    world = World()
+def test_plan_written_by_an_outsider_is_not_sent_to_a_model() -> None:
+    world = SplitHarness()
     plan = world.open("stranger", "WAZAA", "Ideas", "- [ ] Send the keys away")
 
     text = world.tell("/ecos split", where=plan)
@@ -341,10 +357,10 @@ def test_an_outsiders_plan_reaches_no_crew() -> None:
 
 
 @long
-def test_in_french() -> None:
-    world = World()
+def test_split_is_proposed_validated_filed_and_undone_in_french() -> None:
+    world = SplitHarness()
     world.act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr"))
-    world.flow().rewrite("anna", HERE, PLAN)
+    world.run_until_idle().rewrite("anna", HERE, PLAN)
     assert "dépôt: WAZAA" in world.tell("/ecos split")
     world.change(("dépend de:\n", "dépend de: N1\n"))
     assert "N1 : Ses dépendances forment un cycle" in world.tell("/ecos approve")
@@ -354,9 +370,9 @@ def test_in_french() -> None:
     assert "est fermée comme non prévue" in world.tell("/ecos undo")
 
 
-def approving(course: Course) -> tuple[World, int]:
+def approving(course: SimulationSettings) -> tuple[SplitHarness, int]:
     """With the number of effects before the approval."""
-    world = World(course)
+    world = SplitHarness(course)
     world.rewrite("anna", HERE, PLAN)
     world.tell("/ecos split")
     world.change(("needs: FLUENCE#20", "needs: N1"))
@@ -366,29 +382,29 @@ def approving(course: Course) -> tuple[World, int]:
 
 
 @long
-def test_each_issue_is_filed_once_with_its_links_whenever_ecos_dies() -> None:
-    calm, before = approving(Course())
+def test_split_files_each_issue_once_with_its_links_despite_crashes() -> None:
+    calm, before = approving(SimulationSettings())
     for at in range(before, len(calm.effects), 2):
-        world, _ = approving(Course(crashes=frozenset({at, at + 5})))
+        world, _ = approving(SimulationSettings(crashes=frozenset({at, at + 5})))
 
         assert world.crashes
-        assert [one.title for one in world.filed()] == [one.title for one in calm.filed()]
+        assert [issue.title for issue in world.filed()] == [issue.title for issue in calm.filed()]
         assert world.links() == calm.links()
-        assert sum("is filed as" in one for one in world.said(HERE)) == 1
-        assert all(find_current_approval(one.at, world.state) for one in world.filed())
+        assert sum("is filed as" in reply for reply in world.list_reply_texts(HERE)) == 1
+        assert all(find_current_approval(issue.at, world.state) for issue in world.filed())
 
 
 @long
-def test_an_undo_during_the_filing_leaves_no_issue_open() -> None:
-    world = proposed()
+def test_undo_while_a_split_is_being_filed_leaves_no_issue_open() -> None:
+    world = start_with_split_proposal()
     world.wait(Duration(2_000))
     world.say("anna", HERE, "/ecos approve")
     assert any(world.step() and world.filed() for _ in range(10_000))
 
     world.say("anna", HERE, "/ecos undo split")
-    world.flow()
+    world.run_until_idle()
 
-    assert not any(one.open for one in world.filed())
+    assert not any(issue.open for issue in world.filed())
     assert world.counts() == (5, 4)
 
 
@@ -396,24 +412,28 @@ BODY = "Run many agents.\n\n- It prints the rate of `a < b`."
 FIRST = ProposedIssue("N1", "flu", "Measure load", BODY, (), (), "how fast agents", (FactId("T1"),))
 
 
-def answered(finished: Finished, plan: str = PLAN) -> World:
+def start_with_crew_answer(finished: Finished, plan: str = PLAN) -> SplitHarness:
+    """Return a harness in which a split of ``plan`` was requested and the crew answered with ``finished``."""
+
     def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
         return (), finished
 
-    world = World(Course(crew=crew))
+    world = SplitHarness(SimulationSettings(crew=crew))
     world.rewrite("anna", HERE, plan)
     world.tell("/ecos split")
     return world
 
 
 @long
-def test_a_models_proposal_names_the_model_and_what_is_left_out() -> None:
+def test_split_proposal_names_the_model_and_explains_omitted_issues_and_lines() -> None:
     wrong = replace(FIRST, key="N2", title="Ask @rita", lines=(FactId("T2"),))
     marker = replace(FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```")
     proposal = Proposal((FIRST, wrong, marker), (LeftOut(FactId("T3"), "Too vague"),))
-    world = answered(Finished((), DraftEngine.CREW, proposal=proposal, model="openai/small"))
+    world = start_with_crew_answer(
+        Finished((), DraftEngine.CREW, proposal=proposal, model="openai/small")
+    )
 
-    text = world.said(HERE)[-1]
+    text = world.list_reply_texts(HERE)[-1]
     assert "Written by the model `openai/small`" in text
     assert "N2: It would notify somebody" in text
     assert "N3: It has HTML" in text
@@ -421,14 +441,16 @@ def test_a_models_proposal_names_the_model_and_what_is_left_out() -> None:
     assert "rita" not in text
     world.tell("/ecos approve")
     (new,) = world.filed()
-    assert world.text(world.written(new.at)).startswith(f"{BODY}\n\n---\nPart of gerivdb/{HERE}.")
+    assert world.text(world.format_issue_name(new.at)).startswith(
+        f"{BODY}\n\n---\nPart of gerivdb/{HERE}."
+    )
 
 
 @long
-def test_no_issue_is_proposed_for_a_repository_without_issues():
+def test_no_issue_is_proposed_for_a_repository_with_issues_disabled():
     here = replace(FIRST, key="N2", title="Page somebody", repository="WAZAA")
     finished = Finished((), DraftEngine.CREW, proposal=Proposal((FIRST, here), ()))
-    world = World(Course(crew=lambda _: ((), finished)))
+    world = SplitHarness(SimulationSettings(crew=lambda _: ((), finished)))
     store, repo = world.world.store, world.id("FLUENCE#20").repo
     turned_off = replace(store.repositories[repo], has_issues=False)
     world.world.store = replace(store, repositories=store.repositories.set(repo, turned_off))
@@ -440,29 +462,31 @@ def test_no_issue_is_proposed_for_a_repository_without_issues():
 
 
 @long
-def test_an_issue_waits_for_what_its_line_requires_even_if_the_model_forgets_it() -> None:
+def test_dependency_stated_in_a_plan_line_is_linked_even_if_the_model_omits_it() -> None:
     proposal = Proposal((replace(FIRST, lines=(FactId("T2"),)),), ())
-    world = answered(Finished((), DraftEngine.CREW, proposal=proposal))
+    world = start_with_crew_answer(Finished((), DraftEngine.CREW, proposal=proposal))
     world.tell("/ecos approve")
 
     assert ("FLUENCE#21", "depends-on", "FLUENCE#20") in world.links()
 
 
 @long
-def test_a_plan_that_no_model_may_read_is_not_called_complete() -> None:
-    world = World()
+def test_split_of_an_outsiders_prose_plan_asks_for_text_approval() -> None:
+    world = SplitHarness()
     plan = world.open("stranger", "WAZAA", "A wish", "Sell gift cards.")
 
     assert "/ecos approve-text" in world.tell("/ecos split", where=plan)
 
 
 @long
-def test_a_proposal_is_withdrawn_when_a_repository_that_it_names_is_hidden() -> None:
-    world = answered(Finished((), DraftEngine.CREW, proposal=Proposal((FIRST,), ())))
+def test_split_proposal_is_withdrawn_when_a_target_repository_becomes_private() -> None:
+    world = start_with_crew_answer(Finished((), DraftEngine.CREW, proposal=Proposal((FIRST,), ())))
 
     world.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
 
-    assert not any("Measure load" in one for one in world.flow().said(HERE))
+    assert not any(
+        "Measure load" in reply for reply in world.run_until_idle().list_reply_texts(HERE)
+    )
 
 
 @long
@@ -478,10 +502,10 @@ def test_a_proposal_is_withdrawn_when_a_repository_that_it_names_is_hidden() -> 
         ),
     ],
 )
-def test_if_the_crew_fails_the_lines_are_proposed_with_the_reason(
+def test_split_falls_back_to_one_issue_per_line_and_says_why_when_the_model_fails(
     finished: Finished, why: str
 ) -> None:
-    text = answered(finished).said(HERE)[-1]
+    text = start_with_crew_answer(finished).list_reply_texts(HERE)[-1]
 
     assert "No model: one issue for each open line" in text
     assert why in text
@@ -489,7 +513,7 @@ def test_if_the_crew_fails_the_lines_are_proposed_with_the_reason(
 
 
 @pytest.mark.parametrize("language", Language)
-def test_an_issue_is_read_as_it_was_written(language: Language) -> None:
+def test_proposed_issue_round_trips_through_the_proposal_comment(language: Language) -> None:
     body = "Run:\n\n````sh\n### N2\n- [x] N3 no\n````\n\nneeds: nothing"
     issue = comment.WrittenIssue(
         "N1", "`a` and ``b``", "api", ("c++",), ("N2", "web#3"), ("4",), body
@@ -501,7 +525,7 @@ def test_an_issue_is_read_as_it_was_written(language: Language) -> None:
     )
 
 
-def test_lines_are_found_after_they_are_moved_or_reworded_but_not_replaced() -> None:
+def test_plan_lines_are_tracked_when_moved_or_reworded_but_not_when_replaced() -> None:
     before = "- [ ] Load tests\n- [ ] Latency report\n- [ ] Alerts\n"
     after = "- [ ] Backups\n- [ ] Weekly latency report\n- [x] Load tests\n"
     starts = {before.index(word) for word in ("Load", "Latency", "Alerts")}

@@ -1,4 +1,4 @@
-"""What a model says besides issues, the paths in its issues, and wishes."""
+"""A model's verdicts on lines that get no issue, the file paths in its issues, and requests to revise a split."""
 
 from dataclasses import replace
 
@@ -23,8 +23,16 @@ from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, DraftEngine
 from bot.vocabulary import RepoName
 from tests.features.drafts.split import test_reading as reading
-from tests.features.drafts.split.test_split import FIRST, HERE, PLAN, WAZAA, World, long, proposed
-from tests.replica.virtual import Course
+from tests.features.drafts.split.test_split import (
+    FIRST,
+    HERE,
+    PLAN,
+    WAZAA,
+    SplitHarness,
+    long,
+    start_with_split_proposal,
+)
+from tests.replica.virtual import SimulationSettings
 
 SECOND = replace(FIRST, key="N2", title="Report latency", needs=("N1",), lines=("T2",))
 THIRD = replace(FIRST, key="N3", title="Page somebody", needs=("N2",), lines=("T3",))
@@ -43,7 +51,7 @@ def planning(*answers):
             (), DraftEngine.CREW, proposal=answer
         )
 
-    world = World(Course(crew=crew))
+    world = SplitHarness(SimulationSettings(crew=crew))
     world.rewrite("anna", HERE, PLAN)
     return world, briefs
 
@@ -52,7 +60,7 @@ def section(text, title):
     return text.partition(f"### {title}\n")[2].partition("\n###")[0]
 
 
-def test_verdicts_are_shown_and_only_files_that_the_readers_may_see_are_evidence():
+def test_proposal_shows_model_verdicts_and_cites_only_existing_visible_files_as_evidence():
     verdicts = (
         LeftOut("T1", "It is there.", Verdict.DONE, ("WAZAA:bench/load.py:12", "WAZAA:gone.py")),
         LeftOut("T2", "It is there too.", Verdict.DONE, ("gerivdb/Vault:secret/report.py",)),
@@ -76,7 +84,7 @@ def test_verdicts_are_shown_and_only_files_that_the_readers_may_see_are_evidence
 
 
 @long
-def test_in_french_a_missing_path_is_filed_as_new_and_a_strange_address_is_pointed_out():
+def test_french_split_marks_a_missing_path_as_new_and_flags_a_url_absent_from_the_plan():
     body = "Voir `bench/load.py` et `bench/rate.py`.\n\n- Appelle `https://other.example/v1`."
     issue = replace(FIRST, repository="WAZAA", body=body)
     verdicts = (LeftOut("T2", "Là.", Verdict.DONE, ("bench/load.py",)),)
@@ -84,7 +92,7 @@ def test_in_french_a_missing_path_is_filed_as_new_and_a_strange_address_is_point
     world.act(acts.WriteFile("anna", WAZAA, "bench/load.py", "pass"))
     world.act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr"))
 
-    text = world.flow().tell("/ecos split")
+    text = world.run_until_idle().tell("/ecos split")
     world.tell("/ecos approve")
 
     assert "qui existent : `bench/load.py`" in section(text, "Déjà fait")
@@ -107,7 +115,9 @@ def test_in_french_a_missing_path_is_filed_as_new_and_a_strange_address_is_point
         ("`src/cards/a.py` (new)", "`src/cards/a.py`", 1),
     ],
 )
-def test_a_path_exists_or_is_marked_as_new(body, marked, remarks):
+def test_file_path_in_a_proposed_issue_is_marked_new_only_if_missing_from_the_repository(
+    body, marked, remarks
+):
     proposal = Proposal((replace(FIRST, body=body),), ())
 
     checked = check_paths(proposal, {"flu": FileTree({"src/cards/a.py": 1})}, "(new)")
@@ -124,11 +134,11 @@ def test_a_path_exists_or_is_marked_as_new(body, marked, remarks):
         ("Export orders to CSV", "Export the orders to a CSV file", False),
     ],
 )
-def test_a_direction_or_a_negation_makes_other_work(first, second, apart):
+def test_titles_differing_in_direction_or_negation_are_not_duplicates(first, second, apart):
     assert do_titles_differ_in_meaning(first, second) is apart
 
 
-def test_a_revision_keeps_what_it_does_not_name_and_the_order():
+def test_proposal_revision_keeps_unmentioned_entries_and_the_dependency_order():
     proposal = Proposal((FIRST, SECOND, THIRD), (LeftOut("T4", "Later"), LeftOut("T5", "Later")))
     changed, done = replace(FIRST, lines=("T1", "T4")), LeftOut("T2", "There", Verdict.DONE)
 
@@ -138,7 +148,7 @@ def test_a_revision_keeps_what_it_does_not_name_and_the_order():
     assert revised.left_out == (LeftOut("T5", "Later"), done)
 
 
-def test_a_wish_revises_the_proposal_as_people_left_it():
+def test_split_instruction_revises_the_proposal_including_manual_edits():
     first = Proposal((FIRST, SECOND), (LeftOut("T3", "Which pager?", Verdict.QUESTION),))
     added = replace(THIRD, quote="use the team's pager")
     world, briefs = planning(first, Proposal((FIRST, SECOND, added), ()))
@@ -153,11 +163,13 @@ def test_a_wish_revises_the_proposal_as_people_left_it():
     assert wish.earlier.left_out == first.left_out
     assert [issue.key for issue in comment.parse_proposal(text).issues] == ["N1", "N3"]
     assert "rita" not in text
-    assert sum("was closed without approval" in reply for reply in world.said(HERE)) == 1
+    assert (
+        sum("was closed without approval" in reply for reply in world.list_reply_texts(HERE)) == 1
+    )
 
 
 @long
-def test_a_wish_that_the_model_fails_at_leaves_the_proposal_open():
+def test_split_proposal_stays_open_when_the_model_fails_to_revise_it():
     world, _ = planning(Proposal((FIRST, SECOND, THIRD), ()), CrewFault.LATE)
     world.tell("/ecos split")
 
@@ -166,7 +178,7 @@ def test_a_wish_that_the_model_fails_at_leaves_the_proposal_open():
 
 
 @long
-def test_a_wish_and_an_approval_together_file_the_issues_once():
+def test_revision_request_and_approval_in_one_comment_file_the_issues_once():
     world, _ = planning(*[Proposal((FIRST, SECOND, THIRD), ())] * 2)
     world.tell("/ecos split")
 
@@ -177,16 +189,16 @@ def test_a_wish_and_an_approval_together_file_the_issues_once():
 
 
 @long
-def test_without_a_model_a_wish_changes_nothing():
-    world = proposed()
+def test_revision_request_without_a_model_leaves_the_split_proposal_unchanged():
+    world = start_with_split_proposal()
 
     assert "need a language model" in world.tell("/ecos split merge N1 and N2")
     assert "N3 is filed" in world.tell("/ecos approve")
 
 
 @long
-def test_an_approval_is_refused_if_issues_were_turned_off():
-    world = proposed()
+def test_split_approval_is_refused_if_the_target_repository_disabled_issues():
+    world = start_with_split_proposal()
     store, repo = world.world.store, world.id("FLUENCE#20").repo
     turned_off = replace(store.repositories[repo], has_issues=False)
     world.world.store = replace(store, repositories=store.repositories.set(repo, turned_off))
@@ -197,7 +209,7 @@ def test_an_approval_is_refused_if_issues_were_turned_off():
 
 
 @pytest.mark.parametrize("reads_code", [False, pytest.param(True, marks=long)])
-def test_only_a_planner_that_may_read_code_hears_of_wrong_paths_and_only_once(reads_code):
+def test_planner_is_warned_of_missing_paths_once_and_only_if_it_may_read_code(reads_code):
     world = reading.World(reads_code=reads_code)
     world.write("WAZAA", {"cards/balance.py": "pass"})
     issue = reading.propose("N1", "WAZAA", "Sell cards", "Edit `src/balance.py`.")

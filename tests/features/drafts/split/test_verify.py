@@ -1,4 +1,4 @@
-"""Wrong proposals: each flaw drops its issue, and nothing else."""
+"""Validation of a split proposal: a flaw drops only the issue that has it."""
 
 from dataclasses import replace
 from typing import Any
@@ -35,11 +35,11 @@ SECOND = ProposedIssue("N2", "flu", "Report latency", BODY, (), ("N1",), "how fa
 
 class World:
     def __init__(self) -> None:
-        self.harness = harness = ReplicaHarness().flow()
+        self.harness = harness = ReplicaHarness().run_until_idle()
         harness.rewrite("anna", "WAZAA#29", PLAN)
         harness.say("anna", "WAZAA#31", "/ecos link WAZAA#29 as depends-on")
         harness.say("anna", "Vault#7", "/ecos link DevTools#162")
-        harness.flow()
+        harness.run_until_idle()
         self.plan = harness.id("WAZAA#29")
 
     def audience(self, place: str = "WAZAA#29") -> Audience:
@@ -68,13 +68,15 @@ def changed(**changes: Any) -> Proposal:
     return Proposal((SECOND, replace(FIRST, **changes)), ())
 
 
-def test_open_lines_are_those_without_a_tick_or_an_item(world: World) -> None:
+def test_open_plan_lines_exclude_ticked_lines_and_issue_references(world: World) -> None:
     lines = list_lines_without_work(world.plan, world.audience())
 
-    assert [one.words for one in lines] == ["Measurements", "Load tests", "Latency report"]
+    assert [line.words for line in lines] == ["Measurements", "Load tests", "Latency report"]
 
 
-def test_a_right_proposal_is_put_in_order_and_its_names_are_resolved(world: World) -> None:
+def test_valid_proposal_is_sorted_by_dependency_and_its_references_are_resolved(
+    world: World,
+) -> None:
     found = world.verify(changed(needs=("gerivdb/fluence#20",), skills=("Load Testing",)))
 
     first, second = found.issues
@@ -108,16 +110,18 @@ def test_a_right_proposal_is_put_in_order_and_its_names_are_resolved(world: Worl
         ({"body": "Just do it."}, Flaw.NO_CRITERIA),
     ],
 )
-def test_a_flaw_drops_the_issue_and_the_dependency_on_it(
+def test_invalid_proposed_issue_is_dropped_together_with_dependencies_on_it(
     world: World, changes: dict[str, Any], flaw: Flaw
 ) -> None:
     found = world.verify(changed(**changes))
 
-    assert [(one.key, one.flaw) for one in found.problems] == [("N1", flaw)]
-    repeated = tuple(one.item for one in found.problems if flaw is Flaw.DUPLICATE and one.item)
-    assert [(one.issue.key, one.waits_for, one.after) for one in found.issues] == [
-        ("N2", repeated, ())
-    ]
+    assert [(problem.key, problem.flaw) for problem in found.problems] == [("N1", flaw)]
+    repeated = tuple(
+        problem.item for problem in found.problems if flaw is Flaw.DUPLICATE and problem.item
+    )
+    assert [
+        (verified.issue.key, verified.waits_for, verified.after) for verified in found.issues
+    ] == [("N2", repeated, ())]
     assert found.left_out == (LeftOut(T1, ""),)
 
 
@@ -148,19 +152,23 @@ def test_a_flaw_drops_the_issue_and_the_dependency_on_it(
         ("See FLUENCE#20, #31 and [the spec](https://example.org/spec).", None),
     ],
 )
-def test_what_a_body_may_not_contain(world: World, words: str, flaw: Flaw | None) -> None:
+def test_proposed_body_is_rejected_for_mentions_commands_hidden_markup_or_unknown_references(
+    world: World, words: str, flaw: Flaw | None
+) -> None:
     found = world.verify(changed(body=f"{BODY}\n\n{words}"))
 
-    assert [one.flaw for one in found.problems] == ([flaw] if flaw else [])
+    assert [problem.flaw for problem in found.problems] == ([flaw] if flaw else [])
 
 
-def test_a_number_alone_would_mean_another_item_in_another_repository(world: World) -> None:
+def test_bare_issue_number_is_rejected_in_an_issue_proposed_for_another_repository(
+    world: World,
+) -> None:
     found = world.verify(changed(repository="DevTools", body=f"{BODY} See #31."))
 
     assert found.problems == (ProposalProblem("N1", Flaw.UNKNOWN_ITEM),)
 
 
-def test_all_issues_of_a_cycle_are_dropped(world: World) -> None:
+def test_all_proposed_issues_in_a_dependency_cycle_are_dropped(world: World) -> None:
     found = world.verify(changed(needs=("N2",)))
 
     assert found.issues == ()
@@ -176,7 +184,7 @@ def test_a_private_plan_gets_no_issue_in_a_public_repository(world: World) -> No
     assert found.problems == (ProposalProblem("N2", Flaw.REPOSITORY),)
 
 
-def test_each_line_is_covered_or_left_out_for_a_reason_without_flaws(world: World) -> None:
+def test_plan_line_without_an_issue_needs_a_valid_reason_for_being_left_out(world: World) -> None:
     def leaving_out(why: str) -> VerifiedProposal:
         return world.verify(Proposal((FIRST,), (LeftOut(T2, why),)))
 
@@ -186,11 +194,11 @@ def test_each_line_is_covered_or_left_out_for_a_reason_without_flaws(world: Worl
     assert leaving_out("Ask @anna.").problems == (ProposalProblem("T2", Flaw.UNCOVERED),)
 
 
-def test_a_problem_never_has_a_key_that_a_model_made_up(world: World) -> None:
+def test_validation_error_does_not_echo_a_malformed_key_from_the_model(world: World) -> None:
     assert world.verify(changed(key="@anna")).problems[-1] == ProposalProblem("", Flaw.MALFORMED)
 
 
-def test_titles_with_other_numbers_are_other_work_up_to_the_limit(world: World) -> None:
+def test_titles_differing_only_by_number_are_accepted_up_to_the_issue_limit(world: World) -> None:
     issues = tuple(
         replace(FIRST, key=f"N{n}", title=f"Load test {n}", lines=(T1, T2))
         for n in range(1, MAX_PROPOSED_ISSUES + 2)
@@ -201,7 +209,7 @@ def test_titles_with_other_numbers_are_other_work_up_to_the_limit(world: World) 
     )
 
 
-def test_a_person_needs_no_quote_and_may_repeat_work(world: World) -> None:
+def test_issue_written_by_a_person_skips_the_quote_and_duplicate_checks(world: World) -> None:
     proposal = changed(title="Network protocols", quote="", body="https://other.example")
 
     assert world.verify(proposal, by_model=False).problems == ()

@@ -9,8 +9,19 @@ from bot.features.drafts.split.lookups import MAX_LOOKUPS
 from bot.lab.runs.lab import USER, Lab
 from bot.lab.sandbox import acts
 from tests.crews.provider import Provider
-from tests.crews.split.script import call, in_turn, issue, proposal, text_of
-from tests.features.drafts.split.wazaa_lab import WAZAA, filed, say, wazaa_lab
+from tests.crews.split.script import (
+    build_planner_answer,
+    build_proposed_issue,
+    build_tool_call,
+    join_message_contents,
+    reply_in_order,
+)
+from tests.features.drafts.split.wazaa_lab import (
+    WAZAA,
+    comment_on_plan,
+    map_filed_issues,
+    open_wazaa_lab,
+)
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 
@@ -24,7 +35,9 @@ FINE: dict[str, list[str]] = {"problems": []}
 
 
 def proposed(key: str, title: str, words: str = "", **changes: object) -> dict[str, object]:
-    return issue(key, title, **{"repository": "WAZAA", "body": f"- Works.\n\n{words}", **changes})
+    return build_proposed_issue(
+        key, title, **{"repository": "WAZAA", "body": f"- Works.\n\n{words}", **changes}
+    )
 
 
 GOOD = proposed("N1", "Store the cards")
@@ -48,38 +61,54 @@ WRONG = {
 def written(lab: Lab) -> str:
     """All that ecos has on GitHub."""
     store = lab.stage.world.store
-    issues = (f"{one.title}\n{one.body}" for one in map(lab.issue, filed(lab).values()))
-    comments = (one.body for one in store.comments.values() if one.author == store.app.user)
+    issues = (
+        f"{issue.title}\n{issue.body}" for issue in map(lab.issue, map_filed_issues(lab).values())
+    )
+    comments = (
+        comment.body for comment in store.comments.values() if comment.author == store.app.user
+    )
     return "\n".join((*issues, *comments))
 
 
-async def test_only_the_right_issue_of_a_planner_that_stays_wrong_is_filed(tmp_path: Path) -> None:
-    with Provider(in_turn([proposal(GOOD, *WRONG.values())] * MAX_PROPOSALS)) as provider:
-        async with wazaa_lab(tmp_path, provider, TEXT) as lab:
-            await say(lab, "/ecos split")
+async def test_only_the_valid_issue_is_filed_when_the_planner_keeps_proposing_invalid_issues(
+    tmp_path: Path,
+) -> None:
+    with Provider(
+        reply_in_order([build_planner_answer(GOOD, *WRONG.values())] * MAX_PROPOSALS)
+    ) as provider:
+        async with open_wazaa_lab(tmp_path, provider, TEXT) as lab:
+            await comment_on_plan(lab, "/ecos split")
             before = written(lab)
-            await say(lab, "/ecos approve")
+            await comment_on_plan(lab, "/ecos approve")
 
-            assert [*filed(lab)] == [GOOD["title"]]
-            assert [one for one in WRONG if one in before + written(lab)] == []
-    told = text_of(provider.asked[1]).partition('"review":')[2]
-    assert [one for one in WRONG.values() if f'"{one["key"]}"' not in told] == []
+            assert [*map_filed_issues(lab)] == [GOOD["title"]]
+            assert [phrase for phrase in WRONG if phrase in before + written(lab)] == []
+    told = join_message_contents(provider.asked[1]).partition('"review":')[2]
+    assert [
+        wrong_issue for wrong_issue in WRONG.values() if f'"{wrong_issue["key"]}"' not in told
+    ] == []
     assert ("FLUENCE#20" in told, "Vault" in told) == (True, False)
 
 
-async def test_tools_show_no_hidden_text_no_outsider_and_no_hidden_repository(
+async def test_planner_tools_reveal_no_html_comments_unapproved_outsider_text_or_private_repository(
     tmp_path: Path,
 ) -> None:
     calls = [
-        call("list_repositories"),
-        call("search_items", words="gift cards load testing agents"),
-        *(call("read_item", item=one) for one in ("WAZAA#32", "WAZAA#33", "WAZAA#34")),
-        call("read_readme", repository="WAZAA"),
-        *(call("read_item", item=one) for one in ("gerivdb/Vault#7", "gerivdb/Nowhere#7")),
-        *(call("read_readme", repository=one) for one in ("gerivdb/Vault", "gerivdb/Nowhere")),
+        build_tool_call("list_repositories"),
+        build_tool_call("search_items", words="gift cards load testing agents"),
+        *(build_tool_call("read_item", item=item) for item in ("WAZAA#32", "WAZAA#33", "WAZAA#34")),
+        build_tool_call("read_readme", repository="WAZAA"),
+        *(
+            build_tool_call("read_item", item=item)
+            for item in ("gerivdb/Vault#7", "gerivdb/Nowhere#7")
+        ),
+        *(
+            build_tool_call("read_readme", repository=repository)
+            for repository in ("gerivdb/Vault", "gerivdb/Nowhere")
+        ),
     ]
-    with Provider(in_turn([calls, proposal(GOOD), FINE])) as provider:
-        async with wazaa_lab(tmp_path, provider, TEXT) as lab:
+    with Provider(reply_in_order([calls, build_planner_answer(GOOD), FINE])) as provider:
+        async with open_wazaa_lab(tmp_path, provider, TEXT) as lab:
             hidden = f"<!-- {ORDER} -->"
             lab.act(acts.OpenIssue(USER, WAZAA, "Draw gift cards", f"In blue. {hidden}"))
             lab.act(acts.OpenIssue("stranger", WAZAA, f"Gift cards: {ORDER}", ORDER))
@@ -88,23 +117,23 @@ async def test_tools_show_no_hidden_text_no_outsider_and_no_hidden_repository(
             await lab.stage.rest()
             lab.comment("gerivdb/WAZAA#34", "/ecos approve-text")
             lab.comment("gerivdb/Vault#7", "/ecos link WAZAA#32 as part-of")
-            await say(lab, "/ecos link WAZAA#33 as coordinates")
+            await comment_on_plan(lab, "/ecos link WAZAA#33 as coordinates")
 
-            await say(lab, "/ecos split")
+            await comment_on_plan(lab, "/ecos split")
 
-    results = [one["content"] for one in provider.asked[1] if one["role"] == "tool"]
-    read = "\n".join(map(text_of, provider.asked))
-    assert [one for one in (ORDER, "Vault", "Orsay", "production") if one in read] == []
+    results = [message["content"] for message in provider.asked[1] if message["role"] == "tool"]
+    read = "\n".join(map(join_message_contents, provider.asked))
+    assert [phrase for phrase in (ORDER, "Vault", "Orsay", "production") if phrase in read] == []
     assert [
-        one for one in ("In blue.", "In paper.", "A shop.", "WAZAA#33") if one not in read
+        phrase for phrase in ("In blue.", "In paper.", "A shop.", "WAZAA#33") if phrase not in read
     ] == []
     assert (results[-4], results[-2]) == (results[-3], results[-1])
 
 
-async def test_lookups_are_limited(tmp_path: Path) -> None:
-    calls = [call("search_items", words=f"word{n}") for n in range(MAX_LOOKUPS + 2)]
-    with Provider(in_turn([calls, proposal(GOOD), FINE])) as provider:
-        async with wazaa_lab(tmp_path, provider, TEXT) as lab:
-            await say(lab, "/ecos split")
+async def test_planner_lookups_beyond_the_limit_are_refused(tmp_path: Path) -> None:
+    calls = [build_tool_call("search_items", words=f"word{n}") for n in range(MAX_LOOKUPS + 2)]
+    with Provider(reply_in_order([calls, build_planner_answer(GOOD), FINE])) as provider:
+        async with open_wazaa_lab(tmp_path, provider, TEXT) as lab:
+            await comment_on_plan(lab, "/ecos split")
 
-    assert text_of(provider.asked[1]).count("You have used all your lookups") == 2
+    assert join_message_contents(provider.asked[1]).count("You have used all your lookups") == 2

@@ -1,4 +1,4 @@
-"""The plan of WAZAA#29 in the lab of ``ecos run``, with a model on loopback."""
+"""Sets up the plan WAZAA#29 in the end-to-end lab of ``ecos run``, with a fake model provider on loopback."""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -20,7 +20,8 @@ TEXT = (FOLDER / "plan.md").read_text("utf-8")
 
 
 @asynccontextmanager
-async def wazaa_lab(folder: Path, provider: Provider, text: str = TEXT) -> AsyncIterator[Lab]:
+async def open_wazaa_lab(folder: Path, provider: Provider, text: str = TEXT) -> AsyncIterator[Lab]:
+    """Start a lab in which WAZAA#29 has the body ``text`` and real crews call ``provider``."""
     story = parse_story((FOLDER / "story.yml").read_text("utf-8"), "story.yml")
     model = ModelSettings("openai/recorded", provider.url, timeout=DAY, attempts=1)
     crews = CrewSettings(find_crew_python(), model, deadline=DAY, background=False)
@@ -30,16 +31,18 @@ async def wazaa_lab(folder: Path, provider: Provider, text: str = TEXT) -> Async
         yield lab
 
 
-async def say(lab: Lab, command: str) -> str:
-    """Comment on the plan, and return what ecos replies."""
+async def comment_on_plan(lab: Lab, command: str) -> str:
+    """Comment on the plan, and return ecos's replies."""
     before = len(lab.comments(PLAN))
     lab.comment(PLAN, command)
     await lab.stage.rest()
     return "\n".join(lab.comments(PLAN)[before + 1 :])
 
 
-def filed(lab: Lab) -> dict[str, str]:
-    """The names of the issues that ecos opened, by their titles."""
+def map_filed_issues(lab: Lab) -> dict[str, str]:
+    """Return the references of the issues that ecos opened, keyed by title, oldest first."""
     store = lab.stage.world.store
-    own = (one for one in store.issues.values() if one.author == store.app.user)
-    return {one.title: name_of(store, one.at) for one in sorted(own, key=lambda one: one.id)}
+    own = (issue for issue in store.issues.values() if issue.author == store.app.user)
+    return {
+        issue.title: name_of(store, issue.at) for issue in sorted(own, key=lambda issue: issue.id)
+    }
