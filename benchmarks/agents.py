@@ -25,7 +25,7 @@ from bot.config.settings import read_settings
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import RepoName
-from bot.work.order import find_open_items, group_by_status
+from bot.work.ranking import find_open_items, group_by_status
 from bot.work.status import build_work_for_readers
 
 PACES = {"one in 2 s": 2, "one a second": 1, "no pause": 0}

@@ -12,11 +12,11 @@ from benchmarks.harness import machine
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from bot.consensus.quorum import JointMajority, Majority, NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Position, Snapshot
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.messages import RaftMessage
 from bot.consensus.raft.node import RaftNode
+from bot.consensus.raft.roles import Role
 from bot.vocabulary import Index, Term
 from tests.consensus.memory_storage import MemoryStorage
 

@@ -15,7 +15,7 @@ from statistics import median
 from typing import Any, NamedTuple
 
 from benchmarks.harness.report import percentile, spread
-from bot.dashboard.bootstrap import (
+from bot.dashboard.pace_simulation import (
     TRIAL_COUNT,
     WINDOW_WEEKS,
     DaysEstimate,

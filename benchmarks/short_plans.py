@@ -10,7 +10,7 @@ from random import Random
 from statistics import median
 from typing import NamedTuple
 
-from bot.dashboard.bootstrap import DaysEstimate, estimate_days_left, measure_pace
+from bot.dashboard.pace_simulation import DaysEstimate, estimate_days_left, measure_pace
 
 SHORTEST_DAYS = 5
 LONGEST_DAYS = 20

@@ -73,9 +73,9 @@ from bot.messaging.service import Messaging, MessagingDependencies
 from bot.messaging.tokens import build_token_import
 from bot.operations import MESSAGING_OPERATIONS, OPERATIONS, OPERATOR_OPERATIONS, TOOLS
 from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
-from bot.orchestrator.runtime.library import PaperLibrary
 from bot.orchestrator.runtime.limits import SLOW_POLLING, PollingSettings
 from bot.orchestrator.runtime.limits import Limits as LoopLimits
+from bot.orchestrator.runtime.paper_library import PaperLibrary
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import build_snapshot, refuse_newer_ledger
 from bot.record import codec
@@ -93,7 +93,7 @@ from bot.webhooks.metrics import RequestMetrics
 if TYPE_CHECKING:
     from bot.cluster.group.service import GroupService
     from bot.cluster.untrusted.service import PbftService
-    from bot.cluster.untrusted.times import PbftTimeouts
+    from bot.cluster.untrusted.timeouts import PbftTimeouts
 
 
 @dataclass(frozen=True, slots=True)
@@ -197,7 +197,7 @@ def _build_agreement(
     """Return the group service (None for a single replica) and the engine through which log entries are agreed on."""
     if settings.pbft is not None:
         from bot.cluster.untrusted.service import PbftService
-        from bot.cluster.untrusted.times import PbftTimeouts
+        from bot.cluster.untrusted.timeouts import PbftTimeouts
 
         pbft = PbftService(
             settings.pbft, ledger, settings, adapters.now, timeouts.pbft or PbftTimeouts()

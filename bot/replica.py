@@ -22,7 +22,7 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import get_entry_time, load_waiting_inbounds, recover_state
 from bot.orchestrator.shell import Shell
-from bot.orchestrator.sync.earlier_entries import is_log_older_than_rules
+from bot.orchestrator.sync.log_upgrade import is_log_older_than_rules
 from bot.orchestrator.sync.reconcile_worker import WebhookInbox
 from bot.orchestrator.verify_decision import DecisionVerifier, SendCalls
 from bot.record import codec

@@ -23,7 +23,7 @@ from httpx._transports import default as transports
 from hypothesis import HealthCheck, settings
 
 from bot.feature_list import register_features
-from bot.orchestrator.runtime.own_entries import PayloadCache
+from bot.orchestrator.runtime.payload_cache import PayloadCache
 from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Payload

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 
 import uvicorn.server
 
-from bot import running
+from bot import replica_lifecycle
 from bot.app import Timeouts
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.timeouts import TIMEOUTS
@@ -36,4 +36,6 @@ def shorten_bot_intervals() -> None:
     often = Duration(200)
     polling = replace(PACE, active=often, quiet=often)
     loop = replace(TIMEOUTS.loop, roll_up_gap=often, timeouts=Timeouts().loop.timeouts)
-    running.Timeouts = partial(Timeouts, github=TIMEOUTS.github, loop=loop, polling=polling)
+    replica_lifecycle.Timeouts = partial(
+        Timeouts, github=TIMEOUTS.github, loop=loop, polling=polling
+    )

@@ -18,7 +18,7 @@ import grimp
 import yaml
 
 from bot.cli.index import COMMANDS_BY_NAME
-from bot.github import grant
+from bot.github import app_permissions
 from bot.system.garbage_collector import pause_garbage_collector
 
 ROOT = Path(__file__).parents[1]
@@ -323,8 +323,8 @@ def test_app_manifest_requests_exactly_the_needed_permissions_and_events() -> No
 
     assert app["default_permissions"] == {name: level for name, (level, _) in PERMISSIONS.items()}
     assert set(app["default_events"]) == EVENTS.keys()
-    assert app["default_permissions"] == grant.PERMISSIONS
-    assert tuple(app["default_events"]) == grant.EVENTS
+    assert app["default_permissions"] == app_permissions.PERMISSIONS
+    assert tuple(app["default_events"]) == app_permissions.EVENTS
     assert set(EVENTS.values()) <= PERMISSIONS.keys()
     assert app["public"] is False
 

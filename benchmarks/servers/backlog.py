@@ -25,7 +25,7 @@ from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import Actor, ItemSnapshot
 from bot.record.text import Place, make_salted_text
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from bot.state.model import Repository
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, IssueId, ItemKind, ItemState

@@ -24,7 +24,7 @@ from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Place, Text, make_salted_text
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from bot.state.repo_settings import list_masters_in_order
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, ItemState

@@ -14,7 +14,7 @@ import uvloop
 from benchmarks.servers.run import until_told
 from benchmarks.servers.unpaced_bot import UNPACED
 from bot.config.settings import read_settings
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 
 
 async def serve() -> list[float]:

@@ -28,7 +28,7 @@ import msgspec
 from benchmarks.inputs.generated import OWNER, Comment, Item, Repository, Shape, generate
 from benchmarks.inputs.sandbox import APP_ID
 from benchmarks.servers.github_json import Json, Located, View, iso, user
-from bot.github.grant import EVENTS, PERMISSIONS
+from bot.github.app_permissions import EVENTS, PERMISSIONS
 
 TOKEN = "ghp_generated"
 """Can push to all repositories. So can any other token, except the next."""

@@ -13,7 +13,7 @@ from bot.app import Timeouts
 from bot.config.group import read_group_file
 from bot.config.settings import read_settings
 from bot.github.limits import RateLimits
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import Duration
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from immutables import Map
 
 from bot.api.arguments import ItemRow
-from bot.api.passage import AttributedText, TextTrustChecker
+from bot.api.attributed_text import AttributedText, TextTrustChecker
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.messaging.access import RepositoryAccess

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Awaitable, Callable
 
-from bot.api.passage import AttributedText, TextTrustChecker
+from bot.api.attributed_text import AttributedText, TextTrustChecker
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import changes, reader

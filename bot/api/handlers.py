@@ -16,8 +16,8 @@ from bot.messaging.bus.queue import JobRow
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.events.relay import get_topic_name
 from bot.messaging.jobs.board import Take
-from bot.messaging.jobs.spread import WorkerInfo
 from bot.messaging.jobs.worker import CLAIM_WAIT_SECONDS, Claimed, Reported, ReportReply
+from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.service import Messaging
 from bot.messaging.tokens import OPERATOR_GRANT, validate_token_name

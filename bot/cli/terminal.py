@@ -8,9 +8,9 @@ import click
 
 from bot.cli.client.checkout import ITEM_PARAMETERS, complete_item
 from bot.cli.client.running_demo import redirect_to_demo
-from bot.config.given import normalize_environment
 from bot.config.installation import add_installation_to_environment
-from bot.config.saved import merge_settings_file, read_settings_file
+from bot.config.normalization import normalize_environment
+from bot.config.settings_file import merge_settings_file, read_settings_file
 from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import UserMistake
 from bot.system.terminal import has_terminal

@@ -10,7 +10,7 @@ from typing import Any
 from bot.commands import command as syntax
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import CanonicalWords, format_item_argument, format_reference
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.registry import Registry, cache_until_registries_change
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission

@@ -24,11 +24,11 @@ from bot.commands.catalogue import (
     map_spellings_to_names,
 )
 from bot.commands.command import Command, Help, Mistake, Remark
-from bot.commands.row import CommandSpec
+from bot.commands.command_spec import CommandSpec
 from bot.commands.words import UnclosedQuote, Word, split_argv, split_words, strip_final_punctuation
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
-from bot.text.address import (
+from bot.text.bot_address import (
     find_line_bounds,
     is_addressed_to_bot,
     measure_bot_prefix,

@@ -9,7 +9,6 @@ from urllib.parse import urlsplit
 from bot.config.crews import read_crew_settings
 from bot.config.dashboard import DashboardSettings, read_dashboard_settings
 from bot.config.folder import get_ledger_path
-from bot.config.given import WEBHOOK_SECRET_VARIABLE, parse_webhook_secrets
 from bot.config.group import GroupFile
 from bot.config.host import validate_listen_host
 from bot.config.messaging import (
@@ -21,6 +20,7 @@ from bot.config.messaging import (
     parse_redis_url,
     read_mcp_settings,
 )
+from bot.config.normalization import WEBHOOK_SECRET_VARIABLE, parse_webhook_secrets
 from bot.config.pbft import PbftFile
 from bot.config.policy import read_policy
 from bot.config.research import ResearchSettings, read_research_settings

@@ -10,7 +10,7 @@ from dataclasses import asdict, dataclass, replace
 from enum import StrEnum
 
 from bot.crews.brief import Brief, Pair
-from bot.crews.llm.reading import parse_model_answer
+from bot.crews.llm.answer_parsing import parse_model_answer
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.vocabulary import FactId
 

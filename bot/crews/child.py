@@ -11,7 +11,6 @@ from functools import partial
 from pathlib import Path
 from typing import Protocol
 
-from bot.crews.course import has_steps_left, list_due_stages
 from bot.crews.llm.errors import PromptTooLong, classify_model_error
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.model_client import ModelClient, StreamingMode, summarize_error
@@ -19,7 +18,8 @@ from bot.crews.port import Job, Step
 from bot.crews.proposal import Question
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
-from bot.crews.split import course as split
+from bot.crews.split import step_order as split
+from bot.crews.step_order import has_steps_left, list_due_stages
 from bot.crews.wire import Start, Stopped, decode_model_settings, decode_order, encode_run_message
 from bot.record.draft import CrewFault, ModelUsage
 from bot.system.own_process import isolate_forked_process

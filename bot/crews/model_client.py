@@ -13,8 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from bot.crews.llm import errors
+from bot.crews.llm.answer_parsing import strip_reasoning
 from bot.crews.llm.errors import ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart
-from bot.crews.llm.reading import strip_reasoning
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
 from bot.crews.tape import AnswerTape, ModelAnswer, RecordingMissing

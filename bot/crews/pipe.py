@@ -12,7 +12,7 @@ from asyncio.subprocess import DEVNULL
 from pathlib import Path
 
 import bot
-from bot.crews.missing import check_crewai, explain_missing_crewai
+from bot.crews.install_check import check_crewai, explain_missing_crewai
 from bot.crews.port import Job
 from bot.crews.settings import CrewSettings
 from bot.crews.wire import (

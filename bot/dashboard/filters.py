@@ -21,7 +21,7 @@ from bot.state.model import State
 from bot.text.relations import strip_accents
 from bot.text.skills import hash_label
 from bot.vocabulary import IssueId, ItemKind, RepoId
-from bot.work.order import prefilter_by_status
+from bot.work.ranking import prefilter_by_status
 from bot.work.reasons import Status
 from bot.work.status import Work
 

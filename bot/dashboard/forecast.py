@@ -11,7 +11,7 @@ from functools import lru_cache
 from graphlib import CycleError, TopologicalSorter
 from typing import NamedTuple
 
-from bot.dashboard.bootstrap import (
+from bot.dashboard.pace_simulation import (
     HORIZON_WEEKS,
     MIN_ACTIVE_DAYS,
     MIN_ACTIVE_WEEKS,

@@ -19,10 +19,10 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import load_latest_snapshot
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.orchestrator.scan_view import trust_unknown_writers
-from bot.orchestrator.sync.earlier_entries import add_missing_plan_entries
+from bot.orchestrator.sync.log_upgrade import add_missing_plan_entries
 from bot.state import snapshot
+from bot.state.feature_tables.ci_runs import CI_RUNS
 from bot.state.feature_tables.plans import TRACKED_MASTERS
-from bot.state.feature_tables.runs import CI_RUNS
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State

@@ -14,9 +14,9 @@ from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.api.shared_socket import Shared
 from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE
 from bot.config.settings import Settings
+from bot.dashboard.cache_warming import CacheWarmer
 from bot.dashboard.page import BotParts
 from bot.dashboard.sign_in import OAuthProvider
-from bot.dashboard.warming import CacheWarmer
 from bot.dashboard.web import Dashboard
 from bot.system.supervisor import Supervisor
 

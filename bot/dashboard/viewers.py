@@ -6,7 +6,7 @@ from functools import partial
 
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import BotParts, Viewer
-from bot.dashboard.view import filter_visible_state
+from bot.dashboard.visible_state import filter_visible_state
 from bot.errors import Outage
 from bot.github.port import Call, Outcome
 from bot.messaging.access import RETRY_DELAY_MS, RepositoryAccess
@@ -14,7 +14,7 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
-from bot.state.reach import list_retention_deadlines
+from bot.state.reachability import list_retention_deadlines
 from bot.state.visibility import may_readers_know_if_reachable
 from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, UserId, Visibility
 

@@ -24,7 +24,7 @@ from bot.config.dashboard import (
 from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS, Notice
 from bot.dashboard.cache import PageCache
 from bot.dashboard.cookies import Cookies, SignInSession, is_equal_constant_time
-from bot.dashboard.live import LiveUpdateResponse, LiveUpdates
+from bot.dashboard.live_updates import LiveUpdateResponse, LiveUpdates
 from bot.dashboard.page import BotParts, Forbidden, NotFound, Page, PageData, Request
 from bot.dashboard.pages import (
     activity,

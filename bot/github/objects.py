@@ -13,7 +13,7 @@ import msgspec
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.record.comment import MAX_COMMENT_NUMBER
-from bot.record.listed import RelationSummary
+from bot.record.import_pages import RelationSummary
 from bot.record.policy import RepositoryCandidate
 from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Verdict
 from bot.text.pull_names import find_issue_number_in_branch

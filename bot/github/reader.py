@@ -31,8 +31,8 @@ from bot.github.objects import (
 )
 from bot.github.port import TOKEN_REFUSED_PHRASE, Call, GitHubAnswer, NoToken, Outcome
 from bot.github.sunset import API_VERSION_ENDED_MESSAGE, is_api_version_ended
+from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
-from bot.record.listed import RelationSummary
 from bot.record.policy import RepositorySelection, is_selected
 from bot.vocabulary import (
     PERMISSIONS_BY_ROLE_NAME,

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from bot.log.outcome import Refused
+from bot.log.errors import Refused
 from bot.log.port import PROTOCOL_KINDS
 from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, Proposal
 from bot.vocabulary import Term

@@ -18,6 +18,7 @@ from bot.errors import Misconfigured
 from bot.log import tables
 from bot.log.chain import build_committed_entries
 from bot.log.checkpoint import Checkpointer
+from bot.log.errors import NotCommitted, OutcomeUnknown, Stopped
 from bot.log.file_guard import FileGuard, LedgerLost, raise_if_ledger_lost
 from bot.log.history import (
     ENTRIES_PER_PAGE,
@@ -32,7 +33,6 @@ from bot.log.history import (
     find_no_erased_texts,
     validate_write,
 )
-from bot.log.outcome import NotCommitted, OutcomeUnknown, Stopped
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.log.reader import LedgerReader
 from bot.log.schema import (

@@ -8,7 +8,6 @@ from dataclasses import replace
 from itertools import islice
 
 from bot.log.chain import build_committed_entries, verify_chain
-from bot.log.exchange import encode_line
 from bot.log.history import (
     ENTRIES_PER_PAGE,
     MAX_SNAPSHOTS,
@@ -24,6 +23,7 @@ from bot.log.history import (
     find_no_erased_texts,
     validate_write,
 )
+from bot.log.jsonl_export import encode_line
 from bot.record.entry import CommittedEntry, EntryRow
 from bot.record.text import CREW_COMMENT_ID, Place, Text, compute_text_id
 from bot.vocabulary import CommentId, Index, Instant, IssueId, TextId

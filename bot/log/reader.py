@@ -17,8 +17,8 @@ from typing import Any, Self
 import apsw
 
 from bot.log.chain import verify_chain
-from bot.log.exchange import encode_line
 from bot.log.history import ENTRIES_PER_PAGE, START_INDEX, Head, LogCheck, Snapshot, Tip
+from bot.log.jsonl_export import encode_line
 from bot.log.schema import close_connection, open_reader
 from bot.log.tables import Row
 from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry, Entry, EntryRow

@@ -7,8 +7,8 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
 
 from bot.log.admission import MAX_WAITING_PROPOSALS, validate_batch
+from bot.log.errors import NotCommitted, Overloaded, Stopped
 from bot.log.history import History
-from bot.log.outcome import NotCommitted, Overloaded, Stopped
 from bot.log.port import TERM_STARTED, Fence, Guarantees, Receipt, ReplicaRole, Status
 from bot.log.tail import LogTail
 from bot.log.writer import AppendRequest, GroupCommitWriter, WriterCallbacks

@@ -7,8 +7,8 @@ import asyncio
 from collections import deque
 from collections.abc import AsyncIterator
 
+from bot.log.errors import Stopped
 from bot.log.history import HistoryReader
-from bot.log.outcome import Stopped
 from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, Instant
 

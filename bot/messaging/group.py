@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 import structlog
 
 from bot.errors import Outage
-from bot.log.outcome import NoLeader, OutcomeUnknown
+from bot.log.errors import NoLeader, OutcomeUnknown
 from bot.log.port import Log
 from bot.messaging.peers import GroupView, MemberIdentity
 from bot.record.entry import Proposal

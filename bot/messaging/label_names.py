@@ -12,7 +12,7 @@ from bot.github.objects import Shape
 from bot.github.port import Call, GitHub
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
-from bot.text.hidden import strip_invisible_characters
+from bot.text.hidden_text import strip_invisible_characters
 from bot.text.skills import hash_label
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 

@@ -8,21 +8,21 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from bot.commands.catalogue import COMMANDS
-from bot.commands.row import CommandSpec
+from bot.commands.command_spec import CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.act.write_kind import WriteKind
 from bot.orchestrator.act.write_table import WRITE_KINDS
 from bot.orchestrator.inputs.adoption import ADOPTION_TABLES
 from bot.orchestrator.inputs.changes import LastRule
 from bot.orchestrator.inputs.command_answer import CommandHandler
-from bot.orchestrator.inputs.needs import DECISION_NEEDS, DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DECISION_NEEDS, DecisionNeeds
 from bot.orchestrator.rules.command_table import COMMAND_HANDLERS, LINK_GUARDS, LinkGuard
 from bot.orchestrator.rules.ruleset import LAST_RULES, RULES, Rule
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import HISTORY_TRACERS, HistoryTracer, LogDescription
 from bot.orchestrator.say.proposal import ADOPTION_PREVIEWS, AdoptionPreview
 from bot.orchestrator.say.replies import MESSAGE_RENDERERS, WHY_EXPLAINERS
-from bot.orchestrator.say.reversal import UNDO_HANDLERS, UndoHandler
+from bot.orchestrator.say.undoable_acts import UNDO_HANDLERS, UndoHandler
 from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.follow_up import FOLLOW_UPS, FollowUp
 from bot.orchestrator.why.descriptions import LOG_DESCRIPTIONS
@@ -31,7 +31,7 @@ from bot.state.events import EVENT_SOURCES, EventSource
 from bot.state.feature_tables.silence import SILENCE_TABLES
 from bot.state.fold.facts import FOLDS, Fold
 from bot.state.fold.receipts import RECEIPT_HANDLERS, ReceiptHandler
-from bot.state.kept import MAINTAINED_ASPECTS, MaintainedAspect
+from bot.state.maintained_aspects import MAINTAINED_ASPECTS, MaintainedAspect
 from bot.state.model import FEATURE_TABLE_NAMES
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import Index, InstallationId, Instant, IssueId

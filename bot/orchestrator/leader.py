@@ -12,10 +12,10 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import park_failed_work, run_with_restarts
-from bot.orchestrator.sync.earlier_entries import lacks_plan_entries
 from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.import_worker import ImportWorker
+from bot.orchestrator.sync.log_upgrade import lacks_plan_entries
 from bot.orchestrator.sync.reconcile_worker import ReconcileWorker, WebhookInbox
 from bot.orchestrator.sync.survey_worker import SurveyWorker
 from bot.orchestrator.sync.sweeping import list_sweeps

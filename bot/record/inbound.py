@@ -7,9 +7,9 @@ whether a snapshot is newer than the state.
 
 from enum import StrEnum
 
+from bot.record.import_pages import PageListed
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
-from bot.record.listed import PageListed
 from bot.record.snapshots import Actor as Actor  # noqa: PLC0414 modules import these from here
 from bot.record.snapshots import Branches, Marks, Verdict
 from bot.record.snapshots import CommentSnapshot as CommentSnapshot  # noqa: PLC0414

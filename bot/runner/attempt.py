@@ -18,13 +18,13 @@ from bot.features.claims.tools.arguments import Context
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
-from bot.runner.blame.owner import FailureJudge
+from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.blame.trial import prepare_trial
 from bot.runner.claim import AttemptClaim
 from bot.runner.delivery import clear_agent_summary
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.git.author import SigningFailed
-from bot.runner.git.obstacles import (
+from bot.runner.git.push_errors import (
     ForeignCommitsConflict,
     NeedsPerson,
     PlanBranchConflict,

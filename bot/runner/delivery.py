@@ -33,7 +33,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.prompt import ContextEntry
 from bot.runner.pulls import PullRequest
 from bot.system.terminal import shell_join
-from bot.text.hidden import strip_invisible_characters
+from bot.text.hidden_text import strip_invisible_characters
 from bot.text.secrets import SecretScanner
 from bot.vocabulary import IssueRef
 

@@ -14,7 +14,7 @@ from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed
 from bot.text.escape import quote_as_code
-from bot.text.hidden import strip_hidden_text, strip_invisible_characters
+from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
 from bot.text.links import read_links
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
 from bot.text.outline import read_entries

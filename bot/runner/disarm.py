@@ -6,7 +6,7 @@ turn the title and description of a pull request into such a message.
 
 import re
 
-from bot.text.hidden import strip_invisible_characters
+from bot.text.hidden_text import strip_invisible_characters
 
 _TRIGGER_PATTERN = re.compile(
     r"""

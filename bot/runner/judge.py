@@ -7,7 +7,7 @@ from bot.errors import Outage
 from bot.record.clients import AttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
-from bot.runner.blame.owner import FailureJudge
+from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.claim import AttemptClaim
 from bot.runner.delivery import (
     WorkEvidence,
@@ -17,7 +17,7 @@ from bot.runner.delivery import (
 )
 from bot.runner.folder import Stage
 from bot.runner.git.changes import CheckedChanges
-from bot.runner.git.obstacles import ContentRefused
+from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.prompt import ContextEntry

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import SIBLINGS
-from bot.runner.git.room import Copy, is_valid_copy_name
+from bot.runner.git.work_folder import Copy, is_valid_copy_name
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pulls import UnreadableRepository
 from bot.vocabulary import RepoName

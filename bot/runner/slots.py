@@ -14,7 +14,7 @@ from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
-from bot.runner.agents.dollars import build_dollar_limit_warning
+from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import Profile
 from bot.runner.attempt import Attempt
 from bot.runner.blame.base_watch import BaseBranchWatcher

@@ -11,7 +11,7 @@ from bot.frozen import dataclass
 from bot.record.action import Action, DesiredAction
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
-from bot.state.reach import is_action_out_of_reach, is_cause_out_of_reach
+from bot.state.reachability import is_action_out_of_reach, is_cause_out_of_reach
 from bot.vocabulary import Index, InstallationId, Instant, RepoId
 
 

@@ -13,9 +13,9 @@ from bot.record.fact import BodySeen
 from bot.record.link import Link, LinksInferred, MirrorEnd, Origin
 from bot.record.policy import FileKind, FilePlace
 from bot.state import keys, tables
-from bot.state.kept import get_maintained_aspects
+from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import Declaration, LinkRecord, Proof, State, Statement, Vouch
-from bot.state.native import NO_NATIVE_RELATION, Native
+from bot.state.native_relations import NO_NATIVE_RELATION, Native
 from bot.state.table import Key, Table, Value
 from bot.vocabulary import Index, Instant, IssueId, Relation, RepoId, TextId
 

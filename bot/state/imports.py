@@ -7,7 +7,7 @@ unlike GitHub's. A server with a user's token does the same, with ids far above 
 from collections.abc import Iterator
 
 from bot.frozen import dataclass, replace
-from bot.record.listed import ImportAdvanced, ImportBegun, Query, RelationSummary
+from bot.record.import_pages import ImportAdvanced, ImportBegun, Query, RelationSummary
 from bot.state import deliveries
 from bot.state.model import State
 from bot.state.tables import FeatureTable

@@ -21,7 +21,7 @@ from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place, Span
 from bot.registry import Registry
-from bot.state.native import NO_NATIVE_RELATION, Native
+from bot.state.native_relations import NO_NATIVE_RELATION, Native
 from bot.state.pending import (
     DueErasure,
     MistakenCommands,

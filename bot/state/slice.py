@@ -14,7 +14,7 @@ from bot.record.action import Aspect
 from bot.record.link import Link, Origin
 from bot.record.payload import Read
 from bot.state import keys, tables
-from bot.state.kept import get_maintained_aspects
+from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import INITIAL_VERSION, STATE_FIELD_NAMES, LinkRecord, State
 from bot.state.pending import WrittenAspect
 from bot.state.table import Table, TableView, Value, build_table_subset

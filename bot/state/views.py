@@ -14,8 +14,8 @@ from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, MirrorEnd, Origin, Provenance
 from bot.record.text import Span
 from bot.state.cycles import find_all_cycles
-from bot.state.kept import find_maintained_comment
 from bot.state.keys import make_item_key
+from bot.state.maintained_aspects import find_maintained_comment
 from bot.state.model import LinkRecord, State
 from bot.vocabulary import CommentId, Index, Instant, IssueId, IssueRef, Relation, Term
 

@@ -17,14 +17,14 @@ from bot.text.markdown.tasklists import unfence_tasklists
 from bot.text.mentions import LineMention, Mention, parse_reference
 from bot.text.phrases import MEANS_DEPENDS_ON
 from bot.text.relations import Grammar, RelationWord
-from bot.text.sentences.above import ListLabel, ListLabelTracker
 from bot.text.sentences.clauses import StatedRelation
-from bot.text.sentences.closing import (
+from bot.text.sentences.closing_keywords import (
     has_closing_keyword,
     has_keyword_before_short_name,
     normalize_closing_keywords,
 )
 from bot.text.sentences.groups import GroupedLine, ItemGroup, group_line_items
+from bot.text.sentences.list_labels import ListLabel, ListLabelTracker
 from bot.text.sentences.lookalikes import Likeness
 from bot.text.sentences.stacks import find_stack_statements
 from bot.text.sentences.statements import (
@@ -40,7 +40,7 @@ from bot.text.sentences.trailers import (
     find_row_trailers,
     is_none_in_inline_code,
 )
-from bot.text.sentences.wrapped import join_wrapped_lines
+from bot.text.sentences.wrapped_lines import join_wrapped_lines
 from bot.vocabulary import Relation
 
 MAX_EVIDENCE_CHARS = 120

@@ -7,7 +7,7 @@ Use it for words that are compared, counted or shown to a model. The result is n
 import re
 import unicodedata
 
-from bot.text.address import strip_hidden_characters
+from bot.text.bot_address import strip_hidden_characters
 
 _HTML_COMMENT = re.compile(r"<!--(?:-?>|.*?(?:-->|\Z))|<[!?][A-Za-z\[][^>]*(?:>|\Z)", re.DOTALL)
 """Matches the comments, declarations and processing instructions of HTML. GitHub shows none of them."""

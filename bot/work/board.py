@@ -13,7 +13,8 @@ from bot.work.changes import (
     find_changed_items,
     get_global_inputs,
 )
-from bot.work.order import (
+from bot.work.plan import find_remaining_items
+from bot.work.ranking import (
     ItemsByStatus,
     RankedItem,
     Ranker,
@@ -21,7 +22,6 @@ from bot.work.order import (
     group_by_status,
     is_in_backlog,
 )
-from bot.work.plan import find_remaining_items
 from bot.work.reasons import Status
 from bot.work.status import Work
 

@@ -15,7 +15,7 @@ from bot.work.changes import (
     find_touched_items,
 )
 from bot.work.dependencies import Dependency
-from bot.work.order import is_in_backlog
+from bot.work.ranking import is_in_backlog
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
 from bot.work.references import BlockerReference, is_text_waived
 from bot.work.status import Work, build_work_for_readers

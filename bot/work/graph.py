@@ -12,7 +12,7 @@ from bot.state.model import Proof, State
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import IssueId, ItemKind, Relation, RepoId
 from bot.work.listing import PlanListing, read_listing
-from bot.work.near import LinkedItems, Neighbours
+from bot.work.neighbours import LinkedItems, Neighbours
 from bot.work.pulls import has_pull_as_parent, is_valid_implementation_link, may_be_parent
 from bot.work.sequence import PlanSequence, Precedence, read_sequence
 

@@ -10,7 +10,7 @@ from bot.record.link import Link, Origin
 from bot.state.feature_tables.plans import FILED_LINES, MATCHED_PARTS, PLAN_ENTRIES, PlanEntries
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, RepoId
-from bot.work.near import Neighbours
+from bot.work.neighbours import Neighbours
 
 
 @dataclass(slots=True)

@@ -11,7 +11,7 @@ from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.listing import Links, PlanListing
-from bot.work.near import LinkedItems
+from bot.work.neighbours import LinkedItems
 
 OrderNode = IssueId | int
 """A node in a plan's order: an item, or the position of an entry that has no item."""

@@ -21,7 +21,7 @@ from bot.state.feature_tables.joint_runs import (
 )
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.model import State
-from bot.state.reach import find_unreachable_repos
+from bot.state.reachability import find_unreachable_repos
 from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
 from bot.text.skills import hash_label
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
@@ -30,7 +30,7 @@ from bot.work.closing import determine_issue_closers, list_issues_to_close
 from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import get_end_reason, is_dropped
 from bot.work.graph import find_reachable
-from bot.work.near import NO_LINKED_ITEMS
+from bot.work.neighbours import NO_LINKED_ITEMS
 from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, ReasonKind, Status, StatusReason
 from bot.work.references import BlockerReference, explain_references
 

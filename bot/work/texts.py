@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, Taken
 from bot.text.escape import quote_as_code
-from bot.text.hidden import strip_hidden_text
+from bot.text.hidden_text import strip_hidden_text
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
 from bot.work.reasons import ExplainedStatus, Status, StatusReason

@@ -14,7 +14,7 @@ from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
-from bot.running import Running, run_replica
+from bot.replica_lifecycle import Running, run_replica
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, private_key, world_from

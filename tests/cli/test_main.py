@@ -16,8 +16,8 @@ from bot.cli.index import COMMANDS_BY_NAME, COMMENT_COMMANDS_MODULE, Entry
 from bot.cli.plans.comment_commands import catalogue_command
 from bot.commands import catalogue
 from bot.commands.command import Mistake
+from bot.commands.command_spec import CommandPlace
 from bot.commands.parser import parse_terminal_command
-from bot.commands.row import CommandPlace
 from bot.errors import BrokenInvariant
 from bot.features.mute import commands as mute_commands
 from bot.orchestrator.inputs import name_lookup

@@ -13,7 +13,7 @@ from bot.errors import Misconfigured
 from bot.features.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.world import World
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from bot.system.clock import wall_clock
 from bot.vocabulary import HOUR, IssueId
 from tests.cli.living import STORY, WAZAA, build_bot_environment

@@ -5,16 +5,16 @@ import subprocess
 import pytest
 
 from bot.cli.up import browser
+from bot.cli.up.data_folder import choose_data_folder
 from bot.cli.up.model import decide_code_access, parse_model_choice
 from bot.cli.up.needs import describe_new_needs
-from bot.cli.up.place import choose_data_folder
 from bot.config.crews import collect_model_secrets, read_crew_settings
 from bot.config.installation import get_default_data_folder
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.lab.sandbox import acts
 from tests.features.awareness.test_needs import view
-from tests.features.claims.runs.crew import NUMBER, WAZAA, start_polling
+from tests.features.claims.runs.run_harness import NUMBER, WAZAA, start_polling
 
 KEY = "the_key_itself"
 ENVIRONMENT = {"GATEWAY": KEY, "GH_TOKEN": "of-github", "ALIAS": "ghp_" + "0" * 36}

@@ -19,8 +19,8 @@ import structlog
 
 from bot.cluster.etcd.engine import EtcdEngine
 from bot.config.group import EtcdAddress
+from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown
 from bot.log.ledger import Ledger
-from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown
 from bot.record.entry import Proposal
 from bot.record.text import make_salted_text
 from bot.vocabulary import Instant, ReplicaId

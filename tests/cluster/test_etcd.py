@@ -30,9 +30,9 @@ from bot.cluster.etcd.layout import (
 from bot.cluster.etcd.mirror import BATCHES_PER_READ
 from bot.cluster.etcd.sweeper import TextSweeper
 from bot.errors import Misconfigured
+from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.log.history import Change, Vote
 from bot.log.ledger import Ledger
-from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.log.port import Guarantees, ReplicaRole
 from bot.log.solo import SoloLog
 from bot.record import codec

@@ -22,7 +22,7 @@ from bot.cluster.etcd.gateway import EtcdGateway
 from bot.cluster.mesh import certificates
 from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
-from bot.log.outcome import NoLeader, OutcomeUnknown, Stopped
+from bot.log.errors import NoLeader, OutcomeUnknown, Stopped
 from bot.record.text import make_salted_text
 from bot.system.tasks import cancel_and_wait
 from tests.cluster.etcd_group import (

@@ -11,7 +11,7 @@ import uvloop
 
 from bot.cluster.mesh import mesh as module
 from bot.cluster.mesh.certificates import CertificateAuthority
-from bot.cluster.mesh.link import FRAME_HEADER, MAX_SEND_QUEUE_BYTES, FrameKind
+from bot.cluster.mesh.connection import FRAME_HEADER, MAX_SEND_QUEUE_BYTES, FrameKind
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity
 from bot.vocabulary import ReplicaId

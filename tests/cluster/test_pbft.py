@@ -11,7 +11,7 @@ import pytest
 
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
-from bot.log.outcome import Disputed, NotCommitted, OutcomeUnknown, Refused
+from bot.log.errors import Disputed, NotCommitted, OutcomeUnknown, Refused
 from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.entry import Proposal

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.consensus.quorum import NodeId
-from bot.log.outcome import Disputed
+from bot.log.errors import Disputed
 from bot.record.entry import Proposal
 from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import RepoId

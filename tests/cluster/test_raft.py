@@ -16,8 +16,8 @@ from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, Position
 from bot.consensus.raft.messages import AppendEntries, Forward, Heartbeat
 from bot.errors import Misconfigured
+from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.log.ledger import Ledger
-from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.log.port import Fence
 from bot.record.entry import Proposal
 from bot.record.text import make_salted_text
@@ -310,7 +310,7 @@ def test_a_member_whose_disk_hangs_stops(monkeypatch: pytest.MonkeyPatch) -> Non
             await group.members[0].fetch_read_index()
         await group.close()
 
-    monkeypatch.setattr("bot.cluster.turns.WRITE_TIMEOUT_SECONDS", 0.05)
+    monkeypatch.setattr("bot.cluster.protocol_driver.WRITE_TIMEOUT_SECONDS", 0.05)
     asyncio.run(story())
 
 

@@ -7,7 +7,7 @@ import sys
 from typing import Any
 
 from bot.commands.catalogue import list_command_specs
-from bot.commands.row import CommandPlace, CommandSpec
+from bot.commands.command_spec import CommandPlace, CommandSpec
 from bot.feature_list import register_features
 from bot.text.relations import RELATION_WORDS, get_canonical_word
 

@@ -21,8 +21,8 @@ from bot.commands.catalogue import (
     map_spellings_to_names,
 )
 from bot.commands.command import Help
+from bot.commands.command_spec import CommandSpec
 from bot.commands.parser import parse_commands, parse_terminal_command
-from bot.commands.row import CommandSpec
 from bot.features.drafts.commands import Docs
 from bot.features.drafts.handlers import AUTO_UPDATE_PERMISSION
 from bot.text.relations import build_grammar

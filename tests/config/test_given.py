@@ -8,7 +8,7 @@ import pytest
 
 from bot.cli.checkup.machine import check_settings
 from bot.cli.main import main
-from bot.config.given import normalize_environment, parse_webhook_secrets
+from bot.config.normalization import normalize_environment, parse_webhook_secrets
 from bot.config.settings import find_misspelt_variables, read_settings
 from bot.errors import Misconfigured
 from tests.webhooks.deliveries import build_comment_created_body

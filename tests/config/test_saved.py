@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 
 from bot.config.folder import get_settings_path
-from bot.config.saved import (
+from bot.config.settings import find_misspelt_variables
+from bot.config.settings_file import (
     merge_settings_file,
     read_settings_file,
     render_settings_file,
     render_updated_settings_file,
 )
-from bot.config.settings import find_misspelt_variables
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE
 from bot.errors import Misconfigured
 from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder

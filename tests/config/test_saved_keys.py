@@ -18,7 +18,7 @@ from cryptography.hazmat.primitives.serialization import (
     PublicFormat,
 )
 
-from bot.config.given import normalize_environment
+from bot.config.normalization import normalize_environment
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured
 from bot.github.app_auth import load_private_key

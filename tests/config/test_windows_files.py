@@ -8,7 +8,7 @@ import yaml
 
 from bot.config.document import parse_document, read_document
 from bot.config.plain_text import NotTextError, decode_leniently, decode_text
-from bot.config.saved import read_settings_file
+from bot.config.settings_file import read_settings_file
 from bot.config.values import read_key_file
 from bot.errors import Misconfigured
 from bot.runner.agents.profiles import load_profiles

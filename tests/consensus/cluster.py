@@ -7,13 +7,13 @@ from collections.abc import Iterable, Sequence
 from itertools import count
 
 from bot.consensus.quorum import JointMajority, Majority, NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Entry, Position, Snapshot
 from bot.consensus.raft.membership import Configuration, MembershipChange
 from bot.consensus.raft.messages import RaftMessage, ReadId
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.ready import Dropped, PersistRequest, ReadReady
+from bot.consensus.raft.roles import Role
 from bot.vocabulary import Index, Term
 from tests.consensus.memory_storage import MemoryStorage
 

@@ -4,7 +4,7 @@ tests.consensus.roles_diagram``.
 
 import sys
 
-from bot.consensus.raft.automaton import ROLE_TRANSITIONS, Role
+from bot.consensus.raft.roles import ROLE_TRANSITIONS, Role
 
 _HEAD = """\
 <!-- Written by `python -m tests.consensus.roles_diagram`; a test fails when it is stale. -->

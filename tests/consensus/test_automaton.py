@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.consensus.raft.automaton import ROLE_TRANSITIONS, Role, RoleChangeReason, get_next_role
+from bot.consensus.raft.roles import ROLE_TRANSITIONS, Role, RoleChangeReason, get_next_role
 from bot.errors import BrokenInvariant
 from tests.consensus.roles_diagram import render_roles_diagram
 

@@ -3,9 +3,9 @@
 import pytest
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange, Transition
 from bot.consensus.raft.messages import AppendEntriesResponse
+from bot.consensus.raft.roles import Role
 from bot.vocabulary import Index, Term
 from tests.consensus.cluster import Cluster, make_configuration, make_proposal
 

@@ -7,7 +7,6 @@ from dataclasses import replace
 import pytest
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Entry, HardState, Opening, Position
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange, Transition
 from bot.consensus.raft.messages import (
@@ -23,6 +22,7 @@ from bot.consensus.raft.messages import (
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.ready import PersistRequest
+from bot.consensus.raft.roles import Role
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index, Term
 from tests.consensus.cluster import (

@@ -7,8 +7,8 @@ configuration, while the removed leader refuses because its log is longer, and d
 import pytest
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
+from bot.consensus.raft.roles import Role
 from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
 LONG = 40

@@ -5,7 +5,7 @@ import pytest
 from bot.cluster.raft.journal import format_membership_change
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import MembershipChange
-from bot.consensus.raft.steering import MAX_LAG_ENTRIES, plan_next_step
+from bot.consensus.raft.membership_planner import MAX_LAG_ENTRIES, plan_next_step
 from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
 

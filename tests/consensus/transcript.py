@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 
 from bot.consensus.quorum import JointMajority, Majority, NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Entry, HardState, Position, Snapshot
 from bot.consensus.raft.membership import Change, Configuration, MembershipChange, Transition
 from bot.consensus.raft.messages import (
@@ -22,6 +21,7 @@ from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.progress import InflightLimit
 from bot.consensus.raft.ready import Ready
+from bot.consensus.raft.roles import Role
 from bot.vocabulary import Index, Term
 from tests.consensus.datadriven import Case
 from tests.consensus.memory_storage import MemoryStorage

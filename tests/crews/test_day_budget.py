@@ -14,8 +14,8 @@ import pytest
 from bot.crews.shell import CrewPool
 from bot.lab.sandbox import acts
 from bot.record.draft import ModelUsage
-from bot.running import Running
-from bot.state.feature_tables.spent import get_model_usage_today
+from bot.replica_lifecycle import Running
+from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.system.clock import wall_clock
 from tests.cli.living import (
     WAZAA,

@@ -15,9 +15,9 @@ from bot.crews.prompt_data import (
     parse_data_block,
     render_data_block,
 )
-from bot.features.drafts.writers.theory import render_comparison_section
+from bot.features.drafts.writers.plan_comparison import render_comparison_section
 from bot.record.draft import DraftEngine
-from bot.text.address import is_hidden_character
+from bot.text.bot_address import is_hidden_character
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import find_line_mentions
 from bot.text.plain import sanitize_quotation

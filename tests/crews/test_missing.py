@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.missing import CREW_REQUIREMENTS, build_install_command, check_crewai
+from bot.crews.install_check import CREW_REQUIREMENTS, build_install_command, check_crewai
 from bot.crews.settings import CrewSettings, ModelSettings
 
 WANTED = "'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'"

@@ -15,7 +15,7 @@ from bot.crews.prompt_data import (
     render_data_block,
 )
 from bot.crews.strict_json import MalformedJson
-from bot.text.address import is_hidden_character
+from bot.text.bot_address import is_hidden_character
 from bot.text.plain import to_plain_line
 from bot.vocabulary import RepoId
 from tests.crews.briefs import WORDS, briefs

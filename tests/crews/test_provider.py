@@ -10,7 +10,7 @@ from bot.crews.brief import Pair
 from bot.crews.findings import compute_findings
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
-from bot.features.drafts.writers.theory import render_comparison_section
+from bot.features.drafts.writers.plan_comparison import render_comparison_section
 from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.vocabulary import Duration
 from tests.crews.answering import make_matching_answer, make_review_answer

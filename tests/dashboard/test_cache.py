@@ -5,7 +5,7 @@ import threading
 
 import pytest
 
-from bot.dashboard import cache, warming
+from bot.dashboard import cache, cache_warming
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.pages import home
 from bot.dashboard.titles import TitleCache
@@ -172,7 +172,7 @@ def test_cache_warming_precomputes_the_home_page_and_search_titles(
     large: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     anna = Visitor(large, "anna")
-    large.run(warming.CacheWarmer(SETTINGS, anna.dashboard.parts).warm_caches())
+    large.run(cache_warming.CacheWarmer(SETTINGS, anna.dashboard.parts).warm_caches())
     monkeypatch.setattr(home, "_build_home_data", pytest.fail)
     monkeypatch.setattr(TitleCache, "_load_titles", None)
     assert PAGE in anna.html("/")

@@ -9,7 +9,6 @@ import pytest
 
 from benchmarks import forecast as backtest
 from benchmarks import short_plans
-from bot.dashboard.bootstrap import DaysEstimate, estimate_days_left, measure_pace
 from bot.dashboard.forecast import (
     Forecast,
     WorkHistory,
@@ -17,7 +16,8 @@ from bot.dashboard.forecast import (
     count_weekly_progress,
     forecast_completion,
 )
-from bot.dashboard.view import filter_visible_state
+from bot.dashboard.pace_simulation import DaysEstimate, estimate_days_left, measure_pace
+from bot.dashboard.visible_state import filter_visible_state
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience

@@ -10,7 +10,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import URL, Visitor, parse_form_fields
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.claims.runs.crew import CHORE, PROFILE, WAZAA, RunHarness
+from tests.features.claims.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
 
 long = pytest.mark.long
 PLAN = "/masters/gerivdb/WAZAA/29"

@@ -7,7 +7,7 @@ import xml.etree.ElementTree as ET
 import pytest
 
 from bot.dashboard import cache
-from bot.dashboard.view import filter_visible_state
+from bot.dashboard.visible_state import filter_visible_state
 from bot.lab.sandbox import acts
 from bot.vocabulary import Visibility
 from tests.dashboard.visitor import Visitor

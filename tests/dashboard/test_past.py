@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from benchmarks.inputs import plans, sandbox
-from bot.dashboard import past
+from bot.dashboard import past_states
 from bot.dashboard.replay import replay_plan_state
 from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
@@ -22,8 +22,8 @@ def test_log_replay_in_a_subprocess_gives_the_same_state_and_enforces_its_limits
     there = sandbox.found(sandbox.private_key(), empty=plans.REPOSITORIES)
     plans.write(tmp_path / "ledger", there, 2_000)
     master, other, *_ = (IssueId(repo, 1) for repo in there.world.store.repositories)
-    monkeypatch.setattr(past, "MAX_ENTRIES_IN_THREAD", 0)
-    earlier = past.PastStates(build_dashboard_parts(AgentHarness()))
+    monkeypatch.setattr(past_states, "MAX_ENTRIES_IN_THREAD", 0)
+    earlier = past_states.PastStates(build_dashboard_parts(AgentHarness()))
 
     async def ask(ledger: LedgerReader) -> None:
         earlier._ledger, head = ledger, ledger.get_head()
@@ -31,14 +31,14 @@ def test_log_replay_in_a_subprocess_gives_the_same_state_and_enforces_its_limits
         await earlier.start_spare_process()
         asked = [
             earlier.load_state_at(master, head.recorded_at)
-            for _ in range(past.MAX_PENDING_REPLAYS + 1)
+            for _ in range(past_states.MAX_PENDING_REPLAYS + 1)
         ]
         answers = await asyncio.gather(*asked, return_exceptions=True)
         assert (expected := replay_plan_state(ledger, head.index, master)).links
         assert [answer for answer in answers if not isinstance(answer, Outage)] == [
             expected
-        ] * past.MAX_PENDING_REPLAYS
-        monkeypatch.setattr(past, "REPLAY_TIMEOUT_SECONDS", 0.02)
+        ] * past_states.MAX_PENDING_REPLAYS
+        monkeypatch.setattr(past_states, "REPLAY_TIMEOUT_SECONDS", 0.02)
         with pytest.raises(UserMistake, match="too long"):
             await earlier.load_state_at(other, head.recorded_at)
         # The replay goes on for a moment. asyncio's own loop hangs if it ends while a process starts.

@@ -13,7 +13,7 @@ from bot.record.text import Place
 from bot.vocabulary import HOUR, Language, RepoName
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.claims.runs.crew import start_polling
+from tests.features.claims.runs.run_harness import start_polling
 from tests.replica.harness import build_test_policy
 from tests.replica.virtual import SimulationSettings
 

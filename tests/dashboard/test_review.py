@@ -19,7 +19,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
-from tests.features.claims.runs.crew import WAZAA, RunHarness
+from tests.features.claims.runs.run_harness import WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
 PRIVATE = "Vault"

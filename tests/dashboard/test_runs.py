@@ -29,7 +29,7 @@ from tests.dashboard.visitor import (
     sign_in_with_key,
 )
 from tests.features.claims.harness import AgentHarness
-from tests.features.claims.runs.crew import CHORE, PROFILE, WAZAA, RunHarness
+from tests.features.claims.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 long = pytest.mark.long

@@ -13,7 +13,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from bot.config.dashboard import AnonymousAccess
-from bot.dashboard import live, render, viewers
+from bot.dashboard import live_updates, render, viewers
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.sign_in import OAuthProvider, sanitize_redirect_path
 from bot.dashboard.web import SECURITY_HEADERS, Dashboard
@@ -286,7 +286,7 @@ def test_live_updates_fire_only_for_changes_visible_to_the_viewer(
     site.remove_tom()
     site.harness.wait(6 * MINUTE)
     assert len(toms) == 3
-    monkeypatch.setattr(live, "STREAM_QUOTA", replace(live.STREAM_QUOTA, in_all=1))
+    monkeypatch.setattr(live_updates, "STREAM_QUOTA", replace(live_updates.STREAM_QUOTA, in_all=1))
     assert open_event_stream(tom)[0] == []
     tom.post("/sign-out")
     anybody.dashboard.live.closed.set()

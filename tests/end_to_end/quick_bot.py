@@ -13,7 +13,7 @@ from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
 from bot.orchestrator.runtime.limits import Limits
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from bot.vocabulary import Duration
 
 SHORT_WRITE_TIMEOUTS = WriteTimeouts(Duration(1_000), Duration(500))

@@ -10,7 +10,7 @@ import pytest
 from bot.api.connection import ConnectionLimits
 from bot.config.messaging import EVENTS_TOPIC
 from bot.record.clients import Grant
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.webhooks.client_limits import Quota
 from tests.cli.living import (
     STORY,

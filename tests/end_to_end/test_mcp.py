@@ -26,7 +26,7 @@ from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import TokenManager
 from bot.operations import TOOLS
 from bot.record.clients import Grant
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, ReplicaId
 from tests.api.mcp_stage import build_output_validator, require_mcp_client_path

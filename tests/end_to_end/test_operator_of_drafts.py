@@ -7,7 +7,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.text.section import find_section
 from bot.vocabulary import IssueId

@@ -12,10 +12,10 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import QueueLimits
-from bot.messaging.jobs.spread import WorkerInfo
+from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.orchestrator.leader import Leader
 from bot.record.draft import CrewFault, DraftEngine
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
 from tests.cli.living import (

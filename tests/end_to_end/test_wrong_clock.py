@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from bot.app import Adapters
-from bot.running import Running, run_replica
+from bot.replica_lifecycle import Running, run_replica
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.system.clock import wall_clock

@@ -3,7 +3,7 @@
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.command_answer import (

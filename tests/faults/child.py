@@ -35,13 +35,13 @@ from bot.github.client import HttpGitHub
 from bot.github.limits import RateLimits
 from bot.github.writes.marker import find_marker, is_roll_up_marker
 from bot.github.writes.task import WriteTimeouts
+from bot.log.errors import NotCommitted
 from bot.log.history import Change
 from bot.log.ledger import Ledger
-from bot.log.outcome import NotCommitted
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.context import Context
 from bot.record.entry import CommittedEntry, Proposal
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.state.snapshot import compute_state_hash
 from bot.vocabulary import Duration
 from bot.webhooks.endpoint import WebhookSettings

@@ -21,8 +21,8 @@ from bot.record.inbound import FeatureInbound, Inbound, OperatorSpoke
 from bot.record.message import Message
 from bot.registry import Registry
 from bot.state.fold.facts import FOLDS
-from bot.state.kept import get_maintained_aspects
-from tests.features.added import register_extra_feature
+from bot.state.maintained_aspects import get_maintained_aspects
+from tests.features.extra_feature import register_extra_feature
 from tests.orchestrator.decider import Decider
 from tests.record.nouns import list_record_subclasses
 

@@ -10,12 +10,12 @@ from bot.commands.command import Mistake
 from bot.commands.parser import parse_commands, parse_terminal_command
 from bot.config.document import parse_document
 from bot.config.folder import get_settings_path
-from bot.config.given import PATH_VARIABLES, normalize_environment
+from bot.config.normalization import PATH_VARIABLES, normalize_environment
 from bot.config.plain_text import NotTextError, decode_text
 from bot.config.policy import compute_policy_hash, find_policy_warnings, parse_policy
 from bot.config.repository_file import build_config_file_record
-from bot.config.saved import read_settings_file
 from bot.config.settings import read_settings
+from bot.config.settings_file import read_settings_file
 from bot.errors import Misconfigured, UserMistake
 from bot.feature_list import register_features
 from bot.features.drafts.research.matcher import match_closest_paper
@@ -25,7 +25,7 @@ from bot.features.sessions.yjs.binary import BinaryReader
 from bot.features.sessions.yjs.document import Document
 from bot.features.sessions.yjs.edit import split_update
 from bot.features.sessions.yjs.update import count_utf16_units, decode_update, encode_update
-from bot.orchestrator.runtime.library import Paper
+from bot.orchestrator.runtime.paper_library import Paper
 from bot.record import codec
 from bot.record.policy import FileKind
 from bot.text.entries import EntryKind

@@ -8,7 +8,7 @@ from cProfile import Profile
 import pytest
 
 from bot.config.document import ConfigMistake, parse_document
-from bot.orchestrator.runtime.library import split_normalized_words
+from bot.orchestrator.runtime.paper_library import split_normalized_words
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_entries

@@ -5,7 +5,12 @@ from typing import Any
 import pytest
 
 from bot.errors import Outage
-from bot.github.grant import EVENTS, PERMISSIONS, build_installation_grant_call, read_missing_grants
+from bot.github.app_permissions import (
+    EVENTS,
+    PERMISSIONS,
+    build_installation_grant_call,
+    read_missing_grants,
+)
 from bot.github.port import GitHubAnswer, NoAnswer
 from bot.record.observed import Lacks
 from bot.vocabulary import InstallationId

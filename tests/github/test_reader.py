@@ -35,9 +35,9 @@ from bot.github.reader import (
     read_user,
 )
 from bot.record.comment import CommentKind, make_comment_id
+from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.link import Origin
-from bot.record.listed import RelationSummary
 from bot.record.policy import RepositorySelection
 from bot.vocabulary import (
     InstallationId,

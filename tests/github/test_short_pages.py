@@ -5,9 +5,9 @@ import asyncio
 import pytest
 
 from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.github.native_relations import build_related_items_call, has_native_relation
 from bot.github.port import Call, Outcome
 from bot.github.registration import INSTALLATIONS_PATH, fetch_raw_answer
-from bot.github.standing import build_related_items_call, has_native_relation
 from bot.github.writes.marker import append_marker, build_kept_comment_marker
 from bot.github.writes.task import Performed
 from bot.lab.sandbox import acts, paging

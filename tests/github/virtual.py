@@ -10,7 +10,7 @@ from types import coroutine
 from typing import Any
 from urllib.parse import unquote
 
-from bot.github.grant import PERMISSIONS
+from bot.github.app_permissions import PERMISSIONS
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.github.writes.marker import strip_marker
 from bot.github.writes.task import (

@@ -8,9 +8,9 @@ import apsw
 import pytest
 
 from bot.lab.demo.power import Disk, plugged_in
+from bot.log.errors import NotCommitted, OutcomeUnknown, Stopped
 from bot.log.history import Change, Slot
 from bot.log.ledger import Ledger
-from bot.log.outcome import NotCommitted, OutcomeUnknown, Stopped
 from bot.log.port import ReplicaRole
 from bot.log.solo import SoloLog
 from bot.record.entry import Proposal

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from bot.errors import Misconfigured
+from bot.log.errors import OutcomeUnknown, Stopped
 from bot.log.ledger import Ledger
-from bot.log.outcome import OutcomeUnknown, Stopped
 from bot.log.reader import LedgerReader
 from tests.log.test_ledger import commit_entries
 

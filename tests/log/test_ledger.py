@@ -9,9 +9,9 @@ import pytest
 
 from bot.errors import Misconfigured
 from bot.lab.demo.power import Disk, plugged_in
+from bot.log.errors import OutcomeUnknown, Stopped
 from bot.log.history import Change, Slot, Vote
 from bot.log.ledger import Ledger
-from bot.log.outcome import OutcomeUnknown, Stopped
 from bot.log.reader import LedgerReader
 from bot.record.entry import MAX_ENTRY_BYTES
 from bot.record.text import Text, make_salted_text

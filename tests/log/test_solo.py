@@ -10,9 +10,9 @@ import pytest
 
 from bot.errors import BrokenInvariant
 from bot.log.admission import MAX_KEY_CHARACTERS, MAX_WAITING_PROPOSALS
+from bot.log.errors import NotCommitted, OutcomeUnknown, Overloaded, Refused, Stopped
 from bot.log.history import Change, History, Slot
 from bot.log.memory import MemoryHistory
-from bot.log.outcome import NotCommitted, OutcomeUnknown, Overloaded, Refused, Stopped
 from bot.log.port import TERM_STARTED, ConsensusLog, Fence, Guarantees, Receipt, ReplicaRole
 from bot.log.solo import SoloLog
 from bot.log.tail import MAX_CACHE_BYTES

@@ -12,7 +12,6 @@ from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.jobs.board import InProcessJobSource, JobBoard
 from bot.messaging.jobs.dispatcher import JobDispatcher
-from bot.messaging.jobs.spread import WorkerInfo
 from bot.messaging.jobs.worker import (
     Assignment,
     JobPerformer,
@@ -21,6 +20,7 @@ from bot.messaging.jobs.worker import (
     Report,
     Stage,
 )
+from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.vocabulary import Duration, Instant
 
 pytestmark = pytest.mark.anyio

@@ -25,7 +25,7 @@ from bot.messaging.events.formats import CLOUD_EVENTS, FORMATS
 from bot.record.payload import Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import Instant
-from tests.features.claims.repairs.shift import ISSUE, RepairHarness
+from tests.features.claims.repairs.repair_harness import ISSUE, RepairHarness
 from tests.messaging.heard import parse_events, request_events
 from tests.messaging.test_events import close_issue, make_harness_with_bodies
 

@@ -21,8 +21,8 @@ from bot.messaging.group import ReplicaGroup
 from bot.messaging.jobs.board import InProcessJobSource, JobBoard, Take
 from bot.messaging.jobs.dispatcher import JobDispatcher
 from bot.messaging.jobs.pages import _PageJobHandler
-from bot.messaging.jobs.spread import WorkerInfo
 from bot.messaging.jobs.worker import JOBS_PER_QUEUE, JobWorker
+from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.messaging.jsonrpc import Nothing
 from bot.record.draft import DraftEngine
 from bot.system.clock import wall_clock

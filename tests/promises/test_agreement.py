@@ -15,9 +15,9 @@ from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft.membership import Configuration
 from bot.errors import Misconfigured
 from bot.log.admission import MAX_KEY_CHARACTERS, MAX_WAITING_PROPOSALS
+from bot.log.errors import NotCommitted, Overloaded, Refused, Stopped
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
-from bot.log.outcome import NotCommitted, Overloaded, Refused, Stopped
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, ConsensusLog, Guarantees, ReplicaRole
 from bot.log.solo import SoloLog
 from bot.log.tail import MAX_CACHE_BYTES

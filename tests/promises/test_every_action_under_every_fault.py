@@ -24,10 +24,10 @@ from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ConfigCheckPlan
-from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
 from bot.features.drafts.lines.facts import EditLines
 from bot.features.drafts.plan_files.rules import FilePlan
+from bot.features.drafts.proposal_closing import CloseProposal
 from bot.features.drafts.section import SectionWritePlan
 from bot.features.drafts.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.features.folding.write import Minimize
@@ -36,7 +36,7 @@ from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.features.rollup.pin import PinEnd, PinPlan
 from bot.github.port import Call
-from bot.github.writes import kept_comment, marker, reply
+from bot.github.writes import maintained_comment, marker, reply
 from bot.github.writes.check_run import Annotation, CheckRun, Conclusion
 from bot.github.writes.label import Label
 from bot.github.writes.marker import strip_marker
@@ -680,7 +680,9 @@ def test_late_request_leaves_duplicate_comment_when_recheck_is_disabled(case: st
     assert stage.comments() == [TEXT, TEXT]
 
 
-@pytest.mark.parametrize(("case", "action"), [("a reply", reply), ("new links", kept_comment)])
+@pytest.mark.parametrize(
+    ("case", "action"), [("a reply", reply), ("new links", maintained_comment)]
+)
 def test_lost_response_leaves_duplicate_comment_when_lookup_is_disabled(
     case: str, action: ModuleType, monkeypatch: pytest.MonkeyPatch
 ) -> None:

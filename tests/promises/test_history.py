@@ -9,7 +9,6 @@ from struct import pack
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.log.exchange import verify_export
 from bot.log.history import (
     DEDUPLICATION_WINDOW_MS,
     Change,
@@ -20,6 +19,7 @@ from bot.log.history import (
     Tip,
     Vote,
 )
+from bot.log.jsonl_export import verify_export
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
 from bot.record.entry import CommittedEntry, Entry

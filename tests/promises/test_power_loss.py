@@ -11,10 +11,10 @@ import pytest
 
 from bot.errors import Misconfigured
 from bot.lab.demo.power import Disk, plugged_in
+from bot.log.errors import NotCommitted, OutcomeUnknown
 from bot.log.history import Change
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
-from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.log.solo import SoloLog
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 from bot.github.port import Call
-from bot.github.writes import kept_comment
+from bot.github.writes import maintained_comment
 from bot.github.writes.marker import append_marker, build_kept_comment_marker, build_reply_marker
 from bot.github.writes.own_comments import find_own_comments
 from bot.github.writes.task import GivenUp, Performed, Task, TimedOutcome
@@ -262,7 +262,7 @@ def test_user_content_check_fails_when_ecos_mistakes_forged_comment_for_its_own(
         return find_own_comments(replace(task, me=anna), wanted, None)
 
     anna = ActionHarness().world.store.logins["anna"]
-    monkeypatch.setattr(kept_comment, "find_own_comments", by_marker_alone)
+    monkeypatch.setattr(maintained_comment, "find_own_comments", by_marker_alone)
     with pytest.raises(AssertionError, match="Call"):
         played("new links", "none", comments, at=-1)
 

@@ -43,9 +43,9 @@ from bot.messaging.jsonrpc import METHOD_NOT_FOUND
 from bot.operations import OPERATIONS
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
+from bot.replica_lifecycle import Running
 from bot.runner.agents import profiles as runner_profiles
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.running import Running
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import StateHash
 from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle

@@ -15,7 +15,7 @@ from mcp import ClientSession
 from mcp.client.streamable_http import streamable_http_client
 
 from bot.cli.client import local_bot
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.vocabulary import Duration
 from tests.cli.living import (
     LONG_TIMEOUTS,

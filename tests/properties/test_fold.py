@@ -17,9 +17,9 @@ from bot.record.payload import Attempting, Done, Settled
 from bot.record.text import Span
 from bot.state import snapshot
 from bot.state.fold import evolve
-from bot.state.kept import get_maintained_aspects
+from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import STATE_TABLE_NAMES, LinkRecord, State
-from bot.state.native import NO_NATIVE_RELATION
+from bot.state.native_relations import NO_NATIVE_RELATION
 from bot.state.slice import build_slice
 from bot.vocabulary import CommentId, Index, Instant, Permission, UserId
 from tests.state.logs import (

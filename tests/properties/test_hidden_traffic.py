@@ -19,7 +19,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.features.labels import wanted as labels
+from bot.features.labels import blocked_label as labels
 from bot.github.limits import RateLimits
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Acted, Requested

@@ -13,7 +13,7 @@ from bot.github.writes.own_comments import DeletedComments
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
-from bot.state.fold import moves
+from bot.state.fold import transfers
 from bot.vocabulary import IssueId, RepoName, Visibility
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
@@ -209,6 +209,6 @@ def test_leak_check_detects_bot_comments_left_on_a_transferred_issue(
 def test_leak_check_detects_title_left_in_other_threads_after_transfer_to_private_repo(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(moves, "follow_transfer", lambda *_: None)
+    monkeypatch.setattr(transfers, "follow_transfer", lambda *_: None)
 
     assert list(told_too_much(play((OPEN, OPEN, HIDDEN), INTO_HIDING)))

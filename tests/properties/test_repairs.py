@@ -18,7 +18,7 @@ from bot.state.feature_tables.repairs import REPAIRS
 from bot.vocabulary import DAY
 from tests.conftest import LONG
 from tests.features.claims.group import GroupHarness
-from tests.features.claims.repairs.shift import ISSUE, OPEN_PULL_ACT, PULL, RepairHarness
+from tests.features.claims.repairs.repair_harness import ISSUE, OPEN_PULL_ACT, PULL, RepairHarness
 from tests.properties.claim_model import UNKNOWN_TOKEN, Call
 from tests.properties.test_one_holder import AGENTS, GAPS, ModelMismatch
 from tests.properties.test_rights_of_agents import CASES, PropertyViolated, World

@@ -14,7 +14,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from bot.api import passage
+from bot.api import attributed_text
 from bot.api.arguments import Arguments
 from bot.errors import UserMistake
 from bot.features.approvals import facts as approval_facts
@@ -28,7 +28,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.operations import TOOLS
 from bot.state.feature_tables import approvals
 from bot.state.fold import facts
-from bot.text.hidden import QUOTE_MARK
+from bot.text.hidden_text import QUOTE_MARK
 from bot.vocabulary import CommentId, Permission
 from tests.conftest import LONG
 from tests.features.claims.harness import build_grant
@@ -298,12 +298,12 @@ async def _no_editors(*_: object) -> dict[str, Any]:
 
 
 LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
-    "comments in HTML stay": ((passage, "without_hidden", str),),
-    "quotes are not marked": ((passage, "with_quotes_marked", str),),
-    "an editor does not count": ((passage, "bot_editors", lambda *_: ()),),
+    "comments in HTML stay": ((attributed_text, "without_hidden", str),),
+    "quotes are not marked": ((attributed_text, "with_quotes_marked", str),),
+    "an editor does not count": ((attributed_text, "bot_editors", lambda *_: ()),),
     "the editor of a comment does not count": (
         (
-            passage,
+            attributed_text,
             "bot_editors",
             lambda item, at, state, real=approvals.list_bot_editors: (
                 () if at else real(item, at, state)
@@ -317,13 +317,13 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
     ),
     "an approval may race with an edit": ((approvals, "SETTLING", 1),),
     "an agent counts as a maintainer": (
-        (passage, "least_trusted", lambda first, *_: first.replace("agent", "maintainer")),
+        (attributed_text, "least_trusted", lambda first, *_: first.replace("agent", "maintainer")),
     ),
     "the summary of a check is a maintainer's": (
         (
-            passage,
+            attributed_text,
             "Passage",
-            lambda words, by, origin, readable, real=passage.AttributedText: real(
+            lambda words, by, origin, readable, real=attributed_text.AttributedText: real(
                 words, by, origin if by else "maintainer", readable
             ),
         ),

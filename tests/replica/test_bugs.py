@@ -7,8 +7,8 @@ import pytest
 
 from bot.features.checks import follow_up
 from bot.features.config_files.watcher import ConfigFileWatcher
-from bot.features.drafts.writers import masters
-from bot.features.rollup import wanted
+from bot.features.drafts.writers import master_progress
+from bot.features.rollup import write_planning
 from bot.orchestrator.inputs import text_parsing
 from bot.record.payload import ParkedChoice, Unparked
 from bot.state.views import list_parked_causes
@@ -79,7 +79,7 @@ def test_a_roll_up_that_cannot_be_rendered_is_parked_once_and_written_after_a_re
     harness = ReplicaHarness()
     harness.run_until_idle()
     with pytest.MonkeyPatch.context() as patch:
-        plant_exception(patch, wanted, "roll_up", lambda *_: True)
+        plant_exception(patch, write_planning, "roll_up", lambda *_: True)
         for where in ("WAZAA#30", "WAZAA#31"):
             harness.say("tom", where, "Part of #29")
             harness.run_until_idle()
@@ -94,7 +94,7 @@ def test_a_roll_up_that_cannot_be_rendered_is_parked_once_and_written_after_a_re
 def test_exception_while_comparing_master_issues_is_parked_and_commands_still_work(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    plant_exception(monkeypatch, masters, "marks", lambda item, _: item.number == 29)
+    plant_exception(monkeypatch, master_progress, "marks", lambda item, _: item.number == 29)
     harness = ReplicaHarness(
         policy=build_test_policy(master_issues=["gerivdb/WAZAA#29", "gerivdb/FLUENCE#20"])
     )

@@ -7,7 +7,7 @@ import pytest
 from bot.errors import BrokenInvariant
 from bot.github.writes.task import Task, WriteResult
 from bot.lab.sandbox import acts
-from bot.log.outcome import Stopped
+from bot.log.errors import Stopped
 from bot.orchestrator.act import action_worker
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.action_run import perform_task

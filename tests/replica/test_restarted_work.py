@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from bot.log.outcome import OutcomeUnknown
+from bot.log.errors import OutcomeUnknown
 from bot.log.port import Receipt
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.inputs import situation

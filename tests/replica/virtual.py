@@ -35,8 +35,8 @@ from bot.log.port import TERM_STARTED, Fence, Receipt
 from bot.log.tail import LogTail
 from bot.messaging.database import Database
 from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
-from bot.orchestrator.runtime.library import PaperLibrary
 from bot.orchestrator.runtime.limits import Limits
+from bot.orchestrator.runtime.paper_library import PaperLibrary
 from bot.orchestrator.runtime.ports import Ports, SessionReader
 from bot.record import codec
 from bot.record.draft import DraftEngine
@@ -48,7 +48,7 @@ from bot.record.policy import Policy
 from bot.record.text import Text
 from bot.replica import DEDUPLICATED_KINDS, App, Replica
 from bot.state.model import State
-from bot.state.reach import is_action_out_of_reach, is_cause_out_of_reach
+from bot.state.reachability import is_action_out_of_reach, is_cause_out_of_reach
 from bot.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
 from bot.webhooks.endpoint import WebhookSettings
 from tests.lab.sandbox.client import app_jwt

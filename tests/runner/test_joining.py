@@ -17,7 +17,7 @@ from bot.runner import judge
 from bot.runner.description import Report, add_issue_section
 from bot.runner.folder import Folder
 from bot.runner.git.clone import Clone
-from bot.runner.git.obstacles import PullClosed
+from bot.runner.git.push_errors import PullClosed
 from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import PullRequest
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES

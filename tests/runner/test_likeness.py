@@ -6,7 +6,7 @@ import pytest
 
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.profiles import Profile
-from bot.runner.blame.likeness import (
+from bot.runner.blame.failure_comparison import (
     build_agent_failure_signature,
     build_failure_signature,
     contains_base_failure,

@@ -9,7 +9,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox.direct import Port
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner.pulls import PullRequestClient
-from tests.features.claims.runs.crew import start_polling
+from tests.features.claims.runs.run_harness import start_polling
 from tests.features.claims.runs.test_requests import LABEL, STRICT
 from tests.replica.harness import parse_issue_name
 from tests.runner.test_request import FakeTerminalInput

@@ -14,7 +14,7 @@ from bot.lab.sandbox import acts
 from bot.runner import siblings
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import Profile, SharedPaths, load_profile
-from bot.runner.git.room import Copy
+from bot.runner.git.work_folder import Copy
 from bot.vocabulary import RepoName, Visibility
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_command, write_files
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine

@@ -14,7 +14,7 @@ import pytest
 
 from bot.commands.command import Mistake
 from bot.commands.parser import parse_commands
-from bot.text.address import is_hidden_character
+from bot.text.bot_address import is_hidden_character
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar
 from tests.text.statements import find_links

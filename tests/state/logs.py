@@ -76,9 +76,9 @@ from bot.record.payload import (
 from bot.record.policy import Policy
 from bot.record.text import Span
 from bot.state import keys
-from bot.state.feature_tables.runs import RunObserved, make_repository_item_id
+from bot.state.feature_tables.ci_runs import RunObserved, make_repository_item_id
 from bot.state.fold import evolve
-from bot.state.kept import get_maintained_aspects
+from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import State
 from bot.state.slice import ALWAYS_READ_KEYS, list_key_versions
 from bot.vocabulary import (

@@ -16,7 +16,7 @@ from bot.state.model import State
 from bot.state.slice import build_slice
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import CommentId, Index
-from tests.features.added import register_extra_feature
+from tests.features.extra_feature import register_extra_feature
 from tests.state.logs import ITEMS, START
 
 HERE, THERE, FAR = ITEMS[0], ITEMS[1], ITEMS[2]

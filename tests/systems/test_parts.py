@@ -14,7 +14,7 @@ from zipfile import ZipFile
 import pytest
 
 from bot.config.folder import get_settings_path
-from bot.config.saved import read_settings_file
+from bot.config.settings_file import read_settings_file
 from bot.errors import Misconfigured
 from bot.system import terminal
 from bot.system.child_process import ChildProcess
@@ -135,7 +135,7 @@ def test_settings_file_extracted_from_zip_archive_is_refused(tmp_path: Path) -> 
 def test_settings_from_powershell_keep_their_backslashes(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, encoding: str
 ) -> None:
-    monkeypatch.setattr("bot.config.saved.WINDOWS", True)
+    monkeypatch.setattr("bot.config.settings_file.WINDOWS", True)
     lines = r"A=C:\Zoé\new", r"B='\\server\a b'", 'C="C:\\O\'Hara\\"'
     ensure_private_file(path := get_settings_path(tmp_path))
     path.write_bytes("\r\n".join(lines).encode(encoding))

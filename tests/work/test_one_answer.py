@@ -21,7 +21,7 @@ from bot.orchestrator.sync import follow_up
 from bot.record.policy import Agent
 from bot.vocabulary import RepoName
 from bot.work import board
-from bot.work.order import find_open_items, group_by_status, prefilter_by_status
+from bot.work.ranking import find_open_items, group_by_status, prefilter_by_status
 from bot.work.reasons import Status
 from bot.work.status import Work, build_work_for_readers
 from tests.conftest import LONG

@@ -4,7 +4,7 @@ import pytest
 
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
-from bot.orchestrator.sync.earlier_entries import ENTRIES_RULES_VERSION
+from bot.orchestrator.sync.log_upgrade import ENTRIES_RULES_VERSION
 from bot.text import outline
 from bot.text.headings import HeadingTopic
 from bot.text.plan import topics

@@ -18,7 +18,7 @@ from bot.log.history import HistoryReader
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.orchestrator.why.cause_history import find_cause, read_cause_events
-from bot.orchestrator.why.sentences import LogDescriber
+from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.comment import ANCHOR_PREFIXES, CommentKind, describe_comment, make_comment_id
 from bot.record.payload import Received
 from bot.record.text import Place

@@ -16,7 +16,7 @@ from bot.config.folder import get_bus_path, get_local_group_path
 from bot.config.messaging import parse_redis_url
 from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured
-from bot.messaging.bus.choice import open_bus
+from bot.messaging.bus.factory import open_bus
 from bot.messaging.events.event import Event, list_event_types, parse_event_types
 from bot.messaging.events.formats import FORMATS, format_timestamp
 from bot.messaging.tokens import validate_token_name

@@ -26,7 +26,7 @@ from bot.record.leaving import DeleteReplies, ThreadLeft
 from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.model import State
-from bot.state.reach import is_action_out_of_reach, is_cause_out_of_reach
+from bot.state.reachability import is_action_out_of_reach, is_cause_out_of_reach
 from bot.vocabulary import IssueId
 
 MAX_ITEMS_SHOWN = 5

@@ -19,10 +19,10 @@ from bot.cli.output.formatting import format_count, print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.roster import has_joined
 from bot.config.pbft import EXECUTOR_NAME, extract_pbft_member_name
-from bot.config.saved import merge_settings_file
+from bot.config.settings_file import merge_settings_file
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.log.exchange import verify_export
 from bot.log.history import LogCheck
+from bot.log.jsonl_export import verify_export
 from bot.log.reader import LedgerReader
 from bot.orchestrator.decide.replay import ReplayOutcome, ReplayResult, replay_decisions
 from bot.orchestrator.runtime.recovery import recover_state

@@ -24,7 +24,7 @@ from bot.cli.client.dry_run import (
 from bot.cli.client.ledger import LedgerView, get_app_or_default, open_ledger_view_or_empty
 from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.given import parse_webhook_secrets
+from bot.config.normalization import parse_webhook_secrets
 from bot.config.plain_text import NotTextError, decode_text, read_text
 from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings, read_settings
@@ -33,7 +33,7 @@ from bot.github.app_auth import AppAuth, load_private_key
 from bot.github.client import HttpGitHub
 from bot.orchestrator.inputs.admission import is_admitted
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.why.sentences import LogDescriber
+from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record import codec
 from bot.record.action import make_action_id
 from bot.record.inbound import Inbound

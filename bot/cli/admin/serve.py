@@ -23,7 +23,7 @@ from bot.config.settings import Settings, find_misspelt_variables, read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.errors import BrokenInvariant, Misconfigured, Outage
 from bot.github.app_auth import load_private_key
-from bot.running import Running, run_replica
+from bot.replica_lifecycle import Running, run_replica
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.system.signals import create_stop_event

@@ -19,7 +19,7 @@ from bot.cli.terminal import pass_settings
 from bot.config.crews import read_crew_settings
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.variables import read_variables_with_defaults
-from bot.crews.missing import explain_missing_crewai
+from bot.crews.install_check import explain_missing_crewai
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import parse_configured_token

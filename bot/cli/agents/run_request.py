@@ -12,7 +12,7 @@ from bot.features.claims.runs.operations import INSPECT, REQUEST
 from bot.features.claims.runs.service.issue_text import hash_issue_text
 from bot.runner.parts import RunnerParts
 from bot.system.terminal import has_terminal
-from bot.text.hidden import strip_hidden_text
+from bot.text.hidden_text import strip_hidden_text
 from bot.vocabulary import IssueRef, RepoName
 
 

@@ -13,7 +13,7 @@ from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.errors import UserMistake
 from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
-from bot.runner.agents.usual_tests import accept_tests, propose_tests
+from bot.runner.agents.proposed_tests import accept_tests, propose_tests
 from bot.system.places import find_command
 from bot.system.terminal import has_terminal, shell_join
 from bot.vocabulary import RepoName

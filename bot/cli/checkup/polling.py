@@ -18,7 +18,7 @@ from bot.cli.checkup.registration import (
 )
 from bot.cli.client.ledger import open_ledger_reader
 from bot.cli.client.service import describe_polling_progress, describe_writer, runs_with_user_token
-from bot.config.given import WEBHOOK_SECRET_VARIABLE
+from bot.config.normalization import WEBHOOK_SECRET_VARIABLE
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.config.values import parse_yes_or_no

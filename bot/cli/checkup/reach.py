@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 from bot.cli.checkup.finding import Finding, report_warning
 from bot.state.model import State
-from bot.state.reach import list_retention_deadlines
+from bot.state.reachability import list_retention_deadlines
 
 
 def check_reach(state: State) -> Iterator[Finding]:

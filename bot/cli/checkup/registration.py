@@ -12,7 +12,7 @@ from typing import Any
 from bot.cli.checkup.finding import Finding, report_ok, report_skipped, report_warning, report_wrong
 from bot.errors import Outage
 from bot.github.app_auth import JWT_BACKDATING, MIN_CLOCK_CORRECTION
-from bot.github.grant import (
+from bot.github.app_permissions import (
     EFFECT_IF_MISSING,
     EVENTS,
     OPTIONAL_GRANTS,

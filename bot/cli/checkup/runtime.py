@@ -15,7 +15,7 @@ from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage
 from bot.log.file_guard import LedgerLost, raise_if_ledger_lost
 from bot.log.history import HistoryReader
-from bot.messaging.bus.choice import open_bus
+from bot.messaging.bus.factory import open_bus
 from bot.messaging.tokens import read_token_file
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.state.pending import MAX_CLOCK_SKEW, is_beyond_clock_skew

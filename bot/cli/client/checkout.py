@@ -6,7 +6,7 @@ Most commands import this module, so it imports little.
 import re
 from collections.abc import Mapping
 
-from bot.config.saved import merge_settings_file
+from bot.config.settings_file import merge_settings_file
 from bot.errors import Misconfigured
 
 ITEM_PARAMETERS = ("item", "plan", "issue", "subject", "blocker", "pull", "pull_request")

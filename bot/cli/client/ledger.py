@@ -15,7 +15,7 @@ from bot.config.programs import refuse_git_tracked_folder
 from bot.config.settings import build_github_web_url
 from bot.config.variables import get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.drafts.plan_files.scanned import add_filed_issues
+from bot.features.drafts.plan_files.scan_view import add_filed_issues
 from bot.log.file_guard import raise_if_ledger_lost
 from bot.log.history import HistoryReader
 from bot.log.memory import MemoryHistory
@@ -26,7 +26,7 @@ from bot.orchestrator.runtime.recovery import recover_state, refuse_newer_ledger
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.scan_view import build_scan_view
-from bot.orchestrator.sync.earlier_entries import add_missing_plan_entries
+from bot.orchestrator.sync.log_upgrade import add_missing_plan_entries
 from bot.record import codec
 from bot.record.observed import AppSeen
 from bot.record.payload import Decided

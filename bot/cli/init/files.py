@@ -15,8 +15,8 @@ import yaml
 from bot.config.document import parse_document
 from bot.config.folder import get_settings_path, make_data_folder
 from bot.config.policy import parse_policy
-from bot.config.saved import render_updated_settings_file
 from bot.config.settings import Settings
+from bot.config.settings_file import render_updated_settings_file
 from bot.config.variables import GITHUB_API
 from bot.errors import Misconfigured
 from bot.record.policy import Policy, RepositorySelection

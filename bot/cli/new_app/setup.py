@@ -34,8 +34,8 @@ from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import Terminal, json_option
 from bot.config import dashboard
 from bot.config.folder import get_app_key_path, get_settings_path
-from bot.config.saved import read_settings_file
 from bot.config.settings import Settings, read_settings
+from bot.config.settings_file import read_settings_file
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.terminal import WINDOWS, format_command_line, format_unset_variables, has_terminal

@@ -15,7 +15,7 @@ from tempfile import TemporaryDirectory
 from bot.cli.client.running_demo import Demo
 from bot.cli.lab import sandbox_folder as files
 from bot.cli.lab.stories import read_story
-from bot.config.saved import merge_settings_file
+from bot.config.settings_file import merge_settings_file
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.stories.seed import Identity, public_half, seed
 from bot.lab.sandbox.world import World

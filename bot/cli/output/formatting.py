@@ -14,7 +14,7 @@ from immutables import Map
 
 from bot.config.plain_text import strip_quotes
 from bot.system.clock import wall_clock
-from bot.text.address import is_hidden_character
+from bot.text.bot_address import is_hidden_character
 from bot.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
 
 MILLISECONDS_PER_UNIT = {"d": DAY, "h": HOUR, "m": 60_000, "s": 1_000}

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from bot.config.crews import KEY_FILE_VARIABLE, collect_model_secrets
-from bot.config.given import parse_webhook_secrets
+from bot.config.normalization import parse_webhook_secrets
 from bot.config.values import is_plausible_path
 from bot.config.variables import (
     PRIVATE_KEY_PATH_VARIABLE,

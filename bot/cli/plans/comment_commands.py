@@ -22,8 +22,8 @@ from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import DURATION_PATTERN, SLOTS_BY_KEYWORD, ArgumentSlot
 from bot.commands.catalogue import list_command_specs
 from bot.commands.command import Mistake
+from bot.commands.command_spec import CommandPlace, CommandSpec
 from bot.commands.parser import parse_terminal_command
-from bot.commands.row import CommandPlace, CommandSpec
 from bot.errors import UserMistake
 from bot.features.checks.plan import PlanShown
 from bot.features.checks.review import describe_review

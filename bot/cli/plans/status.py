@@ -28,16 +28,16 @@ from bot.cli.output.markdown import is_stdout_terminal, show_markdown
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.claims.runs.joining import map_issues_waiting_for_next_round
+from bot.features.claims.runs.joint_rules import map_issues_waiting_for_next_round
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.log_text import format_timestamp
-from bot.orchestrator.why.sentences import LogDescriber
+from bot.orchestrator.why.log_describer import LogDescriber
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, list_pending_work
 from bot.record.message import StatusShown
 from bot.state.imports import is_filled_by_scan
-from bot.state.reach import find_unreachable_repos
+from bot.state.reachability import find_unreachable_repos
 from bot.state.repo_settings import find_master_issues
 from bot.state.views import (
     ItemStatus,

@@ -14,12 +14,12 @@ from bot.config.repository_file import build_config_file_record
 from bot.github import listing, reader
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.listing import FetchedComment
+from bot.github.native_relations import build_related_items_call, read_related_items
 from bot.github.objects import GHOST, FetchedItem
 from bot.github.port import Call, Outcome
 from bot.github.reader import NotOffered
-from bot.github.standing import build_related_items_call, read_related_items
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.sync.import_piece import Texts
+from bot.orchestrator.sync.repository_import import Texts
 from bot.record.inbound import (
     Actor,
     CommentSnapshot,

@@ -21,8 +21,8 @@ from bot.orchestrator.why.cause_history import (
     find_decisions_about_item,
     read_cause_events,
 )
-from bot.orchestrator.why.sentences import LogDescriber
-from bot.orchestrator.why.story import CauseNarrator
+from bot.orchestrator.why.cause_narrator import CauseNarrator
+from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import Refresh
 from bot.record.message import StatusShown, WhyShown
 from bot.record.payload import (

@@ -18,10 +18,10 @@ from bot.cli.scan.scanner import Scanner
 from bot.errors import UserMistake
 from bot.github import listing, reader
 from bot.github.listing import FetchedComment
+from bot.github.native_relations import build_related_items_call, read_related_items
 from bot.github.objects import FetchedItem
 from bot.github.port import Call, Outcome
 from bot.github.reader import NotOffered
-from bot.github.standing import build_related_items_call, read_related_items
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.orchestrator.say.audience import get_other_end
@@ -32,10 +32,10 @@ from bot.orchestrator.sync.import_differences import (
     log_deleted_comments,
 )
 from bot.orchestrator.sync.import_entries import ImportEntryWriter
-from bot.orchestrator.sync.import_piece import RepositoryImport
 from bot.orchestrator.sync.import_pulls import PullImporter
 from bot.orchestrator.sync.import_relations import RelationImporter
 from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans
+from bot.orchestrator.sync.repository_import import RepositoryImport
 from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State

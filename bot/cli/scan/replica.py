@@ -16,7 +16,7 @@ from bot.config.folder import (
     refuse_moved_or_emptied_ledger,
 )
 from bot.config.programs import refuse_git_tracked_folder
-from bot.config.saved import read_settings_file
+from bot.config.settings_file import read_settings_file
 from bot.errors import Misconfigured
 from bot.github.limits import RateLimits as Allowance
 from bot.github.pacer import Pacer

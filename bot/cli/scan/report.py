@@ -32,7 +32,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref, list_parked_causes
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.work.activity import PlanActivity, assess_activity, sort_plans_by_activity
-from bot.work.order import RankedItem, find_open_items, group_by_status
+from bot.work.ranking import RankedItem, find_open_items, group_by_status
 from bot.work.reasons import Status
 from bot.work.texts import serialize_status
 

@@ -24,8 +24,8 @@ from bot.orchestrator.sync import survey
 from bot.orchestrator.sync.import_differences import fetch_item_or_log_removal
 from bot.orchestrator.sync.import_entries import ImportEntryWriter
 from bot.orchestrator.sync.import_pages import Importer, ListProgress
-from bot.orchestrator.sync.import_piece import ImportJob, RepositoryImport, build_import_source
 from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans
+from bot.orchestrator.sync.repository_import import ImportJob, RepositoryImport, build_import_source
 from bot.record.inbound import (
     Actor,
     Inbound,

@@ -8,7 +8,7 @@ from bot.cli.init.options import Options, list_options
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_running_dashboard
-from bot.cli.up.place import choose_data_folder, is_hidden_by_scan, is_set_up
+from bot.cli.up.data_folder import choose_data_folder, is_hidden_by_scan, is_set_up
 from bot.config.installation import remember_installation
 from bot.config.variables import DEFAULT_DATA_DIR
 

@@ -13,8 +13,8 @@ from bot.cli.init.options import Options
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.questions import prompt_until_valid
 from bot.cli.terminal import Terminal
+from bot.cli.up.data_folder import is_set_up
 from bot.cli.up.model import EXAMPLE_MODEL_LINE, NO_MODEL, decide_code_access, parse_model_choice
-from bot.cli.up.place import is_set_up
 from bot.config.folder import make_data_folder
 from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.system.terminal import has_terminal, substitute_program_name

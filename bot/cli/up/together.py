@@ -17,9 +17,9 @@ from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
 from bot.config.folder import get_dashboard_address_path
 from bot.config.settings import Settings
-from bot.crews.missing import check_crewai
+from bot.crews.install_check import check_crewai
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE
 from bot.system.event_loop import new_event_loop
 from bot.system.files import remove_file

@@ -17,8 +17,8 @@ from bot.cluster.etcd.layout import (
     EtcdEntry,
     Position,
 )
+from bot.log.errors import Refused
 from bot.log.history import Slot
-from bot.log.outcome import Refused
 from bot.record.entry import Proposal
 from bot.record.text import Text
 from bot.vocabulary import Instant, TextId

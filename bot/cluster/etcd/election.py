@@ -17,7 +17,7 @@ from bot.cluster.etcd.keys import ABSENT_KEY, build_transaction, get_first_or_ab
 from bot.cluster.etcd.layout import LEADER_KEY, EtcdEntry
 from bot.cluster.etcd.mirror import LogMirror, wait_for_event
 from bot.errors import EcosError
-from bot.log.outcome import NoLeader, NotCommitted
+from bot.log.errors import NoLeader, NotCommitted
 from bot.log.port import TERM_STARTED, Fence
 from bot.vocabulary import Instant, ReplicaId
 

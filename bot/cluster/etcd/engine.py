@@ -16,8 +16,8 @@ from bot.cluster.etcd.sender import BatchSender
 from bot.cluster.etcd.sweeper import TextSweeper
 from bot.config.group import EtcdAddress
 from bot.log.admission import find_required_term, validate_batch
+from bot.log.errors import NoLeader, Stopped
 from bot.log.history import History
-from bot.log.outcome import NoLeader, Stopped
 from bot.log.port import Electorate, Fence, Guarantees, Receipt, ReplicaRole, Status
 from bot.record.entry import CommittedEntry, Proposal
 from bot.system.tasks import cancel_and_wait

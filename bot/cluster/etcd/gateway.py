@@ -15,7 +15,7 @@ import structlog
 from bot.cluster.etcd.keys import Json, KeySpace, Stored
 from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
-from bot.log.outcome import NoLeader
+from bot.log.errors import NoLeader
 from bot.system.tasks import cancel_and_wait
 
 _logger = structlog.get_logger()

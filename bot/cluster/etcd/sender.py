@@ -15,8 +15,8 @@ from bot.cluster.etcd.gateway import EtcdGateway
 from bot.cluster.etcd.layout import LEADER_KEY, WINDOW_BATCHES
 from bot.cluster.etcd.mirror import BATCHES_PER_READ, LogMirror
 from bot.log.admission import MAX_WAITING_PROPOSALS
+from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.log.history import Slot
-from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.log.port import Receipt
 from bot.vocabulary import Term
 

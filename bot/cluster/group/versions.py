@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from bot.cluster.group.roster import Roster
-from bot.log.outcome import NotCommitted
+from bot.log.errors import NotCommitted
 from bot.log.port import Fence, Log, Receipt
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import upcasters

@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 import structlog
 
 from bot.cluster.mesh.certificates import TlsCredentials
-from bot.cluster.mesh.link import Frame, FrameKind, PeerConnection
+from bot.cluster.mesh.connection import Frame, FrameKind, PeerConnection
 from bot.errors import Outage, UserMistake
 from bot.messaging.peers import MemberIdentity, MessageHandler, Removed, RequestHandler
 from bot.vocabulary import ReplicaId

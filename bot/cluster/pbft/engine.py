@@ -6,8 +6,8 @@ from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.cluster.pbft.runner import PbftRunner, PbftRunnerSettings, RequestCheck
 from bot.consensus.pbft.committee import Committee
 from bot.log.admission import find_required_term, validate_batch
+from bot.log.errors import NotCommitted, OutcomeUnknown
 from bot.log.history import History
-from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.log.port import Fence, Guarantees, Receipt, ReplicaRole, Status
 from bot.messaging.peers import Peers
 from bot.record.entry import CommittedEntry, Proposal

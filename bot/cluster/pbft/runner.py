@@ -12,7 +12,7 @@ from bot.cluster.pbft.requests import (
     is_valid_text,
     to_pbft_replica_id,
 )
-from bot.cluster.turns import ProtocolDriver, WriteFunction
+from bot.cluster.protocol_driver import ProtocolDriver, WriteFunction
 from bot.consensus.pbft.committee import EXECUTOR, Committee
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Digest, Malformed, Message, Request, encode
@@ -22,8 +22,8 @@ from bot.consensus.pbft.storage import OutgoingMessage
 from bot.consensus.quorum import NodeId
 from bot.frozen import dataclass, field
 from bot.log.admission import validate_batch
+from bot.log.errors import Disputed, NotCommitted, OutcomeUnknown, Overloaded, Refused
 from bot.log.history import History
-from bot.log.outcome import Disputed, NotCommitted, OutcomeUnknown, Overloaded, Refused
 from bot.log.port import TERM_STARTED, Fence, Receipt
 from bot.messaging.peers import MAX_MESSAGE_BYTES, Peers
 from bot.record.entry import Proposal

@@ -9,15 +9,15 @@ from collections.abc import Sequence
 
 from bot.cluster.frame import encode_proposal
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, CommandId, Entry
 from bot.consensus.raft.messages import RaftMessage, ReadId
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.ready import Dropped, PersistRequest, ReadReady, Ready
+from bot.consensus.raft.roles import Role
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.log.admission import find_required_term
-from bot.log.outcome import NoLeader, OutcomeUnknown, Refused
+from bot.log.errors import NoLeader, OutcomeUnknown, Refused
 from bot.log.port import Receipt
 from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, Term

@@ -6,17 +6,17 @@ Proposals that arrive during a write are written together in the next one.
 import asyncio
 from collections.abc import Callable
 
+from bot.cluster.protocol_driver import ProtocolDriver
 from bot.cluster.raft import wire
 from bot.cluster.raft.driver import CallResult, CallTicket, RaftDriver
 from bot.cluster.raft.journal import RaftJournal, to_node_id, to_replica_id
 from bot.cluster.raft.settings import MemberBootstrap, RaftRunnerSettings
-from bot.cluster.turns import ProtocolDriver
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.messages import Forward, RaftMessage
 from bot.consensus.raft.node import RaftNode
+from bot.consensus.raft.roles import Role
+from bot.log.errors import OutcomeUnknown
 from bot.log.history import History
-from bot.log.outcome import OutcomeUnknown
 from bot.log.port import Fence
 from bot.messaging.peers import MemberIdentity, Peers
 from bot.record.entry import CommittedEntry

@@ -3,9 +3,9 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from bot.cluster.protocol_driver import WriteFunction
 from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.journal import to_node_id, to_replica_id
-from bot.cluster.turns import WriteFunction
 from bot.consensus.quorum import JointMajority, Majority, NodeId
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Configuration

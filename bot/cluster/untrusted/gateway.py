@@ -12,7 +12,7 @@ from typing import Any
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.errors import Outage, UserMistake
-from bot.github.grant import build_installation_grant_call
+from bot.github.app_permissions import build_installation_grant_call
 from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
 from bot.messaging.peers import MemberIdentity, Peers
 from bot.orchestrator.inputs.incoming_text import get_inbound_source

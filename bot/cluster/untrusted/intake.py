@@ -13,11 +13,11 @@ import structlog
 
 from bot.cluster.untrusted.deliveries import DeliveryCache
 from bot.cluster.untrusted.review import DUPLICATE_REFUSAL
-from bot.cluster.untrusted.times import PbftTimeouts
+from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.errors import Outage
 from bot.github.port import GitHub
 from bot.github.reconcile import DeliveryAttempt
-from bot.log.outcome import OutcomeUnknown, Overloaded
+from bot.log.errors import OutcomeUnknown, Overloaded
 from bot.log.port import Log
 from bot.record.entry import Proposal
 from bot.record.payload import make_webhook_cause

@@ -14,7 +14,7 @@ from dataclasses import replace
 import structlog
 
 from bot.cluster.untrusted.gateway import ExecutorClient
-from bot.cluster.untrusted.times import PbftTimeouts
+from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.quorum import NodeId
 from bot.errors import Outage

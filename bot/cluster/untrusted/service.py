@@ -23,7 +23,7 @@ from bot.cluster.untrusted.gateway import AppliedIndexWatcher, ExecutorClient, E
 from bot.cluster.untrusted.intake import MissedWebhookSweeper, WebhookIntake
 from bot.cluster.untrusted.review import RequestReviewer
 from bot.cluster.untrusted.status import build_pbft_status
-from bot.cluster.untrusted.times import PbftTimeouts
+from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.cluster.untrusted.watchdog import watch_primary
 from bot.config.pbft import PbftFile
 from bot.config.settings import Settings
@@ -33,8 +33,8 @@ from bot.consensus.quorum import NodeId
 from bot.errors import Outage, UserMistake
 from bot.frozen import replace as changed
 from bot.github.port import GitHub
+from bot.log.errors import Refused
 from bot.log.history import History
-from bot.log.outcome import Refused
 from bot.log.port import Fence, Log, Receipt
 from bot.record import codec
 from bot.record.entry import CommittedEntry, Proposal

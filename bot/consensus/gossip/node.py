@@ -4,10 +4,10 @@ from collections.abc import Collection, Mapping
 from typing import assert_never
 
 from bot.consensus.gossip import messages as m
-from bot.consensus.gossip.lengths import LengthChangeLog, count_missing_updates
-from bot.consensus.gossip.other import HEARTBEAT_INTERVAL_MS, PeerState
+from bot.consensus.gossip.peer_state import HEARTBEAT_INTERVAL_MS, PeerState
 from bot.consensus.gossip.port import Health, Standing
 from bot.consensus.gossip.repair import PieceStore, PullTracker, RandomBits
+from bot.consensus.gossip.stream_lengths import LengthChangeLog, count_missing_updates
 from bot.vocabulary import Duration
 
 

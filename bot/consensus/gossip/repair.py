@@ -15,7 +15,7 @@ from bot.consensus.gossip.messages import (
     StreamLength,
     estimate_row_bytes,
 )
-from bot.consensus.gossip.other import HEARTBEAT_INTERVAL_MS, PeerState
+from bot.consensus.gossip.peer_state import HEARTBEAT_INTERVAL_MS, PeerState
 from bot.consensus.gossip.port import Streams
 from bot.errors import Outage
 

@@ -1,13 +1,13 @@
 """Raft elections: a member first asks whether it would win (pre-vote), and then asks for votes (§3.4, §9.6)."""
 
 from bot.consensus.quorum import VoteResult
-from bot.consensus.raft.automaton import Role, RoleChangeReason
 from bot.consensus.raft.entry import Opening
 from bot.consensus.raft.leading import append_contents, broadcast_append
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.messages import RequestVote, RequestVoteResponse
 from bot.consensus.raft.progress import ReplicationState
+from bot.consensus.raft.roles import Role, RoleChangeReason
 from bot.vocabulary import Term
 
 

@@ -1,6 +1,5 @@
 """What a follower does: it copies the leader's log (§3.5), and installs the leader's snapshot (§5)."""
 
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Position, Snapshot
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import (
@@ -13,6 +12,7 @@ from bot.consensus.raft.messages import (
     InstallSnapshot,
     TransferLeadership,
 )
+from bot.consensus.raft.roles import Role
 from bot.vocabulary import Index
 
 

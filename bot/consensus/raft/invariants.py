@@ -5,8 +5,8 @@ The simulation checks the invariants between members.
 
 from collections.abc import Callable
 
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.member import RaftMember
+from bot.consensus.raft.roles import Role
 from bot.errors import BrokenInvariant
 
 INVARIANTS: dict[str, Callable[[RaftMember], bool]] = {

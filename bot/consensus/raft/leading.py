@@ -1,7 +1,6 @@
 """What a leader does: it appends proposals, replicates its log, and commits what a majority has (§3.5, §3.6)."""
 
 from bot.consensus.quorum import NodeId, VoteResult
-from bot.consensus.raft.automaton import RoleChangeReason
 from bot.consensus.raft.entry import Command, Entry, EntryContent, Position
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
@@ -17,6 +16,7 @@ from bot.consensus.raft.messages import (
 )
 from bot.consensus.raft.progress import FollowerProgress, ReplicationState
 from bot.consensus.raft.reading import record_read_confirmation, release_postponed_reads
+from bot.consensus.raft.roles import RoleChangeReason
 from bot.errors import UserMistake
 from bot.vocabulary import Index
 

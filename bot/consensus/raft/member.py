@@ -1,15 +1,15 @@
 """Holds the whole state of one Raft member (Figure 3.1), its outgoing messages, and its changes of role."""
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.automaton import Role, RoleChangeReason, get_next_role
 from bot.consensus.raft.entry import Entry, EntryContent, HardState, Position, Snapshot
 from bot.consensus.raft.log import RaftLog
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.messages import DurableResponse, RaftMessage
 from bot.consensus.raft.options import Options
+from bot.consensus.raft.pending_reads import PendingReads
 from bot.consensus.raft.progress import FollowerProgress, reconcile_progress
-from bot.consensus.raft.reads import PendingReads
 from bot.consensus.raft.ready import Dropped, ReadReady
+from bot.consensus.raft.roles import Role, RoleChangeReason, get_next_role
 from bot.consensus.raft.sessions import SessionTable
 from bot.consensus.raft.storage import RaftStorage
 from bot.vocabulary import Index, Term

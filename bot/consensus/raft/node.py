@@ -5,7 +5,6 @@ Use it from one thread only. Call ``advance`` only after everything in the ``Rea
 
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft import election, following, leading, reconfiguring
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, Position, Snapshot
 from bot.consensus.raft.invariants import check_invariants
 from bot.consensus.raft.member import RaftMember
@@ -20,6 +19,7 @@ from bot.consensus.raft.messages import (
 )
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.ready import PersistRequest, Ready, SoftState
+from bot.consensus.raft.roles import Role
 from bot.consensus.raft.step import handle_message
 from bot.consensus.raft.storage import RaftStorage
 from bot.errors import BrokenInvariant

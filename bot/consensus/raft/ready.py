@@ -1,9 +1,9 @@
 """Describes what the caller must do for the Raft protocol, in the order in which it must be done."""
 
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Entry, EntryContent, HardState, Snapshot
 from bot.consensus.raft.messages import RaftMessage, ReadId
+from bot.consensus.raft.roles import Role
 from bot.frozen import dataclass, field
 from bot.vocabulary import Index
 

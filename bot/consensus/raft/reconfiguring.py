@@ -1,6 +1,5 @@
 """Handles applied entries: it records their proposals as known, and changes the membership (§4, §6.3)."""
 
-from bot.consensus.raft.automaton import Role, RoleChangeReason
 from bot.consensus.raft.entry import Command, Entry
 from bot.consensus.raft.leading import (
     advance_commit_index,
@@ -11,6 +10,7 @@ from bot.consensus.raft.leading import (
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.messages import NO_TERM, Forward
+from bot.consensus.raft.roles import Role, RoleChangeReason
 
 
 def change_membership(member: RaftMember, change: MembershipChange) -> None:

@@ -6,7 +6,6 @@ Most cases quote the paper.
 from typing import assert_never
 
 from bot.consensus.raft import election, following, leading, reading
-from bot.consensus.raft.automaton import Role, RoleChangeReason
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import (
     NO_TERM,
@@ -26,6 +25,7 @@ from bot.consensus.raft.messages import (
     TimeoutNow,
     TransferLeadership,
 )
+from bot.consensus.raft.roles import Role, RoleChangeReason
 from bot.errors import BrokenInvariant
 
 

@@ -19,8 +19,8 @@ from crewai.tools import BaseTool
 from pydantic import Field, PrivateAttr, create_model
 
 from bot.crews.brief import Brief
+from bot.crews.llm.answer_parsing import parse_model_answer
 from bot.crews.llm.errors import PromptTooLong
-from bot.crews.llm.reading import parse_model_answer
 from bot.crews.metered import FORCED_FINAL_ANSWER, build_metered_llm
 from bot.crews.model_client import ModelClient
 from bot.crews.port import Step
@@ -37,7 +37,8 @@ from bot.crews.proposal import (
     Revision,
     apply_revision,
 )
-from bot.crews.split.course import (
+from bot.crews.split.excerpts import generate_shorter_briefs
+from bot.crews.split.step_order import (
     Review,
     SplitRole,
     build_step_name,
@@ -45,7 +46,6 @@ from bot.crews.split.course import (
     find_last_proposal,
     find_next_role,
 )
-from bot.crews.split.excerpts import generate_shorter_briefs
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 
 MAX_TOOL_ROUNDS = 24

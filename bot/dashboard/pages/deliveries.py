@@ -16,8 +16,8 @@ from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.cause_history import read_cause_events
-from bot.orchestrator.why.sentences import LogDescriber
-from bot.orchestrator.why.story import CauseNarrator
+from bot.orchestrator.why.cause_narrator import CauseNarrator
+from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Received, make_webhook_cause

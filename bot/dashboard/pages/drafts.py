@@ -18,7 +18,7 @@ from bot.dashboard.starting.offers import get_together_choice
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
 from bot.features.drafts.handlers import APPROVAL_PERMISSION
-from bot.features.drafts.quoting import are_quotes_outdated
+from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.inheritance import inherit_needs
 from bot.features.drafts.table import OPEN_DRAFTS

@@ -32,12 +32,12 @@ from bot.features.awareness.needs import (
 from bot.features.awareness.ranking import list_need_signals, list_signals, select_brief_lines
 from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.orchestrator.say.plan_order import MergeStep, compute_merge_order, is_pull
+from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
 from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull
-from bot.state.feature_tables.runs import list_failed_head_runs
 from bot.state.model import State
 from bot.state.repo_settings import list_masters_in_order
 from bot.vocabulary import HOUR, DraftId, IssueId

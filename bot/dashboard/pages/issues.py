@@ -26,7 +26,7 @@ from bot.state.feature_tables.repairs import (
     list_open_repair_requests,
 )
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
-from bot.text.hidden import strip_hidden_text
+from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Permission
 from bot.work.reasons import Status

@@ -17,7 +17,7 @@ from bot.dashboard.pages.home import (
     group_plan_needs,
 )
 from bot.dashboard.paging import parse_page_number
-from bot.dashboard.past import PastStates, build_past_viewer
+from bot.dashboard.past_states import PastStates, build_past_viewer
 from bot.dashboard.plan import INDIRECT_LIST, LIST_STATUSES, MAX_PLAN_ROWS, PlanPresenter
 from bot.dashboard.plan_views.board import build_board
 from bot.dashboard.plan_views.burn_up import build_burn_up_chart

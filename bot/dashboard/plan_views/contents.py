@@ -11,8 +11,8 @@ from bot.dashboard.filters import Filters, normalize_for_search
 from bot.dashboard.page import PageData
 from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter, describe_first_items
 from bot.record.fact import PlanEntry
+from bot.state.feature_tables.ci_runs import list_latest_failed_runs
 from bot.state.feature_tables.claims import ClaimStage, find_taken_reason
-from bot.state.feature_tables.runs import list_latest_failed_runs
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
 from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_pull_request

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from bot.dashboard.page import PageData
 from bot.github.files.comparison import ChangedFile
-from bot.text.address import is_hidden_character
+from bot.text.bot_address import is_hidden_character
 
 if TYPE_CHECKING:
     from pygments.lexer import Lexer

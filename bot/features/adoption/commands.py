@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import Command
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.adoption.facts import ADOPTION_THREADS, Adopted, AdoptionStopped
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
@@ -16,7 +16,7 @@ from bot.orchestrator.inputs.command_answer import (
     Speaker,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
+from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.inbound import RepositorySnapshot
 from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, Permission

@@ -3,7 +3,7 @@
 from typing import ClassVar
 
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
+from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,

@@ -4,7 +4,7 @@ from bot.features.approvals.commands import decide_approval
 from bot.features.approvals.facts import TextEdited
 from bot.orchestrator.inputs import reply_limit
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten

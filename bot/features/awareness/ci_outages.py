@@ -14,14 +14,14 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import BASE_FAULTS
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.branches import BRANCHES, list_base_pulls
-from bot.state.feature_tables.claims import find_closing_items
-from bot.state.feature_tables.repairs import is_agent_pull
-from bot.state.feature_tables.runs import (
+from bot.state.feature_tables.ci_runs import (
     Blame,
     blame_failure,
     list_failed_head_runs,
     needs_person_to_rerun,
 )
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.model import State
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown

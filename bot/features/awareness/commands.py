@@ -12,7 +12,7 @@ from bot.commands.arguments import (
 from bot.commands.canonical import format_duration_argument, format_item_argument
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command, Mistake
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.awareness.digest import compute_next_digest_time
 from bot.features.awareness.facts import DigestPlanned, RuleSilenced
 from bot.features.awareness.signal import SILENCED_RULES, Concern

@@ -31,8 +31,8 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation, RepoId
 from bot.work.endings import is_dropped
-from bot.work.order import is_in_backlog
 from bot.work.plan import can_be_closed, compute_progress
+from bot.work.ranking import is_in_backlog
 from bot.work.reasons import Status
 
 GRACE_PERIOD_MS = 3 * DAY

@@ -11,7 +11,7 @@ from bot.features.awareness.ranking import TEXTS, choose_line_positions, list_si
 from bot.features.awareness.reviews import find_pulls_awaiting_review
 from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
 from bot.features.claims.runs.limits import build_budget
-from bot.features.drafts.quoting import are_quotes_outdated
+from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.merging.texts import describe_stage
 from bot.frozen import dataclass
@@ -30,7 +30,7 @@ from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
-from bot.state.reach import find_unreachable_repos
+from bot.state.reachability import find_unreachable_repos
 from bot.text.templates import Markdown
 from bot.vocabulary import DraftId, Instant, IssueId, Language
 from bot.work.status import is_workable

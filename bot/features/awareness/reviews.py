@@ -3,7 +3,8 @@
 from collections.abc import Iterable
 
 from bot.features.awareness.open_work import OpenWork
-from bot.orchestrator.say.plan_order import compute_merge_order
+from bot.orchestrator.say.merge_ordering import compute_merge_order
+from bot.state.feature_tables.ci_runs import Blame, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
     is_agent_pull,
@@ -11,7 +12,6 @@ from bot.state.feature_tables.repairs import (
     list_open_repair_requests,
     list_repair_causes,
 )
-from bot.state.feature_tables.runs import Blame, blame_failure, list_failed_head_runs
 from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.reasons import Status

@@ -17,7 +17,7 @@ from bot.state.feature_tables.repairs import find_pull_to_repair
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, RepoId
-from bot.work.order import is_in_backlog
+from bot.work.ranking import is_in_backlog
 from bot.work.reasons import Status
 from bot.work.status import Work, is_workable
 

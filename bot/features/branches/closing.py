@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from bot.features.branches.tracking import list_pulls_carried_by_merge
 from bot.github import reader
-from bot.github.writes.planned import (
+from bot.github.writes.single_call import (
     build_close_issue_call,
     resend_planned_call,
     send_planned_call,
@@ -18,15 +18,15 @@ from bot.github.writes.planned import (
 )
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
-from bot.orchestrator.inputs import adoption, name_lookup, needs, reply_limit
+from bot.orchestrator.inputs import adoption, decision_needs, name_lookup, reply_limit
 from bot.orchestrator.inputs.changes import DecisionChanges
-from bot.orchestrator.inputs.incoming_text import is_imported
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,
     GatherSources,
 )
+from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, Situation, TextRequest
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.action import Action, Reply
@@ -50,8 +50,8 @@ from bot.text.templates import MessageTemplates
 from bot.vocabulary import Instant, IssueId, ItemState, Permission, Relation
 from bot.work.closing import determine_closer_without_keyword
 from bot.work.endings import is_done
-from bot.work.grounds import find_status_inputs
 from bot.work.status import build_work_for_readers, is_workable
+from bot.work.status_inputs import find_status_inputs
 
 TEXTS = MessageTemplates(__file__)
 MAX_ISSUES_CLOSED_PER_PULL = 50
@@ -227,7 +227,7 @@ async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources)
     calls = tuple(
         reader.build_permission_call(*closing_repos[repo], merger.login) for repo in repos
     )
-    outcomes = await needs.ask_github(fetcher, calls, request.own)
+    outcomes = await decision_needs.ask_github(fetcher, calls, request.own)
     rights = {
         repo: reader.read_permission(outcome, merger.id)
         for repo, outcome in zip(repos, outcomes, strict=True)

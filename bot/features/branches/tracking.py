@@ -12,7 +12,7 @@ from bot.github.port import Call, Outcome
 from bot.github.pulls import Send, fetch_pull_branches
 from bot.github.reader import parse_if_present
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,
@@ -23,9 +23,9 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.detail import Detail
+from bot.record.import_pages import PageListed
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, LookDue
 from bot.record.kind import kind
-from bot.record.listed import PageListed
 from bot.record.observed import HeadSeen
 from bot.record.snapshots import Branches
 from bot.state.events import get_item_state

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_remark_argument
 from bot.commands.command import Command, Remark
-from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
+from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
 from bot.frozen import dataclass
@@ -17,7 +17,7 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.findings import list_dependencies
+from bot.orchestrator.say.dependency_findings import list_dependencies
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance
@@ -27,7 +27,7 @@ from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.text.escape import MAX_QUOTE_CHARS
 from bot.vocabulary import Instant, IssueId, ItemKind, Permission
-from bot.work.grounds import find_merge_inputs
+from bot.work.status_inputs import find_merge_inputs
 
 WAIVE_PERMISSION = Permission.WRITE
 """The permission needed to waive dependencies. It is the same that GitHub requires to merge."""

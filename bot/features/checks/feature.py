@@ -1,14 +1,7 @@
 """Registers the dependency checks with the core."""
 
 from bot.features.checks import link_guards, regrouping
-from bot.features.checks.commands import COMMAND_HANDLERS, COMMAND_SPECS
-from bot.features.checks.events import EVENTS
-from bot.features.checks.facts import FOLDS, HEAD_CHECK, MERGE_QUEUE_ENTRIES, QUEUE_CHECK
-from bot.features.checks.follow_up import FurtherChecks, request_reread_of_missed_dependencies
-from bot.features.checks.messages import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
-from bot.features.checks.plan import PLAN_COMMAND_HANDLER, PLAN_COMMAND_SPEC, PLAN_MESSAGE_RENDERER
-from bot.features.checks.reruns import NEEDS, handle_check_request
-from bot.features.checks.wanted import (
+from bot.features.checks.check_run_builder import (
     attach_check_run,
     find_earliest_write_time,
     list_check_refreshes,
@@ -18,6 +11,13 @@ from bot.features.checks.wanted import (
     skip_unneeded_write,
     write_pull_check,
 )
+from bot.features.checks.commands import COMMAND_HANDLERS, COMMAND_SPECS
+from bot.features.checks.events import EVENTS
+from bot.features.checks.facts import FOLDS, HEAD_CHECK, MERGE_QUEUE_ENTRIES, QUEUE_CHECK
+from bot.features.checks.follow_up import FurtherChecks, request_reread_of_missed_dependencies
+from bot.features.checks.messages import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
+from bot.features.checks.plan import PLAN_COMMAND_HANDLER, PLAN_COMMAND_SPEC, PLAN_MESSAGE_RENDERER
+from bot.features.checks.reruns import NEEDS, handle_check_request
 from bot.github.writes.check_run import settle_check_run
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
@@ -25,7 +25,7 @@ from bot.orchestrator.rules.command_table import LinkGuard
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
 from bot.state.feature_tables.waivers import WAIVERS
-from bot.state.kept import MaintainedAspect
+from bot.state.maintained_aspects import MaintainedAspect
 
 CHECKS = Feature(
     commands=(*COMMAND_SPECS, PLAN_COMMAND_SPEC),

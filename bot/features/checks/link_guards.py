@@ -12,7 +12,7 @@ from bot.features.checks.regrouping import (
     collect_merge_blockers,
     find_items_affected_by_regrouping,
 )
-from bot.features.checks.verdict import TEXTS
+from bot.features.checks.rendering import TEXTS
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker, get_speaker_right
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -26,8 +26,8 @@ from bot.state.repo_settings import get_check_level
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 from bot.work.graph import find_reachable, list_proofs_from_source
-from bot.work.grounds import find_merge_inputs
 from bot.work.status import Work, build_work_for_readers
+from bot.work.status_inputs import find_merge_inputs
 
 WAIVE_PERMISSION = Permission.WRITE
 """The permission that ``/ecos waive`` needs."""

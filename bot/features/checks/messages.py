@@ -8,7 +8,7 @@ from bot.features.checks.facts import (
     ResultShown,
     WaiverWithdrawn,
 )
-from bot.features.checks.verdict import TEXTS
+from bot.features.checks.rendering import TEXTS
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import kind

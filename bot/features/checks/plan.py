@@ -3,8 +3,8 @@
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
-from bot.commands.row import CommandGroup, CommandSpec
-from bot.features.checks.verdict import (
+from bot.commands.command_spec import CommandGroup, CommandSpec
+from bot.features.checks.rendering import (
     MAX_NAMES_PER_SENTENCE,
     TEXTS,
     describe_dependency_state,
@@ -19,7 +19,7 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.plan_order import MergeStep, compute_merge_order_around, is_pull
+from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted

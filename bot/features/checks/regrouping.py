@@ -7,7 +7,7 @@ the permission to waive the check. The functions are pure.
 from collections.abc import Iterable, Iterator
 from typing import ClassVar
 
-from bot.features.checks.verdict import TEXTS
+from bot.features.checks.rendering import TEXTS
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message

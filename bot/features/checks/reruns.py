@@ -12,10 +12,10 @@ from bot.features.checks.commands import (
     list_waiver_read_keys,
 )
 from bot.features.checks.facts import MERGE_QUEUE_ENTRIES, CheckWanted, QueueChanged
-from bot.features.checks.verdict import UNWAIVE_BUTTON, WAIVE_BUTTON
+from bot.features.checks.rendering import UNWAIVE_BUTTON, WAIVE_BUTTON
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
-from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import Fact

@@ -5,14 +5,15 @@ The dashboard and ``ecos plan`` both show it. The functions are pure.
 
 from typing import Any
 
-from bot.features.checks.verdict import describe_dependency_state, find_head_commit
+from bot.features.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.findings import Dependency
-from bot.orchestrator.say.plan_order import MergeStep, compute_merge_order_around
+from bot.orchestrator.say.dependency_findings import Dependency
+from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.ci_runs import Blame, blame_failure, list_head_runs
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
@@ -21,7 +22,6 @@ from bot.state.feature_tables.repairs import (
     is_agent_pull,
     list_open_repair_requests,
 )
-from bot.state.feature_tables.runs import Blame, blame_failure, list_head_runs
 from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Language, TextId

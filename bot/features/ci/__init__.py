@@ -1,4 +1,4 @@
 """Records the results of CI, finds out why a check failed, and re-runs checks.
 
-``state/feature_tables/runs.py`` draws the conclusions from these results.
+``state/feature_tables/ci_runs.py`` draws the conclusions from these results.
 """

@@ -3,7 +3,7 @@
 from bot.features.ci.rerun import RerunDue
 from bot.features.ci.results import ResultsDue, RunsOutdated
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.state.feature_tables.runs import Blame, RunObserved, blame_failure
+from bot.state.feature_tables.ci_runs import Blame, RunObserved, blame_failure
 
 _FAILURE_PHRASES = {
     Blame.WORK: "failed",

@@ -8,13 +8,18 @@ import dataclasses
 from datetime import datetime
 from typing import TypeVar
 
-from bot.features.ci.base import compare_with_base
+from bot.features.ci.base_comparison import compare_with_base
 from bot.frozen import dataclass, replace
 from bot.github import ci, reader
 from bot.github.changes import ListEndpoint, PushedRepository
 from bot.github.objects import to_instant
 from bot.github.port import Call
-from bot.orchestrator.inputs.needs import GatheredDetails, GatherRequest, GatherSources, ask_github
+from bot.orchestrator.inputs.decision_needs import (
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
 from bot.record.detail import Detail
 from bot.record.inbound import WorkflowRan
 from bot.record.kind import kind

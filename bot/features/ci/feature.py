@@ -7,7 +7,7 @@ from bot.features.ci import rerun, results
 from bot.features.ci.descriptions import LOG_DESCRIPTIONS
 from bot.features.ci.worker import ResultWatcher
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.runs import CI_RUNS
+from bot.state.feature_tables.ci_runs import CI_RUNS
 
 CI = Feature(
     folds=results.FOLDS,

@@ -23,8 +23,8 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.record.snapshots import RunKind
+from bot.state.feature_tables.ci_runs import CI_RUNS, Blame, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.repairs import is_agent_pull
-from bot.state.feature_tables.runs import CI_RUNS, Blame, blame_failure, list_failed_head_runs
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction

@@ -6,12 +6,17 @@ later.
 
 from collections.abc import Iterable, Iterator
 
-from bot.features.ci.base import compare_with_base, has_side_base, list_base_runs, rank_run
+from bot.features.ci.base_comparison import (
+    compare_with_base,
+    has_side_base,
+    list_base_runs,
+    rank_run,
+)
 from bot.features.ci.examination import RunExamined, examine_failed_run
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
-from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, HeadObserved
 from bot.record.inbound import (
@@ -25,13 +30,13 @@ from bot.record.inbound import (
 from bot.record.kind import kind
 from bot.state import keys
 from bot.state.feature_tables.branches import list_base_pulls
+from bot.state.feature_tables.ci_runs import CI_RUNS, RunObserved, make_repository_item_id
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
     find_last_dependency_merge_time,
     list_needed_pulls,
 )
-from bot.state.feature_tables.runs import CI_RUNS, RunObserved, make_repository_item_id
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId

@@ -8,9 +8,9 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
+from bot.state.feature_tables.ci_runs import CI_RUNS, list_failed_head_runs
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import REPAIRS
-from bot.state.feature_tables.runs import CI_RUNS, list_failed_head_runs
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId
 

@@ -16,7 +16,12 @@ from bot.features.claims.teams.offers import StaffingChanged
 from bot.frozen import replace
 from bot.github import reader
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds, GatherRequest, GatherSources, ask_github
+from bot.orchestrator.inputs.decision_needs import (
+    DecisionNeeds,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.detail import Detail
 from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten, Pushed

@@ -10,7 +10,7 @@ from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_duration_argument, format_label_options
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
+from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.claims.barriers import Barrier, BarrierChecker, WorkBarred
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
@@ -45,8 +45,8 @@ from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.text.skills import hash_label
 from bot.vocabulary import Duration, IssueId, Permission, RepoId
-from bot.work.grounds import find_status_inputs
 from bot.work.status import build_work_for_readers
+from bot.work.status_inputs import find_status_inputs
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,7 @@ from bot.features.claims import (
     expiry,
     hold_facts,
     instances,
-    news,
+    issue_events,
     paths,
     rules,
     transfer,
@@ -93,5 +93,5 @@ CLAIMING = Feature(
     ),
     workers=(expiry.ClaimWatcher, placing.PlacingWatcher, rediscovery.DiscoveryFinder),
     final_rules=(writes.list_claim_actions, ending.list_question_end_edits),
-    event_sources=(*EVENTS, hold_events.EVENTS, *news.EVENTS),
+    event_sources=(*EVENTS, hold_events.EVENTS, *issue_events.EVENTS),
 )

@@ -29,7 +29,7 @@ from bot.orchestrator.say.wording import format_day, format_minute
 from bot.state.model import State
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
-from bot.work.order import (
+from bot.work.ranking import (
     MAX_COUNTED_DEPENDENTS,
     ItemFilter,
     ItemsByStatus,

@@ -5,7 +5,7 @@ The fold moves the issue's rows, but its old texts are erased.
 
 from bot.features.claims.facts import NOTES, NotesCopied
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,

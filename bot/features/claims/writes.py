@@ -13,7 +13,7 @@ from bot.features.claims.hold_facts import FinishPosted
 from bot.github.port import Call
 from bot.github.writes.label import Label, is_own_label_present, settle_label, write_label
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.planned import (
+from bot.github.writes.single_call import (
     build_close_issue_call,
     resend_planned_call,
     send_planned_call,
@@ -42,7 +42,7 @@ from bot.state.feature_tables.claims import (
     get_stored_marks,
 )
 from bot.state.feature_tables.silence import get_silence_end
-from bot.state.kept import MaintainedAspect
+from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import Instant, IssueId

@@ -12,7 +12,7 @@ from bot.features.config_files.watcher import ConfigFileWatcher
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.record.action import Refresh
-from bot.state.kept import MaintainedAspect
+from bot.state.maintained_aspects import MaintainedAspect
 
 CONFIG_FILES = Feature(
     workers=(ConfigFileWatcher,),

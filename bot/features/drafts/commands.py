@@ -11,7 +11,7 @@ from bot.commands.canonical import (
     format_remark_argument,
 )
 from bot.commands.command import Command, Remark
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.commands.words import Word
 from bot.frozen import dataclass
 from bot.record.draft import DraftPurpose

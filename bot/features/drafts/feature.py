@@ -1,16 +1,16 @@
 """Declares the commands, rules, folds, writes and workers that the drafts feature adds to the core."""
 
-from bot.features.drafts.closing import CLOSE_PROPOSAL_WRITE
 from bot.features.drafts.commands import COMMAND_SPECS
-from bot.features.drafts.due import close_ended_proposals, refresh_affected_sections
+from bot.features.drafts.draft_history import TRACE
 from bot.features.drafts.events import EVENTS
 from bot.features.drafts.folds import FOLDS, RECEIPTS
+from bot.features.drafts.follow_up_rules import close_ended_proposals, refresh_affected_sections
 from bot.features.drafts.handlers import COMMAND_HANDLERS, REVERSALS
+from bot.features.drafts.log_descriptions import LOG_DESCRIPTIONS
 from bot.features.drafts.needs import NEEDS
+from bot.features.drafts.proposal_closing import CLOSE_PROPOSAL_WRITE
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.rule import decide_draft_inbound
-from bot.features.drafts.sentences import LOG_DESCRIPTIONS
-from bot.features.drafts.story import TRACE
 from bot.features.drafts.table import HANDLED_SESSIONS, OPEN_DRAFTS, SECTION_TABLES, SEEN_MASTERS
 from bot.features.drafts.texts import MESSAGE_RENDERERS, explain_drafts
 from bot.features.drafts.watchers.master_watcher import MasterWatcher

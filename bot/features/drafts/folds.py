@@ -20,7 +20,7 @@ from bot.features.drafts.facts import (
 )
 from bot.features.drafts.messages import DraftProposed
 from bot.features.drafts.purposes import PURPOSES
-from bot.features.drafts.quoting import list_sessions_awaiting_draft, make_notes_place
+from bot.features.drafts.session_quotes import list_sessions_awaiting_draft, make_notes_place
 from bot.features.drafts.table import (
     HANDLED_SESSIONS,
     OPEN_DRAFTS,
@@ -33,7 +33,7 @@ from bot.features.drafts.table import (
     get_seen_marks,
     list_open_drafts,
 )
-from bot.features.drafts.writers.masters import apply_mark_changes
+from bot.features.drafts.writers.master_progress import apply_mark_changes
 from bot.record.action import Aspect, Reply
 from bot.record.draft import DraftPurpose
 from bot.record.link import Origin
@@ -41,8 +41,8 @@ from bot.record.payload import Done
 from bot.record.text import Place
 from bot.state import graph
 from bot.state.feature_tables.approvals import DescriptionEdit
+from bot.state.feature_tables.model_usage import record_model_usage
 from bot.state.feature_tables.sessions import SESSIONS
-from bot.state.feature_tables.spent import record_model_usage
 from bot.state.fold.erasing import convert_origin_to_place
 from bot.state.fold.facts import Fold
 from bot.state.fold.receipts import ReceiptHandler

@@ -47,7 +47,7 @@ from bot.orchestrator.inputs.command_answer import (
     resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
+from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose
 from bot.record.fact import Fact
 from bot.record.link import Provenance

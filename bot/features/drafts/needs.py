@@ -15,8 +15,8 @@ from bot.features.drafts.inbounds import (
     SectionDue,
 )
 from bot.features.drafts.messages import DraftProposed
-from bot.features.drafts.quoting import list_quoted_texts, make_notes_place
 from bot.features.drafts.section import place_section
+from bot.features.drafts.session_quotes import list_quoted_texts, make_notes_place
 from bot.features.drafts.table import (
     LINK_THEORY_SECTIONS,
     OPEN_DRAFTS,
@@ -28,8 +28,13 @@ from bot.features.drafts.table import (
 )
 from bot.github.comment import CurrentComment, build_comment_call, read_current_comment
 from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.decision_needs import (
+    DecisionNeeds,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
-from bot.orchestrator.inputs.needs import DecisionNeeds, GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.situation import TextRequest
 from bot.record.action import Reply
 from bot.record.detail import Detail

@@ -14,7 +14,7 @@ from bot.orchestrator.runtime.context import Context
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentSnapshot
 from bot.record.message import MistakeKind
-from bot.text.address import is_hidden_character
+from bot.text.bot_address import is_hidden_character
 from bot.text.section import (
     SectionPlacementError,
     find_section,

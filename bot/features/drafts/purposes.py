@@ -6,7 +6,7 @@ this name in the macros ``section_name`` and ``stale``.
 
 from collections.abc import Callable
 
-from bot.features.drafts import quoting, stamps
+from bot.features.drafts import session_quotes, stamps
 from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.lines import rules as lines
 from bot.features.drafts.split import approval as split
@@ -59,7 +59,7 @@ PURPOSES = {
         CrewRunner, stamps.is_link_theory_stale, "section", allows_auto_update=True
     ),
     DraftPurpose.FINDINGS: PurposeDefinition(
-        FindingsWriter, quoting.is_findings_draft_stale, "findings", shows_session_notes=True
+        FindingsWriter, session_quotes.is_findings_draft_stale, "findings", shows_session_notes=True
     ),
     DraftPurpose.UPDATES: PurposeDefinition(
         CrewRunner, stamps.has_other_cited_item_changed, "updates"

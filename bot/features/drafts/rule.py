@@ -40,7 +40,7 @@ from bot.features.drafts.messages import (
     NoBibliography,
     NoFindings,
 )
-from bot.features.drafts.quoting import list_sessions_awaiting_draft
+from bot.features.drafts.session_quotes import list_sessions_awaiting_draft
 from bot.features.drafts.split.texts import WishNeedsModel
 from bot.features.drafts.table import (
     OPEN_DRAFTS,

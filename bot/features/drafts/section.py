@@ -10,8 +10,8 @@ from bot.features.drafts.facts import SectionEnd, SectionEnded
 from bot.frozen import dataclass
 from bot.github.writes.classify import Success, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
-from bot.github.writes.repetition import compute_settle_time
 from bot.github.writes.reply import post_reply, settle_reply
+from bot.github.writes.retry_timing import compute_settle_time
 from bot.github.writes.task import GivenUp, Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.action import Refresh
 from bot.record.detail import Details

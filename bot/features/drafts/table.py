@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from enum import StrEnum
 
-from bot.crews.split.course import SplitRole
+from bot.crews.split.step_order import SplitRole
 from bot.features.drafts.facts import SECTION_ASPECTS, Cited, Mark, Quoted, SectionEnd, SectionEnded
 from bot.frozen import dataclass
 from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage

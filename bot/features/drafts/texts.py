@@ -15,8 +15,8 @@ from bot.features.drafts.messages import (
     NoFindings,
     SectionRemoved,
 )
-from bot.features.drafts.quoting import are_quotes_outdated
 from bot.features.drafts.research import bibliography
+from bot.features.drafts.session_quotes import are_quotes_outdated
 from bot.features.drafts.table import (
     LINK_THEORY_SECTIONS,
     OPEN_DRAFTS,

@@ -18,7 +18,7 @@ from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Refresh
 from bot.record.draft import DraftPurpose
 from bot.record.payload import Done
-from bot.state.kept import MaintainedAspect
+from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
 from bot.text.section import hash_section_content
 

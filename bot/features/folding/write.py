@@ -10,7 +10,7 @@ from bot.github.objects import build_unexpected_answer_error, parse_shape, to_ac
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Success, postpone_or_give_up, send_and_classify
 from bot.github.writes.own_comments import ThreadComment, build_comment_path
-from bot.github.writes.planned import resend_planned_call, send_mutation
+from bot.github.writes.single_call import resend_planned_call, send_mutation
 from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.record.action import Action

@@ -9,9 +9,9 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_timestamp
 from bot.record.fact import RepositoryObserved
+from bot.record.import_pages import ImportAdvanced, ImportBegun, PageListed
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot, WorkFailed
 from bot.record.kind import Fact, kind
-from bot.record.listed import ImportAdvanced, ImportBegun, PageListed
 from bot.state import imports
 from bot.state.fold.facts import Fold
 from bot.state.imports import SCANS, Scan

@@ -1,8 +1,7 @@
 """Declares the feature that keeps the "blocked" label up to date."""
 
 from bot.features.labels import owner
-from bot.features.labels.undo import FOLDS, LOG_DESCRIPTIONS, MESSAGE_RENDERERS, REVERSAL
-from bot.features.labels.wanted import (
+from bot.features.labels.blocked_label import (
     RECEIPT,
     attach_label,
     describe_label_write,
@@ -10,12 +9,13 @@ from bot.features.labels.wanted import (
     render_label_preview,
     request_sweep_if_outdated,
 )
+from bot.features.labels.undo import FOLDS, LOG_DESCRIPTIONS, MESSAGE_RENDERERS, REVERSAL
 from bot.github.writes.label import is_own_label_present, settle_label, write_label
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import BLOCKED_LABEL, Refresh
-from bot.state.kept import MaintainedAspect
+from bot.state.maintained_aspects import MaintainedAspect
 
 LABELS = Feature(
     folds=(*FOLDS, owner.FOLD),

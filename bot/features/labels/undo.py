@@ -6,7 +6,7 @@ from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, format_provenance
-from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
+from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import Fact
 from bot.record.kind import kind

@@ -10,7 +10,7 @@ from bot.commands.canonical import (
     format_source_argument,
 )
 from bot.commands.command import Command
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission, Relation

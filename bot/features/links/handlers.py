@@ -28,7 +28,7 @@ from bot.orchestrator.inputs.command_answer import (
     resolve_command_item,
 )
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.guesses import find_guessed_links

@@ -21,7 +21,7 @@ class Link(Arguments, frozen=True):
 
 def _make_link_handler(parts: HandlerParts) -> Handler[Link, Outcome]:
     from bot.api.calls import Calls
-    from bot.api.linking import check_agent_may_link
+    from bot.api.link_limits import check_agent_may_link
     from bot.features.links.handlers import LinkCalled, find_thread_for_link
     from bot.features.links.texts import render_cycle_notice
     from bot.record import link as record

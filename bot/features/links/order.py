@@ -20,8 +20,8 @@ from bot.state.fold.facts import Fold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
-from bot.work.grounds import find_status_inputs
 from bot.work.status import build_work_for_readers
+from bot.work.status_inputs import find_status_inputs
 
 
 @kind("order-overruled")

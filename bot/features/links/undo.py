@@ -8,7 +8,7 @@ from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.log_text import LogDescription, format_provenance
-from bot.orchestrator.say.reversal import UndoableAct, UndoHandler, find_link_stated_time
+from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler, find_link_stated_time
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclined, Provenance
 from bot.state.fold.facts import Fold

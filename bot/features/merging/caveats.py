@@ -6,7 +6,7 @@ from enum import StrEnum
 from bot.features.merging.dependencies import list_issues_closed_by
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.plan_order import is_pull
+from bot.orchestrator.say.merge_ordering import is_pull
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import Flaw, list_open_repair_requests, list_repair_causes
 from bot.state.model import State

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 from bot.commands.arguments import ArgumentParser
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
+from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.merging.caveats import Caveat
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReported, MergeRequested
 from bot.features.merging.listing import (
@@ -17,7 +17,7 @@ from bot.features.merging.listing import (
     find_open_pulls,
     may_merge,
 )
-from bot.features.merging.reading import MergeablePull, find_remote_repository
+from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.texts import MergeAccepted, MergeCancelled, MergeRefused, Refusal
 from bot.features.merging.write import is_merge_under_way
@@ -34,7 +34,7 @@ from bot.orchestrator.inputs.command_answer import (
     CommandSubject,
     Speaker,
 )
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,

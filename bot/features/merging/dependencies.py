@@ -7,7 +7,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.findings import DependencyFindings, collect_dependency_findings
+from bot.orchestrator.say.dependency_findings import DependencyFindings, collect_dependency_findings
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.claims import list_issues_closed_by as closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members

@@ -5,7 +5,7 @@ from enum import StrEnum
 
 from bot.features.merging.caveats import Caveat, list_missing_issues, list_unfinished_pulls
 from bot.features.merging.dependencies import list_merge_obstacles, list_visible_dependencies
-from bot.features.merging.reading import (
+from bot.features.merging.remote_repository import (
     MergeablePull,
     fetch_pull,
     find_remote_repository,
@@ -15,7 +15,11 @@ from bot.frozen import dataclass
 from bot.github.objects import to_actor
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.plan_order import compute_merge_order, is_pull, list_contributing_items
+from bot.orchestrator.say.merge_ordering import (
+    compute_merge_order,
+    is_pull,
+    list_contributing_items,
+)
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import PinnedPull
 from bot.state.model import State

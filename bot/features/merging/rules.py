@@ -14,7 +14,7 @@ from bot.features.merging.facts import (
 from bot.features.merging.texts import MergeFinished
 from bot.features.merging.write import MergePull
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import OperatorAnswered

@@ -3,24 +3,24 @@
 from collections.abc import Iterable
 from enum import Enum, auto
 
+from bot.features.merging.ci_results import CiResults, do_recent_pulls_have_checks, fetch_ci_results
 from bot.features.merging.dependencies import (
     evaluate_gate_after,
     list_items_finished_by,
     list_merge_obstacles,
 )
 from bot.features.merging.facts import REQUEST_LIFETIME
-from bot.features.merging.reading import (
+from bot.features.merging.remote_repository import (
     MergeablePull,
     RemoteRepository,
     find_remote_repository,
     is_any_obstacle_unmet,
 )
-from bot.features.merging.results import CiResults, do_recent_pulls_have_checks, fetch_ci_results
 from bot.frozen import dataclass
 from bot.github.objects import to_instant
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.findings import collect_dependency_findings
+from bot.orchestrator.say.dependency_findings import collect_dependency_findings
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
 from bot.vocabulary import Duration, Instant, IssueId

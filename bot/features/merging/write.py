@@ -10,7 +10,7 @@ import dataclasses
 
 from bot.errors import Outage
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
-from bot.features.merging.reading import RemoteRepository
+from bot.features.merging.remote_repository import RemoteRepository
 from bot.features.merging.verdict import MergeCandidate, MergeStep, judge_candidate
 from bot.frozen import replace
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome

@@ -3,7 +3,7 @@
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_duration_argument
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
+from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (

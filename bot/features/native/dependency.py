@@ -11,7 +11,7 @@ from bot.github.port import Call
 from bot.github.writes.classify import Denied, RetryLater, Success, fetch_pages_and_classify
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import Task
-from bot.state.places import MAX_RELATIONS_PER_ISSUE
+from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
 
 _PAGE_SIZE_QUERY = (("per_page", "100"),)

@@ -9,7 +9,7 @@ from bot.state import graph
 from bot.state.fold.facts import Fold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
-from bot.state.native import Native
+from bot.state.native_relations import Native
 from bot.state.pending import PendingAction
 from bot.vocabulary import Index, Instant, IssueId
 

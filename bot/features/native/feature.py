@@ -1,10 +1,10 @@
 """Registers the feature that keeps links in step with GitHub's native sub-issues and dependencies."""
 
 from bot.features.native import upgrade
-from bot.features.native.due import list_mirror_actions
+from bot.features.native.due_mirrors import list_mirror_actions
 from bot.features.native.facts import FOLDS, RECEIPTS
 from bot.features.native.mirror import WRITES
-from bot.features.native.observed import record_relation_change
+from bot.features.native.relation_webhooks import record_relation_change
 from bot.features.native.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS, render_mirror_preview
 from bot.features.native.undo import REVERSAL
 from bot.orchestrator.feature import Feature

@@ -5,7 +5,7 @@ idempotent. After a write with an unknown outcome, a read is trusted only once t
 older GitHub Enterprise Server answers 404; then only the mirroring is given up.
 """
 
-from bot.features.native import dependency, sub_issue, wanted
+from bot.features.native import dependency, mirror_rules, sub_issue
 from bot.features.native.facts import Mirror, MirrorEnded
 from bot.features.native.relation import RelationStatus, get_mirrored_link
 from bot.github.writes.classify import (
@@ -15,7 +15,7 @@ from bot.github.writes.classify import (
     postpone_or_give_up,
     send_and_classify,
 )
-from bot.github.writes.repetition import classify_failure_with_quiet_period, postpone_if_too_soon
+from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.task import Performed, Postponed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.record.detail import Details
@@ -139,12 +139,12 @@ WRITES = (
         describe=lambda action, log: (
             f"mirror on GitHub, or remove there: {log.format_link(action.link)}"
         ),
-        worded=wanted.prepare_mirror_task,
+        worded=mirror_rules.prepare_mirror_task,
         shown=lambda action, audience: (
-            f"(GitHub's own {'there' if wanted.should_mirror(action.link, audience.state) else 'not there'})"
+            f"(GitHub's own {'there' if mirror_rules.should_mirror(action.link, audience.state) else 'not there'})"
         ),
-        idle=wanted.build_receipt_without_call,
-        grounds=wanted.collect_refusal_inputs,
+        idle=mirror_rules.build_receipt_without_call,
+        grounds=mirror_rules.collect_refusal_inputs,
         serial=True,  # GitHub refuses additions to one parent that overlap
     ),
 )

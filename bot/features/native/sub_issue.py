@@ -10,7 +10,7 @@ from bot.github.port import Call
 from bot.github.writes.classify import Denied, RetryLater, Success
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import Task
-from bot.state.places import MAX_RELATIONS_PER_ISSUE
+from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
 
 _NO_PARENT_STATUSES = (404, 410)

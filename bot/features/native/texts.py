@@ -3,7 +3,7 @@
 """
 
 from bot.features.native.facts import MirrorDeclined, MirrorEnded, NativeObserved, NativeRemoved
-from bot.features.native.wanted import would_mirror_if_adopted
+from bot.features.native.mirror_rules import would_mirror_if_adopted
 from bot.github.writes.classify import MAX_REASON_LENGTH
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance

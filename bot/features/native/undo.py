@@ -6,7 +6,7 @@ from bot.features.native.facts import MirrorDeclined
 from bot.features.native.texts import MirrorRemoved
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.reversal import UndoableAct, UndoHandler, find_link_stated_time
+from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler, find_link_stated_time
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation
 

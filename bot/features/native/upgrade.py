@@ -4,7 +4,7 @@ A part's dependency on its own plan is not copied. If the upgrade reads the plan
 longer a part of it, that dependency would be copied now, although nobody wrote anything.
 """
 
-from bot.features.native.wanted import should_mirror
+from bot.features.native.mirror_rules import should_mirror
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
@@ -13,7 +13,7 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link
 from bot.state import graph
 from bot.state.fold.facts import Fold
-from bot.state.native import NO_NATIVE_RELATION
+from bot.state.native_relations import NO_NATIVE_RELATION
 from bot.vocabulary import Relation
 
 

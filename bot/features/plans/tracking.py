@@ -7,7 +7,7 @@ from typing import Any
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.command_answer import (

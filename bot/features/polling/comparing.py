@@ -18,8 +18,8 @@ from bot.orchestrator.sync.import_differences import (
     list_comments_to_check,
     log_removed_items_and_comments,
 )
-from bot.orchestrator.sync.import_piece import RepositoryImport
 from bot.orchestrator.sync.import_relations import RelationImporter
+from bot.orchestrator.sync.repository_import import RepositoryImport
 from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Link
 from bot.vocabulary import FOREVER, CommentId, Instant, IssueId, Relation

@@ -21,7 +21,7 @@ from bot.github.reader import NotOffered
 from bot.orchestrator.inputs.admission import is_admitted
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.orchestrator.sync.import_differences import log_deleted_comments
-from bot.orchestrator.sync.import_piece import RepositoryImport
+from bot.orchestrator.sync.repository_import import RepositoryImport
 from bot.record.comment import CommentKind
 from bot.record.entry import Proposal
 from bot.record.inbound import CommentWritten

@@ -17,7 +17,7 @@ from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json, La
 from bot.github.objects import Pull, parse_shape, to_instant
 from bot.github.reader import NotOffered
 from bot.orchestrator.sync.import_differences import is_item_at_ref
-from bot.orchestrator.sync.import_piece import RepositoryImport
+from bot.orchestrator.sync.repository_import import RepositoryImport
 from bot.record.comment import CommentKind
 from bot.record.link import Origin
 from bot.record.snapshots import Verdict

@@ -5,7 +5,7 @@ from bot.state.feature_tables.run_requests import lacks_required_label
 from bot.state.model import State
 from bot.vocabulary import RepoId
 from bot.work.changes import list_source_repositories
-from bot.work.order import find_open_items, group_by_status
+from bot.work.ranking import find_open_items, group_by_status
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
 

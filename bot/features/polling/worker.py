@@ -13,9 +13,9 @@ from hashlib import sha256
 
 from bot.errors import Outage
 from bot.features.polling import comparing, schedule
+from bot.features.polling.ci_results import CiResultPoll
 from bot.features.polling.own_changes import list_own_changes
 from bot.features.polling.repository import POLL_CAUSE_PREFIX, RepositoryPoll
-from bot.features.polling.results import CiResultPoll
 from bot.features.polling.urgency import rank_repositories
 from bot.features.polling.webhooks import build_push_webhook
 from bot.frozen import dataclass, field
@@ -35,7 +35,7 @@ from bot.orchestrator.runtime.freshness import can_repo_change
 from bot.orchestrator.runtime.limits import MAX_BACKOFF_DOUBLINGS, PollingSettings
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.import_piece import ImportJob, RepositoryImport
+from bot.orchestrator.sync.repository_import import ImportJob, RepositoryImport
 from bot.orchestrator.sync.survey import has_same_listed_fields
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled

@@ -7,7 +7,7 @@ from bot.github import reader
 from bot.github.objects import NOBODY
 from bot.github.port import Call, GitHubAnswer, NoToken
 from bot.orchestrator.decide.repository_recheck import may_be_out_of_reach
-from bot.orchestrator.sync.import_piece import build_import_source
+from bot.orchestrator.sync.repository_import import build_import_source
 from bot.orchestrator.sync.survey import Send
 from bot.record.inbound import RepositoryChange, RepositoryChanged
 from bot.state.model import Repository

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from bot.features.rollup.pin import PinEnded, PinOutcome, pin_comment_if_needed
 from bot.github.writes.classify import RetryLater
-from bot.github.writes.kept_comment import update_maintained_comment
+from bot.github.writes.maintained_comment import update_maintained_comment
 from bot.github.writes.own_comments import Found
-from bot.github.writes.repetition import classify_failure_with_quiet_period
+from bot.github.writes.retry_timing import classify_failure_with_quiet_period
 from bot.github.writes.task import Performed, Task, WriteResult
 from bot.record.action import Aspect
 from bot.record.detail import Details

@@ -11,11 +11,11 @@ from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
-from bot.state.feature_tables.runs import list_latest_failed_runs, make_repository_item_id
-from bot.state.places import MAX_RELATIONS_PER_ISSUE
+from bot.state.feature_tables.ci_runs import list_latest_failed_runs, make_repository_item_id
+from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Instant, IssueId, Relation
-from bot.work.order import group_by_status
 from bot.work.plan import compute_progress, find_remaining_items, list_open_tasks
+from bot.work.ranking import group_by_status
 from bot.work.reasons import TAKEN_STATUSES, Status
 from bot.work.references import get_text_edit_time
 

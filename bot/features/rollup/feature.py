@@ -1,23 +1,23 @@
 """Registers the feature that keeps a roll-up comment on each master issue."""
 
 from bot.features.rollup import layout
+from bot.features.rollup.branch_ci import NEEDS
 from bot.features.rollup.comment import ROLL_UP_ASPECT, write_roll_up
-from bot.features.rollup.due import list_roll_up_refreshes
 from bot.features.rollup.events import EVENTS
-from bot.features.rollup.runs import NEEDS
+from bot.features.rollup.refresh_rules import list_roll_up_refreshes
 from bot.features.rollup.texts import LOG_DESCRIPTIONS
-from bot.features.rollup.wanted import (
+from bot.features.rollup.write_planning import (
     compute_earliest_write_time,
     detect_outdated_roll_up,
     prepare_roll_up_task,
     render_roll_up_preview,
 )
-from bot.github.writes.kept_comment import settle_maintained_comment
+from bot.github.writes.maintained_comment import settle_maintained_comment
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
-from bot.state.kept import MaintainedAspect
+from bot.state.maintained_aspects import MaintainedAspect
 
 ROLLUP = Feature(
     write_kinds=(

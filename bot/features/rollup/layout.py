@@ -18,7 +18,7 @@ from bot.orchestrator.say.wording import format_day, render_link_phrase, take_ro
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.cycles import ItemPath, SuccessorFunction, find_cycles
-from bot.state.places import MAX_RELATIONS_PER_ISSUE
+from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId

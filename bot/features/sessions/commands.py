@@ -6,7 +6,7 @@ from typing import Any
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, suggest_similar_word
 from bot.commands.canonical import CanonicalWords, format_reference, format_remark_argument
 from bot.commands.command import Command, Remark
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.commands.words import Word
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind

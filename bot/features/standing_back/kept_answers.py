@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.orchestrator.decide.late_lookups import look_up_earlier_answer
 from bot.orchestrator.inputs import reply_limit
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,

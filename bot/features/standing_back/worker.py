@@ -5,7 +5,7 @@ wrote it.
 from bot.errors import Outage
 from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverFound, TookOver
 from bot.github import changes
-from bot.github.own.lookout import MarkSighting, WriterIdentity
+from bot.github.own.rival_detector import MarkSighting, WriterIdentity
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import list_sweeps

@@ -1,7 +1,7 @@
 """The command ``/ecos related`` and its reply."""
 
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
+from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.suggestions.search import Found, MasterReason, SuggestionSearch
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker

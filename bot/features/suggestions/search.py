@@ -16,7 +16,7 @@ from bot.orchestrator.say.item_terms import (
     list_item_terms,
 )
 from bot.record.snapshots import ItemSnapshot
-from bot.text.hidden import strip_hidden_text
+from bot.text.hidden_text import strip_hidden_text
 from bot.text.tfidf import MAX_BODY_CHARS, TermCounts, TfidfIndex, count_terms
 from bot.vocabulary import HOUR, IssueId, ItemKind
 from bot.work.graph import find_reachable

@@ -3,7 +3,7 @@
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance

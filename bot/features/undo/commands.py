@@ -8,7 +8,7 @@ from typing import ClassVar
 from bot.commands.arguments import Arguments, ArgumentSlot
 from bot.commands.canonical import format_item_argument, format_source_argument
 from bot.commands.command import Command
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -19,7 +19,7 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer, get_other_end
-from bot.orchestrator.say.reversal import UNDO_HANDLERS, UndoableAct, UndoHandler
+from bot.orchestrator.say.undoable_acts import UNDO_HANDLERS, UndoableAct, UndoHandler
 from bot.orchestrator.say.wording import render_link_sentence, render_unlink_command, truncate_list
 from bot.record.inbound import RepositorySnapshot
 from bot.record.kind import kind

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
 
-from bot.text.hidden import strip_invisible_characters, strip_terminal_escapes
+from bot.text.hidden_text import strip_invisible_characters, strip_terminal_escapes
 from bot.text.secrets import SecretScanner
 
 ERROR_PREFIX = "##[error]"

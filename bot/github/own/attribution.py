@@ -12,9 +12,9 @@ from bot.errors import Outage
 from bot.github.changes import IssueEvent, Json
 from bot.github.objects import Account, Id, Shape, parse_shape, to_instant
 from bot.github.own.authorship import Authorship, ObservedChange, ObservedText, TrueAuthor
-from bot.github.own.deeds import WriteKeyBuilder, build_edit_key, split_issues_path
-from bot.github.own.lookout import MarkSighting, RivalDetector
+from bot.github.own.rival_detector import MarkSighting, RivalDetector
 from bot.github.own.seal import SEAL_PREFIX, find_seal
+from bot.github.own.write_keys import WriteKeyBuilder, build_edit_key, split_issues_path
 from bot.github.own.writer_mark import WRITER_MARK_PREFIX, read_writer_mark, remove_writer_mark
 from bot.github.thumbs import Reaction
 from bot.github.writes.marker import blank_counted_commands_mark

@@ -6,7 +6,7 @@ from enum import Enum, auto
 from bot.frozen import dataclass
 from bot.github.own.journal import Journal, PostedText
 from bot.github.own.seal import Seal
-from bot.state.kept import find_maintained_comment
+from bot.state.maintained_aspects import find_maintained_comment
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, UserId
 

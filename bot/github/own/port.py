@@ -8,9 +8,9 @@ from dataclasses import replace
 from bot.errors import Outage
 from bot.github.own.attribution import Attribution, find_item_ref, parse_observed_text
 from bot.github.own.authorship import Authorship
-from bot.github.own.deeds import split_issues_path
 from bot.github.own.journal import Journal
 from bot.github.own.seal import append_seal
+from bot.github.own.write_keys import split_issues_path
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
 from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
 from bot.github.reconcile import read_date_header

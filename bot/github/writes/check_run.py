@@ -30,7 +30,7 @@ from bot.github.writes.commit_status import (
     write_commit_status,
 )
 from bot.github.writes.own_comments import build_repository_path
-from bot.github.writes.repetition import compute_settle_time
+from bot.github.writes.retry_timing import compute_settle_time
 from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.detail import CheckKept, Details
 from bot.vocabulary import RepoId

@@ -17,7 +17,7 @@ from bot.github.writes.classify import (
     send_and_classify,
 )
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.repetition import compute_settle_time
+from bot.github.writes.retry_timing import compute_settle_time
 from bot.github.writes.task import GivenUp, Performed, Settled, SettleResult, Task, WriteResult
 from bot.record.payload import Done
 

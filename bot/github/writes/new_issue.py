@@ -20,7 +20,7 @@ from bot.github.writes.classify import (
 )
 from bot.github.writes.marker import append_marker, build_reply_marker, find_marker
 from bot.github.writes.own_comments import MAX_CLOCK_SKEW_MS, build_repository_path
-from bot.github.writes.repetition import (
+from bot.github.writes.retry_timing import (
     classify_failure_with_quiet_period,
     compute_settle_time,
     postpone_if_too_soon,

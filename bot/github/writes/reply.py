@@ -31,7 +31,7 @@ from bot.github.writes.own_comments import (
     parse_comment,
     sort_comment_to_keep_first,
 )
-from bot.github.writes.repetition import (
+from bot.github.writes.retry_timing import (
     classify_failure_with_quiet_period,
     compute_settle_time,
     postpone_if_too_soon,

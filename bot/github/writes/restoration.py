@@ -8,8 +8,8 @@ it is in doubt which text is the last.
 from bot.errors import BrokenInvariant
 from bot.github.writes.classify import Success, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
-from bot.github.writes.repetition import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.reply import post_reply, settle_reply
+from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.task import GivenUp, Performed, Postponed, SettleResult, Task, WriteResult
 from bot.record.action import Restore
 from bot.text.markdown.blocks import normalize_newlines

@@ -17,10 +17,10 @@ from bot.errors import Outage
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.lab.demo.machine import Machine
-from bot.log.outcome import Stopped
+from bot.log.errors import Stopped
 from bot.log.port import ConsensusLog, Receipt
 from bot.record.entry import Proposal
-from bot.running import Running, run_replica
+from bot.replica_lifecycle import Running, run_replica
 
 
 class CrashKind(Enum):

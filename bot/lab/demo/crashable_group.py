@@ -27,7 +27,7 @@ from bot.config.settings import Settings
 from bot.github.port import Call, GitHub, Outcome
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.state.snapshot import compute_state_hash
 from bot.system.private_files import write_private_file
 from bot.system.tasks import wait_for

@@ -24,7 +24,7 @@ from bot.log.history import Head
 from bot.log.reader import LedgerReader
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.payload import make_webhook_cause
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import DeliveryId, Instant
 

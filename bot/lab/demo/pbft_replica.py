@@ -16,7 +16,7 @@ from bot.config.settings import Settings
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.liar import Liar
 from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import freeze_and_tune_collector
 

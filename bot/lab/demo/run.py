@@ -50,7 +50,7 @@ from bot.lab.sandbox.stories.story import Story, StoryAct
 from bot.lab.sandbox.world import World
 from bot.messaging.jsonrpc import MAX_DEADLINE_MS
 from bot.record.policy import Policy
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import Duration, Instant
 

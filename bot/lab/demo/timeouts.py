@@ -2,7 +2,7 @@
 
 from bot import app
 from bot.cluster.pbft.engine import PbftRunnerSettings
-from bot.cluster.untrusted.times import PbftTimeouts
+from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS

@@ -13,11 +13,11 @@ from typing import Protocol
 from bot.cluster.frame import decode_proposal
 from bot.cluster.raft.journal import to_replica_id
 from bot.consensus.quorum import NodeId
-from bot.consensus.raft.automaton import Role
 from bot.consensus.raft.entry import Command, Entry, EntryContent
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Configuration, MembershipChange
 from bot.consensus.raft.messages import AppendEntriesResponse, RaftMessage, RequestVoteResponse
+from bot.consensus.raft.roles import Role
 from bot.log.chain import hash_entry
 from bot.log.history import Head, Vote
 from bot.log.port import MEMBERSHIP_CHANGED

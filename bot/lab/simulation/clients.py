@@ -16,7 +16,7 @@ from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.witness import KIND, Operation, command_of, key_of
 from bot.lab.simulation.world import World
 from bot.lab.simulation.zones import unexplained
-from bot.log.outcome import NotCommitted
+from bot.log.errors import NotCommitted
 from bot.record.entry import Proposal
 from bot.vocabulary import Index
 

@@ -7,9 +7,9 @@ from enum import StrEnum
 
 from bot.consensus.raft.entry import Snapshot
 from bot.frozen import dataclass, replace
+from bot.log.errors import NotCommitted, OutcomeUnknown
 from bot.log.history import Change, Slot, Vote
 from bot.log.memory import MemoryHistory
-from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.record import codec
 from bot.record.entry import CommittedEntry
 from bot.record.payload import Received

@@ -11,7 +11,6 @@ from bot.errors import EcosError, Outage, UserMistake
 from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.group import LEADER_POLL_SECONDS, ReplicaGroup
 from bot.messaging.jobs.dispatcher import JobDispatcher
-from bot.messaging.jobs.spread import WorkerInfo
 from bot.messaging.jobs.worker import (
     REPORT_REPLY_TYPE,
     RETRY_DELAY_SECONDS,
@@ -22,6 +21,7 @@ from bot.messaging.jobs.worker import (
     ReportReply,
     Stage,
 )
+from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.messaging.jsonrpc import Nothing
 
 LOCAL_WORKER_NAME = "(ecos serve)"

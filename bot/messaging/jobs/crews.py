@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from itertools import count
 from typing import Any
 
-from bot.crews import course, strict_json, wire
+from bot.crews import step_order, strict_json, wire
 from bot.crews.port import Crews, Finished, Job, Step
 from bot.crews.proposal import Question
 from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
@@ -104,7 +104,7 @@ class _CrewRunHandler:
     def _record_step(self, step: Step) -> None:
         """Validate ``step`` against the steps before it, add it to the job, and pass it to ``on_step``."""
         job = self.job
-        course.validate_next_step(job.done, step, job.brief)
+        step_order.validate_next_step(job.done, step, job.brief)
         self.job = replace(job, done=(*job.done, step))
         self.on_step(step)
 
@@ -118,20 +118,20 @@ class QueuedCrews:
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
         handler = _CrewRunHandler(
-            replace(job, done=course.select_resumable_steps(job.done, job.brief)), stepped
+            replace(job, done=step_order.select_resumable_steps(job.done, job.brief)), stepped
         )
-        if course.has_steps_left(handler.job.done, job.brief):
+        if step_order.has_steps_left(handler.job.done, job.brief):
             priority = queue.Priority.LOW if job.automatic else queue.Priority.HIGH
             queued_job = queue.Job(
                 job.draft, str(get_issue_ref(self.state(), job.brief.target)), priority
             )
             await self.dispatcher.submit_and_wait(queued_job, handler)
         if handler.model == "":  # the worker has no model, so steps of others do not count either
-            return course.build_crew_result((), job.brief, None, None)
-        if course.has_steps_left(handler.job.done, job.brief) and handler.fault is None:
+            return step_order.build_crew_result((), job.brief, None, None)
+        if step_order.has_steps_left(handler.job.done, job.brief) and handler.fault is None:
             handler.trouble = "the crew's job was dropped"
             handler.fault = CrewFault.BROKEN
-        finished = course.build_crew_result(
+        finished = step_order.build_crew_result(
             handler.job.done, job.brief, handler.trouble, handler.fault
         )
         return replace(finished, model=to_plain_line(handler.model or "", MAX_QUOTATION_CHARS))

@@ -15,8 +15,8 @@ import structlog
 from bot.errors import Outage
 from bot.messaging.bus.queue import MAX_JOBS, Job, JobQueue, JobState
 from bot.messaging.group import LEADER_CHANGE_MESSAGE, ReplicaGroup
-from bot.messaging.jobs.spread import WorkerInfo, is_best_worker
 from bot.messaging.jobs.worker import Assignment, Report, ReportReply, Stage
+from bot.messaging.jobs.worker_choice import WorkerInfo, is_best_worker
 from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, ReplicaId
 

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from bot.frozen import dataclass
 from bot.github.pacer import creates_content
 from bot.github.port import Call, GitHubAnswer
-from bot.github.writes.repetition import compute_earliest_retry_time
+from bot.github.writes.retry_timing import compute_earliest_retry_time
 from bot.github.writes.task import SettleResult, Task, TimedOutcome, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm
 from bot.orchestrator.act.write_table import get_write_kind

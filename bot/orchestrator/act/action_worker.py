@@ -12,7 +12,7 @@ from typing import TypeGuard, assert_never
 
 from bot.errors import Outage
 from bot.github.writes.task import GivenUp, Performed, Postponed, Settled, Task
-from bot.log.outcome import Stopped
+from bot.log.errors import Stopped
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.action_run import (
     ActionRun,
@@ -51,7 +51,7 @@ from bot.record.payload import Settled as SettledEntry
 from bot.state.fold import evolve, refusals
 from bot.state.model import State
 from bot.state.pending import PendingAction
-from bot.state.reach import is_action_out_of_reach
+from bot.state.reachability import is_action_out_of_reach
 from bot.state.visibility import find_replies_naming_hidden_repos
 from bot.vocabulary import Instant, RepoId, Term, UserId
 

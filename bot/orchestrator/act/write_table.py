@@ -30,7 +30,7 @@ from bot.record.action import (
 )
 from bot.record.comment import describe_comment
 from bot.registry import Registry, cache_until_registries_change
-from bot.state.kept import find_maintained_comment
+from bot.state.maintained_aspects import find_maintained_comment
 
 
 def render_restore_task(task: Task, action: Restore, audience: Audience) -> Task:

@@ -13,7 +13,7 @@ from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github.limits import is_rate_limited
 from bot.github.port import Call, GitHubAnswer, Outcome
-from bot.log.outcome import Disputed
+from bot.log.errors import Disputed
 from bot.orchestrator.decide.cause_queue import CauseQueue
 from bot.orchestrator.decide.gather import GatherDependencies, Gathered, gather_inputs
 from bot.orchestrator.decide.github_lookups import MAX_TARGETS
@@ -32,8 +32,8 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import describe_error_location, describe_failure
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.record.entry import MAX_ENTRY_BYTES
+from bot.record.import_pages import PageListed
 from bot.record.inbound import CommentWritten, Inbound
-from bot.record.listed import PageListed
 from bot.record.observed import LATE_COMMAND_AGE
 from bot.record.payload import Decided, Parked
 from bot.state.feature_tables.standing_back import find_take_over

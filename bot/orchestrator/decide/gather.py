@@ -10,19 +10,19 @@ from bot.commands.command import Doctor
 from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github import reader
-from bot.github.grant import build_installation_grant_call, read_missing_grants
+from bot.github.app_permissions import build_installation_grant_call, read_missing_grants
+from bot.github.native_relations import has_native_relation
 from bot.github.port import Call, Outcome
-from bot.github.standing import has_native_relation
 from bot.orchestrator.decide import late_lookups, relation_recheck, repository_recheck
 from bot.orchestrator.decide.github_lookups import MAX_TARGETS, GitHubLookups, LookupInputs
 from bot.orchestrator.decide.writer_rights import PermissionCache
+from bot.orchestrator.inputs.decision_needs import DECISION_NEEDS, GatherRequest, GatherSources
+from bot.orchestrator.inputs.decision_needs import ask_github as _ask
 from bot.orchestrator.inputs.incoming_text import (
     get_repository_and_installation,
     is_from_removed_source,
     is_imported,
 )
-from bot.orchestrator.inputs.needs import DECISION_NEEDS, GatherRequest, GatherSources
-from bot.orchestrator.inputs.needs import ask_github as _ask
 from bot.orchestrator.inputs.pull_clues import read_pull_clues
 from bot.orchestrator.inputs.situation import (
     ParsedText,

@@ -16,13 +16,13 @@ from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.inputs import name_lookup, upstream
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.inputs.decision_needs import DECISION_NEEDS, AwaitedItem
 from bot.orchestrator.inputs.incoming_text import (
     get_inbound_item,
     get_repository_and_installation,
     get_repository_written_in,
     is_imported,
 )
-from bot.orchestrator.inputs.needs import DECISION_NEEDS, AwaitedItem
 from bot.orchestrator.inputs.pull_clues import PullClues
 from bot.orchestrator.inputs.situation import TextUpdate
 from bot.orchestrator.inputs.state_keys import list_inbound_keys

@@ -25,8 +25,8 @@ from bot.github.writes.marker import (
 )
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import CommandSubject, predict_command_item
+from bot.orchestrator.inputs.decision_needs import GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.incoming_text import get_repository_and_installation
-from bot.orchestrator.inputs.needs import GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.situation import TextUpdate
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.orchestrator.rules.command_table import get_command_subject

@@ -4,11 +4,11 @@ is unknown.
 This module is pure: it only says what to ask, and what the answer means.
 """
 
+from bot.github.native_relations import build_related_items_call
 from bot.github.port import Call
-from bot.github.standing import build_related_items_call
 from bot.record.inbound import Inbound, RelationChanged
 from bot.state.model import State
-from bot.state.native import NO_NATIVE_RELATION
+from bot.state.native_relations import NO_NATIVE_RELATION
 from bot.state.views import get_issue_ref
 from bot.vocabulary import Instant, IssueRef
 

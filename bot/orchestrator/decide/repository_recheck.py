@@ -6,8 +6,8 @@ from bot.errors import Outage
 from bot.github import reader
 from bot.github.port import Call, Outcome
 from bot.orchestrator.inputs.admission import get_repository_selection
+from bot.orchestrator.inputs.decision_needs import GatherSources, ask_github
 from bot.orchestrator.inputs.incoming_text import is_from_removed_source, is_imported
-from bot.orchestrator.inputs.needs import GatherSources, ask_github
 from bot.record.inbound import Inbound, RepositoryChanged, Webhook
 from bot.record.observed import VisibilitySeen
 from bot.record.policy import Policy

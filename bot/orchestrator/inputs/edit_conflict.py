@@ -13,7 +13,7 @@ from bot.frozen import dataclass
 from bot.record.action import Restore
 from bot.record.fact import BodySeen
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
-from bot.state.kept import maintains_part_of_body
+from bot.state.maintained_aspects import maintains_part_of_body
 from bot.state.model import State
 from bot.text.markdown.blocks import normalize_newlines
 from bot.vocabulary import Instant, TextId, UserId

@@ -10,6 +10,7 @@ from typing import assert_never
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import page_parts
 from bot.record.fact import DELETED_TEXT_TIME
+from bot.record.import_pages import PageListed
 from bot.record.inbound import (
     Actor,
     CheckAsked,
@@ -41,7 +42,6 @@ from bot.record.inbound import (
     WorkflowRan,
 )
 from bot.record.link import Origin
-from bot.record.listed import PageListed
 from bot.record.observed import OTHER_STAND_IN_USER_ID, AppSeen
 from bot.record.snapshots import LISTED_EDIT_DELIVERY
 from bot.state.feature_tables.agents import is_registered_bot, is_unregistered_bot

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from bot.record.fact import EvidenceStated
 from bot.record.link import LinkVouched, Origin
-from bot.state.fold.moves import move_link
+from bot.state.fold.transfers import move_link
 from bot.state.model import State, Statement
 from bot.vocabulary import IssueId, Permission
 

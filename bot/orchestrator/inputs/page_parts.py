@@ -3,8 +3,8 @@
 All functions are pure.
 """
 
+from bot.record.import_pages import PageListed
 from bot.record.inbound import ItemChange, ItemWritten, RelationChanged, TextDue
-from bot.record.listed import PageListed
 from bot.state import keys
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId

@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.incoming_text import get_inbound_item
 from bot.orchestrator.inputs.upstream import is_upstream
+from bot.record.import_pages import PageListed
 from bot.record.inbound import Inbound, ItemChange, ItemSnapshot, ItemWritten, LookDue, TextDue
 from bot.record.link import Clue
-from bot.record.listed import PageListed
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.branches import BRANCHES

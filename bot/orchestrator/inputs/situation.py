@@ -5,7 +5,7 @@ The leader builds it after gathering, and a replay builds it from the log.
 
 from collections.abc import Mapping
 
-from bot.commands.added import find_added_commands
+from bot.commands.added_lines import find_added_commands
 from bot.commands.command import Mistake
 from bot.commands.parser import ParsedLine
 from bot.frozen import dataclass, field, replace

@@ -2,9 +2,10 @@
 
 from collections.abc import Iterator
 
+from bot.orchestrator.inputs.decision_needs import DECISION_NEEDS
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories, get_ordering_item
-from bot.orchestrator.inputs.needs import DECISION_NEEDS
 from bot.orchestrator.inputs.page_parts import split_page
+from bot.record.import_pages import PageListed
 from bot.record.inbound import (
     CommentWritten,
     Inbound,
@@ -15,7 +16,6 @@ from bot.record.inbound import (
     RelationChanged,
     SweepDue,
 )
-from bot.record.listed import PageListed
 from bot.state import keys
 from bot.state.imports import is_scan_installation
 from bot.state.model import State

@@ -7,9 +7,9 @@ still in the side table, and the log entry that brought it says who wrote it.
 import re
 from collections.abc import Iterator
 
+from bot.github.native_relations import build_related_items_call
 from bot.github.objects import NOBODY
 from bot.github.port import Call
-from bot.github.standing import build_related_items_call
 from bot.log.history import HistoryReader
 from bot.orchestrator.inputs.incoming_text import find_text_in_inbound, get_repository_written_in
 from bot.record import codec

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 
 from bot.commands import command as syntax
 from bot.commands.catalogue import get_command_spec
+from bot.commands.command_spec import CommandGroup
 from bot.commands.parser import ParsedLine, parse_terminal_command
-from bot.commands.row import CommandGroup
 from bot.frozen import replace
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
 from bot.orchestrator.inputs.command_answer import (

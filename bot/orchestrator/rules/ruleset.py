@@ -17,13 +17,13 @@ from bot.orchestrator.rules.command import handle_commands
 from bot.orchestrator.rules.edit_conflict import resolve_edit_conflicts
 from bot.orchestrator.rules.link import record_links
 from bot.orchestrator.rules.link_limit import warn_of_too_many_items
-from bot.orchestrator.rules.refresh import clean_up_replies
+from bot.orchestrator.rules.reply_cleanup import clean_up_replies
 from bot.orchestrator.rules.track import track_snapshots
 from bot.orchestrator.rules.transfer import confirm_arrived_description
 from bot.record.action import Action
 from bot.record.fact import ItemObserved
+from bot.record.import_pages import PageListed
 from bot.record.inbound import CommentWritten, Inbound, TextDue
-from bot.record.listed import PageListed
 from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import ItemState

@@ -18,17 +18,17 @@ from bot.frozen import dataclass
 from bot.github.notices import Notices
 from bot.github.pacer import Pacer
 from bot.github.port import Call, NoAnswer, NoToken, Outcome
-from bot.log.outcome import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
+from bot.log.errors import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.log.port import Fence
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
 from bot.orchestrator.inputs.text_parsing import fetch_texts, list_texts_to_parse, parse_texts
 from bot.orchestrator.runtime.call_queue import CallQueue
-from bot.orchestrator.runtime.contact import GitHubContact
 from bot.orchestrator.runtime.delays import Delays
 from bot.orchestrator.runtime.freshness import Freshness
+from bot.orchestrator.runtime.github_contact import GitHubContact
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.locks import StateKeyLocks
-from bot.orchestrator.runtime.own_entries import PayloadCache
+from bot.orchestrator.runtime.payload_cache import PayloadCache
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.scheduler import Result, Scheduler, Signal
 from bot.orchestrator.runtime.text_cache import TextCache

@@ -5,7 +5,7 @@ from hashlib import sha256
 from itertools import count
 from traceback import extract_tb
 
-from bot.log.outcome import Stopped
+from bot.log.errors import Stopped
 from bot.orchestrator.runtime.context import Context
 from bot.record import codec
 from bot.record.inbound import WorkFailed

@@ -10,7 +10,7 @@ from typing import Protocol
 
 from bot.frozen import dataclass
 from bot.log.port import Fence
-from bot.orchestrator.runtime.contact import GitHubContact
+from bot.orchestrator.runtime.github_contact import GitHubContact
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.scheduler import Scheduler
 from bot.orchestrator.say.wording import format_minute

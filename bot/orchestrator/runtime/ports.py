@@ -8,11 +8,11 @@ import structlog
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.frozen import dataclass, field
-from bot.github.own.lookout import RivalDetector
+from bot.github.own.rival_detector import RivalDetector
 from bot.github.port import GitHub
 from bot.log.history import HistoryReader
 from bot.log.port import Log
-from bot.orchestrator.runtime.library import PaperLibrary
+from bot.orchestrator.runtime.paper_library import PaperLibrary
 from bot.record.payload import Payload
 from bot.record.session import SessionId
 from bot.state.feature_tables.sessions import SessionContents

@@ -10,7 +10,7 @@ from dataclasses import fields, is_dataclass, replace
 from typing import Any
 
 from bot.commands.catalogue import find_command_spec, list_command_specs
-from bot.commands.row import CommandSpec
+from bot.commands.command_spec import CommandSpec
 from bot.github.writes.classify import MAX_REASON_LENGTH
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR

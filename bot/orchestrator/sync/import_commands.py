@@ -10,7 +10,7 @@ from bot.github.listing import FetchedComment
 from bot.github.objects import FetchedItem
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.orchestrator.inputs.text_parsing import parse_content
-from bot.orchestrator.sync.import_piece import ImportedInbound, RepositoryImport
+from bot.orchestrator.sync.repository_import import ImportedInbound, RepositoryImport
 from bot.record.inbound import CommentSnapshot, CommentWritten, ItemChange, ItemWritten, Source
 from bot.record.link import Origin
 from bot.record.snapshots import LISTED_EDIT_DELIVERY

@@ -18,7 +18,7 @@ from bot.github.reader import (
     read_repository,
     require_answer,
 )
-from bot.orchestrator.sync.import_piece import (
+from bot.orchestrator.sync.repository_import import (
     ImportedInbound,
     RepositoryImport,
     build_import_source,
@@ -34,7 +34,7 @@ from bot.record.inbound import (
 from bot.record.link import Origin
 from bot.record.text import Place
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.kept import find_maintained_comment
+from bot.state.maintained_aspects import find_maintained_comment
 from bot.state.model import Repository
 from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemState, RepoName
 

@@ -17,7 +17,8 @@ from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync import import_commands
-from bot.orchestrator.sync.import_piece import Batch, ImportedInbound, RepositoryImport
+from bot.orchestrator.sync.repository_import import Batch, ImportedInbound, RepositoryImport
+from bot.record.import_pages import ImportStep, ListedItem, ListedText
 from bot.record.inbound import (
     Actor,
     CommentSnapshot,
@@ -28,13 +29,12 @@ from bot.record.inbound import (
     SweepDue,
 )
 from bot.record.link import Origin
-from bot.record.listed import ImportStep, ListedItem, ListedText
 from bot.record.text import Place, Text
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.imports import SCANS
-from bot.state.kept import find_maintained_comment
+from bot.state.maintained_aspects import find_maintained_comment
 from bot.state.model import State
 from bot.text.mentions import count_possible_mentions
 from bot.text.outline import count_possible_checkboxes

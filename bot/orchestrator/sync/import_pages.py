@@ -18,20 +18,20 @@ from bot.errors import Outage
 from bot.frozen import dataclass, field
 from bot.github import listing, reader
 from bot.github.limits import MINUTE
+from bot.github.native_relations import has_native_relation
 from bot.github.objects import FetchedItem
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import NotOffered
-from bot.github.standing import has_native_relation
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.inputs import texts_to_reread
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.sync.import_differences import log_removed_items_and_comments
 from bot.orchestrator.sync.import_entries import ImportEntryWriter
-from bot.orchestrator.sync.import_piece import ImportedInbound, ImportJob, RepositoryImport
 from bot.orchestrator.sync.import_pulls import PullImporter
 from bot.orchestrator.sync.import_relations import RelationImporter
+from bot.orchestrator.sync.repository_import import ImportedInbound, ImportJob, RepositoryImport
+from bot.record.import_pages import ImportStep, Query
 from bot.record.inbound import ImportEnded
-from bot.record.listed import ImportStep, Query
 from bot.state import imports
 from bot.state.imports import ITEM_LIST_NAME
 from bot.text.mentions import count_possible_mentions

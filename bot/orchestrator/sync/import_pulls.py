@@ -14,9 +14,9 @@ from bot.github.listing import FetchedPullHead
 from bot.github.port import Call, Outcome
 from bot.orchestrator.sync.earlier_merges import find_pulls_on_side_branches, trace_merged_changes
 from bot.orchestrator.sync.import_entries import MAX_TEXTS_PER_ENTRY, ImportEntryWriter
-from bot.orchestrator.sync.import_piece import Batch, RepositoryImport
+from bot.orchestrator.sync.repository_import import Batch, RepositoryImport
+from bot.record.import_pages import ListedPull
 from bot.record.link import Link
-from bot.record.listed import ListedPull
 from bot.record.snapshots import Branches, ItemSnapshot
 from bot.state.feature_tables.branches import BRANCHES, is_on_side_branch
 from bot.state.graph import find_inferred_proofs

@@ -9,19 +9,23 @@ from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import replace
 
 from bot.github import listing
+from bot.github.native_relations import (
+    build_related_items_call,
+    has_native_relation,
+    read_related_items,
+)
 from bot.github.objects import GHOST, FetchedItem
 from bot.github.reader import build_item_call, read_item
-from bot.github.standing import build_related_items_call, has_native_relation, read_related_items
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.sync.import_differences import find_or_fetch_repository, is_item_at_ref
-from bot.orchestrator.sync.import_piece import Batch, ImportedInbound, RepositoryImport
+from bot.orchestrator.sync.repository_import import Batch, ImportedInbound, RepositoryImport
+from bot.record.import_pages import ListedRelation, RelationSummary
 from bot.record.inbound import RelationChanged, RepositorySnapshot
 from bot.record.link import Link
-from bot.record.listed import ListedRelation, RelationSummary
 from bot.record.text import Place
 from bot.state.imports import SCANS
 from bot.state.model import Repository
-from bot.state.native import NO_NATIVE_RELATION, Native
+from bot.state.native_relations import NO_NATIVE_RELATION, Native
 from bot.state.views import get_issue_ref
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation, RepoName
 

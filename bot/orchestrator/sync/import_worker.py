@@ -15,7 +15,7 @@ from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.limits import MAX_BACKOFF_DOUBLINGS
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.import_pages import Importer, ListProgress
-from bot.orchestrator.sync.import_piece import IMPORT_CAUSE_PREFIX, ImportJob, RepositoryImport
+from bot.orchestrator.sync.repository_import import IMPORT_CAUSE_PREFIX, ImportJob, RepositoryImport
 from bot.record.inbound import (
     Inbound,
     InstallationChanged,
@@ -25,7 +25,7 @@ from bot.record.inbound import (
 )
 from bot.state.backlog import format_import_name
 from bot.state.imports import ITEM_LIST_NAME
-from bot.state.reach import find_unreachable_repos, is_cause_out_of_reach
+from bot.state.reachability import find_unreachable_repos, is_cause_out_of_reach
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
 

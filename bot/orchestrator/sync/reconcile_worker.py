@@ -16,7 +16,7 @@ from bot.github.reconcile import (
 )
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
-from bot.orchestrator.sync.catch_up import MissedWebhookFetcher, PayloadReceiver
+from bot.orchestrator.sync.missed_webhooks import MissedWebhookFetcher, PayloadReceiver
 from bot.record.payload import DeliveryMissed, Reconciled, make_webhook_cause
 from bot.state.deliveries import find_start_of_lost_deliveries, get_redelivery_window
 from bot.state.pending import is_beyond_clock_skew

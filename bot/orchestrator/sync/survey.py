@@ -3,7 +3,7 @@
 GitHub pages its lists by position, so a concurrent change may shift an element across a page boundary. A
 repository that is missing from a list therefore counts as removed only after GitHub confirms that. With a
 user's token such a repository only counts as out of reach, unless the policy leaves it out: see
-``bot.state.reach``.
+``bot.state.reachability``.
 """
 
 from collections.abc import Awaitable, Callable, Iterable
@@ -39,7 +39,7 @@ from bot.state.imports import (
     list_obsolete_installations,
 )
 from bot.state.model import Repository, State
-from bot.state.reach import list_retention_deadlines
+from bot.state.reachability import list_retention_deadlines
 from bot.vocabulary import FOREVER, InstallationId, Instant, RepoId, Visibility
 
 MAX_REPOSITORIES_PER_ENTRY = 200

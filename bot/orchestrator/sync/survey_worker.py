@@ -27,7 +27,7 @@ from bot.orchestrator.sync.survey import (
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.payload import Received
 from bot.state.model import State
-from bot.state.reach import list_retention_deadlines
+from bot.state.reachability import list_retention_deadlines
 from bot.vocabulary import InstallationId, Instant
 
 SURVEY_WORK_NAME = "survey"

@@ -14,7 +14,7 @@ from bot.state import keys, repo_settings
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.standing_back import find_take_over
 from bot.state.model import State
-from bot.state.native import MIRRORED_RELATIONS
+from bot.state.native_relations import MIRRORED_RELATIONS
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, IssueId
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from bot.system.files import replace_file
 from bot.system.private_files import ensure_private_file, make_private_folder
-from bot.text.hidden import strip_terminal_escapes
+from bot.text.hidden_text import strip_terminal_escapes
 from bot.text.secrets import SecretScanner
 
 ROTATE_AFTER_BYTES = 5_000_000

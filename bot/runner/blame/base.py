@@ -6,7 +6,7 @@ from typing import Literal
 
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
-from bot.runner.blame.likeness import FailureSignature, build_failure_signature
+from bot.runner.blame.failure_comparison import FailureSignature, build_failure_signature
 from bot.runner.git.base_copy import BaseCommit, check_out_base
 from bot.runner.parts import RunnerParts
 from bot.runner.siblings import SiblingFetcher

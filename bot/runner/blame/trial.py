@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch, supervise
-from bot.runner.blame.likeness import FailureSignature, build_agent_failure_signature
+from bot.runner.blame.failure_comparison import FailureSignature, build_agent_failure_signature
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import NULL_DEVICE, Git
 from bot.system.files import remove_tree

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from bot.runner.git.author import CommitAuthor
 from bot.runner.git.check import PublishRules
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
-from bot.runner.git.room import Copy, WorkFolder
 from bot.runner.git.tree import WorkingTree
+from bot.runner.git.work_folder import Copy, WorkFolder
 from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import RemoteRepository
 from bot.system.files import remove_tree

@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from bot.errors import Outage
-from bot.runner.git import carrying
+from bot.runner.git import rebasing
 from bot.runner.git.author import CommitAuthor
 from bot.runner.git.branches import (
     check_not_rejected,
@@ -25,20 +25,20 @@ from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, Clone, PushRejected
 from bot.runner.git.diff import read_diff
-from bot.runner.git.joint import add_issue_trailer, find_joined_issues
+from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues
 from bot.runner.git.litter import find_source_files
-from bot.runner.git.obstacles import (
+from bot.runner.git.program import Git, GitFailed, sanitize_message
+from bot.runner.git.push_errors import (
     ContentRefused,
     ForeignCommitsConflict,
     NeedsPerson,
     PlanBranchConflict,
     PullClosed,
 )
-from bot.runner.git.program import Git, GitFailed, sanitize_message
 from bot.runner.git.record import WorkspaceRecord, read_record, write_record
-from bot.runner.git.room import Copy, WorkFolder
 from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import WorkingTree
+from bot.runner.git.work_folder import Copy, WorkFolder
 from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.terminal import shell_join
@@ -198,14 +198,14 @@ class Workspace:
             self._save_record(busy=False)
             return tree
         tree = await self._open_tree(git)
-        unmerged = await carrying.read_unmerged_entries(tree)
-        await carrying.record_remaining_conflicts(tree, record, unmerged)
+        unmerged = await rebasing.read_unmerged_entries(tree)
+        await rebasing.record_remaining_conflicts(tree, record, unmerged)
         self._save_record(busy=False)
-        await carrying.clear_unmerged_entries(tree, unmerged)
+        await rebasing.clear_unmerged_entries(tree, unmerged)
         commit = await tree.commit_files(record.commit, record.start)
         if record.start:
             commit = await tidy_commit(tree, record, commit)
-        await carrying.drop_edited_conflicts(tree, record)
+        await rebasing.drop_edited_conflicts(tree, record)
         await self._store_commit_and_record(git, replace(record, commit=commit))
         return tree
 
@@ -229,7 +229,7 @@ class Workspace:
                 self._initialize_record(branch, refs)
             tree = await self._sync_tree_and_record(git)
             await self._rebase_if_outdated(git, tree, refs)
-            await carrying.mark_conflicts_in_index(tree, self._record)
+            await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)
             return tuple(self._record.conflicts)
 
@@ -295,12 +295,12 @@ class Workspace:
             self._save_record(busy=True)
             if not record.start:
                 default_tip = refs[ORIGIN_REF_PREFIX + record.remote.default_branch]
-                record.start = await carrying.recover_start_commit(tree, record, default_tip)
+                record.start = await rebasing.recover_start_commit(tree, record, default_tip)
             if was_received:  # That work is published, and a person may have taken it back since.
                 record.start = record.sent
             record.sent = ""
             await self._store_commit_and_record(
-                git, await carrying.rebase_work(tree, record, tip, base, self.base)
+                git, await rebasing.rebase_work(tree, record, tip, base, self.base)
             )
         tree.write_remote_refs(refs, self.base, self.branch)
         self.joined_issues = await find_joined_issues(self._clone.git, self._record)
@@ -379,13 +379,13 @@ class Workspace:
             self._record.installed = tuple(sorted(installed.union(self._record.installed)))
             await self._work_folder.record_built_files(git)
             self._record.set_up = True
-            await carrying.mark_conflicts_in_index(tree, self._record)
+            await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)
 
     async def undo_set_up(self) -> None:
         """Remove what a failed set-up has written, so that an agent can work here."""
         async with self._run_locked_step("undo the set-up of") as git:
-            await carrying.mark_conflicts_in_index(
+            await rebasing.mark_conflicts_in_index(
                 await self._sync_tree_and_record(git), self._record
             )
             self._save_record(busy=False)

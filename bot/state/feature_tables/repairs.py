@@ -10,6 +10,7 @@ from typing import NamedTuple
 from bot.frozen import dataclass
 from bot.record.text import Span
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.ci_runs import Blame, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.claims import (
     CLAIMS,
     Holder,
@@ -21,7 +22,6 @@ from bot.state.feature_tables.joint_runs import (
     list_pull_members,
     may_need_unmerged_work,
 )
-from bot.state.feature_tables.runs import Blame, blame_failure, list_failed_head_runs
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, UserId

@@ -14,9 +14,9 @@ from bot.record.fact import (
     ItemRemoved,
     RepositoryRemoved,
 )
+from bot.record.import_pages import PageListed
 from bot.record.inbound import CommentWritten, CrewInbound, Inbound
 from bot.record.link import Origin
-from bot.record.listed import PageListed
 from bot.record.payload import Erased
 from bot.record.text import CREW_COMMENT_ID, Place
 from bot.state.model import State

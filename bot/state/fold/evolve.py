@@ -48,7 +48,7 @@ from bot.record.payload import (
     Unparked,
 )
 from bot.state import deliveries, graph, keys
-from bot.state.fold import away, erasing, facts, outbox
+from bot.state.fold import erasing, facts, outbox, repository_history
 from bot.state.model import State
 from bot.state.pending import WaitingCause
 from bot.vocabulary import Index, Instant, RepoId
@@ -163,7 +163,7 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
         case Unparked(cause, verdict):
             _resolve_parked_cause(branch, cause, verdict)
         case PolicyAdopted(hash_, policy):
-            away.apply_policy(branch, policy)
+            repository_history.apply_policy(branch, policy)
             branch.policy_hash = hash_
             graph.bump_version(branch, keys.POLICY, index)
         case FilesRead(files):

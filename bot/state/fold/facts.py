@@ -33,10 +33,10 @@ from bot.record.link import (
     LinkVouched,
 )
 from bot.registry import Registry, cache_until_registries_change
-from bot.state import deliveries, graph, imports, keys, reach, tables
+from bot.state import deliveries, graph, imports, keys, reachability, tables
 from bot.state.feature_tables import commands_run, last_commands, plans
 from bot.state.feature_tables.approvals import DescriptionEdit, record_description_edit
-from bot.state.fold import away, moves
+from bot.state.fold import repository_history, transfers
 from bot.state.model import Account, Declaration, Repository, State, Statement, Vouch
 from bot.state.pending import MistakenCommands
 from bot.vocabulary import Index, Instant, IssueId, ItemState
@@ -127,12 +127,12 @@ def _store_head_commit(branch: State, fact: HeadObserved, index: Index, now: Ins
 def _remove_item(branch: State, fact: ItemRemoved, index: Index, now: Instant) -> None:
     """Remove a deleted or transferred item. For a transfer, first move its data to the new item, as the fact says."""
     if fact.moved_to is not None and fact.followed:
-        moves.follow_transfer(branch, fact.item, fact.moved_to, index)
+        transfers.follow_transfer(branch, fact.item, fact.moved_to, index)
     if fact.moved_to is not None and fact.linked:
-        moves.transfer_links(branch, fact.item, fact.moved_to, index)
+        transfers.transfer_links(branch, fact.item, fact.moved_to, index)
     if fact.moved_to is not None and fact.carried:
         tables.carry_rows_after_transfer(branch, fact.item, fact.moved_to, index)
-        moves.transfer_replies(branch, fact.item, fact.moved_to, index)
+        transfers.transfer_replies(branch, fact.item, fact.moved_to, index)
     graph.remove_item(branch, fact.item, index)
 
 
@@ -142,7 +142,7 @@ def _store_repository(
     """Store the newest snapshot and name of a repository, and start or end its import if its installation changed."""
     repository = observed.repository
     installation = observed.installation
-    away.assign_repository_name(branch, repository, observed.former)
+    repository_history.assign_repository_name(branch, repository, observed.former)
     previous = branch.repositories.get(repository.id)
     if installation is None:
         imports.end_import(branch, repository.id)
@@ -161,7 +161,7 @@ def _store_repository(
     if previous is not None and previous.installation == installation:
         stored = replace(stored, absence=previous.absence)
     branch.repositories = branch.repositories.set(repository.id, stored)
-    away.apply_policy(branch, branch.policy)
+    repository_history.apply_policy(branch, branch.policy)
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
@@ -176,9 +176,9 @@ def _remove_repository(
     imports.end_import(branch, repo)
     imports.SCANS.discard(branch, repo)
     if removed.returns:
-        away.retain_repository_data(branch, repo)
+        repository_history.retain_repository_data(branch, repo)
     else:
-        away.discard_repository_data(branch, repo)
+        repository_history.discard_repository_data(branch, repo)
     graph.remove_repository(branch, repo, index)
 
 
@@ -288,7 +288,7 @@ FOLDS = Registry[Fold[Any]](
     Fold(InstallationRemoved, _remove_installation),
     Fold(RepositoryObserved, _store_repository),
     Fold(RepositoryRemoved, _remove_repository),
-    Fold(ReachChanged, reach.apply_reach_change),
+    Fold(ReachChanged, reachability.apply_reach_change),
     Fold(Imported, _finish_import),
     Fold(ItemObserved, _store_item),
     Fold(HeadObserved, _store_head_commit),
@@ -303,7 +303,9 @@ FOLDS = Registry[Fold[Any]](
     Fold(LinkVouched, _vouch_for_link),
     Fold(
         LinkRestored,
-        lambda branch, fact, index, now: away.restore_retained_link(branch, fact.link, index),
+        lambda branch, fact, index, now: repository_history.restore_retained_link(
+            branch, fact.link, index
+        ),
     ),
     Fold(CommandsHandled, _record_handled_commands),
     Fold(CommandRan, last_commands.record_last_command),

@@ -24,7 +24,7 @@ from bot.state import graph
 from bot.state.feature_tables.standing_back import keep_undone_answer
 from bot.state.fold import refusals
 from bot.state.fold.receipts import get_receipt_handlers
-from bot.state.kept import get_maintained_aspects
+from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import State
 from bot.state.pending import PendingAction, PostedReply, WrittenAspect, is_recent
 from bot.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId

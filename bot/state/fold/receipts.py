@@ -1,6 +1,6 @@
 """Registers the effects that a finished action has on the state, apart from those on the outbox.
 
-For the effects of refreshes, see ``bot/state/kept.py``.
+For the effects of refreshes, see ``bot/state/maintained_aspects.py``.
 """
 
 from collections.abc import Callable

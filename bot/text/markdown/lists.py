@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 from html import unescape
 
-from bot.text.address import find_line_bounds
+from bot.text.bot_address import find_line_bounds
 from bot.text.headings import MAX_LABEL_CHARS
 from bot.text.markdown.document import Block, Line, LinePiece
 from bot.text.markdown.inline import HTML_ENTITY, InlineKind

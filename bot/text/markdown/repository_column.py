@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from bot.frozen import replace
-from bot.text.address import find_line_bounds
+from bot.text.bot_address import find_line_bounds
 from bot.text.markdown.document import Block, Line
 
 _REPOSITORY_HEADER = re.compile(r"repo(?:sitory)?|d[ée]p[ôo]t", re.IGNORECASE)

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from itertools import chain, islice, product
 
+from bot.text.order.dependency_phrases import AFTER_PHRASE
 from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
-from bot.text.order.wording import AFTER_PHRASE
 
 MAX_EDGES = 500
 """The maximum number of edges that are read. It is Mermaid's own default limit."""

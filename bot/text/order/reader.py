@@ -8,13 +8,17 @@ from bot.text.markdown.document import Document
 from bot.text.markdown.tasklists import find_fences
 from bot.text.mentions import Mention, count_possible_mentions
 from bot.text.order.arrows import ARROW, ARROW_OR_THEN, read_arrows
-from bot.text.order.cells import DependencyCellReader
+from bot.text.order.dependency_cells import DependencyCellReader
+from bot.text.order.dependency_phrases import (
+    AFTER_PHRASE,
+    may_state_dependency,
+    read_dependency_phrases,
+)
 from bot.text.order.drawings import read_drawing
 from bot.text.order.mermaid import read_flowchart
 from bot.text.order.names import OrderPair, WorkNameIndex
 from bot.text.order.sections import MAX_PASSAGE_CHARS, Passage, SectionTree
 from bot.text.order.sequences import SequenceReader
-from bot.text.order.wording import AFTER_PHRASE, may_state_dependency, read_dependency_phrases
 from bot.text.relations import Grammar, strip_accents
 from bot.text.roles import MentionRole, find_mention_roles
 

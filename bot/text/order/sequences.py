@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from bot.text.order.arrows import ARROW, ARROW_OR_THEN
+from bot.text.order.dependency_phrases import SENTENCE_END, compile_wrapped_pattern
 from bot.text.order.names import (
     PHASE_WORDS,
     OrderNodes,
@@ -13,7 +14,6 @@ from bot.text.order.names import (
     read_section_label,
 )
 from bot.text.order.sections import Passage, PlanSection
-from bot.text.order.wording import SENTENCE_END, compile_wrapped_pattern
 
 _IN_ORDER = compile_wrapped_pattern(
     rf"""\b(?:in (?:(?:this|that|the|following|given|listed|strict|dependency|execution|merge) ){{0,2}}

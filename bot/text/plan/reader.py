@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from bot.text.address import find_line_bounds, is_addressed_to_bot
+from bot.text.bot_address import find_line_bounds, is_addressed_to_bot
 from bot.text.entries import CountsAsWork, Entry, EntryKind, Outline
 from bot.text.headings import HeadingTopic
 from bot.text.markdown.document import Block, Document, Line
@@ -45,7 +45,7 @@ from bot.text.roles import (
     find_mention_roles,
     is_relation_statement,
 )
-from bot.text.sentences.above import drop_blocker_lead_ins
+from bot.text.sentences.list_labels import drop_blocker_lead_ins
 from bot.text.sentences.tables import group_cells_into_tables
 from bot.text.unknown_roles import find_unknown_reference_roles
 

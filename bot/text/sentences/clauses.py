@@ -20,8 +20,12 @@ from bot.text.phrases import (
 )
 from bot.text.relations import Grammar, RelationWord
 from bot.text.sentences import constructions
-from bot.text.sentences.objects import PhraseMatch, find_phrase_before_items, refers_to_whole_items
 from bot.text.sentences.parents import parse_parent_or_child_relation
+from bot.text.sentences.relation_phrases import (
+    PhraseMatch,
+    find_phrase_before_items,
+    refers_to_whole_items,
+)
 from bot.text.sentences.subjects import Subject, classify_subject, extract_last_clause
 from bot.text.sentences.tokens import ITEM, ReferenceStyle, Token
 from bot.text.sentences.word_lists import (

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from itertools import pairwise, takewhile
 
 from bot.frozen import dataclass
-from bot.text.address import find_line_bounds, is_addressed_to_bot
+from bot.text.bot_address import find_line_bounds, is_addressed_to_bot
 from bot.text.markdown.document import Block, Line
 from bot.text.mentions import LineMention, find_line_mentions
 from bot.text.relations import Grammar

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from bot.text.address import find_line_bounds
+from bot.text.bot_address import find_line_bounds
 from bot.text.markdown.document import Block, Line
 from bot.text.mentions import LineMention
 from bot.text.relations import RelationWord

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.frozen import dataclass, replace
-from bot.text.address import find_line_bounds
+from bot.text.bot_address import find_line_bounds
 from bot.text.phrases import (
     MEANS_BLOCKS,
     MEANS_CLOSES,
@@ -16,9 +16,9 @@ from bot.text.phrases import (
 )
 from bot.text.relations import Grammar
 from bot.text.roles import MentionRole, classify_mention_role
-from bot.text.sentences.above import ListLabel
 from bot.text.sentences.clauses import StatedRelation, find_stated_relations
 from bot.text.sentences.groups import GroupedLine, GroupMember, ItemGroup
+from bot.text.sentences.list_labels import ListLabel
 from bot.text.sentences.lookalikes import Likeness
 from bot.text.sentences.parents import find_marked_parent
 from bot.text.sentences.trailers import Trailer

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
 
-from bot.text.address import find_line_bounds
+from bot.text.bot_address import find_line_bounds
 from bot.text.markdown.document import Line
 from bot.text.phrases import MEANS_CONTAINS
 from bot.text.relations import Grammar, RelationWord

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 
 from bot.frozen import dataclass, replace
-from bot.text.address import find_line_bounds
+from bot.text.bot_address import find_line_bounds
 from bot.text.markdown.document import Block, Line
 from bot.text.phrases import (
     MEANS_BLOCKS,

@@ -9,9 +9,9 @@ from bot.record.policy import RepositoryCandidate
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId
 from bot.webhooks.translate.decoding import decode_action, decode_payload
-from bot.webhooks.translate.nouns import TextCollector, Texts
 from bot.webhooks.translate.shapes import Malformed, RepositoryEnvelope
 from bot.webhooks.translate.table import EVENTS, find_translator
+from bot.webhooks.translate.text_collector import TextCollector, Texts
 
 __all__ = ["EVENTS", "Ignored", "Malformed", "Texts", "Translated", "translate"]
 

@@ -21,12 +21,12 @@ from bot.record.snapshots import RunKind
 from bot.record.text import Place
 from bot.text.plan.paths import is_plan_path
 from bot.vocabulary import Instant, IssueId
-from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import (
     PullOfCommit,
     RepositoryEnvelope,
     RepositoryWithDefaultBranch,
 )
+from bot.webhooks.translate.text_collector import TextCollector
 
 DYNAMIC_EVENT = "dynamic"
 """The event of runs that GitHub starts itself, such as Dependabot's updates. They have no workflow file."""

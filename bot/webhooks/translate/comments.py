@@ -14,8 +14,8 @@ from bot.record.inbound import (
 from bot.record.text import Place
 from bot.text.skills import NOT_PLANNED_REASONS
 from bot.vocabulary import CommentId, IssueId, ItemKind
-from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import CommentEvent, ReviewCommentEvent, ReviewEvent
+from bot.webhooks.translate.text_collector import TextCollector
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,8 +18,8 @@ from bot.vocabulary import (
     ItemKind,
     TextId,
 )
-from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import IssueEvent, ItemChanges, PullRequestEvent
+from bot.webhooks.translate.text_collector import TextCollector
 
 
 def translate_issue_written(

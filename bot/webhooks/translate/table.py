@@ -38,11 +38,6 @@ from bot.webhooks.translate.items import (
     translate_issue_written,
     translate_pull_request_written,
 )
-from bot.webhooks.translate.nouns import (
-    TextCollector,
-    build_listed_repository_snapshot,
-    find_former_name,
-)
 from bot.webhooks.translate.shapes import (
     DependencyEvent,
     InstallationEvent,
@@ -50,6 +45,11 @@ from bot.webhooks.translate.shapes import (
     RepositoryEnvelope,
     RepositoryEvent,
     SubIssueEvent,
+)
+from bot.webhooks.translate.text_collector import (
+    TextCollector,
+    build_listed_repository_snapshot,
+    find_former_name,
 )
 
 RelationEnd = tuple[Item | None, Repository | None]

@@ -23,7 +23,7 @@ from bot.consensus.pbft.ed25519 import Ed25519Keys
 from bot.consensus.pbft.messages import Phase, Proof, encode, hash_bytes
 from bot.consensus.pbft.storage import RecordKind
 from bot.log.history import Change
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from tests.cli.admin.test_pbft_group import read_pbft_member_file
 from tests.cli.living import LONG_TIMEOUTS, open_live_sandbox
 from tests.cluster.group.bots import find_free_address

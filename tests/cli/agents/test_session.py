@@ -13,7 +13,7 @@ import pytest
 
 from bot.cli.agents.session import render_session
 from bot.cli.main import main
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from tests.cli.conftest import Output
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 

@@ -16,7 +16,7 @@ from bot.cli.checkup.machine import check_replica, check_settings
 from bot.cli.checkup.policy import check_policy
 from bot.config.document import Entry
 from bot.config.policy import parse_policy
-from bot.github.grant import EFFECT_IF_MISSING, EVENTS, PERMISSIONS
+from bot.github.app_permissions import EFFECT_IF_MISSING, EVENTS, PERMISSIONS
 from bot.github.registration import (
     APP_PATH,
     INSTALLATIONS_PATH,

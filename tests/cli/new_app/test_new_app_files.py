@@ -8,7 +8,7 @@ import pytest
 
 from bot.cli.new_app import files
 from bot.cli.new_app.exchange import RegisteredApp
-from bot.config.saved import read_settings_file
+from bot.config.settings_file import read_settings_file
 
 OLD = RegisteredApp(
     7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret"

@@ -19,7 +19,7 @@ from bot.cli.new_app.manifest import (
     explain_why_public,
 )
 from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
-from bot.config.saved import read_settings_file
+from bot.config.settings_file import read_settings_file
 from bot.errors import Misconfigured, Outage
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from tests.cli.living import open_live_sandbox

@@ -10,7 +10,7 @@ from bot.features.claims.runs import arguments as runs
 from tests.cli.conftest import Ecos
 from tests.features.awareness.team import Team
 from tests.features.awareness.test_digest import add_stalled_dependency
-from tests.features.claims.runs.crew import PROFILE, RunHarness
+from tests.features.claims.runs.run_harness import PROFILE, RunHarness
 
 
 def test_brief_lists_items_needing_attention_as_of_last_log_entry(

@@ -5,7 +5,7 @@ import pytest
 from bot.features.drafts.facts import LINK_THEORY_ASPECT
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.why.sentences import LogDescriber
+from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import BLOCKED_LABEL, Aspect, Refresh
 from bot.state.model import State
 from bot.vocabulary import IssueId, RepoId

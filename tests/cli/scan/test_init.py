@@ -15,8 +15,8 @@ import yaml
 
 from bot.config.installation import find_installation
 from bot.config.policy import read_policy
-from bot.config.saved import merge_settings_file
 from bot.config.settings import read_settings
+from bot.config.settings_file import merge_settings_file
 from bot.lab.sandbox import acts
 from bot.record.policy import AgentRules, Policy, RepositorySelection
 from bot.system.private_files import write_private_file

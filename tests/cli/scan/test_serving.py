@@ -19,7 +19,7 @@ from bot.github.limits import RateLimits
 from bot.github.port import Call, GitHub, Outcome
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from bot.state.imports import is_filled_by_scan
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock

@@ -12,7 +12,7 @@ from urllib.parse import urldefrag, urljoin
 import httpx
 import pytest
 
-from bot.dashboard import past
+from bot.dashboard import past_states
 from bot.lab.sandbox import acts
 from tests.cli.scan.conftest import InProcessCli
 from tests.cli.scan.hub import API, HOSTILE, RITA, MockedGitHub
@@ -43,7 +43,10 @@ def crawl(start: str) -> dict[str, httpx.Response]:
 
 @pytest.mark.parametrize(
     ("target", "short"),
-    [("octo", past.MAX_ENTRIES_IN_THREAD), pytest.param("octo/api#1", 0, marks=pytest.mark.long)],
+    [
+        ("octo", past_states.MAX_ENTRIES_IN_THREAD),
+        pytest.param("octo/api#1", 0, marks=pytest.mark.long),
+    ],
 )
 def test_scan_dashboard_has_no_broken_links_and_escapes_html_in_titles(
     run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch, target: str, short: int
@@ -58,7 +61,7 @@ def test_scan_dashboard_has_no_broken_links_and_escapes_html_in_titles(
             signal.pthread_kill(threading.main_thread().ident or 0, signal.SIGINT)
 
     monkeypatch.setattr(webbrowser, "open", browse)
-    monkeypatch.setattr(past, "MAX_ENTRIES_IN_THREAD", short)
+    monkeypatch.setattr(past_states, "MAX_ENTRIES_IN_THREAD", short)
     for number in (1, 3):
         hub.act(acts.EditIssue("anna", API, number, HOSTILE))
     for number in range(10, 35):

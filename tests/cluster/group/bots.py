@@ -16,7 +16,7 @@ from bot.cluster.group.service import GroupService
 from bot.config.group import EtcdAddress, read_group_file
 from bot.config.settings import read_settings
 from bot.github.limits import RateLimits
-from bot.running import Running, run_replica
+from bot.replica_lifecycle import Running, run_replica
 from bot.vocabulary import DAY
 from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, is_bot_idle
 

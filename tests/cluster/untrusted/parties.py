@@ -10,14 +10,14 @@ from bot.app import Adapters, Bot, Timeouts
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.founding import write_member_files
 from bot.cluster.untrusted.service import PbftService
-from bot.cluster.untrusted.times import PbftTimeouts
+from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import read_settings
+from bot.log.errors import Disputed
 from bot.log.history import Head
-from bot.log.outcome import Disputed
 from bot.record.entry import Proposal
 from bot.record.group import Seat
-from bot.running import Running, run_replica
+from bot.replica_lifecycle import Running, run_replica
 from tests.cli.living import LiveSandbox, is_bot_idle, open_live_sandbox
 from tests.cluster.group.bots import GROUP_TEST_TIMEOUTS, find_free_address, wait_while_members_run
 from tests.cluster.pbft_group import NEVER, PACE_WITHOUT_TIMEOUTS

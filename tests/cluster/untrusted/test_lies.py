@@ -17,7 +17,7 @@ from bot.frozen import replace
 from bot.github import reader
 from bot.github.port import Call, GitHubAnswer, NoToken, Outcome
 from bot.lab.sandbox import acts
-from bot.log.outcome import Refused
+from bot.log.errors import Refused
 from bot.orchestrator.verify_decision import DIFFERENT, OUTDATED, DecisionVerifier
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged

@@ -19,7 +19,7 @@ from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import OWNER, USER, Lab, run_lab
 from bot.lab.sandbox import acts
 from bot.record.draft import ModelUsage
-from bot.state.feature_tables.spent import get_model_usage_today
+from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.vocabulary import Instant, RepoName
 from tests.end_to_end.process import ROOT
 

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from bot.crews.answers import Match, Matching, PairReview, Review
-from bot.crews.llm.reading import parse_model_answer, strip_reasoning
+from bot.crews.llm.answer_parsing import parse_model_answer, strip_reasoning
 from bot.crews.strict_json import MalformedJson
 from tests.crews.roadmap import T2, W2
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.github.grant import OPTIONAL_GRANTS
+from bot.github.app_permissions import OPTIONAL_GRANTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock

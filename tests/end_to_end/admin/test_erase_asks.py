@@ -13,7 +13,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.record.comment import split_comment_id
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId
 from tests.cli.living import (

@@ -15,7 +15,7 @@ from typing import Any
 import httpx
 import pytest
 
-from bot.config.saved import read_settings_file
+from bot.config.settings_file import read_settings_file
 from tests.end_to_end.admin.test_setup import create_app_on_github, read_line_containing
 from tests.end_to_end.process import EcosProcess, ecos, run_ecos_serve, spawn_ecos
 

@@ -15,7 +15,7 @@ from bot.cli.client.loopback import send_operator_request
 from bot.errors import UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.text.section import list_section_names
 from bot.vocabulary import CommentId, Duration, IssueRef

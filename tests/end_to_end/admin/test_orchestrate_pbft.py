@@ -9,7 +9,7 @@ import pytest
 
 from bot.cluster.group.local import LocalGroup
 from bot.config.folder import get_local_group_path, get_operator_token_path, get_settings_path
-from bot.config.saved import render_settings_file
+from bot.config.settings_file import render_settings_file
 from tests.cli.admin.test_proofs_of_lies import store_conflicting_votes
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.admin.test_orchestrate import is_process_alive, run_orchestrate

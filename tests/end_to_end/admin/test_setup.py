@@ -14,7 +14,7 @@ import httpx
 import pytest
 
 from bot.config.folder import get_settings_path, make_data_folder
-from bot.config.saved import read_settings_file
+from bot.config.settings_file import read_settings_file
 from bot.lab.sandbox.wire import Observer
 from bot.system.private_files import write_private_file
 from tests.cli.living import LiveSandbox, open_live_sandbox

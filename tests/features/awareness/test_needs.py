@@ -11,8 +11,8 @@ from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, WAZAA, RepairHarness
-from tests.features.claims.runs.crew import CHORE, PROFILE, RunHarness
+from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, WAZAA, RepairHarness
+from tests.features.claims.runs.run_harness import CHORE, PROFILE, RunHarness
 from tests.features.claims.runs.test_faults import report_base
 
 

@@ -11,12 +11,12 @@ from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.ci_runs import has_passed_all_checks
 from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
-from bot.state.feature_tables.runs import has_passed_all_checks
 from bot.vocabulary import HOUR, Language, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.repairs.shift import NUMBER, PULL, WAZAA, RepairHarness
+from tests.features.claims.repairs.repair_harness import NUMBER, PULL, WAZAA, RepairHarness
 from tests.replica.harness import build_seeded_store
 from tests.replica.virtual import SimulationSettings
 

@@ -8,7 +8,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.wire import Request
-from bot.state.feature_tables.runs import (
+from bot.state.feature_tables.ci_runs import (
     list_failed_head_runs,
     list_latest_failed_runs,
     make_repository_item_id,

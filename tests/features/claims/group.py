@@ -12,8 +12,8 @@ from typing import Any
 
 from bot.api.arguments import Arguments, JsonObject
 from bot.features.sessions.yjs.store import EditStore
+from bot.log.errors import OutcomeUnknown
 from bot.log.history import Change, Vote
-from bot.log.outcome import OutcomeUnknown
 from bot.log.port import TERM_STARTED, Fence, Receipt
 from bot.record.clients import Grant
 from bot.record.entry import Proposal

@@ -10,7 +10,7 @@ from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.teams.model import AssignTasks
 from bot.features.claims.tools.arguments import Claim, Context, Done, Inbox, Next, Note, Release
 from bot.features.claims.tools.service import MAX_CLAIMS_PER_AGENT
-from bot.features.claims.tools.waiting import MAX_WAITING_CALLS_PER_AGENT
+from bot.features.claims.tools.waiting_calls import MAX_WAITING_CALLS_PER_AGENT
 from bot.lab.sandbox import acts
 from bot.messaging.events.reader import EventReader
 from bot.messaging.tokens import OPERATOR_GRANT

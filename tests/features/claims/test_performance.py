@@ -21,7 +21,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.record import codec
 from bot.vocabulary import Instant
-from bot.work.order import find_open_items, group_by_status
+from bot.work.ranking import find_open_items, group_by_status
 from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import parse_issue_name

@@ -13,7 +13,7 @@ from bot.features.claims.rules import MAX_NOTES_PER_ISSUE
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note, Ready, Release
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
-from bot.log.outcome import OutcomeUnknown
+from bot.log.errors import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
 from bot.runner.prompt import AttemptSituation, render_prompt

@@ -8,7 +8,7 @@ from html import unescape
 from bot.crews.brief import Brief, Pair
 from bot.crews.findings import Found, compute_findings
 from bot.crews.port import Finished
-from bot.features.drafts.writers.theory import render_comparison_section
+from bot.features.drafts.writers.plan_comparison import render_comparison_section
 from bot.record.draft import DraftEngine
 from bot.vocabulary import IssueId
 

@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.drafts.facts import Ending
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.drafts.writers import draft_runner, theory
+from bot.features.drafts.writers import draft_runner, plan_comparison
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits
 from bot.vocabulary import Permission, RepoName, Visibility
@@ -94,7 +94,7 @@ def test_exception_while_drafting_fails_the_draft_and_other_commands_still_run(
     if what == "brief":
         monkeypatch.setattr(draft_runner, "build_brief", breaks)
     else:
-        monkeypatch.setattr(theory, "render_comparison_section", breaks)
+        monkeypatch.setattr(plan_comparison, "render_comparison_section", breaks)
     harness.say("anna", "WAZAA#29", DOCS)
     harness.say("tom", "WAZAA#31", "/ecos help")
     harness.run_until_idle()

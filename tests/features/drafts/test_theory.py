@@ -11,7 +11,7 @@ from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.findings import Finding, compute_findings
 from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
-from bot.features.drafts.writers.theory import (
+from bot.features.drafts.writers.plan_comparison import (
     FINDING_ORDER,
     MAX_NAMES_PER_STATE,
     MAX_SECTION_CHARS,

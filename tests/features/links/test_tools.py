@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.api import linking
+from bot.api import link_limits
 from bot.api.arguments import Status
 from bot.errors import UserMistake
 from bot.features.links.operations import Link
@@ -75,7 +75,7 @@ def test_agent_cannot_restore_a_link_that_a_person_removed(harness: AgentHarness
 def test_each_agent_has_its_own_daily_link_limit(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(linking, "MAX_AGENT_LINKS_PER_DAY", 1)
+    monkeypatch.setattr(link_limits, "MAX_AGENT_LINKS_PER_DAY", 1)
     harness.call("ada", Link(CHORE, Relation.USES, OTHER))
 
     with pytest.raises(UserMistake, match="1 links a day"):

@@ -10,8 +10,8 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.ci.test_blame import list_reruns, read_brief
-from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
-from tests.features.claims.runs.joint_crew import API, WEB, JointHarness
+from tests.features.claims.runs.joint_harness import API, WEB, JointHarness
+from tests.features.claims.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.features.merging.desk import MERGE_ENABLED_POLICY
 from tests.replica.harness import parse_issue_name
 

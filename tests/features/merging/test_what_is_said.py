@@ -11,7 +11,7 @@ from bot.features.merging.arguments import ListMerge, MergeList, RequestMerge
 from bot.lab.sandbox import acts
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.runs.joint_crew import API, WEB, JointHarness
+from tests.features.claims.runs.joint_harness import API, WEB, JointHarness
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness
 from tests.features.merging.test_joint_runs import request_merge
 from tests.features.merging.test_pages import locate

@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.record.link import MirrorEnd
-from bot.state.places import MAX_RELATIONS_PER_ISSUE
+from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
 from tests.features.native.test_native import (
     CHORE,

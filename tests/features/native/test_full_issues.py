@@ -13,7 +13,7 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.link import MirrorEnd
-from bot.state.places import MAX_RELATIONS_PER_ISSUE
+from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import HOUR, IssueRef, Relation, RepoName
 from tests.lab.sandbox.client import START
 from tests.replica.harness import ReplicaHarness, build_seeded_store, parse_issue_name

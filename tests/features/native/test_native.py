@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from bot.features.native import wanted
+from bot.features.native import mirror_rules
 from bot.features.native.facts import Mirror, MirrorEnded
 from bot.github.port import Call
 from bot.lab.sandbox import acts
@@ -188,7 +188,7 @@ def test_unsupported_unconfirmed_cross_owner_or_private_links_are_not_mirrored(
 def test_private_link_would_be_mirrored_without_the_visibility_check(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(wanted, "may_readers_know", lambda *_: True)
+    monkeypatch.setattr(mirror_rules, "may_readers_know", lambda *_: True)
     harness = start_idle_harness()
     comment_and_settle(harness, "Vault#7", f"Depends on {FLUENCE}")
 

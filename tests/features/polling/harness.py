@@ -13,7 +13,7 @@ from bot.messaging.database import Database
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.record import codec
-from bot.record.listed import PageListed
+from bot.record.import_pages import PageListed
 from bot.record.payload import Received
 from bot.record.policy import Policy
 from bot.replica import DEDUPLICATED_KINDS

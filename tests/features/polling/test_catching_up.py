@@ -17,7 +17,7 @@ from bot.vocabulary import HOUR, Duration, Instant
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.runs.crew import PROFILE, RunHarness
+from tests.features.claims.runs.run_harness import PROFILE, RunHarness
 from tests.features.polling.test_away import Port, fail_github_calls
 from tests.replica.harness import build_seeded_store, parse_issue_name
 from tests.replica.virtual import SimulationSettings

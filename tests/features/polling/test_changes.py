@@ -8,8 +8,8 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan
 from bot.orchestrator.runtime.limits import SLOW_POLLING
+from bot.state.feature_tables.ci_runs import list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.runs import list_latest_failed_runs
 from bot.vocabulary import DAY, HOUR, CommentId, Duration, Instant, ItemState, RepoName, Visibility
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, parse_issue_name

@@ -24,7 +24,7 @@ from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
 from bot.lab.sandbox import acts, wire
 from bot.lab.sandbox.world import World
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from bot.state.feature_tables.claims import CLAIMS
 from bot.system.clock import monotonic_clock_ms, wall_clock
 from bot.vocabulary import HOUR, Instant, RepoName

@@ -16,7 +16,7 @@ from bot.config.user_token import build_user_auth
 from bot.github.own.seal import append_seal
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
-from bot.running import Running, run_replica
+from bot.replica_lifecycle import Running, run_replica
 from bot.state.imports import is_synthetic_installation
 from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId, Duration, RepoName

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.cli.checkup.reach import check_reach
-from bot.dashboard.view import filter_visible_state
+from bot.dashboard.visible_state import filter_visible_state
 from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
 from bot.features.awareness.needs import Wait, describe_entry, list_needs
@@ -18,7 +18,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Agent
 from bot.state import snapshot
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.reach import UNREACHABLE_RETENTION
+from bot.state.reachability import UNREACHABLE_RETENTION
 from bot.state.views import build_overview
 from bot.vocabulary import DAY, HOUR, ItemState, RepoName
 from bot.work.reasons import Status

@@ -5,7 +5,7 @@ from bot.features.merging.arguments import RequestMerge
 from bot.features.polling.schedule import PollSchedule
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import HOUR, Instant
-from tests.features.claims.runs.crew import start_polling
+from tests.features.claims.runs.run_harness import start_polling
 from tests.features.merging.desk import FIRST, MergeHarness
 
 

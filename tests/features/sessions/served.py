@@ -12,7 +12,7 @@ import yaml
 
 from bot.config.folder import get_operator_token_path
 from bot.messaging.jsonrpc import UNAVAILABLE
-from bot.running import Running
+from bot.replica_lifecycle import Running
 from tests.cli import living
 from tests.clients.with_pycrdt import Client
 

@@ -16,7 +16,7 @@ from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.lab.sandbox import acts
 from bot.record.action import make_action_id
 from bot.record.observed import LATE_COMMAND_AGE, MAX_COMMAND_AGE
-from bot.state.kept import find_maintained_comment
+from bot.state.maintained_aspects import find_maintained_comment
 from bot.vocabulary import FOREVER, IssueRef
 from tests.conftest import LONG
 from tests.features.weeks.laptop import HIDDEN_REPOSITORY, PLANS

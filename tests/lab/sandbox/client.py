@@ -10,7 +10,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 from bot.github.app_auth import load_private_key
-from bot.github.grant import EVENTS, PERMISSIONS
+from bot.github.app_permissions import EVENTS, PERMISSIONS
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.model.records import Permissions
 from bot.lab.sandbox.stories.seed import Identity, public_half, seed

@@ -10,7 +10,7 @@ from typing import Any
 from bot.cluster.raft.engine import RaftEngine
 from bot.commands import catalogue
 from bot.commands.command import Command
-from bot.commands.row import CommandSpec
+from bot.commands.command_spec import CommandSpec
 from bot.crews.port import Finished
 from bot.features.drafts import handlers, section
 from bot.features.drafts.commands import Approve

@@ -14,7 +14,7 @@ from bot.cluster.group.roster import Roster
 from bot.cluster.raft import journal
 from bot.cluster.raft.engine import RaftEngine
 from bot.cluster.raft.journal import RaftJournal
-from bot.consensus.raft import steering
+from bot.consensus.raft import membership_planner
 from bot.errors import Outage
 from bot.frozen import replace as changed
 from bot.lab.simulation.options import Options
@@ -140,7 +140,7 @@ def _(patch: Patch) -> None:
 @mutant("a learner is promoted before it has caught up", FEW, "promotion", tune=changing)
 def _(patch: Patch) -> None:
     patch.setattr(
-        steering, "_find_healthy_nodes", lambda leader, connected: connected | {leader.me}
+        membership_planner, "_find_healthy_nodes", lambda leader, connected: connected | {leader.me}
     )
 
 

@@ -7,10 +7,10 @@ from typing import Any, NamedTuple
 import pytest
 
 from bot.cli.main import main
-from bot.consensus.gossip.lengths import PeerLengths
 from bot.consensus.gossip.node import GossipNode
-from bot.consensus.gossip.other import PeerState
+from bot.consensus.gossip.peer_state import PeerState
 from bot.consensus.gossip.repair import PieceStore, PullTracker
+from bot.consensus.gossip.stream_lengths import PeerLengths
 from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import drawn
 from bot.lab.simulation.verdict import RunResult

@@ -1,6 +1,6 @@
 """A replica caches the payloads that it has just encoded, and decodes all other entries."""
 
-from bot.orchestrator.runtime.own_entries import MAX_CACHED_PAYLOADS, PayloadCache
+from bot.orchestrator.runtime.payload_cache import MAX_CACHED_PAYLOADS, PayloadCache
 from bot.record import codec
 from bot.record.entry import Entry, Proposal
 from bot.record.payload import Parked

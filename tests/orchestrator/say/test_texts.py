@@ -169,7 +169,7 @@ def test_log_types_have_only_allowlisted_string_fields() -> None:
 
 
 def test_template_inserts_markdown_values_unescaped() -> None:
-    said = MessageTemplates(str(ROOT / "bot/features/labels/wanted.py"))[Language.ENGLISH]
+    said = MessageTemplates(str(ROOT / "bot/features/labels/blocked_label.py"))[Language.ENGLISH]
 
     assert said.preview(label="a `b`", count=Markdown("**2**")).endswith("`` a `b` ``: **2**")
 

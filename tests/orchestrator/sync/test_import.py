@@ -21,8 +21,8 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.rules import ruleset
 from bot.orchestrator.sync.import_worker import MAX_UNDECIDED_CAUSES
 from bot.record.entry import Proposal
+from bot.record.import_pages import PageListed, RelationSummary
 from bot.record.inbound import ImportEnded, Inbound, ItemWritten, TextDue
-from bot.record.listed import PageListed, RelationSummary
 from bot.record.payload import Received
 from bot.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from tests.conftest import LONG

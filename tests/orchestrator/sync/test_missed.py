@@ -9,7 +9,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
-from bot.orchestrator.sync.catch_up import MAX_REDELIVERY_REQUESTS
+from bot.orchestrator.sync.missed_webhooks import MAX_REDELIVERY_REQUESTS
 from bot.record.payload import DeliveryMissed, Received, Reconciled
 from bot.replica import App
 from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant

@@ -8,7 +8,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Rule, Status, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import texts_to_reread
-from bot.state.fold import away
+from bot.state.fold import repository_history
 from bot.vocabulary import IssueId, Permission, RepoName
 from tests.replica.harness import ReplicaHarness, build_test_policy
 from tests.replica.virtual import SimulationSettings
@@ -97,14 +97,14 @@ def test_ecos_can_remove_github_dependency_it_created_after_repository_is_readde
 def test_saved_links_of_removed_repository_are_capped_and_dropped_on_deletion(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(away, "MAX_RETAINED_ROWS", 2)
+    monkeypatch.setattr(repository_history, "MAX_RETAINED_ROWS", 2)
     harness = settled()
     for relation in ("uses", "feeds", "integrates"):
         says(harness, f"/ecos link {TARGET} as {relation}")
     choose(harness, WAZAA)
     assert len(harness.state.away) == 2
     state = harness.state.create_branch()
-    away.discard_repository_data(state, harness.id(TARGET).repo)
+    repository_history.discard_repository_data(state, harness.id(TARGET).repo)
     assert not state.away
     assert FLUENCE.casefold() not in state.former
 
@@ -228,8 +228,8 @@ def test_repository_taking_a_trusted_name_does_not_join_the_trust_group() -> Non
     wazaa = state.find_repository_by_name(WAZAA)
     assert wazaa is not None
     taker = replace(wazaa.snapshot, name=FLUENCE)
-    away.assign_repository_name(state, taker, None)
-    away.apply_policy(state, state.policy)
+    repository_history.assign_repository_name(state, taker, None)
+    repository_history.apply_policy(state, state.policy)
 
     assert state.policy.trust == ((DEVTOOLS,),)
 

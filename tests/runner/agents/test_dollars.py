@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.runner.agents.dollars import build_dollar_limit_warning
+from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import Profile, load_profile
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.runner.agents.profiles import load_profile, locate_accepted_tests
-from bot.runner.agents.usual_tests import accept_tests, propose_tests
+from bot.runner.agents.proposed_tests import accept_tests, propose_tests
 
 PROFILES = """
 claude:

@@ -4,7 +4,7 @@ import pytest
 
 from bot.runner.git import check
 from bot.runner.git.check import PathProblem, PublishRules
-from bot.runner.git.obstacles import ContentRefused
+from bot.runner.git.push_errors import ContentRefused
 from bot.text.secrets import SecretScanner
 from tests.runner.git.origin import (
     FakeGitOrigin,

@@ -9,7 +9,7 @@ import pytest
 
 from bot.errors import Outage
 from bot.runner.git.author import SigningFailed
-from bot.runner.git.obstacles import ContentRefused, NeedsPerson, PullClosed
+from bot.runner.git.push_errors import ContentRefused, NeedsPerson, PullClosed
 from bot.runner.pulls import PullRequest
 from tests.runner.git.origin import (
     FakeGitOrigin,

@@ -24,7 +24,7 @@ from bot.config.settings import Settings
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.runs.lab import Lab
-from bot.running import run_replica
+from bot.replica_lifecycle import run_replica
 from bot.system.child_process import ChildProcess
 from bot.system.private_files import write_private_file
 from bot.system.tasks import cancel_and_wait

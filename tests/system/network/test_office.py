@@ -23,7 +23,7 @@ from bot.github.client import HttpGitHub
 from bot.github.evidence.log_download import download_log
 from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
-from bot.orchestrator.runtime.library import PaperQuery, PaperService, ServiceUnavailable
+from bot.orchestrator.runtime.paper_library import PaperQuery, PaperService, ServiceUnavailable
 from bot.runner.git.program import Git, GitFailed
 from bot.system.network import authorities
 from bot.system.network.clients import create_client

@@ -14,7 +14,7 @@ from bot.features.claims.discoveries.filing import (
 from bot.features.claims.discoveries.mark import DiscoveryMark, parse_discovery_mark
 from bot.github.writes.marker import find_marker
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder

@@ -17,7 +17,7 @@ from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.rules import evaluate_work_call
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import Fact, OperatorAnswered
@@ -30,8 +30,8 @@ from bot.state.model import State
 from bot.state.visibility import may_link_items
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.graph import find_reachable
-from bot.work.grounds import find_status_inputs
 from bot.work.status import Work
+from bot.work.status_inputs import find_status_inputs
 
 MAX_ITEMS_READ_FOR_CYCLE = 500
 """The maximum number of items that a decision reads to find a dependency cycle.

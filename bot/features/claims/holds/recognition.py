@@ -14,7 +14,7 @@ from bot.features.claims.hold_facts import (
 )
 from bot.github.own.question_comment import PostedQuestion, read_answer, read_question
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,

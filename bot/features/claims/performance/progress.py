@@ -19,7 +19,7 @@ from bot.state.table import Transient
 from bot.vocabulary import IssueId
 from bot.work.changes import WORK_MODEL_TABLES, compute_graph_fingerprint, find_affected_items
 from bot.work.endings import is_done
-from bot.work.order import is_in_backlog
+from bot.work.ranking import is_in_backlog
 from bot.work.status import Work, build_work_for_readers
 
 

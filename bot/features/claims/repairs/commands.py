@@ -11,10 +11,10 @@ from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.canonical import format_remark_argument
 from bot.commands.command import Command, Remark
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.claims.repairs.counting import build_count_facts, reset_count_for_request
 from bot.features.claims.repairs.facts import RepairNoted
-from bot.features.claims.repairs.lifting import (
+from bot.features.claims.repairs.hold_lifting import (
     BUDGET_EXHAUSTED_NEEDS,
     lift_holds_for_repair_request,
 )
@@ -31,7 +31,7 @@ from bot.orchestrator.inputs.command_answer import (
     get_speaker_right,
     resolve_command_item,
 )
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,

@@ -12,6 +12,11 @@ from bot.features.claims.repairs.facts import RepairNoted, TurnsRecounted
 from bot.frozen import dataclass, replace
 from bot.record.kind import Fact
 from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.ci_runs import (
+    has_passed_all_checks,
+    list_failed_head_runs,
+    list_head_runs,
+)
 from bot.state.feature_tables.repairs import (
     Flaw,
     RepairState,
@@ -20,11 +25,6 @@ from bot.state.feature_tables.repairs import (
     has_unrepaired_cause,
     list_open_repair_requests,
     list_repair_causes,
-)
-from bot.state.feature_tables.runs import (
-    has_passed_all_checks,
-    list_failed_head_runs,
-    list_head_runs,
 )
 from bot.state.model import State
 from bot.vocabulary import IssueId

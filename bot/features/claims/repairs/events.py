@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Transition
+from bot.state.feature_tables.ci_runs import RunObserved
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS, find_issue_for_repair, list_repair_causes
-from bot.state.feature_tables.runs import RunObserved
 
 REPAIR_NEEDED_EVENT = "repair.needed"
 

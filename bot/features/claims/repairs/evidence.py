@@ -2,12 +2,16 @@
 
 from collections.abc import Sequence
 
-from bot.api.fitting import MIN_CUT_TEXT_LENGTH
+from bot.api.result_truncation import MIN_CUT_TEXT_LENGTH
 from bot.features.claims.repairs.rows import FailedCheck, ReviewRow
 from bot.github.evidence.failures import Annotation, CiFailure
 from bot.github.evidence.job_log import GAP_MARKER, clean_output, shorten_log
 from bot.github.feedback import LineComment
-from bot.text.hidden import strip_hidden_text, strip_invisible_characters, strip_terminal_escapes
+from bot.text.hidden_text import (
+    strip_hidden_text,
+    strip_invisible_characters,
+    strip_terminal_escapes,
+)
 
 HUNK_CONTEXT_LINES = 3
 """The number of lines of a diff hunk that are shown before the commented lines."""

@@ -7,7 +7,7 @@ from bot.features.claims.repairs.counting import build_count_facts, reset_count_
 from bot.features.claims.repairs.facts import ConflictSeen, RecountDue, RepairNoted
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.comment import split_comment_id
 from bot.record.fact import Fact, OperatorAnswered

@@ -3,7 +3,7 @@
 from bot.features.claims.expiry import MIN_SCAN_INTERVAL
 from bot.features.claims.repairs.counting import build_count_facts, count_failed_repairs
 from bot.features.claims.repairs.facts import RecountDue
-from bot.features.claims.repairs.lifting import lift_needless_hold
+from bot.features.claims.repairs.hold_lifting import lift_needless_hold
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.sync.feature_worker import FeatureWorker

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
-from bot.commands.row import CommandGroup, CommandSpec
+from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.runs.facts import RunHeld

@@ -1,6 +1,6 @@
 """Defines the calls that runners make, the facts that these calls produce, and how the facts change the state."""
 
-from bot.features.claims.runs.waits import apply_base_result, update_backoffs, update_pause
+from bot.features.claims.runs.fault_backoff import apply_base_result, update_backoffs, update_pause
 from bot.frozen import replace
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AttemptEnding
 from bot.record.inbound import FeatureInbound

@@ -1,6 +1,14 @@
 """Registers the commands, folds, tables, rules and worker of agent runs with the core."""
 
-from bot.features.claims.runs import commands, facts, joining, joint_facts, requests, rules, texts
+from bot.features.claims.runs import (
+    commands,
+    facts,
+    joint_facts,
+    joint_rules,
+    requests,
+    rules,
+    texts,
+)
 from bot.features.claims.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
@@ -26,7 +34,7 @@ AGENT_RUNS_FEATURE = Feature(
         *requests.LOG_DESCRIPTIONS,
         *joint_facts.LOG_DESCRIPTIONS,
     ),
-    rules=(rules.decide_runner_call, requests.decide_run_request, joining.decide_together),
+    rules=(rules.decide_runner_call, requests.decide_run_request, joint_rules.decide_together),
     decision_inputs=(rules.NEEDS, requests.NEEDS),
     workers=(LostAttemptWatcher,),
 )

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import OperatorAnswered

@@ -14,7 +14,7 @@ from bot.features.claims.repairs.counting import count_failed_repairs
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.claims.repairs.tracking import find_pull_maker
 from bot.features.claims.rules import evaluate_work_call
-from bot.features.claims.runs import joining
+from bot.features.claims.runs import joint_rules
 from bot.features.claims.runs.facts import (
     AttemptBegun,
     AttemptCharged,
@@ -36,7 +36,7 @@ from bot.features.claims.runs.joint_facts import TogetherCalled
 from bot.features.claims.runs.limits import build_budget, has_running_attempt
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AttemptEnding
@@ -141,9 +141,9 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
         return EMPTY_DECISION
     if budget.find_issue_obstacle(call.runner, item, is_named=call.plan == item):
         return EMPTY_DECISION
-    if call.joint and not joining.is_joint_start_allowed(item, call.joint, call.basis, state):
+    if call.joint and not joint_rules.is_joint_start_allowed(item, call.joint, call.basis, state):
         return EMPTY_DECISION
-    shares_pull = not joining.needs_new_pull(item, call.joint, state)
+    shares_pull = not joint_rules.needs_new_pull(item, call.joint, state)
     if budget.find_repository_obstacle(
         item.repo, None if is_repair or shares_pull else call.closed
     ):
@@ -180,7 +180,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     booking = replace(booking, shares_pull=shares_pull)
     begun = AttemptBegun(item, attempt, booking, call.plan, call.skills)
     membership_facts = (
-        () if is_repair else joining.decide_member_start(item, call.joint, call.basis, state)
+        () if is_repair else joint_rules.decide_member_start(item, call.joint, call.basis, state)
     )
     return Decision(
         (
@@ -342,7 +342,7 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     if item in JOINT_RUN_MEMBERS.of(state):
         state = situation.with_facts_applied(claim_decision.facts).known
     membership_facts = tuple(
-        joining.decide_member_end(call, item, ended.pull, state, situation.now)
+        joint_rules.decide_member_end(call, item, ended.pull, state, situation.now)
     )
     return claim_decision + Decision(membership_facts)
 
@@ -459,7 +459,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         member = JOINT_RUN_MEMBERS.of(state).get(item)
         joint_plan = inbound.joint if isinstance(inbound, StartCalled) else None
         for plan in filter(None, (joint_plan, member and member.plan)):
-            yield from map(make_item_key, joining.list_joint_run_items(plan, state))
+            yield from map(make_item_key, joint_rules.list_joint_run_items(plan, state))
 
 
 NEEDS = DecisionNeeds(_list_read_keys)

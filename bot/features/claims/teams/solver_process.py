@@ -7,7 +7,7 @@ from asyncio.subprocess import PIPE
 from collections.abc import Callable
 from pathlib import Path
 
-from bot.crews.missing import build_install_command, explain_missing_crewai
+from bot.crews.install_check import build_install_command, explain_missing_crewai
 from bot.crews.settings import CrewSettings
 from bot.errors import Outage
 from bot.system.child_process import ChildProcess

@@ -22,8 +22,8 @@ from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
 from bot.text.skills import hash_skill
 from bot.vocabulary import IssueId, RepoId
-from bot.work.order import RankedItem, find_open_items, group_by_status
 from bot.work.plan import find_remaining_items
+from bot.work.ranking import RankedItem, find_open_items, group_by_status
 from bot.work.reasons import Status
 from bot.work.status import Work, build_work_for_readers, is_workable
 

@@ -26,7 +26,7 @@ from bot.features.claims.tools.repairs import (
     list_issues_to_repair,
 )
 from bot.features.claims.tools.screening import IssueScreener, summarise_barriers
-from bot.features.claims.tools.waiting import WaitingCalls
+from bot.features.claims.tools.waiting_calls import WaitingCalls
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.runtime.freshness import Freshness
 from bot.record.payload import Decided, Payload
@@ -39,7 +39,7 @@ from bot.text.skills import hash_label
 from bot.vocabulary import IssueId, RepoId
 from bot.work.board import StatusBoard
 from bot.work.changes import find_touched_items
-from bot.work.order import ItemFilter, ItemsByStatus, RankedItem, Ranker
+from bot.work.ranking import ItemFilter, ItemsByStatus, RankedItem, Ranker
 from bot.work.reasons import TAKEN_STATUSES, Status
 from bot.work.status import Work
 

@@ -9,10 +9,10 @@ from typing import cast
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.comments import ListedComment, fetch_thread
-from bot.api.fitting import truncate_result
+from bot.api.result_truncation import truncate_result
 from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.finished import describe_finished_item
+from bot.features.claims.tools.finished_blockers import describe_finished_item
 from bot.features.claims.tools.holds import list_questions_and_answers
 from bot.features.claims.tools.pull_report import add_pull_report_to_context
 from bot.messaging.events.formats import format_timestamp

@@ -7,7 +7,7 @@ from contextlib import suppress
 from bot.api.arguments import JsonObject, Outcome, build_success, validate_text
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.api.linking import check_agent_may_link
+from bot.api.link_limits import check_agent_may_link
 from bot.errors import UserMistake
 from bot.features.claims.hold_facts import AskCalled, BlockCalled, CycleRefused
 from bot.features.claims.holds.calls import build_release_call, evaluate_release, would_create_cycle

@@ -13,12 +13,12 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, describe_ranked_issue, resolve_scope
 from bot.features.claims.tools.durations import parse_claim_duration
 from bot.features.claims.tools.screening import find_capacity_barrier, summarise_barriers
-from bot.features.claims.tools.waiting import MIN_WAKE_INTERVAL_SECONDS
+from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
 from bot.messaging.tokens import GrantIndex
 from bot.record.clients import Grant
 from bot.state.feature_tables.claims import Claim
 from bot.vocabulary import Duration, IssueId
-from bot.work.order import ItemFilter
+from bot.work.ranking import ItemFilter
 
 IssueClaimer = Callable[[Caller, IssueId, Duration | None], Awaitable[Outcome | WorkRefused]]
 ClaimRenewer = Callable[[Mapping[IssueId, Claim]], Awaitable[None]]

@@ -10,24 +10,24 @@ from dataclasses import dataclass, field, replace
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.comments import is_worth_reading
-from bot.api.fitting import truncate_result
+from bot.api.result_truncation import truncate_result
 from bot.features.claims.repairs.evidence import (
     add_comment_location,
     describe_failed_checks,
     shorten_hunks,
 )
 from bot.features.claims.repairs.rows import PullDetails, ReviewRow
-from bot.features.claims.tools.wishes import list_repair_instructions
+from bot.features.claims.tools.repair_instructions import list_repair_instructions
 from bot.github.changes import Review
 from bot.github.evidence.failures import CiFailure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
 from bot.github.objects import GHOST, Comment, to_actor, to_instant
 from bot.messaging.events.formats import format_timestamp
 from bot.record.snapshots import RunKind
+from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
-from bot.state.feature_tables.runs import CI_RUNS, list_latest_failed_runs
-from bot.text.hidden import strip_invisible_characters
+from bot.text.hidden_text import strip_invisible_characters
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState
 
 MAX_REPORTED_PULLS = 5

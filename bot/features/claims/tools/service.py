@@ -61,7 +61,7 @@ from bot.state.feature_tables.repairs import list_flaw_names, list_repair_causes
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
-from bot.work.order import ItemFilter
+from bot.work.ranking import ItemFilter
 from bot.work.reasons import Status
 from bot.work.texts import render_reasons
 

@@ -10,7 +10,7 @@ from bot.features.drafts.lines.facts import DiffApplied, TicksDue, get_line_edit
 from bot.features.drafts.needs import list_drafts_being_approved
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.inputs.command_answer import OPERATOR
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,

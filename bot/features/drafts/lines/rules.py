@@ -26,7 +26,7 @@ from bot.orchestrator.inputs.command_answer import OPERATOR, CommandAnswer, Spea
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
+from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.action import Action, Reply
 from bot.record.fact import BodySeen, Fact
 from bot.record.inbound import Actor, Inbound, ItemWritten

@@ -8,8 +8,8 @@ from bot.features.drafts.lines.facts import EditLines
 from bot.features.drafts.lines.texts import TEXTS
 from bot.github.writes.classify import Success, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
-from bot.github.writes.repetition import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.reply import post_reply, settle_reply
+from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.task import GivenUp, Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.runtime.context import Context

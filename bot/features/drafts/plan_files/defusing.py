@@ -11,7 +11,7 @@ from html import unescape
 
 from markdown_it import MarkdownIt
 
-from bot.text.hidden import strip_hidden_text
+from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.blocks import would_swallow_marker
 
 _EMPTY_HTML_COMMENT = "<!-- -->"

@@ -9,7 +9,7 @@ from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefuse
 from bot.features.drafts.plan_files.shortening import cut_to_fit, fits_in_issue, reduce_to_outline
 from bot.features.drafts.split.plan_header import is_plan
 from bot.github.writes.marker import hash_text
-from bot.text.hidden import strip_terminal_escapes
+from bot.text.hidden_text import strip_terminal_escapes
 from bot.text.markdown.document import Block
 from bot.text.markdown.lists import find_heading_level, render_visible_piece
 from bot.text.markdown.reader import parse_markdown

@@ -12,7 +12,7 @@ from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_is
 from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription

@@ -3,14 +3,14 @@
 from collections.abc import Mapping
 
 from bot.features.drafts.research.matcher import CheckedReference, ReferenceVerdict
+from bot.features.drafts.research.paper_search import MAX_CHECKED_REFERENCES, PaperSearch
 from bot.features.drafts.research.references import (
     Reference,
     find_references,
     find_unparsed_entries,
 )
-from bot.features.drafts.research.survey import MAX_CHECKED_REFERENCES, PaperSearch
 from bot.frozen import dataclass
-from bot.orchestrator.runtime.library import Paper, PaperLibrary, PaperService
+from bot.orchestrator.runtime.paper_library import Paper, PaperLibrary, PaperService
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language

@@ -16,7 +16,7 @@ import httpx
 from habanero import Crossref
 
 from bot.config.research import ResearchSettings
-from bot.orchestrator.runtime.library import (
+from bot.orchestrator.runtime.paper_library import (
     RESULTS_PER_PAGE,
     IdRefused,
     Paper,
@@ -28,7 +28,7 @@ from bot.orchestrator.runtime.library import (
 )
 from bot.system.network.clients import create_blocking_client
 from bot.system.network.libraries import explain_library_failure
-from bot.text.address import strip_hidden_characters
+from bot.text.bot_address import strip_hidden_characters
 from bot.text.plain import truncate_line
 
 _CROSSREF_DATE_FIELDS = ("issued", "published-print", "published-online")

@@ -9,7 +9,7 @@ from enum import StrEnum
 
 from bot.features.drafts.research.references import Reference
 from bot.frozen import dataclass
-from bot.orchestrator.runtime.library import Paper, extract_keywords, split_normalized_words
+from bot.orchestrator.runtime.paper_library import Paper, extract_keywords, split_normalized_words
 
 MIN_SIMILARITY_WITH_AUTHOR = 0.55
 """The share of words that two titles need in common if they have an author in common."""

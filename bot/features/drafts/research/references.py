@@ -9,8 +9,8 @@ from collections.abc import Iterator
 
 from bot.features.drafts.research.citation import parse_citation
 from bot.frozen import dataclass
-from bot.orchestrator.runtime.library import ARXIV_ID, DOI, split_normalized_words
-from bot.text.address import strip_hidden_characters
+from bot.orchestrator.runtime.paper_library import ARXIV_ID, DOI, split_normalized_words
+from bot.text.bot_address import strip_hidden_characters
 from bot.text.markdown.blocks import normalize_newlines
 
 MAX_CITATION_CHARS = 600

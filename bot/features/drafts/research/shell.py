@@ -7,7 +7,7 @@ from concurrent.futures import Future
 from threading import Thread
 
 from bot.config.research import ResearchSettings
-from bot.orchestrator.runtime.library import (
+from bot.orchestrator.runtime.paper_library import (
     REQUEST_INTERVAL_SECONDS,
     Paper,
     PaperQuery,

@@ -30,14 +30,14 @@ from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.github import reader
 from bot.github.objects import Repository
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
-from bot.orchestrator.inputs.incoming_text import get_inbound_source
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,
     GatherSources,
     ask_github,
 )
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Detail

@@ -1,7 +1,7 @@
 """Fetches the comments that people with rights have written under a plan, for the planner of a split."""
 
+from bot.api.attributed_text import TextTrustChecker
 from bot.api.comments import Send, fetch_thread
-from bot.api.passage import TextTrustChecker
 from bot.frozen import dataclass
 from bot.messaging.events.formats import format_timestamp
 from bot.text.credential_files import mask_credentials

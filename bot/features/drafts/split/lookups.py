@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from bot.api.passage import TextTrustChecker
+from bot.api.attributed_text import TextTrustChecker
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, Theory, TheoryFact, WorkFact
 from bot.crews.proposal import (
     CODE_LOOKUPS,
@@ -23,7 +23,7 @@ from bot.crews.proposal import (
     Proposal,
     Question,
 )
-from bot.crews.split.course import Remark, dump_prompt_json
+from bot.crews.split.step_order import Remark, dump_prompt_json
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.errors import Outage
 from bot.features.drafts.split import paths, verify

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
-from bot.crews.split.course import Remark
+from bot.crews.split.step_order import Remark
 from bot.github.files.tree import FileTree
 
 MAX_EVIDENCE_FILES = 5

@@ -13,7 +13,7 @@ from bot.features.drafts.split.origin import (
     parse_split_origin,
 )
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder

@@ -21,11 +21,11 @@ from bot.features.drafts.split.writes import ClosePart, FilePart
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
-from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
+from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Action
 from bot.record.inbound import Actor, FeatureInbound, Inbound

@@ -5,7 +5,7 @@ from functools import partial
 
 from bot.crews import strict_json
 from bot.crews.port import Finished, Step
-from bot.crews.split.course import SplitRole
+from bot.crews.split.step_order import SplitRole
 from bot.features.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported
 from bot.features.drafts.split import writer
 from bot.features.drafts.split.dependencies.section import (

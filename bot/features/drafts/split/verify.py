@@ -38,8 +38,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.agents import get_configured_profiles
 from bot.state.visibility import may_readers_know
-from bot.text.address import is_addressed_to_bot
-from bot.text.hidden import strip_invisible_characters
+from bot.text.bot_address import is_addressed_to_bot
+from bot.text.hidden_text import strip_invisible_characters
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import Mention, find_line_mentions, parse_reference
 from bot.text.plain import sanitize_quotation, to_plain_line

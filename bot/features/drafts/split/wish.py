@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import replace
 
-from bot.crews import course, strict_json
+from bot.crews import step_order, strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Step
 from bot.crews.proposal import (
@@ -17,7 +17,7 @@ from bot.crews.proposal import (
     ProposedIssue,
     Wish,
 )
-from bot.crews.split.course import find_last_proposal
+from bot.crews.split.step_order import find_last_proposal
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.lookups import list_lines_without_work
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
@@ -96,9 +96,9 @@ def _read_last_planner_answer(earlier: Draft, brief: Brief, audience: Audience) 
         old_brief = strict_json.parse_brief(steps[0].answer if steps else "")
     except strict_json.MalformedJson:
         return Proposal((), ())
-    answer = find_last_proposal(course.select_resumable_steps(steps[1:], old_brief)) or Proposal(
-        (), ()
-    )
+    answer = find_last_proposal(
+        step_order.select_resumable_steps(steps[1:], old_brief)
+    ) or Proposal((), ())
     if old_brief.theory == brief.theory:
         return answer
     new_ids: dict[str, str] = {line.words: line.id for line in brief.theory}

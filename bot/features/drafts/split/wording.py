@@ -5,7 +5,7 @@ from functools import cache
 
 from markdown_it import MarkdownIt
 
-from bot.text.hidden import strip_invisible_characters
+from bot.text.hidden_text import strip_invisible_characters
 from bot.text.mentions import TRAILING_PUNCTUATION
 from bot.text.relations import strip_accents
 from bot.text.words import extract_keywords

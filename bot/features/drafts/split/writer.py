@@ -25,7 +25,7 @@ from bot.features.drafts.split.verify import (
     verify_proposal,
 )
 from bot.features.drafts.split.wish import get_unticked_titles
-from bot.features.drafts.split.without_model.by_lines import LineSplitter
+from bot.features.drafts.split.without_model.line_splitter import LineSplitter
 from bot.features.drafts.split.wording import find_external_urls, find_urls
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say import mermaid

@@ -44,7 +44,7 @@ from bot.github.writes.new_issue import (
     file_issue,
 )
 from bot.github.writes.own_comments import build_repository_path
-from bot.github.writes.planned import skip_if_no_call_planned
+from bot.github.writes.single_call import skip_if_no_call_planned
 from bot.github.writes.task import Performed, Task, WriteResult
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience

@@ -16,7 +16,7 @@ from bot.features.drafts.table import (
     get_seen_marks,
     list_open_drafts,
 )
-from bot.features.drafts.writers import masters
+from bot.features.drafts.writers import master_progress
 from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
@@ -117,7 +117,9 @@ class MasterWatcher(FeatureWorker):
             seen_masters = {mark.master for mark in get_seen_marks(item, self._context.state)}
             is_known = item in self._context.state.items
             differs = is_known and seen_masters != {
-                *masters.list_watched_masters(item, build_item_audience(item, self._context))
+                *master_progress.list_watched_masters(
+                    item, build_item_audience(item, self._context)
+                )
             }
             if differs and (report := self._try_find_change(item)):
                 await self._log_report(report)
@@ -155,8 +157,8 @@ class MasterWatcher(FeatureWorker):
         if item not in state.items or any(report.item == item for report in undecided):
             return None
         readers = build_item_audience(item, context)
-        current_marks = tuple(masters.list_current_marks(item, readers))
-        link_changes, news = masters.diff_marks(get_seen_marks(item, state), current_marks)
+        current_marks = tuple(master_progress.list_current_marks(item, readers))
+        link_changes, news = master_progress.diff_marks(get_seen_marks(item, state), current_marks)
         if link_changes:
             return MastersSeen(item, link_changes)
         if get_silence_end(item, state) > context.now:
@@ -164,7 +166,7 @@ class MasterWatcher(FeatureWorker):
         drafts = {
             draft_id: OPEN_DRAFTS.of(state)[draft_id] for draft_id in list_open_drafts(item, state)
         }
-        has_waiting_news = bool(news) and not masters.is_first_import_running(readers)
+        has_waiting_news = bool(news) and not master_progress.is_first_import_running(readers)
         for draft_id, draft in drafts.items():
             if (
                 draft.body
@@ -186,8 +188,8 @@ def _is_draft_outdated(draft: Draft, current_marks: tuple[Mark, ...], readers: A
         draft, state, readers.words
     ):
         return True
-    _, later_changes = masters.diff_marks(
-        masters.apply_mark_changes(get_seen_marks(item, state), draft.news), current_marks
+    _, later_changes = master_progress.diff_marks(
+        master_progress.apply_mark_changes(get_seen_marks(item, state), draft.news), current_marks
     )
     changed_work = {mark.item for mark in later_changes}.intersection(
         stamps.list_linked_work(item, state)

@@ -7,8 +7,8 @@ from functools import partial
 from operator import itemgetter
 
 from bot.errors import Outage
-from bot.features.drafts.closing import is_marked_closed
 from bot.features.drafts.inbounds import DraftJudged, DraftLapsed, ProposalFoundClosed
+from bot.features.drafts.proposal_closing import is_marked_closed
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.github.comment import build_comment_call, read_comment_body
 from bot.github.port import Call

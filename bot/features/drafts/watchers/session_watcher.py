@@ -4,7 +4,7 @@ Both follow from the log, so the next leader finds what this one left undone.
 """
 
 from bot.features.drafts.inbounds import DraftOutdated, FindingsDue
-from bot.features.drafts.quoting import are_quotes_outdated, is_awaiting_draft
+from bot.features.drafts.session_quotes import are_quotes_outdated, is_awaiting_draft
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received

@@ -20,7 +20,7 @@ from bot.features.drafts.lines.proposal import render_lines_proposal
 from bot.features.drafts.stamps import list_source_items, stamp_items
 from bot.features.drafts.table import OPEN_DRAFTS, Draft, get_seen_marks
 from bot.features.drafts.texts import TEXTS
-from bot.features.drafts.writers import masters, theory
+from bot.features.drafts.writers import master_progress, plan_comparison
 from bot.features.drafts.writers.briefing import build_brief
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
 from bot.features.drafts.writers.reports import REPORT_CLASSES
@@ -36,7 +36,7 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.payload import Received
 from bot.record.text import CREW_COMMENT_ID, Place, Text, make_salted_text
-from bot.state.feature_tables.spent import get_model_usage_today, record_model_usage
+from bot.state.feature_tables.model_usage import get_model_usage_today, record_model_usage
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
@@ -151,7 +151,7 @@ class DraftRunner(DraftWriter):
                 raise NoDraft(CrewFault.EMPTY)
             return text, tuple(sorted(report.cited_items))
         if draft.purpose is DraftPurpose.LINES:
-            signature = theory.render_signature(TEXTS[crew_brief.language], finished)
+            signature = plan_comparison.render_signature(TEXTS[crew_brief.language], finished)
             if (
                 edits := render_lines_proposal(crew_brief, finished.pairs, signature, audience)
             ) is None:
@@ -163,9 +163,9 @@ class DraftRunner(DraftWriter):
         )
         if not crew_findings:
             raise NoDraft(CrewFault.NO_PLAN)
-        return theory.render_comparison_section(
+        return plan_comparison.render_comparison_section(
             crew_brief, crew_findings, finished, audience.render_item_link
-        ), theory.list_cited_items(crew_brief, crew_findings)
+        ), plan_comparison.list_cited_items(crew_brief, crew_findings)
 
     async def _assign_news_to_draft(self, name: DraftId, item: IssueId) -> None:
         """Log that this update, which a person asked for, covers the waiting changes of linked master issues.
@@ -174,8 +174,8 @@ class DraftRunner(DraftWriter):
         """
         context = self._context
         cause = f"crew:{name}:news"
-        current_marks = masters.list_current_marks(item, self._build_audience(item))
-        _, news = masters.diff_marks(get_seen_marks(item, context.state), current_marks)
+        current_marks = master_progress.list_current_marks(item, self._build_audience(item))
+        _, news = master_progress.diff_marks(get_seen_marks(item, context.state), current_marks)
         await context.propose(Received(MastersSeen(item, news, draft=name)), cause)
         await context.wait_for_decision(cause)
 

@@ -6,14 +6,14 @@ to the command.
 
 from functools import partial
 
-from bot.features.drafts.closing import is_asking_for_approval
 from bot.features.drafts.inbounds import DraftReport, make_report_cause
+from bot.features.drafts.proposal_closing import is_asking_for_approval
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.github import listing, reader
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT
 from bot.github.port import Call, Outcome
 from bot.github.writes.marker import build_reply_marker, find_marker
-from bot.orchestrator.inputs.needs import (
+from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
     GatherRequest,

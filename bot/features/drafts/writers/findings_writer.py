@@ -8,7 +8,7 @@ from bot.errors import Outage
 from bot.features.drafts.facts import Quoted
 from bot.features.drafts.inbounds import NotesRead
 from bot.features.drafts.proposal_check import fetch_current_section_text
-from bot.features.drafts.quoting import make_notes_place
+from bot.features.drafts.session_quotes import make_notes_place
 from bot.features.drafts.table import SECTION_TABLES, Draft
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.draft_writer import DraftWriter
@@ -22,7 +22,7 @@ from bot.state.feature_tables.sessions import (
     list_item_sessions,
     load_logged_notes,
 )
-from bot.text.address import strip_hidden_characters
+from bot.text.bot_address import strip_hidden_characters
 from bot.text.escape import escape_for_github
 from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import DraftId, TextId

@@ -9,7 +9,7 @@ from bot.features.drafts.research.bibliography import Bibliography, build_biblio
 from bot.features.drafts.stamps import compute_item_stamp, has_cited_item_changed
 from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, Draft, list_open_drafts
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
-from bot.orchestrator.runtime.library import (
+from bot.orchestrator.runtime.paper_library import (
     Paper,
     PaperQuery,
     ServiceUnavailable,

@@ -13,12 +13,12 @@ from bot.crews.port import Finished
 from bot.features.drafts.facts import Status
 from bot.features.drafts.table import SECTION_TABLES, Draft, get_seen_marks
 from bot.features.drafts.texts import TEXTS
-from bot.features.drafts.writers.masters import (
+from bot.features.drafts.writers.master_progress import (
     MasterProgress,
     compute_progress,
     find_linked_masters,
 )
-from bot.features.drafts.writers.theory import render_signature
+from bot.features.drafts.writers.plan_comparison import render_signature
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day, render_link_sentence, take_rows_that_fit
 from bot.record.draft import DraftEngine, DraftPurpose

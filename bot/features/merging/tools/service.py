@@ -27,15 +27,15 @@ from bot.features.merging.write import is_merge_under_way
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.plan_order import is_pull
+from bot.orchestrator.say.merge_ordering import is_pull
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
-from bot.state.feature_tables.runs import (
+from bot.state.feature_tables.ci_runs import (
     Blame,
     blame_failure,
     list_failed_head_runs,
     needs_person_to_rerun,
 )
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown

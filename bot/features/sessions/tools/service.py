@@ -8,7 +8,7 @@ from typing import cast
 from bot.api.arguments import JsonObject, validate_text
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.api.fitting import truncate_result
+from bot.api.result_truncation import truncate_result
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
@@ -42,7 +42,7 @@ from bot.state.feature_tables.sessions import (
     normalize_task_name,
     parse_iso_time,
 )
-from bot.state.reach import find_unreachable_repos
+from bot.state.reachability import find_unreachable_repos
 from bot.vocabulary import Instant, Permission, TextId
 
 MAX_LISTED_SESSIONS = 200

@@ -4,8 +4,8 @@ from collections import Counter
 from collections.abc import Iterable
 
 from bot.api.arguments import JsonObject
+from bot.api.attributed_text import AttributedText
 from bot.api.caller import Caller
-from bot.api.passage import AttributedText
 from bot.errors import Outage
 from bot.features.sessions.tools.arguments import SessionHead
 from bot.features.sessions.yjs.service import SessionService, is_recently_heard

@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives.serialization import (
 )
 
 from bot.errors import UserMistake
-from bot.github.grant import EVENTS, PERMISSIONS
+from bot.github.app_permissions import EVENTS, PERMISSIONS
 from bot.lab.sandbox.model.branches import NewBranch, with_branch
 from bot.lab.sandbox.model.records import (
     App,

@@ -1,4 +1,4 @@
-"""One process of a member: the parts of production, started and stopped in the order of ``bot/running.py``.
+"""One process of a member: the parts of production, started and stopped in the order of ``bot/replica_lifecycle.py``.
 
 Only the disk, and the connections to other members, to GitHub and to a crew are simulated.
 """

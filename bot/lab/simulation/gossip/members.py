@@ -6,7 +6,7 @@ from typing import Any
 
 from bot.cluster.gossip import GOSSIP_TOPIC, TICK_SECONDS, Gossip, decode
 from bot.consensus.gossip.messages import MAX_GOSSIP_MESSAGE_BYTES, StreamId
-from bot.consensus.gossip.other import SUSPICION_TIMEOUT_MS
+from bot.consensus.gossip.peer_state import SUSPICION_TIMEOUT_MS
 from bot.consensus.gossip.port import Health
 from bot.consensus.quorum import NodeId
 from bot.errors import Outage

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from bot.consensus.gossip.other import HEARTBEAT_INTERVAL_MS
+from bot.consensus.gossip.peer_state import HEARTBEAT_INTERVAL_MS
 from bot.consensus.gossip.port import MAX_GOSSIP_ITEM_BYTES, Health
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.gossip.members import Gossiper, Gossipers

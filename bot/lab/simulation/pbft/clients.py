@@ -11,7 +11,7 @@ from bot.lab.simulation.pbft.checker import DISPUTED, FALSE
 from bot.lab.simulation.pbft.members import Group, Process
 from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.world import World
-from bot.log.outcome import Disputed, NotCommitted, OutcomeUnknown
+from bot.log.errors import Disputed, NotCommitted, OutcomeUnknown
 from bot.log.port import TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Proposal

@@ -20,8 +20,8 @@ from bot.lab.simulation.pbft.forgery import HashKeys
 from bot.lab.simulation.pbft.setup import Setup
 from bot.lab.simulation.timeline import SECOND
 from bot.lab.simulation.world import World
+from bot.log.errors import NotCommitted, OutcomeUnknown
 from bot.log.history import Change
-from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
 from bot.record import codec
 from bot.record.entry import CommittedEntry, Proposal

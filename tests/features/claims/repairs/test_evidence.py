@@ -15,7 +15,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.runner.prompt import AttemptSituation, render_prompt
 from tests.features.claims.harness import find_operation
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
+from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
 CAUSE = "FAILED test_cents - <Total> != 1.01"
 OUTPUT = "\n".join([*["test_cart.py ."] * 1_000, CAUSE, *["a.py 100%"] * 1_000, "1 failed"])

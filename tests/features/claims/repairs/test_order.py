@@ -11,7 +11,7 @@ from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.state.feature_tables.branches import BRANCHES
 from bot.vocabulary import Instant, Permission
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.repairs.shift import (
+from tests.features.claims.repairs.repair_harness import (
     ISSUE,
     NUMBER,
     OPEN_PULL_ACT,

@@ -12,7 +12,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
+from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 from tests.replica.harness import build_seeded_store
 from tests.replica.virtual import SimulationSettings
 

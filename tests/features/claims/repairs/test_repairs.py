@@ -11,7 +11,7 @@ from bot.lab.sandbox import acts
 from bot.state.feature_tables.repairs import MAX_FAILED_REPAIRS, REPAIRS
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import AGENTS, MINUTE
-from tests.features.claims.repairs.shift import (
+from tests.features.claims.repairs.repair_harness import (
     ISSUE,
     NUMBER,
     OPEN_PULL_ACT,

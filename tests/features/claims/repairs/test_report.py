@@ -14,7 +14,7 @@ from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested
 from bot.vocabulary import CommentId
 from tests.features.claims.harness import find_operation
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
+from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
 ASKING = pytest.mark.parametrize("asked", [Context(ISSUE), Context(PULL), Inbox()])
 

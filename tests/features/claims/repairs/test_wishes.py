@@ -7,7 +7,7 @@ from bot.commands.parser import parse_commands
 from bot.features.claims.tools.arguments import Context
 from bot.lab.sandbox import acts
 from bot.text.relations import build_grammar
-from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
+from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
 WISH = "round half to even, as in #3"
 

@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from tests.features.claims.group import GroupHarness
-from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness, start_polling
+from tests.features.claims.runs.run_harness import NUMBER, WAZAA, RunHarness, start_polling
 
 
 class Group(RunHarness, GroupHarness):

@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
-from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
+from tests.features.claims.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
 
 long = pytest.mark.long
 PULL = f"WAZAA#{NUMBER}"

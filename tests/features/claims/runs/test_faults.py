@@ -6,7 +6,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
+from tests.features.claims.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
 
 
 def count_attempts(harness):

@@ -11,7 +11,7 @@ from bot.record.clients import AttemptEnding
 from bot.record.policy import AgentRules
 from bot.text.section import set_section
 from tests.features.claims.harness import AGENTS, MINUTE
-from tests.features.claims.runs.crew import PROFILE, RunHarness, start_polling
+from tests.features.claims.runs.run_harness import PROFILE, RunHarness, start_polling
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 LABEL = "agent-ready"

@@ -11,7 +11,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Instant
 from tests.features.claims.harness import MINUTE, build_grant
-from tests.features.claims.runs.crew import NUMBER, PROFILE, RunHarness
+from tests.features.claims.runs.run_harness import NUMBER, PROFILE, RunHarness
 
 long = pytest.mark.long
 

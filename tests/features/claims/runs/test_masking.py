@@ -7,7 +7,7 @@ from bot.features.claims.tools import arguments as tools
 from bot.record.clients import Grant
 from bot.record.plain import to_plain
 from bot.text.secrets import SecretScanner
-from tests.features.claims.runs.crew import CHORE, PROFILE, RunHarness
+from tests.features.claims.runs.run_harness import CHORE, PROFILE, RunHarness
 
 VALUE = "madeup4471902356q"
 TEXT = f"Refused {VALUE} and ghp_{'q7Zr' * 9} today"

@@ -10,7 +10,7 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
+from tests.features.claims.runs.run_harness import NUMBER, WAZAA, RunHarness
 
 
 def get_charged_dollars(harness: RunHarness) -> tuple[float, float]:

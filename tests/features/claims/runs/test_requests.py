@@ -13,7 +13,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.clients import AttemptEnding
 from bot.record.policy import AgentRules, Profile
 from tests.features.claims.harness import AGENTS, MINUTE, build_grant
-from tests.features.claims.runs.crew import PROFILE, RunHarness, start_polling
+from tests.features.claims.runs.run_harness import PROFILE, RunHarness, start_polling
 from tests.replica.harness import build_test_policy
 
 LABEL = "agent-ready"

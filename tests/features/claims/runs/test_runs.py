@@ -18,7 +18,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import HOUR, Instant
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.runs.crew import CHORE, NUMBER, PROFILE, WAZAA, RunHarness
+from tests.features.claims.runs.run_harness import CHORE, NUMBER, PROFILE, WAZAA, RunHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 long = pytest.mark.long

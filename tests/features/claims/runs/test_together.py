@@ -9,7 +9,7 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.facts import StartCalled
-from bot.features.claims.runs.joining import map_issues_waiting_for_next_round
+from bot.features.claims.runs.joint_rules import map_issues_waiting_for_next_round
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
@@ -24,8 +24,14 @@ from bot.state.feature_tables.joint_runs import (
 )
 from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.runs.crew import PROFILE
-from tests.features.claims.runs.joint_crew import API, APP, WEB, JointHarness, get_short_item_name
+from tests.features.claims.runs.joint_harness import (
+    API,
+    APP,
+    WEB,
+    JointHarness,
+    get_short_item_name,
+)
+from tests.features.claims.runs.run_harness import PROFILE
 from tests.replica.harness import parse_issue_name
 
 both_ways = pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])

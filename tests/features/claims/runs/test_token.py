@@ -16,7 +16,7 @@ from bot.operations import OPERATIONS
 from bot.record.clients import AttemptEnding, Grant
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.features.claims.harness import build_grant
-from tests.features.claims.runs.crew import PROFILE, RunHarness
+from tests.features.claims.runs.run_harness import PROFILE, RunHarness
 
 pytestmark = pytest.mark.anyio
 ALLOWED = {f"work.{name}" for name in ("context", "note", "ask", "block", "discovered", "claim")}

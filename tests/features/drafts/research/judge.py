@@ -12,8 +12,8 @@ from typing import Any
 import yaml
 
 from bot.features.drafts.research.matcher import CheckedReference
+from bot.features.drafts.research.paper_search import PaperSearch
 from bot.features.drafts.research.references import find_references
-from bot.features.drafts.research.survey import PaperSearch
 from bot.lab.sandbox.papers.catalogue import Work
 from tests.features.drafts.research.served import serve_fake_paper_services
 

@@ -13,7 +13,7 @@ from bot.lab.sandbox import shell
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.papers.stand_ins import StandIns
 from bot.lab.sandbox.world import World
-from bot.orchestrator.runtime.library import PaperLibrary
+from bot.orchestrator.runtime.paper_library import PaperLibrary
 from bot.vocabulary import Instant
 from tests.replica.harness import build_seeded_store
 

@@ -6,7 +6,12 @@ import pytest
 
 from bot.config.research import ResearchSettings
 from bot.features.drafts.research.bibliography import build_bibliography
-from bot.orchestrator.runtime.library import Paper, PaperLibrary, PaperQuery, ServiceUnavailable
+from bot.orchestrator.runtime.paper_library import (
+    Paper,
+    PaperLibrary,
+    PaperQuery,
+    ServiceUnavailable,
+)
 from bot.text.section import find_section
 from bot.vocabulary import Language
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle

@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.drafts.research.matcher import ReferenceVerdict, match_closest_paper
 from bot.features.drafts.research.references import Reference, find_references
-from bot.orchestrator.runtime.library import Paper
+from bot.orchestrator.runtime.paper_library import Paper
 from tests.features.drafts.research.judge import (
     load_labelled_data,
     load_works,

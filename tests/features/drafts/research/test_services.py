@@ -19,12 +19,12 @@ from bot.features.drafts.proposal_check import find_text_flaw
 from bot.features.drafts.research import shell
 from bot.features.drafts.research.bibliography import build_bibliography
 from bot.features.drafts.research.matcher import ReferenceVerdict
+from bot.features.drafts.research.paper_search import PaperSearch
 from bot.features.drafts.research.references import Reference
-from bot.features.drafts.research.survey import PaperSearch
 from bot.lab.sandbox.papers import arxiv
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.wire import Response
-from bot.orchestrator.runtime.library import PaperQuery, PaperService, ServiceUnavailable
+from bot.orchestrator.runtime.paper_library import PaperQuery, PaperService, ServiceUnavailable
 from bot.vocabulary import Language
 from tests.features.drafts.research.served import ResearchHarness, serve_fake_paper_services
 from tests.features.drafts.research.test_references import CITING

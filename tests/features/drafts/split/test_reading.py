@@ -7,7 +7,7 @@ import pytest
 
 from bot.crews.port import Finished, Step
 from bot.crews.proposal import FileQuestion, Lookup, Proposal, ProposedIssue, Question
-from bot.crews.split.course import dump_prompt_json
+from bot.crews.split.step_order import dump_prompt_json
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.split.course import MAX_PROPOSALS
+from bot.crews.split.step_order import MAX_PROPOSALS
 from tests.crews.provider import Behaviour, Messages, Provider, Reply
 from tests.crews.split.script import (
     build_planner_answer,

@@ -10,7 +10,7 @@ from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedI
 from bot.features.claims.barriers import find_policy_barrier
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.facts import SPLITS
-from bot.features.drafts.split.served import match_moved_lines
+from bot.features.drafts.split.line_tracking import match_moved_lines
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.model.records import Comment, Issue
 from bot.orchestrator.runtime.limits import Limits

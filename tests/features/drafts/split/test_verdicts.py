@@ -14,7 +14,7 @@ from bot.crews.proposal import (
     Verdict,
     apply_revision,
 )
-from bot.crews.split.course import dump_prompt_json
+from bot.crews.split.step_order import dump_prompt_json
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.paths import check_paths
 from bot.features.drafts.split.wording import do_titles_differ_in_meaning

@@ -8,7 +8,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.github.limits import MINUTE
-from bot.github.writes.kept_comment import settle_maintained_comment, update_maintained_comment
+from bot.github.writes.maintained_comment import (
+    settle_maintained_comment,
+    update_maintained_comment,
+)
 from bot.github.writes.marker import hash_text
 from bot.github.writes.task import Performed, Task
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
@@ -24,7 +27,7 @@ from bot.record.clients import AttemptEnding
 from bot.record.inbound import Inbound
 from bot.state.events import get_item_state
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
-from bot.state.kept import MaintainedAspect
+from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
 from bot.text.templates import Markdown, MessageTemplates

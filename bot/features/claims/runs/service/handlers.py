@@ -16,14 +16,14 @@ from bot.features.claims.runs import rules
 from bot.features.claims.runs.arguments import HOLD_REASON_TEXTS
 from bot.features.claims.runs.branches import is_runner_branch
 from bot.features.claims.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
-from bot.features.claims.runs.joining import find_closed_pull
+from bot.features.claims.runs.joint_rules import find_closed_pull
 from bot.features.claims.runs.limits import build_budget
 from bot.features.claims.runs.service import listing, requesting
 from bot.features.claims.runs.service.merge_hold import (
     WAITS_TO_MERGE_MESSAGE,
     would_push_to_held_pull,
 )
-from bot.features.claims.runs.service.pulls import fetch_pull_branch
+from bot.features.claims.runs.service.pull_lookups import fetch_pull_branch
 from bot.features.claims.runs.service.reports import Report, ReportStore
 from bot.features.claims.runs.service.siblings import list_siblings
 from bot.features.claims.runs.service.starting import AttemptStarter, build_question_texts

@@ -14,7 +14,7 @@ from bot.state.feature_tables.attempts import Booking
 from bot.state.feature_tables.claims import find_closing_pull, get_stored_marks
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
-from bot.text.hidden import strip_hidden_text
+from bot.text.hidden_text import strip_hidden_text
 from bot.text.skills import hash_label
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState
 

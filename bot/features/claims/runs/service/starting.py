@@ -22,14 +22,14 @@ from bot.features.claims.runs.rules import (
     find_booking_claim,
     prepare_run,
 )
-from bot.features.claims.runs.service.choice import IssueSelector
+from bot.features.claims.runs.service.issue_selector import IssueSelector
 from bot.features.claims.runs.service.issue_text import (
     IssueChangeDetector,
     hash_stored_issue_text,
     is_text_trusted,
 )
-from bot.features.claims.runs.service.joint_choice import build_preview_state, describe_joint_run
-from bot.features.claims.runs.service.pulls import ConflictPoller, fetch_pull_branch
+from bot.features.claims.runs.service.joint_selection import build_preview_state, describe_joint_run
+from bot.features.claims.runs.service.pull_lookups import ConflictPoller, fetch_pull_branch
 from bot.features.claims.runs.service.requesting import validate_joint_run
 from bot.features.claims.runs.service.units import compute_remaining, convert_limits_to_settings
 from bot.features.claims.runs.texts import render_question
@@ -37,7 +37,7 @@ from bot.features.claims.runs.watcher import build_vanished_end_call
 from bot.features.claims.tools.backlog import Backlog
 from bot.features.claims.tools.next_issue import RECHECK_INTERVAL_SECONDS
 from bot.features.claims.tools.repairs import find_repairable_pull
-from bot.features.claims.tools.waiting import MIN_WAKE_INTERVAL_SECONDS
+from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
 from bot.frozen import replace
 from bot.messaging.tokens import GrantIndex, generate_token, hash_token
 from bot.orchestrator.runtime.freshness import Staleness

@@ -23,7 +23,7 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
 from bot.text.credential_files import redact_file_for_model
-from bot.text.hidden import strip_hidden_text
+from bot.text.hidden_text import strip_hidden_text
 from bot.text.plain import truncate_line
 from bot.vocabulary import IssueId, RepoId, Visibility
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from bot.text.credential_files import redact_file_for_model
-from bot.text.hidden import strip_invisible_characters
+from bot.text.hidden_text import strip_invisible_characters
 
 MAX_FILE_LIST_CHARS = 4_000
 """The size in code points up to which a file list goes into deeper folders. The list is cut at twice this size."""

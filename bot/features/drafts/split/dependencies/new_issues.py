@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.dependency_check import DependencyCheck
 from bot.features.drafts.split.verify import resolve_item_name, resolve_repository_name
-from bot.features.drafts.split.without_model.by_lines import LineSplitter
+from bot.features.drafts.split.without_model.line_splitter import LineSplitter
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.state.feature_tables.plans import PLAN_ENTRIES

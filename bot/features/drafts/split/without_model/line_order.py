@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from bot.text.order.convention import TaskOrder
+from bot.text.order.implied_order import TaskOrder
 from bot.vocabulary import IssueId
 
 LineGroup = tuple[int, ...]

@@ -1,0 +1,30 @@
+"""Finds the command lines that an edit added. Only those are run, with the rights of the editor.
+
+Somebody else wrote the other lines, perhaps without the right to run them.
+"""
+
+from bot.commands.parser import ParsedLine
+from bot.text.bot_address import strip_hidden_characters
+
+
+def find_added_commands(
+    commands: tuple[ParsedLine, ...], source: str, before: str
+) -> tuple[ParsedLine, ...]:
+    """Return those ``commands`` that have a line in ``source`` which is not in the earlier text ``before``.
+
+    Lines are compared as written, wherever they are, so removing a code fence adds no command.
+    """
+    old_lines = {_normalize_line(line) for line in before.splitlines()}
+    return tuple(
+        command
+        for command in commands
+        if any(
+            _normalize_line(line) not in old_lines
+            for line in source[command.start : command.end].splitlines()
+        )
+    )
+
+
+def _normalize_line(line: str) -> str:
+    """Return ``line`` case-folded, and without hidden characters and extra white space."""
+    return " ".join(strip_hidden_characters(line).casefold().split())

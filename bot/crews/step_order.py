@@ -1,0 +1,116 @@
+"""Decides which steps of a crew run are due after those that are done, and what the run's result is.
+
+The matcher works first, then the reviewer. If the reviewer rejects pairs, both have one more round. The bot
+and the crew's process both apply these rules, so neither has to trust the other.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.crews.answers import Part, normalize_answer, parse_matched_pairs, parse_reviewed_pairs
+from bot.crews.brief import Brief, Pair
+from bot.crews.matching import match_by_similar_words
+from bot.crews.port import Finished, Step
+from bot.crews.split import step_order as split
+from bot.crews.strict_json import MalformedJson
+from bot.record.draft import CrewFault, DraftEngine
+
+MAX_ERROR_LENGTH = 500
+"""Maximum length of an error message, in code points."""
+
+
+@dataclass(frozen=True, slots=True)
+class Stage:
+    """One step of a matching crew that is due: which agent takes it, and in which round."""
+
+    part: Part
+    round: int
+
+    @property
+    def name(self) -> str:
+        return self.part if self.round == 1 else f"{self.part}-{self.round}"
+
+
+_ALL_STAGES = tuple(Stage(part, round_number) for round_number in (1, 2) for part in Part)
+
+
+def list_due_stages(done: Sequence[Step]) -> tuple[Stage, ...]:
+    """Return the remaining steps of the current round, or an empty tuple if the matching is complete."""
+    remaining = _ALL_STAGES[len(done) :]
+    if done and not _list_pending_pairs(_ALL_STAGES[len(done) - 1].part, done[-1].answer):
+        return ()
+    return tuple(stage for stage in remaining if stage.round == remaining[0].round)
+
+
+def has_steps_left(done: Sequence[Step], brief: Brief) -> bool:
+    """Return whether the crew run needs further steps. A split is judged by its own rules."""
+    return bool(split.find_next_role(done) if brief.text else list_due_stages(done))
+
+
+def _list_pending_pairs(role: Part, answer: str) -> frozenset[Pair]:
+    """Return the pairs that need more work after ``answer``: those to review, or those that the reviewer rejected."""
+    return parse_matched_pairs(answer) if role is Part.MATCHING else parse_reviewed_pairs(answer)[1]
+
+
+def validate_next_step(done: Sequence[Step], step: Step, brief: Brief) -> None:
+    """Raise :class:`MalformedJson` unless ``step`` is the next one after ``done`` and has a valid answer."""
+    if brief.text:
+        split.validate_next_split_step(done, step)
+        return
+    stages = list_due_stages(done)
+    if not stages or stages[0].name != step.name:
+        expected = stages[0].name if stages else "no further step"
+        raise MalformedJson(f"$.name: expected {expected}, found {step.name[:40]!r}")
+    previous_answer = done[-1].answer if done else None
+    if normalize_answer(stages[0].part, step.answer, brief, previous_answer) != step.answer:
+        raise MalformedJson("$.answer: expected an answer spelled as all are")
+
+
+def select_resumable_steps(done: Sequence[Step], brief: Brief) -> tuple[Step, ...]:
+    """Return the steps of an earlier crew run from which this one can resume.
+
+    Other steps are skipped, such as those of old versions.
+    """
+    valid_steps: list[Step] = []
+    for step in done:
+        try:
+            validate_next_step(valid_steps, step, brief)
+        except MalformedJson:
+            continue
+        valid_steps.append(step)
+    return tuple(valid_steps)
+
+
+def collect_confirmed_pairs(done: Sequence[Step]) -> tuple[Pair, ...] | None:
+    """Return the pairs that a review confirmed, or None if the first matches have not been reviewed yet."""
+    if not done or (len(done) == 1 and parse_matched_pairs(done[0].answer)):
+        return None
+    rounds = zip(done[::2], done[1::2], strict=False)
+    confirmed = (
+        parse_matched_pairs(matching.answer) & parse_reviewed_pairs(review.answer)[0]
+        for matching, review in rounds
+    )
+    return tuple(sorted(frozenset().union(*confirmed)))
+
+
+def build_crew_result(
+    done: Sequence[Step], brief: Brief, error_message: str | None, fault: CrewFault | None
+) -> Finished:
+    """Build the result of a crew run from the steps that are ``done``.
+
+    The result has a split's last proposal, or the crew's confirmed pairs, even if a second round failed.
+    Without any review, it falls back to the pairs with similar words.
+    """
+    error_line = error_message and " ".join(error_message.split())[:MAX_ERROR_LENGTH]
+    if brief.text and (proposal := split.find_last_proposal(done)):
+        return Finished((), DraftEngine.CREW, error_line, proposal=proposal)
+    pairs = None if brief.text else collect_confirmed_pairs(done)
+    if pairs is not None:
+        # An empty first answer gets no review and is typical of a model that is too small, so compare words.
+        similar_pairs = match_by_similar_words(brief) if len(done) == 1 else ()
+        if not similar_pairs:
+            return Finished(pairs, DraftEngine.CREW, error_line)
+        return Finished(
+            similar_pairs, DraftEngine.TEMPLATE, "the model found no pair", CrewFault.UNANSWERED
+        )
+    return Finished(match_by_similar_words(brief), DraftEngine.TEMPLATE, error_line, fault)

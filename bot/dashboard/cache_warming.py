@@ -1,0 +1,62 @@
+"""In a very large installation, prepares the home page, the search and "as of" before anybody asks for them."""
+
+import asyncio
+from dataclasses import replace
+from functools import cache
+
+from bot.config.dashboard import AnonymousAccess, DashboardSettings
+from bot.dashboard.page import BotParts, Request
+from bot.dashboard.pages import home, search
+from bot.dashboard.past_states import PastStates
+from bot.dashboard.render import get_template_environment
+from bot.dashboard.threads import run_in_thread
+from bot.dashboard.viewers import ViewerFactory
+from bot.vocabulary import Language
+
+MIN_ITEMS_FOR_WARMING = 20_000
+"""With fewer items, working ahead is not worth the CPU time."""
+WARMING_INTERVAL_SECONDS = 2.5
+"""The pause between two requests for the home page. With the time to compute it, that is less than a result may lag."""
+MAX_UNCACHED_TITLES = 2_000
+"""Up to this many new titles are left for the next search to read."""
+
+
+class CacheWarmer:
+    """Keeps the caches warm for viewers who see all repositories. It waits while an import runs."""
+
+    def __init__(self, settings: DashboardSettings, parts: BotParts) -> None:
+        self._parts = parts
+        self._item_count_at_last_search = -MAX_UNCACHED_TITLES
+        self._viewers = ViewerFactory(replace(settings, open=AnonymousAccess.EVERYTHING), parts)
+        self.fault: str | None = None
+
+    async def run(self) -> None:
+        past = self._parts.get_shared(PastStates)
+        try:
+            while True:
+                state = self._parts.state
+                if len(state.items) >= MIN_ITEMS_FOR_WARMING and not state.imports:
+                    await past.start_spare_process()
+                    await self.warm_caches()
+                self.fault = None
+                await asyncio.sleep(WARMING_INTERVAL_SECONDS)
+        finally:
+            await past.close()
+
+    async def warm_caches(self) -> None:
+        """Compute the home page, compile the templates, and run a search if there are many new titles."""
+        parts = self._parts
+        (viewer, _) = await self._viewers.build_viewer(None)
+        await home.show_home(viewer, Request(parts, {}, {}))
+        await run_in_thread(_compile_templates, parts.state.policy.language)
+        if len(parts.state.items) >= self._item_count_at_last_search + MAX_UNCACHED_TITLES:
+            self._item_count_at_last_search = len(parts.state.items)
+            await search.show_search(viewer, Request(parts, {}, {"q": "ecos"}))
+
+
+@cache
+def _compile_templates(language: Language) -> None:
+    """Compile all templates. Otherwise the first visit of each page does that, on the event loop."""
+    environment = get_template_environment(language)
+    for name in environment.list_templates():
+        environment.get_template(name)

@@ -1,0 +1,101 @@
+"""Performs writes that consist of one idempotent call, which is the ``plan`` of their task, and GraphQL mutations."""
+
+from typing import Any
+
+from bot.errors import Outage
+from bot.github.objects import Shape, parse_shape
+from bot.github.port import GRAPHQL_PATH, Call
+from bot.github.writes.classify import (
+    CallResult,
+    Denied,
+    Success,
+    postpone_or_give_up,
+    send_and_classify,
+)
+from bot.github.writes.own_comments import build_thread_path
+from bot.github.writes.retry_timing import compute_settle_time
+from bot.github.writes.task import Performed, Settled, SettleResult, Task, WriteResult
+
+
+def build_close_issue_call(task: Task) -> Call:
+    """Return the call that closes the task's issue as completed."""
+    body = {"state": "closed", "state_reason": "completed"}
+    return Call(task.installation, "PATCH", build_thread_path(task), body=body)
+
+
+def skip_if_no_call_planned(task: Task) -> Performed | None:
+    """Return an "already done" result if the task has no call to send, and None otherwise."""
+    return Performed(0, as_of=task.as_of, already=True) if task.plan is None else None
+
+
+async def send_planned_call(task: Task, *, needs_recheck: bool = False) -> WriteResult:
+    """Send the call in ``task.plan``, and return the result.
+
+    Set ``needs_recheck`` if an earlier attempt that takes effect late would do harm. The result then asks for
+    one more check afterwards.
+    """
+    assert isinstance(task.plan, Call)
+    response = await send_and_classify(task, task.plan)
+    if not isinstance(response, Success):
+        return postpone_or_give_up(task, response)
+    recheck_at = compute_settle_time(task, response.at) if needs_recheck else None
+    return Performed(
+        response.status, as_of=task.as_of, request_id=response.request_id, settle_at=recheck_at
+    )
+
+
+async def resend_planned_call(task: Task) -> SettleResult:
+    """Settle a write by sending the task's call once more, if it has one."""
+    result = await send_planned_call(task) if task.plan else None
+    return Settled() if result is None or isinstance(result, Performed) else result
+
+
+_REST_STATUS_BY_PERMANENT_ERROR = {
+    "FORBIDDEN": 403,
+    "INSUFFICIENT_SCOPES": 403,
+    "NOT_FOUND": 404,
+    "UNPROCESSABLE": 422,
+}
+"""The types of GraphQL errors that GitHub would repeat on a retry, each with its equivalent status in REST."""
+
+
+class _GraphqlError(Shape):
+    type: str | None = None
+
+
+class _MutationResponse(Shape):
+    errors: list[_GraphqlError] | None = None
+
+
+async def send_mutation(task: Task, query: str, **variables: str) -> CallResult:
+    """Send a GraphQL mutation, and classify GitHub's answer.
+
+    GraphQL reports errors with the status 200. A temporary error, such as a rate limit, is treated as an
+    outage.
+
+    https://docs.github.com/graphql/guides/forming-calls-with-graphql
+    """
+    call = Call(
+        task.installation, "POST", GRAPHQL_PATH, body={"query": query, "variables": variables}
+    )
+    response = await send_and_classify(task, call, _find_permanent_error)
+    if isinstance(response, Success) and response.body is not None:
+        reason = f"GraphQL refused it: {response.body}"
+        return Denied(
+            _REST_STATUS_BY_PERMANENT_ERROR[response.body], reason, response.at, response.request_id
+        )
+    return response
+
+
+def _find_permanent_error(body: Any) -> str | None:
+    """Return the type of the first permanent error in a mutation's response, or None if it reports no errors.
+
+    Raises Outage if it reports only other errors.
+    """
+    errors = parse_shape(body, _MutationResponse, "a mutation").errors
+    if errors is None:
+        return None
+    for error in errors:
+        if error.type in _REST_STATUS_BY_PERMANENT_ERROR:
+            return error.type
+    raise Outage("GraphQL answered with an error")

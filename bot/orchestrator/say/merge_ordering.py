@@ -1,0 +1,200 @@
+"""Computes in which order open pull requests can merge, and what stops the others, as far as the readers may know.
+
+All functions are pure.
+"""
+
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from graphlib import CycleError, TopologicalSorter
+from itertools import islice
+from typing import Any
+
+from bot.frozen import dataclass
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.dependency_findings import (
+    Dependency,
+    collect_dependency_findings,
+    list_dependencies,
+)
+from bot.state.cycles import ItemPath, find_cycles
+from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
+from bot.work.graph import find_reachable
+from bot.work.status import Work
+
+MAX_REPORTED_CYCLES = 10
+"""The maximum number of cycles that are reported. Each takes a search, and further ones show once these are gone."""
+ItemSortKey = Callable[[IssueId], Any]
+
+
+@dataclass(frozen=True, slots=True)
+class MergeStep:
+    """An open item in a merge order, with what it waits for."""
+
+    item: IssueId
+    waits: tuple[Dependency, ...]
+    """The item's dependencies that are neither met nor waived."""
+    unread: int
+    """The number of dependencies in the item's description that name no item."""
+    first: tuple[IssueId, ...]
+    """The item's prerequisites: all that a pull request waits for, or the pull requests that close an issue."""
+
+
+@dataclass(frozen=True, slots=True)
+class MergeOrder:
+    """The order in which a set of pull requests can merge, and what stops those that cannot."""
+
+    free: tuple[MergeStep, ...]
+    """The pull requests that can merge, in order."""
+    stopped: tuple[MergeStep, ...]
+    """The other pull requests, each with what stops it."""
+    circles: tuple[ItemPath, ...]
+    """The dependency cycles among the stopped items."""
+    halves: tuple[ItemPath, ...]
+    """The dependency cycles that are partly merged."""
+
+
+def compute_merge_order_around(item: IssueId, audience: Audience) -> MergeOrder:
+    """Return the merge order of a pull request and its dependents, or of the pull requests that work on an issue.
+
+    The dependencies of all these are always included.
+    """
+    work = audience.work
+    list_successors = _list_waiting_items if is_pull(item, audience) else list_contributing_items
+    return compute_merge_order(
+        [item, *find_reachable(item, partial(list_successors, work=work))], audience
+    )
+
+
+def compute_merge_order(
+    items: Iterable[IssueId], audience: Audience, rank: ItemSortKey = lambda item: item
+) -> MergeOrder:
+    """Return the merge order of ``items`` and their dependencies. ``rank`` sorts those that can merge at the
+    same time.
+    """
+    steps = _collect_steps(items, audience)
+    finishable = dict.fromkeys(_sort_finishable_items(steps, audience, rank))
+    blocked_items = steps.keys() - finishable.keys()
+    stopped = [
+        replace(step, waits=tuple(wait for wait in step.waits if wait.item not in finishable))
+        for item, step in sorted(steps.items())
+        if item in blocked_items and is_pull(item, audience)
+    ]
+    free = tuple(steps[item] for item in finishable if is_pull(item, audience))
+    stopped.sort(key=lambda step: _waits_only_for_open_pulls(step, audience))
+    cycles = find_cycles(blocked_items, lambda item: blocked_items.intersection(steps[item].first))
+    pulls = filter(lambda item: is_pull(item, audience), steps)
+    return MergeOrder(
+        free=free,
+        stopped=tuple(stopped),
+        circles=tuple(islice(cycles, MAX_REPORTED_CYCLES)),
+        halves=tuple(_find_partly_merged_cycles(pulls, audience)),
+    )
+
+
+def is_pull(item: IssueId, audience: Audience) -> bool:
+    snapshot = audience.state.items.get(item)
+    return snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST
+
+
+def list_contributing_items(item: IssueId, work: Work) -> Iterator[IssueId]:
+    """Yield the items that are the work of ``item``, the pull requests that close it, and those that its
+    entries cite.
+    """
+    yield from (*work.find_work_items(item), *work.get_neighbours(item).closed_by)
+    cited = (cited_item for entry in work.list_entries(item) for cited_item in entry.cites)
+    snapshots = (
+        work.state.items.get(cited_item)
+        for cited_item in cited
+        if cited_item in work.get_neighbours(item).named
+    )
+    yield from (snapshot.id for snapshot in snapshots if snapshot and snapshot.is_open_pull)
+
+
+def _list_waiting_items(item: IssueId, work: Work) -> Iterator[IssueId]:
+    """Yield the items that wait for ``item``: the issues that it closes, and its dependents.
+
+    A pull request also waits for what blocks the issues that it closes, so those that close a dependent are
+    included.
+    """
+    yield from work.get_neighbours(item).closes
+    for dependent in {*work.find_stated_dependents(item), *work.list_blocked_items(item)}:
+        yield from (dependent, *work.get_neighbours(dependent).closed_by)
+
+
+def _collect_steps(starts: Iterable[IssueId], audience: Audience) -> dict[IssueId, MergeStep]:
+    """Return a step for each open item of ``starts``, and for each open item that they depend on."""
+    steps: dict[IssueId, MergeStep] = {}
+    pending = [*starts]
+    while pending:
+        item = pending.pop()
+        if item not in steps and audience.is_open(item):
+            step = _build_step(item, audience)
+            steps[item] = step
+            pending += (*step.first, *(wait.item for wait in step.waits))
+    return steps
+
+
+def _build_step(item: IssueId, audience: Audience) -> MergeStep:
+    state = audience.state
+    work = audience.work
+    waits = tuple(
+        dependency
+        for dependency in list_dependencies(item, audience)
+        if not dependency.done and not dependency.waived
+    )
+    if not is_pull(item, audience):
+        closers = work.get_neighbours(item).closed_by
+        return MergeStep(
+            item, waits, 0, tuple(closer for closer in closers if audience.is_open(closer))
+        )
+    # a short name such as #12 means an item of the repository where it was written
+    home_audience = replace(audience, where=state.repositories[item.repo].snapshot)
+    misread = collect_dependency_findings(
+        item,
+        home_audience,
+        {dependency.item for dependency in list_dependencies(item, home_audience)},
+    ).misread
+    return MergeStep(item, waits, len(misread), tuple(wait.item for wait in waits))
+
+
+def _sort_finishable_items(
+    steps: dict[IssueId, MergeStep], audience: Audience, rank: ItemSortKey
+) -> Iterator[IssueId]:
+    """Yield the items that can be finished, in topological order."""
+    sorter = TopologicalSorter({item: step.first for item, step in steps.items()})
+    with suppress(CycleError):  # it sorts what is in no cycle all the same
+        sorter.prepare()
+    while ready := sorter.get_ready():
+        for item in sorted(filter(steps.__contains__, ready), key=rank):
+            step = steps[item]
+            if not step.unread and (step.first or is_pull(item, audience)):
+                sorter.done(item)
+                yield item
+
+
+def _waits_only_for_open_pulls(step: MergeStep, audience: Audience) -> bool:
+    """Return whether only other open pull requests stop ``step``."""
+    return not step.unread and all(
+        wait.state is ItemState.OPEN and is_pull(wait.item, audience) for wait in step.waits
+    )
+
+
+def _find_partly_merged_cycles(pulls: Iterable[IssueId], audience: Audience) -> Iterator[ItemPath]:
+    """Yield the dependency cycles that have both merged and open items, each starting at a merged item."""
+    list_targets = audience.build_successor_lookup(Relation.DEPENDS_ON)
+    open_or_merged = {ItemState.OPEN, ItemState.MERGED}
+    paths = find_cycles(
+        pulls,
+        lambda item: (
+            target
+            for target in list_targets(item)
+            if audience.get_item_state(target) in open_or_merged
+        ),
+    )
+    for path in islice(paths, MAX_REPORTED_CYCLES):
+        states = [audience.get_item_state(item) for item in path]
+        if open_or_merged == {*states}:
+            start = states.index(ItemState.MERGED)
+            yield (*path[start:-1], *path[: start + 1])

@@ -1,0 +1,185 @@
+"""Describes the contents of the log for people, one sentence for each type."""
+
+from typing import assert_never
+
+from bot.frozen import dataclass
+from bot.orchestrator.act.write_table import get_write_kind
+from bot.orchestrator.inputs.incoming_text import get_inbound_item, get_inbound_source
+from bot.orchestrator.say.log_text import LogFormatter, format_permission, hide_ghost_login
+from bot.orchestrator.why.descriptions import describe_record
+from bot.record.action import (
+    Action,
+)
+from bot.record.detail import WriteDetail
+from bot.record.fact import Fact
+from bot.record.import_pages import PageListed
+from bot.record.inbound import (
+    CheckAsked,
+    CommentDeleted,
+    CommentWritten,
+    FeatureInbound,
+    ImportEnded,
+    Inbound,
+    InstallationChanged,
+    ItemChange,
+    ItemDeleted,
+    ItemTransferred,
+    ItemWritten,
+    MergeGroupChanged,
+    OperatorSpoke,
+    Pushed,
+    RelationChanged,
+    RepositoryChanged,
+    ReviewDismissed,
+    Source,
+    SweepDue,
+    TextDue,
+    WorkFailed,
+    WorkflowRan,
+)
+from bot.record.link import Origin
+from bot.record.observed import Observed
+from bot.state.keys import parse_item_key
+from bot.text.escape import quote_as_code
+from bot.vocabulary import UserId
+
+
+@dataclass(frozen=True, slots=True)
+class LogDescriber(LogFormatter):
+    """Describes each inbound, fact and action of the log in one sentence."""
+
+    def describe_state_key(self, key: str) -> str:
+        """Return the name of the item that a state key stands for, or the key itself if it is not that of an item."""
+        item = parse_item_key(key)
+        return self.format_item(item) if item else key
+
+    def describe_inbound(self, inbound: Inbound) -> str:
+        match inbound:
+            case CommentWritten(_, item, comment, imported=True):
+                return f"listed: {self.format_origin(Origin(item.id, comment.id))}"
+            case ItemWritten(_, item, relayed=True):
+                return f"ecos edited lines of {self.format_item(item.id)}"
+            case ItemWritten(_, item, imported=True):
+                return f"listed: {self.format_item(item.id)}"
+            case PageListed(source, _, _, items, texts, relations, _, pulls):
+                counts = {
+                    "items": items,
+                    "texts": texts,
+                    "relations": relations,
+                    "pull requests": pulls,
+                }
+                summary = ", ".join(
+                    f"{name}: {len(parts)}" for name, parts in counts.items() if parts
+                )
+                name = source.repository.name if source.repository else "a repository"
+                return f"listed in {name}: {summary or 'nothing new'}"
+            case CommentWritten(source, item, comment, edited):
+                verb = "edited" if edited else "wrote"
+                return f"{_get_sender_name(source)} {verb} {self.format_origin(Origin(item.id, comment.id))}"
+            case CommentDeleted(source, item, comment):
+                return f"{_get_sender_name(source)} deleted {self.format_origin(Origin(item.id, comment))}"
+            case ItemWritten(source, item, change):
+                verb = "changed" if change is ItemChange.OTHER else change.value
+                return f"{_get_sender_name(source)}: {self.format_item(item.id)} {verb}"
+            case ItemDeleted(source, item):
+                return f"{_get_sender_name(source)} deleted {self.format_item(item)}"
+            case ItemTransferred(source, item, to):
+                destination = f" to {self.format_item(to.id)}" if to else ""
+                return (
+                    f"{_get_sender_name(source)} transferred {self.format_item(item)}{destination}"
+                )
+            case RelationChanged(source, link, present):
+                verb = "made" if present else "took away"
+                return f"{_get_sender_name(source)} {verb} GitHub's own relation: {self.format_link(link)}"
+            case RepositoryChanged(source, change):
+                name = source.repository.name if source.repository else "a repository"
+                if inbound.readers is not None:
+                    return f"GitHub, asked: the collaborators of {name} changed"
+                return f"{_get_sender_name(source)}: {name} {change.value}"
+            case InstallationChanged(source, _, account, change, added, removed):
+                sender = source.sender.login or "GitHub, asked"
+                repository_counts = f"{len(added)} repositories listed, {len(removed)} gone"
+                suspension = ", suspended" if inbound.suspended else ""
+                return f"{sender}: installation of {account.login} {change.value}{suspension}, {repository_counts}"
+            case ReviewDismissed() | CheckAsked() | MergeGroupChanged() | Pushed() | WorkflowRan():
+                return self._describe_code_event(inbound)
+            case OperatorSpoke(operator, words):
+                return f"{operator} typed on the terminal: {quote_as_code(' '.join(words))}"
+            case TextDue(_, origin):
+                return f"{self.format_origin(origin)} may name an item that is known by now"
+            case ImportEnded(repo):
+                return f"all that {self.format_repository(repo)} held was listed"
+            case SweepDue(items):
+                return f"items to check again: {len(items)}"
+            case WorkFailed(reason, item):
+                return f"{reason} at {self.format_item(item)}" if item else reason
+            case FeatureInbound():
+                return describe_record(inbound, self)
+            case _:
+                assert_never(inbound)
+
+    def _describe_code_event(
+        self, inbound: ReviewDismissed | CheckAsked | MergeGroupChanged | Pushed | WorkflowRan
+    ) -> str:
+        """Describe an inbound about a review, a check, the merge queue, a push or a workflow run."""
+        match inbound:
+            case ReviewDismissed(source, item, review):
+                return f"{_get_sender_name(source)} dismissed {self.format_origin(Origin(item, review))}"
+            case CheckAsked(source, commit, button=button):
+                verb_phrase = f"pressed {quote_as_code(button)} in" if button else "asked again for"
+                return f"{_get_sender_name(source)} {verb_phrase} a check of {commit[:7]}"
+            case MergeGroupChanged(_, pull, commit, present=present):
+                verb = "tries out" if present else "no longer tries out"
+                return f"the merge queue {verb} {self.format_item(pull)} as {commit[:7]}"
+            case Pushed(source, files, numbers):
+                changed = files or [f"#{number}" for number in numbers] or ["a plan file"]
+                return f"{_get_sender_name(source)} pushed changes of {', '.join(changed)}"
+            case WorkflowRan(_, run, cancelled=cancelled):
+                name = f" {self.quote_text(run.name)}" if run.name else ""
+                if cancelled:
+                    outcome = "was cancelled"
+                else:
+                    outcome = "failed" if run.failed else "passed"
+                return f"{run.kind}{name} {outcome} on {run.commit[:7]}"
+
+    def describe_observations(self, observed: Observed, inbound: Inbound | None) -> list[str]:
+        """Return one line for each permission and item that GitHub was asked about, with GitHub's answer.
+
+        The names of people are taken from ``inbound``.
+        """
+        logins = _collect_logins(inbound)
+        rights = [
+            f"{logins.get(observation.user, f'account {observation.user}')} has {format_permission(observation.permission)} rights "
+            f"in {self.format_repository(observation.repo)}"
+            for observation in observed.permissions
+        ]
+        items = [
+            f"{observation.ref} is {observation.item.state.value}"
+            if observation.item
+            else f"{observation.ref} is not shown"
+            for observation in observed.items
+        ]
+        return rights + items
+
+    def describe_fact(self, fact: Fact) -> str:
+        return describe_record(fact, self)
+
+    def describe_write_result(self, ended: WriteDetail) -> str:
+        return describe_record(ended, self)
+
+    def describe_action(self, action: Action) -> str:
+        return get_write_kind(action).describe(action, self)
+
+
+def _get_sender_name(source: Source) -> str:
+    return hide_ghost_login(source.sender.login) or "somebody"
+
+
+def _collect_logins(inbound: Inbound | None) -> dict[UserId, str]:
+    """Return the logins of the people who appear in ``inbound``, by their user id."""
+    source = get_inbound_source(inbound) if inbound else None
+    item = get_inbound_item(inbound) if inbound else None
+    actors = [source.sender] if source else []
+    actors += [item.author] if item else []
+    actors += [text.by for text in inbound.texts] if isinstance(inbound, PageListed) else []
+    return {actor.id: actor.login for actor in actors}

@@ -1,0 +1,194 @@
+"""Prepares texts for agents: removes what readers on GitHub do not see, and marks what the text quotes."""
+
+import re
+import unicodedata
+from collections.abc import Iterator
+from functools import cache
+from itertools import count
+
+from markdown_it import MarkdownIt
+from markdown_it.token import Token
+
+from bot.text.bot_address import is_hidden_character
+
+QUOTE_MARK = "[untrusted quote]"
+MAX_COMMENT_DELIMITERS = 400
+"""The maximum number of comment delimiters in a text that is parsed, since parsing them takes quadratic time.
+
+A text with more delimiters loses its comments even inside code.
+"""
+
+_COMMENT_DELIMITER = re.compile(r"(?P<empty><!---?>)|(?P<open><!--)|(?P<other><[!?][A-Za-z\[])|-->")
+_DELIMITER_INDEX = re.compile("\ue000([0-9]{1,4})\ue000")
+_LITERAL_TOKEN_TYPES = ("text", "code_inline", "code_block", "fence")
+_LINE_WITH_ENDING = re.compile(r"[^\r\n]*(?:\r\n?|\n)|[^\r\n]+")
+_POSSIBLE_QUOTE_START = re.compile(r"(?:^|(?<=\r))[ \t*+\-0-9.)]*>", re.MULTILINE)
+_ALERT_HEADER = re.compile(r">\s*\[!(?:note|tip|important|warning|caution)\]\s*", re.IGNORECASE)
+
+_REGIONAL_FLAG_EMOJI = "|".join(
+    "\U0001f3f4" + "".join(chr(0xE0000 + ord(letter)) for letter in f"{region}\x7f")
+    for region in ("gbeng", "gbsct", "gbwls")
+)
+_TERMINAL_ESCAPE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]{0,500}(?:\x07|\x1b\\))")
+_FLAG_OR_UNUSUAL_CHARACTER = re.compile(rf"{_REGIONAL_FLAG_EMOJI}|[^\t\n\r -~]")
+"""Matches one of the three regional flags, or one character that is neither printable ASCII, a tab nor a line end.
+
+These three flags are the only emoji with tag characters, which can otherwise spell out any text.
+"""
+_IGNORABLE_CHARACTER = re.compile(
+    "[\u17b4\u17b5\u180b-\u180f\u2065\ufff0-\ufff8\U000e0000-\U000e0fff]"
+)
+_VISIBLE_FORMAT_CHARACTERS = "\u0600\u0601\u0602\u0603\u0604\u0605\u06dd\u070f\u0890\u0891\u08e2"
+"""Arabic and Syriac signs that Unicode classifies as format characters, although they are visible."""
+_EMOJI = re.compile(
+    "[\xa9\xae\u203c\u2049\u2122-\u2bff\u3030\u303d\u3297\u3299\U0001f000-\U0001faff]"
+)
+_JOINING_SCRIPT_LETTER = re.compile("[\u0600-\u0dff\u1000-\u109f\u1780-\u17b3\u17b6-\u17ff]")
+"""Matches a letter of a script whose spelling needs joiners: Arabic, Persian, and those of South and Southeast Asia."""
+
+
+def strip_hidden_text(source: str) -> str:
+    """Return ``source`` without HTML comments and invisible characters. A comment inside code is visible, so
+    it stays.
+    """
+    # Comments go first: an invisible character can keep a fence from being one.
+    return strip_invisible_characters(_strip_html_comments(source))
+
+
+def strip_terminal_escapes(output: str) -> str:
+    """Remove the sequences with which a program sets a terminal's colours, cursor, title or links."""
+    return _TERMINAL_ESCAPE.sub("", output)
+
+
+def strip_invisible_characters(source: str) -> str:
+    """Remove the invisible characters from ``source``.
+
+    Single joiners, variation selectors and direction marks stay where an emoji or a script needs them.
+    """
+
+    def choose_replacement(match: re.Match[str]) -> str:
+        character = match[0]
+        if len(character) > 1 or character in _VISIBLE_FORMAT_CHARACTERS:
+            return character
+        if character in "\x85\u2028\u2029":
+            return "\n"
+        is_invisible = is_hidden_character(character) or _IGNORABLE_CHARACTER.match(character)
+        return (
+            character
+            if not is_invisible or _is_invisible_character_needed(source, match.start())
+            else ""
+        )
+
+    return _FLAG_OR_UNUSUAL_CHARACTER.sub(choose_replacement, source)
+
+
+def _is_invisible_character_needed(source: str, offset: int) -> bool:
+    """Return whether an emoji or a script needs the invisible character at ``offset``."""
+    character = source[offset]
+    before = source[offset - 1 : offset]
+    after = source[offset + 1 : offset + 2]
+    if character in "\ufe0e\ufe0f":
+        return bool(_EMOJI.match(before)) or (after == "\u20e3" and before in "#*0123456789")
+    if character in "\u200c\u200d" and _JOINING_SCRIPT_LETTER.match(before):
+        return not is_hidden_character(before)
+    if character == "\u200d":
+        base = source[offset - 2 : offset - 1] if before == "\ufe0f" else before
+        return bool(_EMOJI.match(base) and _EMOJI.match(after))
+    if character in "\u200e\u200f\u061c":
+        neighbours = (
+            neighbour for neighbour in before + after if not is_hidden_character(neighbour)
+        )
+        return any(unicodedata.bidirectional(neighbour) in ("R", "AL") for neighbour in neighbours)
+    return False
+
+
+def _strip_html_comments(source: str) -> str:
+    """Remove the HTML comments that GitHub does not show.
+
+    As in a browser, declarations such as ``<?php`` are comments too, and an unclosed comment extends to the
+    end of the text.
+    """
+    if "<!" not in source and "<?" not in source:
+        return source
+    delimiters = [*_COMMENT_DELIMITER.finditer(source)]
+    literal_indices = (
+        _find_literal_delimiters(source) if len(delimiters) <= MAX_COMMENT_DELIMITERS else set()
+    )
+    active_delimiters = (
+        delimiter for index, delimiter in enumerate(delimiters) if index not in literal_indices
+    )
+    parts = list[str]()
+    position = 0
+    for delimiter in active_delimiters:
+        if delimiter.start() < position or delimiter.lastgroup is None:
+            continue
+        parts.append(source[position : delimiter.start()])
+        if delimiter["open"]:
+            position = next(
+                (closing.end() for closing in active_delimiters if closing[0].endswith("-->")),
+                len(source),
+            )
+        else:
+            position = source.find(">", delimiter.start()) + 1 or len(source)
+    return "".join((*parts, source[position:]))
+
+
+def _find_literal_delimiters(source: str) -> set[int]:
+    """Return the indices of the matches of ``_COMMENT_DELIMITER`` that GitHub shows as text, for example in code.
+
+    The parser gives no offsets, so each delimiter is tagged with its index before the text is parsed.
+    """
+    numbers = count()
+
+    def tag_with_index(delimiter: re.Match[str]) -> str:
+        number = f"\ue000{next(numbers)}\ue000"
+        if delimiter["empty"]:
+            return f"<!--{number}-->"
+        return delimiter[0] + number if delimiter.lastgroup else number + delimiter[0]
+
+    tokens = _get_parser().parse(
+        _COMMENT_DELIMITER.sub(tag_with_index, source.replace("\ue000", "\ue001"))
+    )
+    return {
+        int(number)
+        for text in _list_literal_texts(tokens)
+        for number in _DELIMITER_INDEX.findall(text)
+    }
+
+
+def _list_literal_texts(tokens: list[Token]) -> Iterator[str]:
+    """Yield the content of the tokens that are shown as written: plain text and code."""
+    for token in tokens:
+        if token.type in _LITERAL_TOKEN_TYPES:
+            yield token.content
+        elif token.type == "inline":
+            yield from _list_literal_texts(token.children or [])
+
+
+def mark_block_quotes(source: str) -> str:
+    """Begin each block quote with ``QUOTE_MARK``, since a reply may quote anybody.
+
+    Alerts are not marked, since they are the writer's own words.
+    """
+    source = re.sub(r"(?i)<blockquote\b[^<>]*>", rf"\g<0>{QUOTE_MARK} ", source)
+    if not _POSSIBLE_QUOTE_START.search(source):
+        return source
+    lines = _LINE_WITH_ENDING.findall(source)
+    quote_end = 0
+    indent_by_line = dict[int, str]()
+    for token in _get_parser(inline=False).parse(source):
+        if token.type == "blockquote_open" and token.map and token.map[0] >= quote_end:
+            line = lines[token.map[0]]
+            if not (token.level == 0 and _ALERT_HEADER.fullmatch(line.lstrip())):
+                indent_by_line[token.map[0]] = line[: line.index(">")]
+                quote_end = token.map[1]
+    for number, indent in indent_by_line.items():
+        quote = lines[number][len(indent) :]
+        lines[number] = f"{indent}> {QUOTE_MARK}\n{' ' * len(indent)}{quote}"
+    return "".join(lines)
+
+
+@cache
+def _get_parser(*, inline: bool = True) -> MarkdownIt:
+    parser = MarkdownIt("commonmark").enable("table")
+    return parser if inline else parser.disable("inline")

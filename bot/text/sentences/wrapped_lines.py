@@ -1,0 +1,185 @@
+"""Joins lines that a dependency is hard-wrapped across, such as ``This change depends`` on one line and ``on
+#3`` on the next.
+
+Two such lines are read as one. All other lines stay apart, since GitHub shows them so and people end
+sentences with a line break.
+"""
+
+import re
+from collections.abc import Sequence
+from itertools import pairwise
+
+from bot.frozen import replace
+from bot.text.bot_address import is_addressed_to_bot
+from bot.text.markdown.document import Block, Line, LineLink, LinePiece
+from bot.text.markdown.inline import InlineKind
+from bot.text.phrases import AMBIGUOUS_PHRASES, MEANS_DEPENDS_ON, RELATION_PHRASES
+from bot.text.relations import Grammar, normalize_words
+from bot.text.sentences.groups import GroupedLine, group_line_items
+from bot.text.sentences.labels import parse_label
+from bot.text.sentences.list_labels import MAX_LIST_LABEL_CHARS
+from bot.text.sentences.relation_phrases import find_phrase_before_items
+from bot.text.sentences.tokens import ITEM, tokenize
+from bot.text.sentences.word_lists import (
+    CONDITIONS,
+    DENIAL_WORDS,
+    HYPOTHETICAL_WORDS,
+    NEGATIONS,
+    PAST_TENSE_WORDS,
+    SENTENCE_ENDS,
+    VERBS,
+)
+
+_LINE_TAIL_CODE_POINTS = 200
+"""The number of code points at the end of a line that are examined."""
+_MAX_LINES_ABOVE = 4
+"""The number of lines above the items in which their sentence is examined."""
+_REST_OF_QUESTION = re.compile(r"(?: ?\r?\n[^.!?;\r\n]{1,200}){1,4}\?")
+"""Matches the rest of a question on the next lines."""
+_LINE_BREAK = re.compile(r" ?\r?\n[ \t>]*")
+_CAPITALIZED_WORD = re.compile(r"[A-ZÀ-Ý][a-zà-ÿ]")
+_DEPENDENCY_PHRASE_WORDS = frozenset(
+    word
+    for phrase, means in RELATION_PHRASES.items()
+    if means == MEANS_DEPENDS_ON
+    for word in phrase.split()
+)
+_DOUBT_WORDS = CONDITIONS | DENIAL_WORDS | NEGATIONS | PAST_TENSE_WORDS | HYPOTHETICAL_WORDS
+
+
+def join_wrapped_lines(
+    lines: Sequence[GroupedLine], source: str, grammar: Grammar
+) -> list[GroupedLine]:
+    """Return ``lines`` with one joined line in place of the lines that a dependency is wrapped across."""
+    line_runs: list[list[GroupedLine]] = []
+    for index, grouped_line in enumerate(lines):
+        if (
+            index
+            and grouped_line.groups
+            and _is_wrapped_dependency(
+                lines[max(0, index - _MAX_LINES_ABOVE) : index], grouped_line, source, grammar
+            )
+        ):
+            line_runs[-1].append(grouped_line)
+        else:
+            line_runs.append([grouped_line])
+    return [
+        run[0]
+        if len(run) == 1
+        else group_line_items(
+            _join_lines([grouped_line.line for grouped_line in run]), source, grammar
+        )
+        for run in line_runs
+    ]
+
+
+def _is_wrapped_dependency(
+    above: Sequence[GroupedLine], below: GroupedLine, source: str, grammar: Grammar
+) -> bool:
+    """Return whether a dependency phrase that begins in the last line of ``above`` has the first items of
+    ``below`` as its object.
+    """
+    line = above[-1].line
+    if not line.text[-1].isalpha() or not _are_consecutive_lines(line, below.line, source):
+        return False
+    if (
+        normalize_words(line.text[-_LINE_TAIL_CODE_POINTS:]).rpartition(" ")[2]
+        not in _DEPENDENCY_PHRASE_WORDS
+    ):
+        return False
+    last_words, has_sentence_end = _extract_last_sentence(line)
+    words = [token.word for token in below.words]
+    item_index = words.index(ITEM)
+    phrase = find_phrase_before_items([*last_words, *words[:item_index]], grammar)
+    if phrase is None or phrase.word != MEANS_DEPENDS_ON or not phrase.direct:
+        return False
+    if not phrase.begin < len(last_words) <= phrase.end or (
+        item_index and _CAPITALIZED_WORD.match(below.line.text)
+    ):
+        return False
+    if phrase.end == len(last_words) and _may_be_complete_line(
+        above[-1], last_words[phrase.begin :], words[item_index:], grammar
+    ):
+        return False
+    if SENTENCE_ENDS.isdisjoint(words[item_index:]) and _REST_OF_QUESTION.match(
+        source, below.line.end
+    ):
+        return False
+    return not is_addressed_to_bot(line.text, grammar.slug) and (
+        has_sentence_end or _has_plain_sentence_start(above, source)
+    )
+
+
+def _has_plain_sentence_start(above: Sequence[GroupedLine], source: str) -> bool:
+    """Return whether the part of the sentence before the last line of ``above`` has no word of doubt and no
+    other item.
+    """
+    for later, earlier in pairwise(reversed(above)):
+        if not _are_consecutive_lines(earlier.line, later.line, source):
+            break
+        words, has_sentence_end = _extract_last_sentence(earlier.line)
+        if not _DOUBT_WORDS.isdisjoint(words) or "#" in words:
+            return False
+        if has_sentence_end:
+            break
+    return True
+
+
+def _may_be_complete_line(
+    above: GroupedLine, phrase: Sequence[str], below: Sequence[str], grammar: Grammar
+) -> bool:
+    """Return whether a line that ends in a whole ``phrase`` is complete by itself: a label, or a sentence
+    before another one.
+    """
+    if not VERBS.isdisjoint(below[1:2]) or (len(phrase) == 1 and phrase[0] in AMBIGUOUS_PHRASES):
+        return True
+    text = above.line.text
+    return (
+        not above.groups
+        and len(text) <= MAX_LIST_LABEL_CHARS
+        and parse_label(tokenize(text), grammar) == MEANS_DEPENDS_ON
+    )
+
+
+def _are_consecutive_lines(line: Line, following: Line, source: str) -> bool:
+    """Return whether both lines are in one paragraph, with only a plain line break between them."""
+    return (
+        line.block is following.block is Block.PARAGRAPH
+        and line.depth == following.depth
+        and not following.inside_link
+        and _LINE_BREAK.fullmatch(source, line.end, following.start) is not None
+    )
+
+
+def _extract_last_sentence(line: Line) -> tuple[list[str], bool]:
+    """Return the words of ``line`` after the last end of a sentence, and whether the line has such an end."""
+    words = [token.word for token in tokenize(line.text[-_LINE_TAIL_CODE_POINTS:])]
+    begin = max((index + 1 for index, word in enumerate(words) if word in SENTENCE_ENDS), default=0)
+    return words[begin:], begin > 0
+
+
+def _join_lines(lines: Sequence[Line]) -> Line:
+    """Combine ``lines`` into one line, with a blank in place of each line break."""
+    pieces: list[LinePiece] = []
+    anchors: list[LineLink] = []
+    begins: list[int] = []
+    offset = 0
+    for line in lines:
+        if pieces:
+            pieces.append(LinePiece(InlineKind.SPACE, pieces[-1].end, line.start, " "))
+            begins.append(offset - 1)
+        pieces += line.pieces
+        anchors += (
+            replace(anchor, first=offset + anchor.first, last=offset + anchor.last)
+            for anchor in line.anchors
+        )
+        begins += (offset + begin for begin in line.begins)
+        offset += len(line.text) + 1
+    return replace(
+        lines[0],
+        end=lines[-1].end,
+        pieces=tuple(pieces),
+        anchors=tuple(anchors),
+        begins=tuple(begins),
+        text=" ".join(line.text for line in lines),
+    )
