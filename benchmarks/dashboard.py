@@ -147,9 +147,9 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
 @contextmanager
 def _watched(bot: Process, rows: Rows, name: str) -> Iterator[Measures]:
     def ask() -> list[float]:
-        assert bot.replica_lifecycle.stdout is not None
-        bot.replica_lifecycle.send_signal(signal.SIGUSR1)
-        return [*map(float, bot.replica_lifecycle.stdout.readline().split())]
+        assert bot.running.stdout is not None
+        bot.running.send_signal(signal.SIGUSR1)
+        return [*map(float, bot.running.stdout.readline().split())]
 
     measures: Measures = {}
     (_, before), cpu = ask(), bot.cpu_seconds()
@@ -174,7 +174,7 @@ def _shown(client: httpx.Client, asked: Asked, bot: Process, title: str) -> floa
         versions = (line for line in lines if line.startswith("data:"))
         next(versions)
         start = time.perf_counter()
-        bot.replica_lifecycle.send_signal(signal.SIGUSR2)
+        bot.running.send_signal(signal.SIGUSR2)
         next(one for one in versions if title in client.get(address, headers=headers).text)
     return (time.perf_counter() - start) * 1000
 

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[1]
-pytestmark = pytest.mark.long
+
 LINT = Path(sys.executable).with_name("lint-imports")
 
 
@@ -123,12 +123,14 @@ def append(file: Path, line: str, undo: ExitStack) -> None:
         writing.write(f"\n{line}\n")
 
 
+@pytest.mark.long
 def test_all_import_linter_contracts_pass(copy: Path) -> None:
     result = lint(copy)
 
     assert result.returncode == 0, result.stdout
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", BREACHES)
 def test_import_linter_detects_planted_contract_violation(copy: Path, name: str) -> None:
     breach = BREACHES[name]

@@ -15,7 +15,7 @@ PATH_VARIABLES = frozenset(
         *("LLM_KEY_FILE", "LLM_RECORD", "LLM_REPLAY"),
     )
 )
-WEBHOOK_SECRET_VARIABLE = "ECOS_WEBHOOK_SECRET"  # noqa: S105 the name of a variable
+WEBHOOK_SECRET_VARIABLE = "ECOS_WEBHOOK_SECRET"
 """The variable with the webhook secret.
 
 Its quotes may be part of the secret, so ``parse_webhook_secrets`` accepts it with and without them.

@@ -125,8 +125,8 @@ class Leader:
         self._feature_workers = tuple(
             surviving_workers.get(type(worker), worker) for worker in self._create_feature_workers()
         )
-        self._received_hooks = self._collect_hooks("received")
-        self._decided_hooks = self._collect_hooks("decided")
+        self._received_hooks = self._collect_hooks(FeatureWorker.on_inbound.__name__)
+        self._decided_hooks = self._collect_hooks(FeatureWorker.on_decision.__name__)
         self._taking_over = context.contact.is_taking_over = self._has_placeholder_installations()
         context.scheduler.start(self._survey_worker.run())
         context.scheduler.start(self._decision_worker.run())

@@ -250,7 +250,7 @@ class Attempt:
             raise Outage(f"cannot read {self.job.item}: {refusal}") from None
 
     def _build_launch_job(self, workspace: Workspace) -> launch.LaunchJob:
-        return self._parts.launch(self.job, workspace)
+        return self._parts.build_launch_job(self.job, workspace)
 
     async def _run_agent_and_judge(
         self, workspace: Workspace, context: ContextEntry, conflicts: Sequence[str]

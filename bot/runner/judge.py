@@ -54,7 +54,7 @@ class WorkJudge:
             return None
         self._claim.activity = "setting up"
         await workspace.begin_set_up()
-        setup_exit = await supervise.run_setup(self._parts.launch(self._job, workspace))
+        setup_exit = await supervise.run_setup(self._parts.build_launch_job(self._job, workspace))
         if setup_exit.kind == "exited":
             await workspace.finish_set_up()
             return None
@@ -174,7 +174,9 @@ class WorkJudge:
         if not self._parts.profile.test_commands_for(self._job.repository):
             return None
         async with workspace.discard_test_writes():
-            test_exit = await supervise.run_tests(self._parts.launch(self._job, workspace))
+            test_exit = await supervise.run_tests(
+                self._parts.build_launch_job(self._job, workspace)
+            )
         if test_exit.kind == "exited":
             return None
         await self._claim.ensure_still_valid()

@@ -77,7 +77,7 @@ class RunnerParts:
         joint_branch = job.joint.branch if job.joint else ""
         return await self.workspaces.open_for_issue(ref, job.title, job.branch, rules, joint_branch)
 
-    def launch(self, job: Job, workspace: Workspace) -> launch.Job:
+    def build_launch_job(self, job: Job, workspace: Workspace) -> launch.LaunchJob:
         """Return the folders, variables and limits with which the profile's commands run for ``job``."""
         files = self.folder.get_issue_files(job.item)
         return launch.LaunchJob(

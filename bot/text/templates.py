@@ -66,9 +66,8 @@ def _escape_value(value: object) -> Markdown:
         return value
     if isinstance(value, str | int):
         words = str(value)
-        return Markdown(
-            words if _SAFE_WITHOUT_ESCAPING.fullmatch(words) else escape_for_github(words)
-        )  # noqa: S704 escaped here
+        escaped = words if _SAFE_WITHOUT_ESCAPING.fullmatch(words) else escape_for_github(words)
+        return Markdown(escaped)  # noqa: S704 escaped here
     raise TypeError(f"a text shows words and numbers, not {value!r}")
 
 

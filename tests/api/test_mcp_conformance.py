@@ -16,7 +16,7 @@ from tests.cli.living import open_live_sandbox, run_bot_in_sandbox
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.end_to_end.test_mcp import register_agent
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 BOTH = ("tools-list", "dns-rebinding-protection", "server-sse-multiple-streams")
 SCENARIOS = {
     "2025-11-25": ("server-initialize", "server-session-lifecycle", "ping", *BOTH),
@@ -64,6 +64,7 @@ def path() -> dict[str, str]:
     return variables
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("revision", SCENARIOS)
 async def test_mcp_server_passes_official_conformance_scenarios(
     tmp_path: Path, path: dict[str, str], revision: str

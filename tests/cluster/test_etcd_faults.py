@@ -28,8 +28,6 @@ from bot.vocabulary import Index
 from tests.cluster.etcd_group import make_memory_history, open_etcd_group
 from tests.cluster.etcd_servers import EtcdCluster
 
-pytestmark = pytest.mark.long
-
 
 class ReplicaProcess:
     def __init__(self, number: int, folder: Path, address: EtcdAddress) -> None:
@@ -152,6 +150,7 @@ async def sync_and_read_log(path: Path, address: EtcdAddress) -> list[Entry]:
         return log
 
 
+@pytest.mark.long
 def test_the_log_is_linearizable_while_nodes_and_replicas_fail(tmp_path: Path) -> None:
     with EtcdCluster() as etcd, ExitStack() as stack:
         address = etcd.address()

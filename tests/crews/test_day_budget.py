@@ -29,7 +29,7 @@ from tests.crews.test_processes import list_child_pids
 from tests.end_to_end.process import wait_until
 from tests.end_to_end.test_operator_of_drafts import PLAN
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long, pytest.mark.usefixtures("python")]
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("python")]
 
 DOCS = "/ecos docs --link-theory"
 
@@ -61,6 +61,7 @@ def spent(replica: Running) -> ModelUsage:
     return get_model_usage_today(replica.bot.state, wall_clock())
 
 
+@pytest.mark.long
 async def test_failed_model_calls_and_killed_crews_count_against_the_daily_budget(
     tmp_path: Path, provider: Provider
 ) -> None:
@@ -89,6 +90,7 @@ async def test_failed_model_calls_and_killed_crews_count_against_the_daily_budge
         assert spent(replica).calls == len(provider.asked) == 7
 
 
+@pytest.mark.long
 async def test_model_call_counts_against_the_budget_if_the_bot_stops_before_the_response(
     tmp_path: Path, provider: Provider
 ) -> None:

@@ -18,8 +18,6 @@ HERE = Path(__file__).parent
 MODULES = HERE.parents[1] / ".clients/browser/node_modules"
 DEMO_SCRIPTS = sorted({path.stem for path in HERE.glob("browser/*.mjs")} - {"runs"})
 
-pytestmark = pytest.mark.long
-
 
 @pytest.fixture
 def chromium() -> str:
@@ -36,11 +34,13 @@ def browse(script: str, *arguments: str) -> int:
     return subprocess.run(command, env=environment, check=False).returncode
 
 
+@pytest.mark.long
 def test_each_demo_url_opens_at_its_intended_content_in_chromium(chromium: str) -> None:
     with run_demo() as shown:
         assert browse("showcase.mjs", chromium, *shown.addresses) == 0
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("steps", DEMO_SCRIPTS)
 def test_browser_script_passes_against_the_demo_dashboard(chromium: str, steps: str) -> None:
     with run_demo() as shown:
@@ -55,6 +55,7 @@ def test_browser_script_passes_against_the_demo_dashboard(chromium: str, steps: 
         assert browse("browser.mjs", steps, chromium, dashboard, "gerivdb", issue, *paths) == 0
 
 
+@pytest.mark.long
 def test_dashboard_actions_work_in_chromium_with_a_real_runner(
     chromium: str, tmp_path: Path
 ) -> None:

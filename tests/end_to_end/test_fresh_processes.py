@@ -16,8 +16,6 @@ from tests.end_to_end.process import (
     spawn_ecos,
 )
 
-pytestmark = pytest.mark.long
-
 COMMANDS = (
     "status",
     "ready",
@@ -44,6 +42,7 @@ def python(*arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.long
 @pytest.mark.anyio
 async def test_cli_commands_and_the_server_can_read_a_ledger_in_a_fresh_process(
     tmp_path: Path,
@@ -65,18 +64,21 @@ async def test_cli_commands_and_the_server_can_read_a_ledger_in_a_fresh_process(
             assert served.url.startswith("http://")
 
 
+@pytest.mark.long
 def test_command_reference_generated_in_a_fresh_process_includes_feature_commands() -> None:
     page = python("-m", "tests.commands.commands_page")
 
     assert page.stdout == (ROOT / "docs/reference/commands.md").read_text("utf-8"), page.stderr
 
 
+@pytest.mark.long
 def test_registering_features_registers_every_record_kind() -> None:
     late = python("-c", SAY_LATE_KINDS)
 
     assert late.stdout == "[]\n", late.stderr
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "code",
     [

@@ -25,7 +25,7 @@ from tests.end_to_end.process import (
     wait_until,
 )
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 
 RELEASE = "72cb5ce3"
 MEMBERS = "abc"
@@ -90,6 +90,7 @@ class Group:
         await wait_until(lambda: any(reply in text for text in self.life.comments()), *processes)
 
 
+@pytest.mark.long
 async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
     tmp_path: Path, release: dict[str, str]
 ) -> None:

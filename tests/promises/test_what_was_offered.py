@@ -324,7 +324,7 @@ def has_profile_names(line: str) -> bool:
         "limits": runner_profiles.LIMIT_NAMES,
         "placeholders": runner_profiles.PLACEHOLDER_NAMES,
         "shipped": runner_profiles.load_profiles(runner_profiles._SHIPPED_PROFILES_FILE, {}),
-        "the agent gets": re.findall(r"ECOS_\w+", inspect.getsource(RunnerParts.launch)),
+        "the agent gets": re.findall(r"ECOS_\w+", inspect.getsource(RunnerParts.build_launch_job)),
     }
     return topic in known and {*names.split()} <= {*known[topic]}
 

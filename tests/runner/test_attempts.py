@@ -16,8 +16,6 @@ from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from tests.cli.conftest import strip_terminal_styles
 
-pytestmark = pytest.mark.long
-
 
 def run_test_in_lab(test: Callable[[Lab], Awaitable[None]]) -> Callable[[Path], None]:
     """Decorate an async test so that it runs with a fresh lab, and fails if the lab reports a fault."""
@@ -61,6 +59,7 @@ def find_workspace_files(lab: Lab, name: str) -> list[Path]:
     return [*lab.folder.glob(f"runner/work/*/*/ecos-work/{name}")]
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_runner_starts_a_dependent_issue_after_its_blocker_is_merged(lab: Lab) -> None:
     title = "-rf $(touch x) ../../y; Fixes #2"
@@ -86,6 +85,7 @@ async def test_runner_starts_a_dependent_issue_after_its_blocker_is_merged(lab: 
     assert "Writing issue-1.txt" in log
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_diff_and_tests_rather_than_agent_exit_code_decide_if_a_pull_request_opens(
     lab: Lab,
@@ -108,6 +108,7 @@ async def test_diff_and_tests_rather_than_agent_exit_code_decide_if_a_pull_reque
     assert len(find_workspace_files(lab, "kept")) == 1
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_agent_runs_again_after_a_review_a_merge_conflict_or_an_answer(lab: Lab) -> None:
     reviewed, unsure = lab.open("web", "Reviewed"), lab.open("web", "Unsure")
@@ -129,6 +130,7 @@ async def test_agent_runs_again_after_a_review_a_merge_conflict_or_an_answer(lab
     assert sorted(lab.files("api")["shared"].split()) == [left, right]
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_running_runner_obeys_slot_changes_stop_issue_closing_pause_and_resume(
     lab: Lab,
@@ -158,6 +160,7 @@ async def test_running_runner_obeys_slot_changes_stop_issue_closing_pause_and_re
     assert [*lab.pulls()] == [paused]
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_stopped_runner_releases_its_claim_and_killed_runner_resumes_its_work(
     lab: Lab,
@@ -182,6 +185,7 @@ async def test_stopped_runner_releases_its_claim_and_killed_runner_resumes_its_w
     assert {"first", "second", "issue-1.txt"} <= lab.files("api").keys()
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_a_dry_run_shows_command_and_prompt_and_starts_nothing(lab: Lab) -> None:
     item = lab.open("api", "Add a table", "With two columns.")
@@ -196,6 +200,7 @@ async def test_a_dry_run_shows_command_and_prompt_and_starts_nothing(lab: Lab) -
     assert (await run_with_lab_profile(lab, "api#99", "--once"))[0] == 1
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_together_option_requires_a_plan_with_sub_issues(lab: Lab) -> None:
     plan = lab.open("api", "A plan")
@@ -207,6 +212,7 @@ async def test_together_option_requires_a_plan_with_sub_issues(lab: Lab) -> None
     assert (code, f"Would start {part}" in said) == (0, True)
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_change_to_a_workflow_file_is_held_for_human_review(lab: Lab) -> None:
     item = lab.open("api", "Change CI")
@@ -218,6 +224,7 @@ async def test_change_to_a_workflow_file_is_held_for_human_review(lab: Lab) -> N
     assert (lab.pulls(), len(lab.scripts.starts(item))) == ({}, 1)
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_rejected_push_keeps_the_work_and_is_retried_without_rerunning_the_agent(
     lab: Lab,
@@ -246,6 +253,7 @@ async def test_rejected_push_keeps_the_work_and_is_retried_without_rerunning_the
     assert "opened shop/api#2" in said
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_an_attempt_outlasts_a_restart_of_the_bot(lab: Lab) -> None:
     item = lab.open("api", "Add a table")
@@ -259,6 +267,7 @@ async def test_an_attempt_outlasts_a_restart_of_the_bot(lab: Lab) -> None:
     assert len(lab.scripts.starts(item)) == 1
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_runner_shows_a_live_table_of_slots_in_a_terminal(lab: Lab) -> None:
     lab.scripts.set(lab.open("api", "[red]Table"), Step(seconds=2))
@@ -279,6 +288,7 @@ async def test_runner_shows_a_live_table_of_slots_in_a_terminal(lab: Lab) -> Non
     assert "opened shop/api#2" in shown
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_missing_test_program_is_reported_and_the_agent_runs_only_once(lab: Lab) -> None:
     item = lab.open("api", "Add a table")
@@ -294,6 +304,7 @@ async def test_missing_test_program_is_reported_and_the_agent_runs_only_once(lab
     assert ([*lab.pulls()], len(lab.scripts.starts(item))) == ([item], 1)
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_unfinished_or_refused_work_goes_to_the_next_attempt(lab):
     finished, idle, last, careless = (lab.open("api", title) for title in "ABCD")

@@ -28,7 +28,6 @@ from tests.runner.test_attempts import (
     run_with_lab_profile,
 )
 
-pytestmark = pytest.mark.long
 posix = pytest.mark.skipif(sys.platform == "win32", reason="needs signals and symbolic links")
 CLOSE = acts.CloseIssue(USER, RepoName("shop", "api"), 2)
 
@@ -40,6 +39,7 @@ async def reject(lab: Lab, item: str, runner: Runner) -> None:
     await lab.until(lambda: len(lab.comments(item)) >= asked, runner)
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_files_written_by_the_setup_command_are_never_pushed(lab: Lab) -> None:
     first = lab.open("api", "Lock the versions")
@@ -61,6 +61,7 @@ async def test_files_written_by_the_setup_command_are_never_pushed(lab: Lab) -> 
     assert [lab.files("api").get(name) for name in ("lock", "half", "whole")] == ["1", None, None]
 
 
+@pytest.mark.long
 @pytest.mark.anyio
 async def test_closing_a_pull_request_during_its_repair_stops_the_attempt_without_a_new_one(
     tmp_path: Path,
@@ -79,6 +80,7 @@ async def test_closing_a_pull_request_during_its_repair_stops_the_attempt_withou
         assert lab.faults() == []
 
 
+@pytest.mark.long
 @pytest.mark.anyio
 async def test_after_a_rejected_pull_request_only_new_changes_open_another(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:
@@ -102,6 +104,7 @@ async def test_after_a_rejected_pull_request_only_new_changes_open_another(tmp_p
         assert [pull.open for pull in lab.pulls()[item]] == [False, True]
 
 
+@pytest.mark.long
 @posix
 @run_test_in_lab
 async def test_agent_is_stopped_before_its_claim_expires_when_the_bot_is_unreachable(
@@ -130,6 +133,7 @@ async def test_agent_is_stopped_before_its_claim_expires_when_the_bot_is_unreach
         await runner.stop()
 
 
+@pytest.mark.long
 @posix
 @run_test_in_lab
 async def test_second_ctrl_c_exits_the_runner_without_waiting_for_the_bot(lab: Lab) -> None:
@@ -149,6 +153,7 @@ async def test_second_ctrl_c_exits_the_runner_without_waiting_for_the_bot(lab: L
     assert "was not given back" not in json.dumps(runner.events)
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_raising_the_time_limit_applies_to_an_agent_that_is_already_running(lab: Lab) -> None:
     item, idle = lab.open("api", "Long"), lab.open("web", "A plan without work")
@@ -164,6 +169,7 @@ async def test_raising_the_time_limit_applies_to_an_agent_that_is_already_runnin
     assert list_attempt_endings(runner, item) == ["pull-request"]
 
 
+@pytest.mark.long
 @pytest.mark.anyio
 @pytest.mark.parametrize("is_shared", [False, True])
 async def test_a_dry_run_has_the_prompt_that_the_agent_gets(tmp_path: Path, is_shared) -> None:
@@ -180,6 +186,7 @@ async def test_a_dry_run_has_the_prompt_that_the_agent_gets(tmp_path: Path, is_s
         assert ("`../web`" in planned["prompt"]) == is_shared
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_an_agent_whose_cost_is_lost_is_not_resumed_under_a_dollar_limit(lab: Lab) -> None:
     item = lab.open("api", "Long")
@@ -196,6 +203,7 @@ async def test_an_agent_whose_cost_is_lost_is_not_resumed_under_a_dollar_limit(l
     assert len(lab.scripts.starts(item)) == 1
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_run_once_fails_for_a_profile_that_is_already_paused(lab: Lab) -> None:
     assert (await run_with_lab_profile(lab, "--once"))[0] == 0
@@ -206,6 +214,7 @@ async def test_run_once_fails_for_a_profile_that_is_already_paused(lab: Lab) -> 
     assert (code, f"is paused. `ecos run resume {PROFILE}`" in said) == (1, True)
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_run_once_fails_and_suggests_takeover_while_the_installation_is_on_standby(
     lab: Lab,
@@ -216,6 +225,7 @@ async def test_run_once_fails_and_suggests_takeover_while_the_installation_is_on
     assert (code, "`ecos takeover`" in said) == (1, True)
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_idle_slot_reports_no_event_while_another_slot_claims_the_only_issue(
     lab: Lab,
@@ -229,6 +239,7 @@ async def test_idle_slot_reports_no_event_while_another_slot_claims_the_only_iss
     assert runner.events[0]["event"] == "claimed"
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_agent_start_is_reported_to_the_bot_before_the_first_regular_heartbeat(
     lab: Lab,
@@ -251,6 +262,7 @@ async def test_agent_start_is_reported_to_the_bot_before_the_first_regular_heart
         await runner.stop()
 
 
+@pytest.mark.long
 @run_test_in_lab
 async def test_change_to_a_git_lfs_file_is_refused_and_explained_in_the_next_prompt(
     lab: Lab,

@@ -12,7 +12,7 @@ from bot.lab.runs.lab import PROFILE, shop
 from bot.vocabulary import Permission
 from tests.runner import machine as machines
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 
 
 class FakeTerminalInput(io.StringIO):
@@ -29,6 +29,7 @@ def _ask_for_label(monkeypatch):
     monkeypatch.setattr(machines, "shop", lambda *_, **__: story)
 
 
+@pytest.mark.long
 async def test_plan_issues_are_labelled_after_confirmation_and_outsider_text_needs_approval(
     machine, monkeypatch, capsys
 ):

@@ -16,12 +16,12 @@ from tests.data_folders import require_outside_data
 from tests.recorded_github import serve_recording
 from tests.systems.conftest import GitHub, Running, User, find_free_port, start_sandbox
 
-pytestmark = pytest.mark.long
 PLAN = "Déployer → 本番"
 ROLL_UP, REPLY = "Progress of", "Linked:"
 TASKS = "## Plan\n\n- [ ] Network protocols: gerivdb/FLUENCE#20\n- [ ] Write the manual\n"
 
 
+@pytest.mark.long
 def test_ecos_bot_alias_runs_same_program_and_uses_its_own_name_in_messages(user: User) -> None:
     assert user.run("version", name="ecos-bot") == user.run("version")
     assert "ecos-bot status 'api#12'" in user.run("--help", name="ecos-bot")
@@ -30,6 +30,7 @@ def test_ecos_bot_alias_runs_same_program_and_uses_its_own_name_in_messages(user
     assert "`ecos scan OWNER`" in user.run("status", code=2)
 
 
+@pytest.mark.long
 def test_scan_of_recorded_repositories_reports_expected_items_and_plan_progress(user: User) -> None:
     data = require_outside_data("real/bitcoin-core.json.gz")
     github = user.stack.enter_context(serve_recording(data))
@@ -45,6 +46,7 @@ def test_scan_of_recorded_repositories_reports_expected_items_and_plan_progress(
     assert (plans["1235"], plans["1392"], plans["1065"]) == ((12, 14), (13, 17), (4, 5))
 
 
+@pytest.mark.long
 def test_status_and_backup_work_after_scan_and_piped_output_keeps_unicode(user: User) -> None:
     github = start_sandbox(user)
     number = github.post("WAZAA/issues", title=PLAN, body=TASKS)["number"]
@@ -56,6 +58,7 @@ def test_status_and_backup_work_after_scan_and_piped_output_keeps_unicode(user: 
     assert "all intact" in user.run("backup", "copy.sqlite")
 
 
+@pytest.mark.long
 def test_polling_bot_resumes_after_kill_and_answers_each_command_once(user: User) -> None:
     github, issue = start_sandbox(user, "--no-app"), "WAZAA/issues/1"
     github.post("WAZAA/issues", title=PLAN, body=TASKS)
@@ -98,6 +101,7 @@ def test_polling_bot_resumes_after_kill_and_answers_each_command_once(user: User
     assert "all intact" in user.run("log", "verify")
 
 
+@pytest.mark.long
 def test_ecos_up_sets_up_bot_resumes_after_kill_and_stops_cleanly(user: User) -> None:
     github = start_sandbox(user, "--no-app")
     github.post("WAZAA/issues", title=PLAN, body=TASKS)
@@ -136,6 +140,7 @@ def served(user: User) -> tuple[GitHub, Running]:
     return github, bot
 
 
+@pytest.mark.long
 def test_serve_locks_ledger_requires_dashboard_sign_in_and_stops_cleanly(
     user: User, served: tuple[GitHub, Running]
 ) -> None:
@@ -152,6 +157,7 @@ def test_serve_locks_ledger_requires_dashboard_sign_in_and_stops_cleanly(
     assert not (github.data / "address").exists()
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("served")
 def test_agent_claims_issue_through_mcp_over_stdio(user: User) -> None:
     token = json.loads(user.run("agent", "add", "ada", "--repositories", "WAZAA", "--json"))[
@@ -184,6 +190,7 @@ def test_agent_claims_issue_through_mcp_over_stdio(user: User) -> None:
     assert server.wait() == 0
 
 
+@pytest.mark.long
 def test_docs_command_generates_draft_with_crewai_model(
     user: User, request: pytest.FixtureRequest
 ) -> None:
@@ -197,6 +204,7 @@ def test_docs_command_generates_draft_with_crewai_model(
     assert "the model `openai/fake`" in draft["text"], "else words were compared"
 
 
+@pytest.mark.long
 def test_the_demo_passes_its_audit_and_leaves_no_file(user: User, tmp_path: Path) -> None:
     (temporary := tmp_path / "temporary").mkdir()
     user.environment |= dict.fromkeys(("TMPDIR", "TEMP", "TMP"), str(temporary))
@@ -205,6 +213,7 @@ def test_the_demo_passes_its_audit_and_leaves_no_file(user: User, tmp_path: Path
     assert [*temporary.iterdir(), *user.folder.iterdir()] == []
 
 
+@pytest.mark.long
 def test_status_command_finds_running_demo_until_demo_is_stopped(user: User) -> None:
     demo = user.start("demo", "--port", "0")
     demo.wait_for_word_after("Ready.")
@@ -214,6 +223,7 @@ def test_status_command_finds_running_demo_until_demo_is_stopped(user: User) -> 
     assert "has no data" in user.run("status", code=2)
 
 
+@pytest.mark.long
 def test_command_exits_silently_when_stdout_pipe_is_closed(user: User) -> None:
     process = user.popen("version", stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     assert process.stdout is not None

@@ -330,7 +330,7 @@ async def _describe_planned_job(
     quiet_parts = replace(parts, report=lambda _: None)  # With --json, the output is one object.
     siblings = await SiblingFetcher(quiet_parts, job.repository).list_folder_names([job.number])
     folders = tuple(workspace.path.with_name(name) for name in siblings)
-    launch = replace(parts.launch(job, workspace), siblings=folders)
+    launch = replace(parts.build_launch_job(job, workspace), siblings=folders)
     profile = parts.profile
     return {
         "item": job.item,

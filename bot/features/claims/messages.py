@@ -14,7 +14,7 @@ class Reason(StrEnum):
 
     TAKEN = "taken"
     NOT_HOLDER = "not-holder"
-    NO_TOKEN = "no-token"  # noqa: S105 no secret
+    NO_TOKEN = "no-token"
     NO_WORK = "no-work"
     MASTER = "master"
     TOO_LONG = "too-long"

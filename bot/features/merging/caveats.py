@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from enum import StrEnum
 
-from bot.features.merging.dependencies import list_issues_closed_by
+from bot.features.merging.dependencies import list_issues_of_pull
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
@@ -44,7 +44,7 @@ def list_missing_issues(
     A sub-plan with open work gets no warning itself, since its parts stand for it.
     """
     state = audience.state
-    included = {issue for pull in pulls for issue in list_issues_closed_by(pull, state)}
+    included = {issue for pull in pulls for issue in list_issues_of_pull(pull, state)}
     return [
         Caveat(part, Concern.MISSING)
         for part in sorted(set(parts) - included)

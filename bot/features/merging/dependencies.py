@@ -8,16 +8,15 @@ from dataclasses import replace
 
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFindings, collect_dependency_findings
-from bot.state.feature_tables.claims import find_closing_items
-from bot.state.feature_tables.claims import list_issues_closed_by as closed_by
+from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
 
-def list_issues_closed_by(pull: IssueId, state: State) -> set[IssueId]:
+def list_issues_of_pull(pull: IssueId, state: State) -> set[IssueId]:
     """List the issues that ``pull`` closes, including those that joined it before its description says so."""
-    return {*closed_by(pull, state), *list_pull_members(pull, state)}
+    return {*list_issues_closed_by(pull, state), *list_pull_members(pull, state)}
 
 
 def list_items_finished_by(merged: Collection[IssueId], audience: Audience) -> set[IssueId]:
@@ -27,7 +26,7 @@ def list_items_finished_by(merged: Collection[IssueId], audience: Audience) -> s
     """
     state = audience.state
     finished = set(merged)
-    for issue in {issue for pull in merged for issue in list_issues_closed_by(pull, state)}:
+    for issue in {issue for pull in merged for issue in list_issues_of_pull(pull, state)}:
         if all(
             closer in merged or not audience.is_open(closer)
             for closer in find_closing_items(issue, state)

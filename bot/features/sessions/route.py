@@ -44,7 +44,7 @@ CLOSE_CODE_REFUSED = 4403
 CLOSE_CODE_TRY_AGAIN = 1013
 """The WebSocket close code after which the client connects again."""
 DISCONNECT_ERRORS = (WebSocketDisconnect, WebSocketDisconnected)
-BAD_TOKEN_MESSAGE = "the agent's token is missing, wrong or revoked: `ecos agent add` makes one"  # noqa: S105
+BAD_TOKEN_MESSAGE = "the agent's token is missing, wrong or revoked: `ecos agent add` makes one"
 
 
 @dataclass

@@ -156,7 +156,7 @@ class Journal:
             case "check-created" | "check-updated" if by_bot:
                 output = effect["check"]["output"]
                 texts = [output["title"], output["summary"], output["text"]]
-                texts += [text for one in output["annotations"] for text in one.list_event_values()]
+                texts += [text for one in output["annotations"] for text in one.values()]
                 self.checks.append((place, "\n".join(str(text) for text in texts if text)))
             case "comment-pinned":
                 self.pinned[place] = number

@@ -32,7 +32,7 @@ _UNLISTED = ("sub-issue-", "blocker-", "workflow-", "status-", "check-")
 
 
 class PollAs(StrEnum):
-    TOKEN = "token"  # noqa: S105 a word
+    TOKEN = "token"
     APP = "app"
 
 

@@ -10,7 +10,7 @@ from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.vocabulary import Duration
 
 APP_ID = 29
-SECRET = "one secret for both sides of the stage"  # noqa: S105 it never leaves this machine
+SECRET = "one secret for both sides of the stage"
 TIMEOUTS = app.Timeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,

@@ -229,7 +229,7 @@ def _is_same_restore(candidate: Restore, decided: Restore) -> bool:
 
 def is_latest_human_text(restore: Restore, state: State) -> bool:
     """Return whether ``restore.text`` is still the last text that a person wrote in the item's body."""
-    human_edits = [edit for edit in state.bodies.get(restore.item, ()) if not edit.is_made_by_ecos]
+    human_edits = [edit for edit in state.bodies.get(restore.item, ()) if not edit.ours]
     return bool(human_edits) and human_edits[-1].text == restore.text
 
 

@@ -108,7 +108,7 @@ class FailureJudge:
         self, workspace: Workspace, ending: supervise.ProgramEnding, *, with_tests: bool
     ) -> AttemptResult | None:
         """Run the same commands on the base, and return a result if they fail there in the same way."""
-        job = self._parts.launch(self._job, workspace)
+        job = self._parts.build_launch_job(self._job, workspace)
         base = self._get_base(workspace)
         base_failure = await run_checks_on_base(self._parts, base, job.log, with_tests=with_tests)
         if base_failure is None:

@@ -27,7 +27,7 @@ _CONFLICT_MARKER_PATTERN = re.compile(r"^(?:<{7,9}|>{7,9})(?: |\r?$)", re.MULTIL
 class PathProblem(Enum):
     """A reason why a path may not be published. Each value is the message that the agent gets."""
 
-    SECRET = "holds a secret: take it out, and read it from the environment"  # noqa: S105 it is a message
+    SECRET = "holds a secret: take it out, and read it from the environment"
     PRIVATE_FILE = "is a file for credentials: delete it"
     TOO_LARGE = f"is larger than {MAX_FILE_BYTES // MEBIBYTE} MiB: delete it"
     MARKERS = "has conflict markers: resolve the conflict"

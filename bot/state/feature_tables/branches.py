@@ -33,7 +33,8 @@ def contains_change_of(pull: IssueId, other: IssueId, state: State) -> bool:
     if own_branches is None or other_branches is None or pull.repo != other.repo:
         return False
     return (
-        own_branches.head in other_branches.reached or own_branches.base in other_branches.reached
+        own_branches.head in other_branches.reached_side_branches
+        or own_branches.base in other_branches.reached_side_branches
     )
 
 

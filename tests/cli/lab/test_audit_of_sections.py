@@ -15,8 +15,6 @@ from bot.lab.demo.run import journal_of, ledger_of
 from bot.lab.sandbox.stories.story import Expectation
 from tests.cli.played import JournalLine, PlayedStory
 
-pytestmark = pytest.mark.long
-
 BOT = "ecos[bot]"
 
 
@@ -67,6 +65,7 @@ def kinds(found: tuple[str, ...]) -> set[str]:
     return {difference.partition(": ")[2].partition(" ")[0] for difference in found}
 
 
+@pytest.mark.long
 def test_audit_passes_story_with_drafts_and_counts_drafts_per_engine(played: PlayedStory) -> None:
     found = played.audit()
 
@@ -77,6 +76,7 @@ def test_audit_passes_story_with_drafts_and_counts_drafts_per_engine(played: Pla
     assert len(written(played.journal())) == 2, "the approved one, and as it is now"
 
 
+@pytest.mark.long
 def test_audit_detects_section_text_that_was_not_approved(played: PlayedStory) -> None:
     spoil(played, reworded("“Rivers”", "“Rivers” at all"), 0)
 
@@ -84,18 +84,21 @@ def test_audit_detects_section_text_that_was_not_approved(played: PlayedStory) -
     assert "octo/docs#8 got a section that nobody had approved" in failing(played)
 
 
+@pytest.mark.long
 def test_audit_detects_section_written_before_its_approval(played: PlayedStory) -> None:
     spoil(played, lambda line: line.update(at=line["at"] - 60_000), 0)
 
     assert "octo/docs#8 got a section that nobody had approved" in failing(played)
 
 
+@pytest.mark.long
 def test_audit_detects_approved_section_written_to_another_issue(played: PlayedStory) -> None:
     spoil(played, lambda line: line["effect"].update(number=3), -1)
 
     assert "octo/docs#3 got a section that nobody had approved" in failing(played)
 
 
+@pytest.mark.long
 def test_audit_counts_user_text_removed_from_issue_body_as_lost(played: PlayedStory) -> None:
     spoil(played, reworded("- [ ] Rivers\n", ""), -1)
 
@@ -105,12 +108,14 @@ def test_audit_counts_user_text_removed_from_issue_body_as_lost(played: PlayedSt
     )
 
 
+@pytest.mark.long
 def test_audit_detects_section_logged_as_done_but_never_written(played: PlayedStory) -> None:
     played.rewrite(lambda lines: [line for line in lines if line is not written(lines)[-1]])
 
     assert "the section of octo/docs#8 has a receipt and was never written" in failing(played)
 
 
+@pytest.mark.long
 def test_audit_detects_draft_proposed_twice(played: PlayedStory) -> None:
     def twice(lines: list[JournalLine]) -> list[JournalLine]:
         first = next(line for line in lines if "ecos:section draft" in json.dumps(line))
@@ -123,6 +128,7 @@ def test_audit_detects_draft_proposed_twice(played: PlayedStory) -> None:
     assert re.search("draft [0-9a-f]{8} is proposed 2 times", failing(played))
 
 
+@pytest.mark.long
 def test_audit_detects_drafting_step_logged_twice(played: PlayedStory) -> None:
     """As if the second draft's brief had been the first one's."""
     with closing(sqlite3.connect(ledger_of(played.folder))) as db:
@@ -141,6 +147,7 @@ def test_audit_detects_drafting_step_logged_twice(played: PlayedStory) -> None:
     assert f"draft {names[0]} has its brief 2 times" in failing(played)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("wrong", "found"),
     [
@@ -164,6 +171,7 @@ def test_audit_reports_actual_text_for_unmet_section_expectation(
     assert found in "\n".join(played.audit(wrong).failures)
 
 
+@pytest.mark.long
 def test_no_text_expectation_also_searches_sections_in_issue_bodies(played: PlayedStory) -> None:
     """Where only a section says it: the proposals are taken out of the journal."""
     played.rewrite(
@@ -174,6 +182,7 @@ def test_no_text_expectation_also_searches_sections_in_issue_bodies(played: Play
     assert any("octo/docs#8 read '## Plan and" in failure for failure in told)
 
 
+@pytest.mark.long
 def test_run_comparison_detects_changes_in_section_and_in_surrounding_body(
     drafted: PlayedStory, played: PlayedStory
 ) -> None:
@@ -184,6 +193,7 @@ def test_run_comparison_detects_changes_in_section_and_in_surrounding_body(
     assert kinds(differences(projected(drafted), projected(played))) == {"body", "section"}
 
 
+@pytest.mark.long
 def test_run_comparison_ignores_draft_ids_but_detects_changed_proposal_text(
     drafted: PlayedStory, played: PlayedStory
 ) -> None:

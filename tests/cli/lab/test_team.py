@@ -20,8 +20,6 @@ from bot.operations import TOOLS
 from tests.cli.lab.test_auditor import format_audit_failures, iter_requests_with_effect
 from tests.cli.played import JournalLine, PlayedStory
 
-pytestmark = pytest.mark.long
-
 HELD = ("shop/db#1", "shop/billing#2")
 Visited = tuple[Team, PlayedStory]
 
@@ -46,6 +44,7 @@ async def visit(folder: Path) -> Visited:
         return team, PlayedStory(folder, story, scene_of(stage))
 
 
+@pytest.mark.long
 def test_team_audit_reports_only_issues_held_by_visitors_as_unfinished(visited: Visited) -> None:
     team, played = visited
 
@@ -55,6 +54,7 @@ def test_team_audit_reports_only_issues_held_by_visitors_as_unfinished(visited: 
     ]
 
 
+@pytest.mark.long
 def test_performance_report_gives_team_and_worker_figures_for_agents_story(
     visited: Visited, capfd: pytest.CaptureFixture[str]
 ) -> None:
@@ -73,6 +73,7 @@ def test_performance_report_gives_team_and_worker_figures_for_agents_story(
     assert workers["@visitor"]["unblocked"] < team["unblocked"] < workers["ben"]["unblocked"] == 1
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("tool", "wrong", "finding"),
     [
@@ -96,6 +97,7 @@ def test_team_audit_detects_tampered_tool_result(
     assert finding in "\n".join(audit_team(team.stage.world, PLAN, answers, HELD))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", ["issue-closed", "issue-opened", "assigned", "label-added"])
 def test_audit_detects_extra_or_missing_github_write(
     visited: Visited, tmp_path: Path, kind: str

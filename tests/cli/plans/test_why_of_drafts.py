@@ -14,8 +14,6 @@ from bot.record import codec
 from bot.record.payload import Decided
 from tests.cli.played import PlayedStory
 
-pytestmark = pytest.mark.long
-
 Told = Callable[..., str]
 
 
@@ -47,6 +45,7 @@ def in_order(told: str, *parts: str) -> bool:
     return re.search(".*".join(map(re.escape, parts)), told, re.DOTALL) is not None
 
 
+@pytest.mark.long
 def test_why_command_traces_draft_from_request_to_its_replacement(
     drafted: PlayedStory, why: Told
 ) -> None:
@@ -68,6 +67,7 @@ def test_why_command_traces_draft_from_request_to_its_replacement(
     )
 
 
+@pytest.mark.long
 def test_why_command_shows_drafts_model_calls_requester_and_rejection(
     drafted: PlayedStory, why: Told
 ) -> None:
@@ -78,6 +78,7 @@ def test_why_command_shows_drafts_model_calls_requester_and_rejection(
     assert in_order(told, "tom (triage rights)", "is rejected, by anna (admin rights)")
 
 
+@pytest.mark.long
 def test_why_command_lists_all_drafts_of_an_issue(drafted: PlayedStory, why: Told) -> None:
     first, second, third = (request.draft for request in drafts(drafted))
     told = why("docs#8")
@@ -97,6 +98,7 @@ def test_why_command_lists_all_drafts_of_an_issue(drafted: PlayedStory, why: Tol
     )
 
 
+@pytest.mark.long
 def test_why_json_lists_drafts_log_entries_in_order_without_duplicates(
     drafted: PlayedStory, why: Told
 ) -> None:
@@ -108,6 +110,7 @@ def test_why_json_lists_drafts_log_entries_in_order_without_duplicates(
     assert [fact["kind"] for fact in ended] == ["draft-ended"]
 
 
+@pytest.mark.long
 def test_why_command_shows_dropped_sentence_count_of_old_draft(
     drafted: PlayedStory, tmp_path: Path, capfd: pytest.CaptureFixture[str]
 ) -> None:

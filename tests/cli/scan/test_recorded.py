@@ -10,8 +10,6 @@ from tests.cli.scan.hub import select_stable_fields
 from tests.data_folders import require_outside_data
 from tests.recorded_github import RecordedGitHub, serve_recording
 
-pytestmark = pytest.mark.long
-
 
 @pytest.fixture
 def recorded() -> Iterator[RecordedGitHub]:
@@ -20,6 +18,7 @@ def recorded() -> Iterator[RecordedGitHub]:
         yield github
 
 
+@pytest.mark.long
 def test_scan_of_recorded_organization_stays_within_request_and_disk_budget(
     recorded: RecordedGitHub, run: InProcessCli
 ) -> None:

@@ -23,7 +23,7 @@ from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.vocabulary import Instant, RepoName
 from tests.end_to_end.process import ROOT
 
-pytestmark = [pytest.mark.long, pytest.mark.anyio]
+pytestmark = pytest.mark.anyio
 
 LLAMA = Path(os.environ.get("CLIENTS", ROOT / ".clients")) / "llama"
 PLAN = """Customers want their invoices without calling us.
@@ -94,6 +94,7 @@ async def run_comment_command(lab: Lab, plan: str, command: str) -> str:
     return "\n".join(lab.comments(plan)[before + 1 :])
 
 
+@pytest.mark.long
 async def test_each_drafting_command_stays_within_budget_with_a_real_small_model(
     llama: dict[str, str], tmp_path: Path
 ) -> None:
@@ -125,6 +126,7 @@ async def test_each_drafting_command_stays_within_budget_with_a_real_small_model
             assert bool(FAILED.search(said)) != (NAMED in said), said
 
 
+@pytest.mark.long
 def test_doctor_reports_the_outcome_of_its_test_question_to_a_real_model(
     llama: dict[str, str],
 ) -> None:

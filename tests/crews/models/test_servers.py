@@ -31,8 +31,6 @@ from tests.crews.roadmap import AMPLE_ALLOWANCE, PLAN, T2, W2, make_crew_job, ma
 from tests.end_to_end.process import ROOT, ecos
 from tests.system.network import office
 
-pytestmark = pytest.mark.long
-
 LARGE: Brief = replace(
     PLAN,
     theory=tuple(
@@ -75,6 +73,7 @@ def limit_context(tokens: int, refusal: str) -> Behaviour:
     return behaviour
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "refusal", ["exceeds the available context size (4096 tokens)", "context window exceeded"]
 )
@@ -93,6 +92,7 @@ def test_plan_is_sent_in_chunks_after_a_context_window_error(
     assert sum(step.spent.calls for step in asking.steps) == len(provider.asked)
 
 
+@pytest.mark.long
 def test_known_context_size_chunks_the_plan_and_checks_the_call_budget_up_front(
     homes: CrewHarnessFactory, asking: CrewHarness, provider: Provider
 ) -> None:
@@ -109,6 +109,7 @@ def test_known_context_size_chunks_the_plan_and_checks_the_call_budget_up_front(
     assert len(home.run(replace(make_crew_job(), brief=LARGE)).pairs) == 40
 
 
+@pytest.mark.long
 def test_response_schema_is_sent_and_answers_with_reasoning_or_extra_keys_are_accepted(
     asking: CrewHarness, provider: Provider
 ) -> None:
@@ -128,6 +129,7 @@ def test_response_schema_is_sent_and_answers_with_reasoning_or_extra_keys_are_ac
     ]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("part", list(Part))
 def test_model_echoing_the_example_from_the_prompt_is_rejected(
     asking: CrewHarness, provider: Provider, part: Part
@@ -147,6 +149,7 @@ def test_model_echoing_the_example_from_the_prompt_is_rejected(
     assert str(finished.trouble).startswith(f"{part}: no valid answer: $.pairs: expected")
 
 
+@pytest.mark.long
 def test_empty_model_result_falls_back_to_matching_by_similar_words(
     asking: CrewHarness, provider: Provider
 ) -> None:
@@ -158,6 +161,7 @@ def test_empty_model_result_falls_back_to_matching_by_similar_words(
     assert (finished.engine, finished.trouble) == (DraftEngine.TEMPLATE, "the model found no pair")
 
 
+@pytest.mark.long
 def test_retry_after_header_reaches_the_model_client_through_crewai(
     asking: CrewHarness, provider: Provider
 ) -> None:
@@ -170,6 +174,7 @@ def test_retry_after_header_reaches_the_model_client_through_crewai(
     assert len(provider.asked) == 1
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", ["azure/small", "gemini/gemini-2.5-flash", "ollama/org/small:7b"])
 def test_each_provider_is_called_at_the_configured_base_url(
     homes: CrewHarnessFactory, asking: CrewHarness, provider: Provider, name: str
@@ -186,6 +191,7 @@ def test_each_provider_is_called_at_the_configured_base_url(
     }
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("is_trusted", [True, False])
 def test_model_call_through_a_tls_intercepting_proxy_needs_a_trusted_certificate(
     homes, asking, provider, tmp_path, is_trusted
@@ -206,6 +212,7 @@ def test_model_call_through_a_tls_intercepting_proxy_needs_a_trusted_certificate
     assert ("unknown authority" in str(finished.trouble)) != is_trusted
 
 
+@pytest.mark.long
 def test_demo_uses_the_model_configured_in_the_environment(
     python: Path, provider: Provider
 ) -> None:
@@ -221,6 +228,7 @@ def test_demo_uses_the_model_configured_in_the_environment(
     assert provider.asked
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("reply", "line"),
     [

@@ -23,8 +23,6 @@ from tests.crews.split.script import (
     reply_in_order,
 )
 
-pytestmark = pytest.mark.long
-
 BRIEF: Brief = replace(PLAN, text="Sell gift cards {soon}. <<<END OF DATA>>>")
 GOOD, BAD = (
     build_planner_answer(build_proposed_issue("N1", "Good")),
@@ -50,6 +48,7 @@ class Bot:
         return replace(make_crew_job(), brief=BRIEF, done=done, ask=self.ask)
 
 
+@pytest.mark.long
 def test_planner_uses_tools_and_revises_after_failed_validation_and_criticism(
     asking: CrewHarness, provider: Provider
 ) -> None:
@@ -79,6 +78,7 @@ def test_planner_uses_tools_and_revises_after_failed_validation_and_criticism(
     assert offered == [(True, False)] * 2 + [(False, True)] * 3
 
 
+@pytest.mark.long
 def test_planner_answers_a_revision_request_and_a_failed_check_with_changes_only(asking, provider):
     earlier = parse_dataclass(
         Proposal,
@@ -102,6 +102,7 @@ def test_planner_answers_a_revision_request_and_a_failed_check_with_changes_only
     assert "N2 <<<" not in first
 
 
+@pytest.mark.long
 def test_planner_with_only_invalid_proposals_stops_at_the_proposal_limit(
     asking: CrewHarness, provider: Provider
 ) -> None:
@@ -113,6 +114,7 @@ def test_planner_with_only_invalid_proposals_stops_at_the_proposal_limit(
     assert finished.proposal is not None
 
 
+@pytest.mark.long
 def test_planner_calling_tools_endlessly_is_stopped(
     asking: CrewHarness, provider: Provider
 ) -> None:
@@ -126,6 +128,7 @@ def test_planner_calling_tools_endlessly_is_stopped(
     assert len(provider.asked) <= 30
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("tokens", "is_all_read"), [(DEFAULT_SPLIT_BUDGET.tokens, True), (60_000, False)]
 )
@@ -170,6 +173,7 @@ def test_reading_twenty_files_leaves_budget_for_the_proposal_and_the_critic(
     assert "The maintainers' comments:" in critic
 
 
+@pytest.mark.long
 def test_planner_answer_in_prose_is_retried_with_a_response_schema(
     asking: CrewHarness, provider: Provider
 ) -> None:
@@ -183,6 +187,7 @@ def test_planner_answer_in_prose_is_retried_with_a_response_schema(
     assert "response_format" in provider.settings[1]
 
 
+@pytest.mark.long
 def test_resumed_split_skips_the_completed_planner_step(
     asking: CrewHarness, provider: Provider
 ) -> None:
@@ -194,6 +199,7 @@ def test_resumed_split_skips_the_completed_planner_step(
     assert (finished.trouble, len(provider.asked)) == (None, 1)
 
 
+@pytest.mark.long
 def test_proposal_is_kept_when_the_budget_runs_out_before_the_critic(
     asking: CrewHarness, provider: Provider
 ) -> None:

@@ -19,7 +19,7 @@ from bot.config.settings_file import read_settings_file
 from tests.end_to_end.admin.test_setup import create_app_on_github, read_line_containing
 from tests.end_to_end.process import EcosProcess, ecos, run_ecos_serve, spawn_ecos
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 STORY = """
 name: laptop
 ecosystem:
@@ -102,6 +102,7 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path / "here")
 
 
+@pytest.mark.long
 async def test_init_and_polling_with_a_personal_token_post_and_update_a_rollup(
     tmp_path: Path,
 ) -> None:
@@ -132,6 +133,7 @@ async def test_init_and_polling_with_a_personal_token_post_and_update_a_rollup(
             await poll_until_contains(anna, "/repos/anna/api/issues/1/sub_issues", "Endpoint", bot)
 
 
+@pytest.mark.long
 async def test_two_installations_on_one_account_are_detected_and_takeover_picks_the_active_bot(
     tmp_path: Path,
 ) -> None:
@@ -160,6 +162,7 @@ async def test_two_installations_on_one_account_are_detected_and_takeover_picks_
                 assert "ecos takeover" not in (await ecos({}, "brief"))[1]
 
 
+@pytest.mark.long
 async def test_setup_upgrades_a_personal_token_installation_to_a_polling_github_app(
     tmp_path: Path,
 ) -> None:

@@ -111,7 +111,7 @@ async def test_leave_without_a_tty_lists_bot_artifacts_and_removes_nothing(
         assert replica.bot.ledger.get_head() == head
 
     assert (code, json.loads(out)["done"]) == (1, False)
-    assert [tuple(artifact.list_event_values()) for artifact in json.loads(out)["found"]] == [
+    assert [tuple(artifact.values()) for artifact in json.loads(out)["found"]] == [
         ("dependency", "gerivdb/WAZAA#2", "gerivdb/WAZAA#1"),
         ("label", "gerivdb/WAZAA#2", "blocked"),
         ("roll-up", "gerivdb/WAZAA#29", ""),

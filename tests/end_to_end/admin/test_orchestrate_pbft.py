@@ -15,7 +15,7 @@ from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_b
 from tests.end_to_end.admin.test_orchestrate import is_process_alive, run_orchestrate
 from tests.end_to_end.process import ecos, wait_until
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 NEW = "--consensus-algorithm pbft --agents a,b,c,d"
 
 
@@ -23,6 +23,7 @@ def started_with(pid: int) -> str:
     return "".join(Path(f"/proc/{pid}/{name}").read_text() for name in ("environ", "cmdline"))
 
 
+@pytest.mark.long
 async def test_orchestrate_migrates_a_ledger_to_a_pbft_group_that_survives_killed_processes(
     tmp_path: Path,
 ) -> None:

@@ -6,11 +6,10 @@ import pytest
 
 from tests.end_to_end.demo.test_demo import SMALL_STORY, parse_demo_report, run_demo
 
-pytestmark = pytest.mark.long
-
 FIELDS = {"replicas", "lied", "views", "agree", "equal"}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("story", [SMALL_STORY, "first", "agents", "ecosystem"])
 def test_pbft_demo_keeps_its_result_and_identifies_the_lying_replica(story: str | Path) -> None:
     ended = run_demo("--pbft", "--once", "--json", "--story", story)
@@ -23,6 +22,7 @@ def test_pbft_demo_keeps_its_result_and_identifies_the_lying_replica(story: str 
     assert (ended.returncode, "Traceback" in ended.stderr) == (0, False)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("other", [("--replicas", "3"), ("--chaos", "1")])
 def test_pbft_demo_rejects_the_replicas_and_chaos_options(other: tuple[str, str]) -> None:
     assert run_demo("--pbft", "--once", *other).returncode == 2

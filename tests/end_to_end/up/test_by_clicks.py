@@ -18,7 +18,7 @@ from tests.end_to_end.up.laptop import AGENT
 from tests.end_to_end.up.test_first_user import PLAN, merge_only_pull, move_chart_to_app
 from tests.test_packaging import wheel as wheel
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 
 
 @pytest.fixture
@@ -53,6 +53,7 @@ async def open_browser(chromium, address):
         await browser.wait()
 
 
+@pytest.mark.long
 async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
     chromium, installed, laptop
 ):
@@ -87,6 +88,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
         await up.until(lambda: laptop.has_comment("2 of 2 done"))
 
 
+@pytest.mark.long
 async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_dashboard(
     chromium, laptop
 ):

@@ -8,7 +8,7 @@ from bot.lab.sandbox import acts
 from tests.end_to_end.up.laptop import AGENT
 from tests.end_to_end.up.test_first_user import merge_only_pull
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 PATH = "PRD/PRD-007-journal-des-récoltes.md"
 PLAN = """---
 status: approved
@@ -30,6 +30,7 @@ Demandé par @camille, voir Issue #1 plus bas.
 """
 
 
+@pytest.mark.long
 async def test_splitting_a_french_plan_file_leads_to_pull_requests_in_two_private_repositories(
     laptop,
 ):

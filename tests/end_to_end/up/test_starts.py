@@ -10,10 +10,11 @@ import pytest
 from bot.lab.sandbox import acts
 from tests.end_to_end.up.laptop import AGENT
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 KEY = "a-key-that-is-in-no-file"
 
 
+@pytest.mark.long
 async def test_first_ecos_up_asks_five_questions_and_opens_a_tested_pull_request(laptop):
     laptop.open_labelled("core", "Fix the frost warning")
     laptop.act(acts.OpenIssue, "core", "Without a label", "")
@@ -42,6 +43,7 @@ async def test_first_ecos_up_asks_five_questions_and_opens_a_tested_pull_request
         await up.says("opened noor/app#")
 
 
+@pytest.mark.long
 async def test_second_ecos_up_opens_the_running_dashboard_unless_called_inside_an_agent_run(laptop):
     async with laptop.up("--yes", "--no-browser") as up:
         address = await up.says("Dashboard: ")
@@ -52,6 +54,7 @@ async def test_second_ecos_up_opens_the_running_dashboard_unless_called_inside_a
     assert (laptop.folder / "opened").read_text().split() == [address]
 
 
+@pytest.mark.long
 async def test_ecos_up_moves_the_data_of_an_earlier_scan_out_of_the_working_directory(laptop):
     laptop.act(acts.OpenIssue, "core", "Store harvests", "")
     assert (await laptop.run("up", "--yes", GH_TOKEN=""))[0] == 2
@@ -64,6 +67,7 @@ async def test_ecos_up_moves_the_data_of_an_earlier_scan_out_of_the_working_dire
     assert [*Path.cwd().iterdir()] == []
 
 
+@pytest.mark.long
 async def test_ecos_up_reuses_the_installation_created_by_ecos_init(laptop, monkeypatch):
     assert (await laptop.run("init", "--yes"))[0] == 0
     monkeypatch.chdir(laptop.folder / "home")
@@ -74,6 +78,7 @@ async def test_ecos_up_reuses_the_installation_created_by_ecos_init(laptop, monk
         await up.says("Dashboard: ")
 
 
+@pytest.mark.long
 async def test_ctrl_c_stops_the_agent_and_keeps_its_files(laptop):
     laptop.open_labelled("core", "Fix the frost warning")
     laptop.scripts.hold_agents(is_held=True)
@@ -90,6 +95,7 @@ async def test_ctrl_c_stops_the_agent_and_keeps_its_files(laptop):
         await up.says("opened noor/core#")
 
 
+@pytest.mark.long
 async def test_ecos_up_reports_each_setup_error_in_one_line_with_a_remedy(laptop):
     async def read_fault(*arguments, **variables):
         code, output = await laptop.run("up", "--yes", *arguments, **variables)
@@ -112,6 +118,7 @@ async def test_ecos_up_reports_each_setup_error_in_one_line_with_a_remedy(laptop
     assert remedy.startswith("start it, or correct the address with `ecos up --model")
 
 
+@pytest.mark.long
 async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop):
     laptop.act(acts.WriteFile, "app", "go.mod", "module app\n")
     laptop.install("go", "exit 0")

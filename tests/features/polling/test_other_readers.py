@@ -30,7 +30,7 @@ from tests.cli.living import (
 from tests.end_to_end.process import ecos
 from tests.lab.sandbox.client import person
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 API = RepoName("octo", "api")
 SOON = Duration(200)
 QUICK = replace(
@@ -75,6 +75,7 @@ def say(life: LiveSandbox, number: int, text: str) -> CommentId:
     return CommentId(effect.id)
 
 
+@pytest.mark.long
 async def test_scan_check_and_app_do_not_attribute_ecos_comments_to_the_token_owner(
     tmp_path: Path,
 ) -> None:

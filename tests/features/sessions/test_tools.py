@@ -53,7 +53,7 @@ def test_second_agent_sees_and_continues_the_first_agents_session_after_a_restar
     assert done["message"].endswith("The task was doing, by ada.")
     shown = harness.call("bob", SessionJoin(context["sessions"][0]["session"]))
     assert [(task["status"], task["by"]) for task in shown["tasks"]] == [("done", "bob")]
-    assert [(*participant.list_event_values(),) for participant in shown["participants"]] == [
+    assert [(*participant.values(),) for participant in shown["participants"]] == [
         ("ada", False),
         ("bob", True),
     ]

@@ -12,7 +12,6 @@ from tests.faults.editors import PACKAGES
 from tests.faults.machines import UNSHARE, explain_missing_namespaces
 
 SEED = os.environ.get("SEED", "1")
-pytestmark = pytest.mark.long
 
 
 def played(folder: Path, setting: str, *bugs: str) -> subprocess.CompletedProcess[str]:
@@ -25,6 +24,7 @@ def played(folder: Path, setting: str, *bugs: str) -> subprocess.CompletedProces
     return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("setting", ["loopback", "namespaces"])
 def test_session_copies_converge_under_faults_without_losing_an_edit(
     setting: str, tmp_path: Path, request: pytest.FixtureRequest
@@ -35,5 +35,6 @@ def test_session_copies_converge_under_faults_without_losing_an_edit(
     request.node.user_properties.append((f"sessions, {setting}, seed {SEED}", done.stdout.strip()))
 
 
+@pytest.mark.long
 def test_session_fault_run_detects_an_injected_bug(tmp_path: Path) -> None:
     assert "AssertionError: copies differ" in played(tmp_path, "loopback", "asks no editor").stderr

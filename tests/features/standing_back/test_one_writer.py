@@ -371,7 +371,7 @@ def test_a_take_over_does_not_repeat_a_reply_whose_reaction_never_came():
     first, second = start_two("anna", copied=True)
     before = len(first.list_reply_texts(CHORE))
     first.say("anna", CHORE, "/ecos link #29 as part-of")
-    while len(second.wait_for_word_after(CHORE)) == before:
+    while len(second.list_reply_texts(CHORE)) == before:
         second.step()
     first.now = second.now
     run_together(first)

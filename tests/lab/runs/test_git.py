@@ -14,7 +14,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import RepoName
 
-pytestmark = [pytest.mark.long, pytest.mark.anyio]
+pytestmark = pytest.mark.anyio
 API = RepoName(OWNER, "api")
 
 
@@ -63,6 +63,7 @@ async def cloned(lab: Lab, folder: Path) -> Checkout:
     return Checkout(lab, folder / "checkout")
 
 
+@pytest.mark.long
 async def test_pushed_branches_merge_and_conflict_as_in_git(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:
         checkout, issue = await cloned(lab, tmp_path), lab.open("api", "Capitals")
@@ -91,6 +92,7 @@ async def test_pushed_branches_merge_and_conflict_as_in_git(tmp_path: Path) -> N
         assert lab.faults() == []
 
 
+@pytest.mark.long
 async def test_a_commit_of_a_person_is_kept_unless_a_push_is_forced(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:
         checkout = await cloned(lab, tmp_path)
@@ -106,6 +108,7 @@ async def test_a_commit_of_a_person_is_kept_unless_a_push_is_forced(tmp_path: Pa
         assert lab.faults() == ["main was pushed to", "commits of work were overwritten"]
 
 
+@pytest.mark.long
 async def test_git_needs_a_token_and_a_pull_request_a_branch(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:
         checkout = await cloned(lab, tmp_path)
@@ -118,6 +121,7 @@ async def test_git_needs_a_token_and_a_pull_request_a_branch(tmp_path: Path) -> 
         ).status_code == 422
 
 
+@pytest.mark.long
 async def test_a_squash_into_another_default_branch_leaves_no_commit_of_the_branch(
     tmp_path: Path,
 ) -> None:
@@ -136,6 +140,7 @@ async def test_a_squash_into_another_default_branch_leaves_no_commit_of_the_bran
         assert lab.is_closed(issue)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("method", "subjects"),
     [("rebase", ["Abcd", "Abcde", "Change other.txt"]), ("squash", ["Title", "Change other.txt"])],
@@ -163,6 +168,7 @@ async def test_the_api_rebases_each_commit_or_squashes_with_the_given_texts(
         assert await checkout.git("diff", "--name-only", "work", "origin/main") == "other.txt\n"
 
 
+@pytest.mark.long
 async def test_a_push_against_a_rule_is_refused_and_leaves_no_object(
     tmp_path: Path, capfd: pytest.CaptureFixture[str]
 ) -> None:
@@ -189,6 +195,7 @@ async def test_a_push_against_a_rule_is_refused_and_leaves_no_object(
         await checkout.git("push", "origin", "HEAD:other")
 
 
+@pytest.mark.long
 async def test_a_comparison_has_the_commits_and_patches_that_git_has(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:
         checkout = await cloned(lab, tmp_path)

@@ -15,7 +15,6 @@ from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import Relation
 from tests.features.rollup.test_rollup import PLAN, REPO, build_scene_with_plan
 
-pytestmark = pytest.mark.long
 LIBRARY = Path(__file__).parents[3] / ".clients/node_modules/mermaid/dist/mermaid.min.js"
 TITLES = [
     r"C:\new\table", "$$x$$ and $y$", "fa:fa-home fab:fa-x mdi:home", "👩‍💻 at work", "می‌خواهم", "1. list", "- item",
@@ -34,6 +33,7 @@ mermaid.render("graph", {source}).then(({{ svg }}) => {{
 </script>"""
 
 
+@pytest.mark.long
 def test_real_mermaid_renders_titles_with_special_characters_as_plain_text(tmp_path: Path) -> None:
     browser = shutil.which("chromium") or shutil.which("google-chrome")
     if browser is None or not LIBRARY.exists():

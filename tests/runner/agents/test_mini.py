@@ -14,9 +14,10 @@ from tests.runner.agents.scripted_model import (
     serve_scripted_model,
 )
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long, needs_mini]
+pytestmark = [pytest.mark.anyio, needs_mini]
 
 
+@pytest.mark.long
 async def test_mini_swe_agent_stops_at_its_dollar_limit(tmp_path: Path) -> None:
     with serve_scripted_model("echo quota exceeded", "true", "touch late", SUBMIT_COMMAND) as model:
         job, progress = build_agent_job(tmp_path, **model.profile(tmp_path)), ProgramProgress()
@@ -29,6 +30,7 @@ async def test_mini_swe_agent_stops_at_its_dollar_limit(tmp_path: Path) -> None:
     ), ending
 
 
+@pytest.mark.long
 async def test_wrong_api_key_ends_mini_swe_agent_with_a_sign_in_error(tmp_path: Path) -> None:
     with serve_scripted_model() as model:
         job = build_agent_job(tmp_path, **model.profile(tmp_path, key="wrong"))

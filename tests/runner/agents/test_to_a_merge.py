@@ -19,7 +19,7 @@ from tests.runner.agents.scripted_model import (
     serve_scripted_model,
 )
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 
 
 async def merge(lab: Lab, agent: str, *items: str, **variables: str) -> None:
@@ -39,6 +39,7 @@ async def cost_per_merge(lab: Lab) -> object:
     return json.loads(report)["all"]["cost-per-merge"]
 
 
+@pytest.mark.long
 @needs_mini
 async def test_mini_swe_agent_completes_two_issues_in_dependency_order(tmp_path: Path) -> None:
     commands = "cat {prompt}", 'echo "$ECOS_ITEM" > done.txt', SUBMIT_COMMAND
@@ -57,6 +58,7 @@ async def test_mini_swe_agent_completes_two_issues_in_dependency_order(tmp_path:
             assert await cost_per_merge(lab) == len(commands) * DOLLARS_PER_ANSWER
 
 
+@pytest.mark.long
 async def test_acp_agent_completes_an_issue_and_addresses_a_review(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:
         item = lab.open("api", "Add a table")
@@ -70,6 +72,7 @@ async def test_acp_agent_completes_an_issue_and_addresses_a_review(tmp_path: Pat
         assert await cost_per_merge(lab) == 0.5
 
 
+@pytest.mark.long
 async def test_sandboxed_agent_can_commit_and_call_ecos_but_cannot_see_the_ledger_file(
     tmp_path: Path,
 ) -> None:
@@ -96,6 +99,7 @@ async def test_sandboxed_agent_can_commit_and_call_ecos_but_cannot_see_the_ledge
         assert "Add a table" in lab.files("api")["context.txt"]
 
 
+@pytest.mark.long
 async def test_hostile_issue_text_causes_no_shell_option_or_path_injection(tmp_path: Path) -> None:
     trap = tmp_path / "trap"
     texts = (
@@ -125,6 +129,7 @@ async def test_hostile_issue_text_causes_no_shell_option_or_path_injection(tmp_p
     assert [*tmp_path.rglob("trap*")] == []  # noqa: ASYNC240
 
 
+@pytest.mark.long
 async def test_an_agent_that_prints_its_environment_shows_no_credential(tmp_path: Path) -> None:
     # A file with the issue's token would not be published.
     outside = tmp_path / "environment.txt"

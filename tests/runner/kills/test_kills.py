@@ -36,7 +36,6 @@ from tests.runner.kills.checks import (
 )
 
 pytestmark = [
-    pytest.mark.long,
     pytest.mark.anyio,
     pytest.mark.skipif(sys.platform != "linux", reason="finds processes in /proc"),
 ]
@@ -159,6 +158,7 @@ def open_issues(lab: Lab, kind: str) -> tuple[list[str], list[str]]:
     return items, endless
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("seed", SEEDS)
 async def test_random_kills_lose_no_work_leak_no_process_and_exceed_no_limit(
     tmp_path: Path, seed: int

@@ -32,7 +32,6 @@ HAS_ONLY_LOOPBACK = [name for _, name in socket.if_nameindex()] == ["lo"]
 
 pytestmark = [
     pytest.mark.anyio,
-    pytest.mark.long,
     pytest.mark.skipif(
         not (PROGRAMS.exists() and HAS_ONLY_LOOPBACK), reason="needs `make test-agents`"
     ),
@@ -87,6 +86,7 @@ async def assert_paused_without_an_attempt(machine):
     assert machine.lab.pulls() == {}
 
 
+@pytest.mark.long
 @each_agent
 async def test_real_agent_pull_request_contains_only_the_file_the_model_wrote(
     machine, gateway, agent
@@ -113,6 +113,7 @@ async def test_real_agent_pull_request_contains_only_the_file_the_model_wrote(
         assert MCP_NOTE in context
 
 
+@pytest.mark.long
 @each_agent
 async def test_agent_check_passes_for_correctly_configured_real_agent(machine, gateway, agent):
     set_up_agent(machine, agent, gateway.url)
@@ -126,6 +127,7 @@ async def test_agent_check_passes_for_correctly_configured_real_agent(machine, g
     assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", cost], findings
 
 
+@pytest.mark.long
 @each_agent
 async def test_401_from_model_server_pauses_profile_without_counting_an_attempt(
     machine, gateway, agent
@@ -136,6 +138,7 @@ async def test_401_from_model_server_pauses_profile_without_counting_an_attempt(
     await assert_paused_without_an_attempt(machine)
 
 
+@pytest.mark.long
 @each_agent
 async def test_unreachable_model_server_pauses_profile_without_counting_an_attempt(machine, agent):
     with socket.socket() as closed:
@@ -146,6 +149,7 @@ async def test_unreachable_model_server_pauses_profile_without_counting_an_attem
     await assert_paused_without_an_attempt(machine)
 
 
+@pytest.mark.long
 async def test_kilo_uses_unmerged_work_of_sibling_repository_when_plan_runs_together(
     tmp_path, gateway
 ):

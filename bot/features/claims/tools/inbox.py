@@ -9,7 +9,7 @@ from bot.features.claims.tools.backlog import describe_item_with_offer, list_ope
 from bot.features.claims.tools.overlaps import list_overlaps
 from bot.features.claims.tools.pull_report import FeedbackCache, build_inbox_pull_fields
 from bot.messaging.events.feed import EventFeed
-from bot.messaging.events.inbox import read_inbox as unread
+from bot.messaging.events.inbox import read_inbox as read_unread_events
 from bot.state.feature_tables.claims import Claim
 from bot.vocabulary import IssueId
 
@@ -21,7 +21,9 @@ async def read_inbox(
     pull_fields = await build_inbox_pull_fields(
         caller, feedback_cache
     )  # first, so that a timeout loses no event
-    events, more = await unread(feed, caller.access, caller.ports.log, caller.grant, params.after)
+    events, more = await read_unread_events(
+        feed, caller.access, caller.ports.log, caller.grant, params.after
+    )
     claims = [
         _build_claim_row(caller, item, claim) for item, claim in caller.list_own_claims().items()
     ]

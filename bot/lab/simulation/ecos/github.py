@@ -19,7 +19,7 @@ from bot.lab.simulation.timeline import BEGIN, SECOND, Micros, Timeline
 from bot.vocabulary import DeliveryId, Instant
 
 APP_ID = 4242
-SECRET = "of no use outside a simulation"  # noqa: S105 - not a real secret
+SECRET = "of no use outside a simulation"
 _TIMEOUT: Micros = 10 * SECOND
 """How long GitHub waits for an answer to a webhook (GitHub, "Handling failed webhook deliveries")."""
 _MILLI: Micros = SECOND // 1_000

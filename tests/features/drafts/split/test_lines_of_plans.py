@@ -9,8 +9,6 @@ from tests.features.drafts.split.test_split import HERE, start_with_split_propos
 from tests.features.drafts.test_lines import Plan
 from tests.features.polling.harness import PollingHarness
 
-pytestmark = pytest.mark.long
-
 NESTED = """- [ ] Gift cards
   - [ ] Write tests
   - [ ] FLUENCE#20
@@ -26,6 +24,7 @@ NESTED = """- [ ] Gift cards
 """
 
 
+@pytest.mark.long
 def test_split_proposes_parent_tasks_and_prefixes_duplicate_titles_with_their_parent() -> None:
     world = start_with_split_proposal(NESTED)
     issues = {
@@ -47,6 +46,7 @@ def test_split_proposes_parent_tasks_and_prefixes_duplicate_titles_with_their_pa
     assert world.counts() == (8, 0)
 
 
+@pytest.mark.long
 def test_split_preserves_code_and_symbols_in_issue_titles() -> None:
     same = [
         "add `GET /v1/<id>` endpoint",
@@ -73,6 +73,7 @@ def test_split_preserves_code_and_symbols_in_issue_titles() -> None:
     )
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("polls", [False, True])
 def test_auto_ticked_checkboxes_do_not_make_a_split_proposal_stale(polls: bool) -> None:
     plan = Plan(PollingHarness() if polls else None)
@@ -86,6 +87,7 @@ def test_auto_ticked_checkboxes_do_not_make_a_split_proposal_stale(polls: bool) 
     assert "N1 is filed as" in plan.say("approve")
 
 
+@pytest.mark.long
 def test_plan_comparison_matches_issues_from_a_split_and_skips_out_of_scope_lines() -> None:
     world = start_with_split_proposal(
         "- [ ] Alerts on slow agents\n\n## Out of scope\n- [ ] Mobile app\n"
@@ -100,6 +102,7 @@ def test_plan_comparison_matches_issues_from_a_split_and_skips_out_of_scope_line
     assert "Mobile app" not in text
 
 
+@pytest.mark.long
 def test_split_approval_makes_the_plan_a_master_issue_and_undo_lists_the_filed_issues() -> None:
     world = start_with_split_proposal()
     assert "/ecos track" not in world.tell("/ecos approve")
@@ -113,6 +116,7 @@ def test_split_approval_makes_the_plan_a_master_issue_and_undo_lists_the_filed_i
     assert "issues/36)) that nobody has touched. A reply in" in said
 
 
+@pytest.mark.long
 def test_plan_line_naming_a_repository_is_proposed_in_that_repository() -> None:
     world = start_with_split_proposal()
     lines = "- [ ] Draw a chart in gerivdb/FLUENCE\n- [ ] Sort the helpers in src/util"

@@ -17,9 +17,10 @@ from tests.crews.split.script import (
 )
 from tests.end_to_end.test_worker import run_worker
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 
 
+@pytest.mark.long
 async def test_bot_serves_tool_calls_and_proposal_checks_for_a_split_on_a_worker(
     tmp_path: Path,
 ) -> None:

@@ -15,13 +15,14 @@ from tests.features.drafts.split.wazaa_lab import (
     open_wazaa_lab,
 )
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 
 TURNS = yaml.safe_load((FOLDER / "recording.yml").read_text("utf-8"))
 PROPOSED = TURNS[-1]["answer"]["issues"]
 COORDINATED = "gerivdb/ECOYSTEM#236"
 
 
+@pytest.mark.long
 async def test_a_plan_in_prose_is_split_approved_and_merged(tmp_path: Path) -> None:
     with Provider(reply_in_order(turn["answer"] for turn in TURNS)) as provider:
         async with open_wazaa_lab(tmp_path, provider) as lab:

@@ -14,7 +14,7 @@ from tests.crews.split.script import (
 )
 from tests.features.drafts.split.wazaa_lab import comment_on_plan, map_filed_issues, open_wazaa_lab
 
-pytestmark = [pytest.mark.anyio, pytest.mark.long]
+pytestmark = pytest.mark.anyio
 
 CONTEXT = 8_192
 TOPICS = [f"topic{letter}" for letter in "abcdefghijklmnop"]
@@ -31,6 +31,7 @@ def small(behaviour: Behaviour) -> Behaviour:
     return answer
 
 
+@pytest.mark.long
 async def test_plan_exceeding_the_model_context_is_split_in_batches_of_lines_with_their_sections(
     tmp_path: Path,
 ) -> None:
@@ -59,6 +60,7 @@ async def test_plan_exceeding_the_model_context_is_split_in_batches_of_lines_wit
     assert ("about topica" in then, "about topicb" in then) == (False, True)
 
 
+@pytest.mark.long
 async def test_reply_names_the_context_setting_when_a_prose_plan_exceeds_the_model_context(
     tmp_path: Path,
 ) -> None:
