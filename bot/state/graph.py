@@ -207,8 +207,8 @@ def record_body_edit(branch: State, new_edit: BodySeen, index: Index) -> None:
     last edit that ecos planned.
     """
     edits = sorted((*branch.bodies.get(new_edit.item, ()), new_edit), key=attrgetter("at"))
-    edits_by_people = [edit for edit in edits if not edit.is_made_by_ecos][-MAX_BODY_EDITS_KEPT:]
-    edits_by_ecos = [edit for edit in edits if edit.is_made_by_ecos and not edit.planned][
+    edits_by_people = [edit for edit in edits if not edit.ours][-MAX_BODY_EDITS_KEPT:]
+    edits_by_ecos = [edit for edit in edits if edit.ours and not edit.planned][
         -MAX_BODY_EDITS_KEPT:
     ]
     planned_edits = [edit for edit in edits if edit.planned][-1:]

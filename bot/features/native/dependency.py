@@ -34,7 +34,7 @@ async def fetch_dependency_state(task: Task) -> RelationStatus | Denied | RetryL
         add=Call(task.installation, "POST", path, body={"issue_id": blocker_id}),
         remove=Call(task.installation, "DELETE", f"{path}/{blocker_id}"),
         at=blocker_ids.at,
-        full=max(len(blocker_ids.body), blocker.body.blocking)
+        full=max(len(blocker_ids.body), blocker.body.blocked_issue_count)
         >= MAX_RELATIONS_PER_ISSUE[Relation.DEPENDS_ON],
         listed=True,
     )

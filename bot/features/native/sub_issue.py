@@ -37,5 +37,5 @@ async def fetch_sub_issue_status(task: Task) -> RelationStatus | Denied | RetryL
         remove=Call(task.installation, "DELETE", f"{build_target_path(task)}/sub_issue", body=body),
         at=parent.at,
         taken=parent_id not in (None, wanted_parent.body.id),
-        full=wanted_parent.body.sub_issues >= MAX_RELATIONS_PER_ISSUE[Relation.PART_OF],
+        full=wanted_parent.body.sub_issue_count >= MAX_RELATIONS_PER_ISSUE[Relation.PART_OF],
     )
