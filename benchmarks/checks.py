@@ -14,7 +14,7 @@ from benchmarks.harness.size import Size
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.vocabulary import RepoName
-from tests.features.checks.test_many_checks import build_store_with_pulls, count_conclusions
+from tests.features.checks.harness import build_store_with_pulls, count_conclusions
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
 MINUTE = 60_000

@@ -219,7 +219,6 @@ def test_new_feature_command_gets_parsing_permission_check_reply_and_help(copy: 
 @pytest.mark.long
 def test_project_tests_still_pass_after_adding_example_feature(copy: Path) -> None:
     python(copy, *PYTEST, *REWRITTEN)
-    python(copy, *PYTEST, "-k", "sitting or screen or parameters", "tests/test_tidy.py")
     python(copy, *PYTEST, "tests/features/test_rows.py", "tests/state/test_snapshot.py")
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.test_tidy import ROOT, get_project_relative_path, iter_project_text_files
+from tests.tidy_harness import ROOT, get_project_relative_path, iter_project_text_files
 
 DOCS = ROOT / "docs"
 NAMED = re.compile(r"(?:(?<![\w/])|/main/)(docs/[\w/.-]+\.(?:md|json)(?:#[\w-]+)?)")

@@ -1,23 +1,14 @@
 """The package that pip installs is complete: ecos runs in an empty folder, without the repository."""
 
 import subprocess
-import sys
 import venv
 from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
 
-ROOT = Path(__file__).parents[1]
-
-
-@pytest.fixture
-def wheel(tmp_path: Path) -> Path:
-    """Built without a network."""
-    build = ("wheel", "--quiet", "--no-build-isolation", "--no-deps", "--no-index")
-    subprocess.run([sys.executable, "-m", "pip", *build, "-w", tmp_path, ROOT], check=True)
-    (made,) = tmp_path.glob("*.whl")
-    return made
+from tests.packaging_harness import ROOT
+from tests.packaging_harness import wheel as wheel
 
 
 def test_the_wheel_has_every_file_of_the_package(wheel: Path) -> None:

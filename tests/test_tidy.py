@@ -9,7 +9,6 @@ import json
 import os
 import re
 import tomllib
-from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -20,8 +19,8 @@ import yaml
 from bot.cli.index import COMMANDS_BY_NAME
 from bot.github import app_permissions
 from bot.system.garbage_collector import pause_garbage_collector
+from tests.tidy_harness import ROOT, get_project_relative_path, iter_project_text_files
 
-ROOT = Path(__file__).parents[1]
 CODE = sorted((ROOT / "bot").rglob("*.py"))
 
 # The import linter does not see these. For each module: the modules of ecos that it imports by name, and why.
@@ -71,21 +70,6 @@ LIMITS_IN_SECONDS = {
     "tests/github/test_client.py": "a time-out of the client, against servers that never answer",
     "tests/lab/simulation/twins.py": "ticks of virtual time",
 }
-GENERATED_OR_FOREIGN = {
-    ".git",  # a folder; a file in a further work tree
-    ".venv",
-    ".venv-crew",
-    ".conformance",
-    ".peers",
-    ".clients",
-    ".redis",
-    ".etcd",
-    ".fuzz",
-    ".windows",
-    ".hypothesis",
-    "node_modules",
-    "__pycache__",
-}
 
 # GitHub's name of each permission and event that ecos asks for, and why. Events need the permission at their right.
 # https://docs.github.com/webhooks/webhook-events-and-payloads
@@ -122,28 +106,11 @@ DASHED = {"sub_issues": "sub-issues", "issue_dependencies": "issue-dependencies"
 """Events whose page GitHub's description names otherwise."""
 
 
-def get_project_relative_path(file: Path) -> str:
-    return file.relative_to(ROOT).as_posix()
-
-
 @cache
 def parsed() -> dict[Path, ast.Module]:
     # CPython 3.11 fails if a finalizer of an earlier test formats a traceback meanwhile (gh-106905).
     with pause_garbage_collector():
         return {file: ast.parse(file.read_text("utf-8")) for file in CODE}
-
-
-def iter_project_text_files() -> Iterator[tuple[Path, str]]:
-    """Yield the path and text of each UTF-8 file in the project, except in generated and third-party folders."""
-    for folder, folders, names in os.walk(ROOT):
-        folders[:] = [
-            f for f in folders if f not in GENERATED_OR_FOREIGN and not f.endswith("_cache")
-        ]
-        for file in (Path(folder, name) for name in names if name not in GENERATED_OR_FOREIGN):
-            try:
-                yield file, file.read_text("utf-8")
-            except UnicodeDecodeError:
-                continue
 
 
 def test_every_module_with_dynamic_imports_is_in_the_allowlist() -> None:
@@ -340,3 +307,15 @@ def test_app_permissions_and_events_exist_in_github_openapi_description(
 
     assert all(level in levels[name]["enum"] for name, (level, _) in PERMISSIONS.items())
     assert webhooks >= {event for event in EVENTS if event not in DASHED} | set(DASHED.values())
+
+
+def test_no_test_module_is_imported() -> None:
+    """Shared code belongs in a harness, so that a test file can be changed or deleted without breaking another."""
+    importers = [
+        str(file.relative_to(ROOT))
+        for folder in ("tests", "benchmarks")
+        for file in (ROOT / folder).rglob("*.py")
+        if re.search(r"^from tests[\w.]*(\.| import )test_", file.read_text("utf-8"), re.MULTILINE)
+    ]
+
+    assert importers == []

@@ -3,13 +3,11 @@
 ``STRANGER`` is a client address that is not the proxy's.
 """
 
-import json
 import resource
 import socket
 from contextlib import suppress
 from functools import partial
 
-import httpx
 import pytest
 import uvicorn
 from prometheus_client import CollectorRegistry
@@ -20,34 +18,21 @@ from bot.vocabulary import DAY
 from bot.webhooks.client_limits import Quota, get_client_address
 from bot.webhooks.endpoint import MAX_BODY_BYTES
 from bot.webhooks.metrics import LOG_INTERVAL_SECONDS, RequestMetrics
-from tests.webhooks.deliveries import COMMENT, ISSUE, build_payload, build_signed_headers, sign
+from tests.api.harness import (
+    CHUNKED,
+    MANY,
+    OTHER_STRANGER,
+    PROXY,
+    THE_REST,
+    UNFINISHED,
+    WEBHOOK,
+    build_raw_webhook,
+    connect_and_send,
+    read_until_closed,
+)
+from tests.webhooks.deliveries import sign
 from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serve_app
-
-PROXY, STRANGER, OTHER_STRANGER = "127.0.0.1", "127.0.0.2", "127.0.0.3"
-MANY = Quota(in_all=100, by_address=100)
-UNFINISHED = b"GET /livez HTTP/1.1\r\nhost: x\r\n"
-THE_REST = b"connection: close\r\n\r\n"
-WEBHOOK = (
-    b"POST /webhooks HTTP/1.1\r\nhost: x\r\nx-hub-signature-256: " + sign(b"").encode() + b"\r\n"
-)
-CHUNKED = WEBHOOK + b"transfer-encoding: chunked\r\n\r\n1\r\nx\r\n"
-
-
-def connect_and_send(url: str, sent: bytes = b"", source: str = STRANGER) -> socket.socket:
-    """Connect to ``url`` from the address ``source``, send ``sent``, and return the open socket."""
-    address = httpx.URL(url)
-    there = (address.host, address.port or 0)
-    connection = socket.create_connection(there, source_address=(source, 0))
-    connection.sendall(sent)
-    return connection
-
-
-def read_until_closed(connection: socket.socket, sent: bytes = b"") -> bytes:
-    """Send ``sent``, and return all that the server sends until it closes the connection."""
-    with connection, connection.makefile("rb") as stream:
-        connection.sendall(sent)
-        return stream.read()
 
 
 def send_without_end(connection: socket.socket) -> None:
@@ -55,20 +40,6 @@ def send_without_end(connection: socket.socket) -> None:
     with connection, suppress(ConnectionError):
         while True:
             connection.sendall(b"x" * 500)
-
-
-def build_raw_webhook(size: int) -> tuple[bytes, bytes]:
-    """Return the HTTP header and the body of a signed webhook whose body has ``size`` bytes."""
-    document = build_payload("created", issue=ISSUE, comment=COMMENT, padding="")
-    padding = size - len(json.dumps(document))
-    body = json.dumps(document | {"padding": "x" * padding}).encode()
-    given = build_signed_headers(body) | {
-        "host": "x",
-        "content-length": str(size),
-        "connection": "close",
-    }
-    lines = "".join(f"{name}: {value}\r\n" for name, value in given.items())
-    return f"POST /webhooks HTTP/1.1\r\n{lines}\r\n".encode(), body
 
 
 def test_idle_keep_alive_connection_is_closed_without_error_response(

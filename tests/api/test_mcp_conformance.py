@@ -13,8 +13,8 @@ import pytest
 
 from tests.api.mcp_stage import require_mcp_client_path
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox
+from tests.end_to_end.mcp_harness import register_agent
 from tests.end_to_end.process import EcosProcess, spawn_ecos
-from tests.end_to_end.test_mcp import register_agent
 
 pytestmark = pytest.mark.anyio
 BOTH = ("tools-list", "dns-rebinding-protection", "server-sse-multiple-streams")

@@ -10,7 +10,7 @@ import pytest
 
 from bot.api.connection import ConnectionLimits
 from bot.webhooks.client_limits import Quota
-from tests.api.test_limits import (
+from tests.api.harness import (
     CHUNKED,
     MANY,
     THE_REST,

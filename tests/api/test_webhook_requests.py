@@ -9,7 +9,7 @@ import pytest
 
 from bot.api.routes import WebhookRouter
 from bot.record.entry import Proposal
-from tests.api.test_limits import (
+from tests.api.harness import (
     THE_REST,
     UNFINISHED,
     build_raw_webhook,

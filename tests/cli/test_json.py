@@ -15,7 +15,7 @@ from bot.record.observed import AppSeen
 from bot.state.model import State
 from bot.vocabulary import UserId
 from tests.cli.conftest import Ecos
-from tests.cli.test_reading import corrupt_ledger_with_sql
+from tests.cli.harness import corrupt_ledger_with_sql
 
 UNKNOWN = {"item": "gerivdb/WAZAA#999", "title": None, "status": None}
 WITHOUT_JSON = {

@@ -5,7 +5,6 @@ from datetime import UTC, datetime
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
-import apsw
 import pytest
 
 from bot.cli.client.ledger import LedgerView
@@ -20,6 +19,7 @@ from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.views import build_overview
 from bot.vocabulary import AttemptId, DeliveryId, InstallationId, UserId
 from tests.cli.conftest import Ecos
+from tests.cli.harness import corrupt_ledger_with_sql
 from tests.state.logs import START, LogBuilder
 
 SVG = "{http://www.w3.org/2000/svg}"
@@ -45,12 +45,6 @@ def helping(folder: Path) -> Decided:
             if isinstance(payload, Decided) and b"help-shown" in committed.entry.payload:
                 return payload
     raise AssertionError("nobody was helped")
-
-
-def corrupt_ledger_with_sql(folder: Path, sql: str) -> None:
-    db = apsw.Connection(str(folder / "ledger.sqlite"))
-    db.execute(sql)
-    db.close()
 
 
 def test_status_counts_items_links_and_imported_repositories(ecos: Ecos) -> None:

@@ -13,7 +13,7 @@ from bot.config.installation import get_default_data_folder
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
 from bot.lab.sandbox import acts
-from tests.features.awareness.test_needs import view
+from tests.features.awareness.needs_harness import view
 from tests.features.claims.runs.run_harness import NUMBER, WAZAA, start_polling
 
 KEY = "the_key_itself"

@@ -11,7 +11,7 @@ from bot.config.policy import find_policy_warnings, parse_policy
 from bot.config.repository_file import parse_config_file
 from bot.record.policy import Agent, FileKind
 from bot.vocabulary import RepoName
-from tests.config.test_schema import load_json_schema
+from tests.config.harness import load_json_schema
 
 GOOD = """\
 agents:

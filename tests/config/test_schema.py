@@ -1,8 +1,6 @@
 """Tests that the JSON schemas for editors, and the examples in the documentation, agree with the parser."""
 
-import json
 import re
-from pathlib import Path
 from typing import Any
 
 import jsonschema_rs
@@ -15,18 +13,13 @@ from bot.config.policy import parse_policy
 from bot.config.repository_file import parse_config_file
 from bot.record.policy import FileKind
 from bot.vocabulary import CheckLevel, Language, Relation
+from tests.config.harness import DOCS, load_json_schema
 
-DOCS = Path(__file__).parents[2] / "docs"
 NAMES = {
     "ecosystem.schema.json": FileKind.SERVER,
     "ecos.schema.json": FileKind.REPOSITORY,
 }
 EXAMPLE = re.compile(r"```yaml\n(# yaml-language-server: \$schema=\S+/(\S+)\n.*?)```", re.DOTALL)
-
-
-def load_json_schema(name: str) -> dict[str, Any]:
-    read: dict[str, Any] = json.loads((DOCS / name).read_text("utf-8"))
-    return read
 
 
 def assert_parser_accepts(text: str, kind: FileKind) -> None:

@@ -3,20 +3,15 @@
 from pathlib import Path
 
 from bot.consensus.quorum import INFINITE_INDEX, JointMajority, Majority, NodeId, VoteResult
-from bot.consensus.raft.membership import Change, ChangeKind, Configuration
+from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.progress import FollowerProgress, InflightLimit, reconcile_progress
 from bot.errors import UserMistake
 from bot.vocabulary import Index
 from tests.consensus.datadriven import Case, find_case_folder, read_cases
+from tests.consensus.harness import parse_membership_changes
 from tests.consensus.pictures import render_progress, render_quorum_chart
 
 POLLS = {VoteResult.PENDING: "VotePending", VoteResult.LOST: "VoteLost", VoteResult.WON: "VoteWon"}
-KINDS = {
-    "v": ChangeKind.VOTER,
-    "l": ChangeKind.LEARNER,
-    "r": ChangeKind.REMOVE,
-    "u": ChangeKind.UPDATE,
-}
 
 
 def parse_majority(case: Case, name: str) -> Majority:
@@ -50,11 +45,6 @@ def run_quorum_case(case: Case) -> str:
     index = voters.compute_commit_index(acked)
     shown = render_quorum_chart(voters.voters, acked)
     return f"{shown}∞" if index == INFINITE_INDEX else f"{shown}\n{index}"
-
-
-def parse_membership_changes(case: Case) -> list[Change]:
-    words = " ".join(case.lines).split()
-    return [Change(KINDS[word[0]], NodeId(int(word[1:]))) for word in words]
 
 
 class MembershipCaseRunner:

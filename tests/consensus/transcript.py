@@ -24,9 +24,9 @@ from bot.consensus.raft.ready import Ready
 from bot.consensus.raft.roles import Role
 from bot.vocabulary import Index, Term
 from tests.consensus.datadriven import Case
+from tests.consensus.harness import parse_membership_changes
 from tests.consensus.memory_storage import MemoryStorage
 from tests.consensus.pictures import render_progress
-from tests.consensus.test_quorum_cases import parse_membership_changes
 
 ETCD_STATE_NAMES = {
     Role.FOLLOWER: "StateFollower",

@@ -24,10 +24,10 @@ from tests.cli.living import (
     run_bot_in_sandbox,
     wait_until_bot_idle,
 )
+from tests.crews.processes_harness import list_child_pids
 from tests.crews.provider import Messages, Provider, Reply
-from tests.crews.test_processes import list_child_pids
+from tests.end_to_end.operator_of_drafts_harness import PLAN
 from tests.end_to_end.process import wait_until
-from tests.end_to_end.test_operator_of_drafts import PLAN
 
 pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("python")]
 

@@ -21,17 +21,11 @@ from bot.record.draft import CrewFault, DraftEngine
 from bot.system.own_process import LOWEST_PRIORITY_NICENESS, use_idle_priority
 from bot.vocabulary import Duration
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
+from tests.crews.processes_harness import list_child_pids
 from tests.crews.provider import Messages, Provider, Reply, answer_with_word_model, identify_agent
 from tests.crews.roadmap import PLAN, make_crew_job
 
 MODEL = ModelSettings("openai/never-asked", "http://127.0.0.1:9")
-
-
-def list_child_pids(pid: int) -> list[int]:
-    if not Path(f"/proc/self/task/{os.getpid()}/children").exists():
-        pytest.skip("this system does not tell the children of a process")
-    listed = Path(f"/proc/{pid}/task/{pid}/children").read_text("ascii")
-    return [int(child) for child in listed.split()]
 
 
 def is_process_alive(pid: int) -> bool:

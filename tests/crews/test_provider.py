@@ -1,7 +1,6 @@
 """Real CrewAI calls a fake model provider that succeeds or fails in many ways. Every crew run ends and reports why."""
 
 import json
-from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
@@ -25,24 +24,12 @@ from tests.crews.provider import (
     identify_agent,
     make_completion_reply,
 )
+from tests.crews.provider_harness import reply_by_agent
 from tests.crews.roadmap import AMPLE_ALLOWANCE, PLAN, T2, T3, W2, W3, make_crew_job
 
 
 def reply_with_login_page(_: Messages) -> Reply:
     return Reply(body=b"<html>Please log in</html>", type="text/html")
-
-
-def reply_by_agent(**answers: str | Callable[[Messages], Reply]) -> Behaviour:
-    """Return a provider behaviour that replies to ``matching`` and ``review`` prompts as given.
-
-    An agent that is not given answers correctly.
-    """
-
-    def behaviour(messages: Messages) -> Reply:
-        answer = answers.get(identify_agent(messages), answer_with_word_model)
-        return make_completion_reply(answer) if isinstance(answer, str) else answer(messages)
-
-    return behaviour
 
 
 def test_matcher_and_reviewer_pair_plan_lines_with_issues_in_one_call_each(

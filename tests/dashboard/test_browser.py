@@ -2,7 +2,6 @@
 
 import asyncio
 import os
-import shutil
 import subprocess
 from pathlib import Path
 
@@ -12,20 +11,11 @@ from bot.dashboard.web import list_all_pages
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import USER, run_lab
 from bot.lab.runs.scripts import Step
-from tests.end_to_end.demo.test_showcase import run_demo
+from tests.dashboard.browser_harness import HERE, MODULES
+from tests.dashboard.browser_harness import chromium as chromium
+from tests.end_to_end.demo.showcase_harness import run_demo
 
-HERE = Path(__file__).parent
-MODULES = HERE.parents[1] / ".clients/browser/node_modules"
 DEMO_SCRIPTS = sorted({path.stem for path in HERE.glob("browser/*.mjs")} - {"runs"})
-
-
-@pytest.fixture
-def chromium() -> str:
-    found = shutil.which(os.environ.get("CHROMIUM", "chromium"))
-    if "CHROMIUM" not in os.environ and not (found and MODULES.exists()):
-        pytest.skip("needs chromium, and `make clients`")
-    assert found, "install chromium, or name its program in CHROMIUM"
-    return found
 
 
 def browse(script: str, *arguments: str) -> int:

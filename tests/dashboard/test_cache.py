@@ -10,9 +10,9 @@ from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.pages import home
 from bot.dashboard.titles import TitleCache
 from bot.lab.sandbox import acts
-from tests.dashboard.test_masters import PAGE
-from tests.dashboard.test_web import open_event_stream
+from tests.dashboard.masters_harness import PAGE
 from tests.dashboard.visitor import SETTINGS, Visitor, get_shared_dashboard
+from tests.dashboard.web_harness import open_event_stream
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import parse_issue_name
 

@@ -13,8 +13,8 @@ from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.vocabulary import Permission, TextId
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.drafts.split.test_split import HERE, PLAN, WAZAA, SplitHarness
-from tests.features.drafts.test_lines import Plan
+from tests.features.drafts.lines_harness import Plan
+from tests.features.drafts.split.split_harness import HERE, PLAN, WAZAA, SplitHarness
 from tests.features.polling.harness import PollingHarness
 
 APPROVE = "/actions/approve"

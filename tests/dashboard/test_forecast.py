@@ -10,7 +10,6 @@ import pytest
 from benchmarks import forecast as backtest
 from benchmarks import short_plans
 from bot.dashboard.forecast import (
-    Forecast,
     WorkHistory,
     backtest_forecasts,
     count_weekly_progress,
@@ -23,52 +22,13 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved
 from bot.state.feature_tables.claims import MARKS, NO_MARKS
-from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
+from bot.vocabulary import DAY, Instant, ItemKind, ItemState, Relation
+from tests.dashboard.forecast_harness import TODAY, Plan
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.team import Team
 from tests.features.claims.harness import AgentHarness
-from tests.features.rollup.test_rollup import PLAN, RollUpScene
+from tests.features.rollup.harness import PLAN
 from tests.replica.harness import ECOSYSTEM, build_seeded_store, parse_issue_name
-
-TODAY = 20_000
-"""2024-10-04."""
-
-
-class Plan(RollUpScene):
-    """A plan with ten open items and ``weeks`` weeks of history, in each of which two items were finished on one day.
-
-    All items were linked to the plan today.
-    """
-
-    def __init__(self, weeks: int = 20) -> None:
-        super().__init__()
-        self.item(1)
-        self.done = [self.part(closed=7 * (nth // 2)) for nth in range(2 * weeks)]
-        self.left = [self.part() for _ in range(10)]
-
-    def part(self, opened: int = 300, closed: int | None = None, of: IssueId = PLAN) -> IssueId:
-        """Add a sub-issue of ``of`` and return its id. ``opened`` and ``closed`` count days before today."""
-        item_id = self.item(len(self.state.items) + 1, at=Instant((TODAY - opened) * DAY))
-        if closed is not None:
-            ended = replace(self.state.items[item_id], state=ItemState.CLOSED)
-            self.tell(ItemObserved(ended, Instant((TODAY - closed) * DAY)))
-        self.link(item_id, Relation.PART_OF, of, TODAY * DAY)
-        return item_id
-
-    def compute_forecast(self) -> Forecast:
-        return forecast_completion(
-            PLAN, Audience(self.state, self.titles.get, "", now=Instant(TODAY * DAY))
-        )
-
-    def weeks(self) -> int:
-        p50 = self.compute_forecast().p50
-        assert p50 is not None
-        return round((p50 // DAY - TODAY) / 7)
-
-    def refusal(self) -> str:
-        said = self.compute_forecast()
-        assert (said.p50, said.p85, said.record) == (None, None, "")
-        return said.summary
 
 
 def test_steady_pace_gives_forecast_dates_and_a_track_record() -> None:

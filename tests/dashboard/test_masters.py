@@ -10,12 +10,10 @@ from bot.dashboard import cache
 from bot.dashboard.visible_state import filter_visible_state
 from bot.lab.sandbox import acts
 from bot.vocabulary import Visibility
+from tests.dashboard.masters_harness import PAGE, PLAN, TASKS
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import parse_issue_name
-
-PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"
-TASKS = "- [ ] #31\n- [ ] gerivdb/FLUENCE#20\n- [x] Think\n- [ ] Announce it"
 
 
 @pytest.fixture

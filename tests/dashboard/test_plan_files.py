@@ -6,30 +6,19 @@ from dataclasses import replace
 import pytest
 
 from bot.features.plan_finder.facts import FILE_LISTS
-from bot.lab.sandbox import acts, faults
+from bot.lab.sandbox import faults
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator.runtime.limits import Limits
 from bot.record.text import Place
 from bot.vocabulary import HOUR, Language, RepoName
+from tests.dashboard.plan_files_harness import start, write
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.runs.run_harness import start_polling
 from tests.replica.harness import build_test_policy
-from tests.replica.virtual import SimulationSettings
 
 long = pytest.mark.long
 WAZAA, VAULT = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Vault")
 AWKWARD = 'PRD/<b onclick="x">été & #1?.md'
-PLAN = "# Le panier\n\n## Tâches\n\n- [ ] Ajouter un panier\n- [ ] Ajouter une recherche\n"
-
-
-def start(**more):
-    return AgentHarness(course=SimulationSettings(limits=Limits(finds_plan_files=True)), **more)
-
-
-def write(harness, repo, path, body=PLAN):
-    harness.act(acts.WriteFile("anna", repo, path, body))
-    harness.settle()
 
 
 def list_requests(harness):

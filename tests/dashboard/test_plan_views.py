@@ -17,12 +17,13 @@ from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, Relation
-from tests.dashboard import test_forecast
-from tests.dashboard.test_masters import PAGE, PLAN, TASKS
+from tests.dashboard.forecast_harness import TODAY
+from tests.dashboard.forecast_harness import Plan as ForecastScene
+from tests.dashboard.masters_harness import PAGE, PLAN, TASKS
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.team import Team
 from tests.features.claims.harness import AgentHarness
-from tests.features.rollup import test_rollup
+from tests.features.rollup.harness import PLAN as SCENE_PLAN
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 ADDRESS = "https://github.com/gerivdb/WAZAA/pull/30"
@@ -103,7 +104,7 @@ def test_status_counts_are_explained_include_nested_items_and_ignore_filters(
     assert "La barre compte les entrées du plan." in words
     assert "Rien ne correspond" in visitor.html(f"{PAGE}?under=gerivdb/WAZAA%2331")
 
-    scene = test_forecast.Plan(0)
+    scene = ForecastScene(0)
     scene.part(of=scene.left[0], closed=1)
     found = count_plan_contents(PlanContents(plan_of(scene), Filters(q="nothing")))["done"]
     assert {name: count for name, count in found.items() if count} == {"count": 1, "below": 1}
@@ -177,14 +178,14 @@ def test_every_plan_view_handles_cycles_duplicate_entries_and_empty_plans() -> N
         assert " = " not in visitor.html(f"{PAGE}?view={view}")
 
 
-def plan_of(scene: test_forecast.Plan) -> PlanPresenter:
-    audience = Audience(scene.state, scene.titles.get, "", now=Instant(test_forecast.TODAY * DAY))
+def plan_of(scene: ForecastScene) -> PlanPresenter:
+    audience = Audience(scene.state, scene.titles.get, "", now=Instant(TODAY * DAY))
     unused: Any = None
-    return PlanPresenter(test_rollup.PLAN, Viewer(None, False, frozenset(), audience, unused))
+    return PlanPresenter(SCENE_PLAN, Viewer(None, False, frozenset(), audience, unused))
 
 
 def test_deep_plan_tree_with_a_cycle_stops_at_the_depth_limit() -> None:
-    scene = test_forecast.Plan(0)
+    scene = ForecastScene(0)
     last = scene.left[0]
     for _ in range(tree.MAX_DEPTH + 1):
         last = scene.part(of=last)
@@ -200,7 +201,7 @@ def test_deep_plan_tree_with_a_cycle_stops_at_the_depth_limit() -> None:
 
 
 def test_closed_item_with_open_sub_issues_is_not_collapsed_in_the_tree() -> None:
-    scene = test_forecast.Plan(2)
+    scene = ForecastScene(2)
     scene.part(of=scene.done[3])
     scene.part(of=scene.done[2], closed=1)
 
@@ -212,9 +213,9 @@ def test_closed_item_with_open_sub_issues_is_not_collapsed_in_the_tree() -> None
 
 
 def test_burn_up_forecast_band_runs_from_today_to_the_p50_and_p85_dates() -> None:
-    scene = test_forecast.Plan()
-    began = Instant((test_forecast.TODAY - 153) * DAY)
-    master = replace(scene.state.items[test_rollup.PLAN], created_at=began)
+    scene = ForecastScene()
+    began = Instant((TODAY - 153) * DAY)
+    master = replace(scene.state.items[SCENE_PLAN], created_at=began)
     scene.state.items = scene.state.items.set(master.id, master)
 
     chart = build_burn_up_chart(plan_of(scene))

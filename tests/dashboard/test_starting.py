@@ -10,9 +10,9 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.claims.runs.faults_harness import report_base
+from tests.features.claims.runs.requests_harness import STRICT
 from tests.features.claims.runs.run_harness import RunHarness, start_polling
-from tests.features.claims.runs.test_faults import report_base
-from tests.features.claims.runs.test_requests import STRICT
 from tests.replica.harness import parse_issue_name
 
 long = pytest.mark.long

@@ -22,6 +22,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.shell import create_sandbox
 from bot.vocabulary import Permission
 from tests.dashboard.visitor import SETTINGS, URL, Visitor, build_dashboard_parts
+from tests.dashboard.web_harness import open_event_stream
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import parse_issue_name
 
@@ -245,33 +246,6 @@ def test_burst_of_page_requests_yields_to_the_bot_between_pages(site: Site) -> N
     anybody.dashboard.pages = (Page("/", "", "", data),)
     site.harness.run(burst())
     assert order == ["page", "bot"] * 3
-
-
-def open_event_stream(
-    visitor: Visitor, address: str = "/"
-) -> "tuple[list[bytes], asyncio.Task[None]]":
-    """Open a page's live update stream. Return a list that receives its events, and the task that serves it."""
-    heard: list[bytes] = []
-
-    async def send(message: Any) -> None:
-        heard.extend(re.findall(rb"data: (\w+)", message.get("body", b"")))
-
-    asked = visitor.client.build_request("GET", "/", headers={"accept": "text/event-stream"})
-    headers = [(name.lower(), value) for name, value in asked.headers.raw]
-    path, _, query = address.partition("?")
-    scope = {
-        "type": "http",
-        "method": "GET",
-        "path": path,
-        "query_string": query.encode(),
-        "headers": headers,
-    }
-    more = {"client": None, "server": None, "asgi": {"spec_version": "2.4"}}
-    with visitor.harness._life._events.running():
-        task = asyncio.create_task(visitor.dashboard(scope | more, asyncio.Future, send))
-    visitor.harness._life._events.turn()
-    visitor.harness.settle()
-    return heard, task
 
 
 def test_live_updates_fire_only_for_changes_visible_to_the_viewer(

@@ -15,9 +15,9 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
 from tests.cli.living import LiveSandbox, open_live_sandbox
+from tests.end_to_end.check_harness import KIVA, STORY, build_token_environment
 from tests.end_to_end.process import ROOT, get_fork_client_command
 from tests.end_to_end.runner import ACTION_FILE, FakeActionsRunner
-from tests.end_to_end.test_check import KIVA, STORY, build_token_environment
 
 pytestmark = pytest.mark.anyio
 

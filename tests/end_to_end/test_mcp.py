@@ -26,25 +26,16 @@ from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import TokenManager
 from bot.operations import TOOLS
 from bot.record.clients import Grant
-from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, ReplicaId
 from tests.api.mcp_stage import build_output_validator, require_mcp_client_path
-from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from tests.cli.living import open_live_sandbox, run_bot_in_sandbox
+from tests.end_to_end.mcp_harness import register_agent
 from tests.end_to_end.process import ROOT, EcosProcess, ecos, get_fork_client_command, spawn_ecos
 
 pytestmark = pytest.mark.anyio
 Call = Callable[[str, dict[str, Any]], Awaitable[CallToolResult]]
 Connected = AsyncIterator[tuple[ListToolsResult, Call]]
-
-
-async def register_agent(life: LiveSandbox, replica: Running) -> dict[str, str]:
-    """Register a new agent, and return its environment variables."""
-    await wait_until_bot_idle(life, replica)
-    code, token, said = await ecos(life.environment, "agent", "add", "a", "--repositories=FLUENCE")
-    assert code == 0, said
-    kept = {name: life.environment[name] for name in ("ECOS_DATA_DIR", "ECOS_REQUEST_DEADLINE")}
-    return kept | {"ECOS_TOKEN": token.strip()}
 
 
 def http(token: str, **more: Any) -> httpx.AsyncClient:

@@ -1,6 +1,5 @@
 """The operator's CLI against a running bot: commands that act, manual webhook payloads, parked events and erasure."""
 
-import asyncio
 import json
 from pathlib import Path
 
@@ -9,15 +8,8 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.wire import Observer
-from bot.log.ledger import Ledger
 from bot.log.port import ReplicaRole
-from bot.log.solo import SoloLog
-from bot.record import codec
-from bot.record.inbound import OperatorSpoke
-from bot.record.payload import Parked, Received
-from bot.replica import DEDUPLICATED_KINDS
 from bot.system.clock import wall_clock
-from bot.vocabulary import ReplicaId
 from tests.cli.living import (
     WAZAA,
     LiveSandbox,
@@ -25,6 +17,7 @@ from tests.cli.living import (
     run_bot_in_sandbox,
     wait_until_bot_idle,
 )
+from tests.end_to_end.operator_harness import park, read_data_folder
 from tests.end_to_end.process import ecos, run_ecos_serve
 
 pytestmark = pytest.mark.anyio
@@ -194,12 +187,6 @@ async def test_erase_command_removes_text_from_every_data_file_of_the_running_bo
     assert ": a secret" in why[1]
 
 
-def read_data_folder(life: LiveSandbox) -> str:
-    """Return the contents of all files in the data folder as one string."""
-    files = Path(life.environment["ECOS_DATA_DIR"]).iterdir()
-    return "".join(file.read_bytes().decode("utf-8", "replace") for file in files)
-
-
 async def test_cli_reports_an_unreachable_bot(tmp_path: Path) -> None:
     data = tmp_path / "data"
     data.mkdir()
@@ -247,21 +234,6 @@ def build_undelivered_webhook(life: LiveSandbox) -> bytes:
     life.world.delivered(hook, 0, now)
     life.box.webhook_url = url
     return hook.body
-
-
-async def park(life: LiveSandbox, *causes: str) -> None:
-    """A ledger in which ``causes`` are parked, as a bot leaves it whose rules broke."""
-    settings = life.settings()
-    await asyncio.to_thread(settings.data_dir.mkdir, parents=True)
-    ledger = Ledger(settings.ledger_path, DEDUPLICATED_KINDS)
-    agreement = SoloLog(ledger, ReplicaId("past"), wall_clock)
-    await agreement.claim_leadership()
-    for cause in causes:
-        asked = Received(OperatorSpoke("anna", ("help",)))
-        for payload in (asked, Parked(cause, "a rule broke")):
-            await agreement.append([codec.encode(payload, cause)])
-    await agreement.close()
-    ledger.close()
 
 
 async def test_bot_is_leader_and_accepts_webhooks_as_soon_as_its_url_is_published(

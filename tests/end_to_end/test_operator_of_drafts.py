@@ -19,12 +19,10 @@ from tests.cli.living import (
     wait_until_bot_idle,
 )
 from tests.crews.provider import Provider, Reply
+from tests.end_to_end.operator_of_drafts_harness import DOCS, PLAN
 from tests.end_to_end.process import ecos, wait_until
 
 pytestmark = pytest.mark.anyio
-
-PLAN = "The plan of all.\n\n- [ ] Streams (FLUENCE#20)\n- [ ] A theory of everything\n"
-DOCS = ("docs", "--link-theory", "--issue", "WAZAA#29")
 
 
 def body(life: LiveSandbox) -> str:

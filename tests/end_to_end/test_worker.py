@@ -1,8 +1,7 @@
 """``ecos worker`` in a process that has only the bot's address and a token."""
 
 import json
-from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack, asynccontextmanager
+from contextlib import AsyncExitStack
 from dataclasses import replace
 from pathlib import Path
 
@@ -28,36 +27,14 @@ from tests.cli.living import (
     wait_until_bot_idle,
 )
 from tests.crews.provider import Provider
+from tests.end_to_end.operator_of_drafts_harness import DOCS, PLAN
 from tests.end_to_end.process import (
-    FRESH_PROCESS_COMMAND,
-    EcosProcess,
     ecos,
-    spawn_ecos,
     wait_until,
 )
-from tests.end_to_end.test_operator_of_drafts import DOCS, PLAN
+from tests.end_to_end.worker_harness import run_worker
 
 pytestmark = pytest.mark.anyio
-
-
-@asynccontextmanager
-async def run_worker(
-    life: LiveSandbox, replica: Running, name: str, queue: str
-) -> AsyncIterator[EcosProcess]:
-    """Start ``ecos worker`` for ``queue``, and yield it once it has started its first job."""
-    _, token, _ = await ecos(life.environment, "token", "add", name, "--work", queue)
-    given = {"ECOS_URL": replica.url, "ECOS_TOKEN": token, "ECOS_REQUEST_DEADLINE": "600"}
-    given |= {name: value for name, value in life.environment.items() if "_LLM" in name}
-    served = EcosProcess(await spawn_ecos(given, "worker", command=FRESH_PROCESS_COMMAND), "")
-    try:
-        assert served.process.stdout is not None
-        assert b"takes jobs" in await served.process.stdout.readline()
-        assert b"started" in await served.process.stdout.readline()
-        yield served
-    finally:
-        if served.process.returncode is None:
-            served.process.terminate()
-            assert (await served.wait_for_exit_code(), served.err) == (0, "")
 
 
 async def ask_for_a_draft(life: LiveSandbox, replica: Running) -> str:

@@ -1,41 +1,20 @@
 """A real bot whose machine has a wrong clock, or was suspended, while GitHub's clock is correct."""
 
 import asyncio
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
-from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
 
-from bot.app import Adapters
-from bot.replica_lifecycle import Running, run_replica
+from bot.replica_lifecycle import Running
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, HOUR, Instant
-from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, open_live_sandbox, wait_until_bot_idle
+from bot.vocabulary import DAY, HOUR
+from tests.cli.living import open_live_sandbox, wait_until_bot_idle
+from tests.end_to_end.wrong_clock_harness import YEAR, Clock, bot
 from tests.features.sessions.served import SessionHarness, build_story_yaml, open_session_harness
 
 pytestmark = pytest.mark.anyio
-
-YEAR = 365 * DAY
-
-
-@dataclass
-class Clock:
-    ahead: int = 0
-
-    def __call__(self) -> Instant:
-        return Instant(wall_clock() + self.ahead)
-
-
-@asynccontextmanager
-async def bot(life: LiveSandbox, clock: Clock, **changed: str) -> AsyncIterator[Running]:
-    settings = replace(life, environment=life.environment | changed).settings()
-    async with run_replica(replace(settings, crews=None), LONG_TIMEOUTS, Adapters(clock)) as run:
-        life.box.webhook_url = f"{run.url}/webhooks"
-        yield run
 
 
 async def create_sessions_and_claim(served: SessionHarness) -> None:

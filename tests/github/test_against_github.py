@@ -22,7 +22,7 @@ from bot.github.reader import (
 from bot.vocabulary import Permission, UserId
 from tests.conformance.github_schema import GitHubSchema
 from tests.github.app import CLOCK_START, INSTALLATION, Clock, get_app_key
-from tests.github.test_reader import CALLS
+from tests.github.reader_harness import CALLS
 
 EXAMPLES: dict[str, Callable[[Outcome], object]] = {
     "/app": read_app,

@@ -7,7 +7,7 @@ from bot.github.writes.task import EarlierAttempts, Postponed, Settled
 from bot.lab.sandbox import faults
 from bot.orchestrator.act.action_run import perform_task, settle_task
 from bot.vocabulary import Duration, Instant
-from tests.github.test_performer import (
+from tests.github.performer_harness import (
     OTHER,
     TEXT,
     build_roll_up_task,

@@ -20,7 +20,7 @@ from tests.github.app import (
     get_app_key,
     is_token_request,
 )
-from tests.github.test_listing import COMMENT
+from tests.github.listing_harness import COMMENT
 from tests.github.tiny_server import HangUp, ReceivedRequest, Say, Script, TinyServer
 
 

@@ -18,6 +18,7 @@ from bot.github.reader import build_next_page_call
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
 from bot.vocabulary import CommentId, InstallationId, Instant, RepoName, UserId
+from tests.github.listing_harness import COMMENT
 
 HERE, WAZAA = InstallationId(7), RepoName("acme", "WAZAA")
 ITEM: dict[str, Any] = {
@@ -29,14 +30,6 @@ ITEM: dict[str, Any] = {
     "created_at": "2026-01-02T03:04:05Z",
     "updated_at": "2026-01-02T03:04:06Z",
     "repository_url": "https://api.github.com/repos/acme/WAZAA",
-}
-COMMENT: dict[str, Any] = {
-    "id": 3,
-    "issue_url": "https://api.github.com/repos/acme/WAZAA/issues/29",
-    "user": {"id": 6, "login": "bob", "type": "User"},
-    "body": "Depends on #1",
-    "created_at": "2026-01-02T03:04:05Z",
-    "updated_at": "2026-01-02T03:04:06Z",
 }
 
 

@@ -4,12 +4,18 @@ from hypothesis import strategies as st
 from bot.github.limits import RateLimits
 from bot.github.pacer import Pacer, creates_content, get_point_cost
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
-from bot.vocabulary import Duration, InstallationId, Instant
+from bot.vocabulary import Duration, Instant
+from tests.github.pacer_harness import (
+    COMMENT,
+    ONE,
+    READ,
+    TWO,
+    T,
+    instant_after,
+    send,
+    send_until_throttled,
+)
 
-T = Instant(1_780_000_000_000)
-ONE, TWO = InstallationId(1), InstallationId(2)
-READ = Call(ONE, "GET", "/repos/o/r/issues/1")
-COMMENT = Call(ONE, "POST", "/repos/o/r/issues/1/comments")
 EDIT = Call(ONE, "PATCH", "/repos/o/r/issues/comments/5")
 REACTION = Call(ONE, "POST", "/repos/o/r/issues/comments/5/reactions")
 DELETE = Call(ONE, "DELETE", "/repos/o/r/issues/comments/5")
@@ -22,11 +28,6 @@ SMALL = RateLimits(
     write_gap=Duration(5),
     burst=3,
 )
-
-
-def instant_after(ms: int) -> Instant:
-    """Return the instant ``ms`` milliseconds after ``T``."""
-    return Instant(T + ms)
 
 
 def test_requests_are_classified_by_rate_limit_points_and_content_creation() -> None:
@@ -48,23 +49,6 @@ def test_adding_or_removing_issue_relations_counts_as_content_creation() -> None
         Call(ONE, "GET", f"{issue}/dependencies/blocked_by"),
     ]
     assert [creates_content(call) for call in calls] == [True, True, True, True, False]
-
-
-def send(pacer: Pacer, call: Call, now: Instant) -> None:
-    """Count a call that is answered at once."""
-    pacer.record_send(call, now)
-    pacer.record_outcome(call, GitHubAnswer(200), now)
-
-
-def send_until_throttled(
-    pacer: Pacer, call: Call, now: Instant, *, background: bool = False
-) -> int:
-    """Send ``call`` at ``now`` as often as the pacer allows, and return how many were sent."""
-    sent = 0
-    while pacer.find_send_time(call, now, background=background) == now:
-        send(pacer, call, now)
-        sent += 1
-    return sent
 
 
 def test_ten_writes_go_at_once_and_then_one_each_second() -> None:

@@ -12,7 +12,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.errors import BrokenInvariant
-from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.github.writes.label import Label
 from bot.github.writes.marker import append_marker, build_kept_comment_marker, build_reply_marker
@@ -27,14 +26,22 @@ from bot.github.writes.task import (
     TimedOutcome,
 )
 from bot.lab.sandbox import faults
-from bot.lab.sandbox.acts import Comment, DeleteComment, EditComment
+from bot.lab.sandbox.acts import DeleteComment, EditComment
 from bot.orchestrator.act.action_run import perform_task, settle_task
-from bot.record.action import BLOCKED_LABEL, ActionId, React, Reaction, Refresh, Reply
-from bot.record.message import HelpShown
+from bot.record.action import BLOCKED_LABEL, ActionId, React, Reaction, Refresh
 from bot.vocabulary import CommentId, Duration, Index, Instant
-from tests.github.virtual import REPOSITORY_NAME, START, ActionHarness
+from tests.github.performer_harness import (
+    OTHER,
+    TEXT,
+    build_reply_task,
+    build_roll_up_task,
+    comment_as_app,
+    comment_as_person,
+    list_http_methods,
+    run_attempt,
+)
+from tests.github.virtual import START, ActionHarness
 
-TEXT, OTHER = "What was asked", "Something else"
 LABEL = "blocked: by others"
 DATE = "2026-03-02T09:00:00Z"
 UNCERTAIN = EarlierAttempts(1, START, START, uncertain=True)
@@ -45,46 +52,10 @@ def stage() -> ActionHarness:
     return ActionHarness()
 
 
-def build_reply_task(stage: ActionHarness, **more: Any) -> Task:
-    """Return a task that posts a reply. ``more`` overrides fields of the task."""
-    return stage.task(Reply(stage.item, (HelpShown(),)), **{"text": TEXT} | more)
-
-
-def build_roll_up_task(stage: ActionHarness, **more: Any) -> Task:
-    """Return a task that brings the roll-up up to date. ``more`` overrides fields of the task."""
-    return stage.task(Refresh(stage.item, ROLL_UP_ASPECT), **{"text": TEXT} | more)
-
-
 def build_label_task(stage: ActionHarness, present: bool, **more: Any) -> Task:
     """Return a task that adds or removes the blocked label. ``more`` overrides fields of the task."""
     aspect = Refresh(stage.item, BLOCKED_LABEL)
     return stage.task(aspect, **{"plan": Label(LABEL), "present": present} | more)
-
-
-def comment_as_person(stage: ActionHarness, body: str) -> CommentId:
-    """Post a comment as Anna, and return its id."""
-    return CommentId(stage.world.act(Comment("anna", REPOSITORY_NAME, 29, body), stage.now).id)
-
-
-def comment_as_app(stage: ActionHarness, body: str) -> CommentId:
-    """Post a comment as the App, without a task, and return its id."""
-    path = "/repos/gerivdb/WAZAA/issues/29/comments"
-    heard = stage.send(Call(stage.installation, "POST", path, body={"body": body}))
-    assert isinstance(heard.outcome, GitHubAnswer)
-    return CommentId(heard.outcome.body["id"])
-
-
-def run_attempt(
-    stage: ActionHarness, performance: Coroutine[Call, TimedOutcome | None, Any]
-) -> Any:
-    """Drive one attempt against the simulated GitHub, without crashes, and return its result."""
-    stage.calls.clear()
-    try:
-        call = performance.send(None)
-        while True:
-            call = performance.send(stage.send(call))
-    except StopIteration as end:
-        return end.value
 
 
 def run_with_outcomes(
@@ -105,11 +76,6 @@ def delay_next_write(method: str) -> faults.FaultPlan:
     a crash.
     """
     return faults.FaultPlan((faults.Rule(faults.LateWrite(Duration(24_000)), method),))
-
-
-def list_http_methods(stage: ActionHarness) -> list[str]:
-    """Return the HTTP methods of the requests that were recorded since the last attempt began."""
-    return [call.method for call in stage.calls]
 
 
 # ------------------------------------------------------------------------------------- replies

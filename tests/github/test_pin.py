@@ -11,7 +11,7 @@ from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, PinComment, UnpinComment
 from bot.orchestrator.act.action_run import perform_task
 from bot.vocabulary import CommentId, Instant
-from tests.github.test_performer import (
+from tests.github.performer_harness import (
     OTHER,
     TEXT,
     build_reply_task,

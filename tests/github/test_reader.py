@@ -9,21 +9,15 @@ from hypothesis import strategies as st
 
 from bot.errors import Outage
 from bot.github import comment, reader
-from bot.github.comment import build_comment_call, read_comment_body
+from bot.github.comment import read_comment_body
 from bot.github.objects import GHOST, FetchedItem, parse_shape, to_instant
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.github.reader import (
     App,
     FetchedInstallation,
     build_app_call,
-    build_bot_user_call,
     build_installation_repositories_call,
-    build_installations_call,
-    build_item_call,
     build_next_page_call,
-    build_permission_call,
-    build_repository_call,
-    build_repository_installation_call,
     quote_path_segment,
     read_app,
     read_installation,
@@ -34,16 +28,12 @@ from bot.github.reader import (
     read_repository,
     read_user,
 )
-from bot.record.comment import CommentKind, make_comment_id
+from bot.record.comment import CommentKind
 from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
-from bot.record.link import Origin
 from bot.record.policy import RepositorySelection
 from bot.vocabulary import (
-    InstallationId,
     Instant,
-    IssueId,
-    IssueRef,
     ItemKind,
     ItemState,
     Permission,
@@ -52,9 +42,8 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
+from tests.github.reader_harness import CALLS, HERE, WAZAA
 
-HERE = InstallationId(7)
-WAZAA = RepoName("acme", "WAZAA")
 ANN = {"id": 5, "login": "ann", "type": "User"}
 ISSUE: dict[str, Any] = {
     "number": 29,
@@ -95,30 +84,6 @@ def ok(body: Any) -> GitHubAnswer:
 
 def permission(outcome: Outcome) -> Permission:
     return read_permission(outcome, UserId(5))
-
-
-def at(kind: CommentKind) -> Origin:
-    """All three have the same number."""
-    return Origin(IssueId(RepoId(3), 29), make_comment_id(kind, 7))
-
-
-CALLS = {
-    "/repos/acme/WAZAA/collaborators/ann/permission": build_permission_call(HERE, WAZAA, "ann"),
-    "/repos/acme/WAZAA/issues/29": build_item_call(HERE, IssueRef(WAZAA, 29)),
-    "/repos/acme/WAZAA/issues/comments/7": build_comment_call(HERE, WAZAA, at(CommentKind.COMMENT)),
-    "/repos/acme/WAZAA/pulls/29/reviews/7": build_comment_call(HERE, WAZAA, at(CommentKind.REVIEW)),
-    "/repos/acme/WAZAA/pulls/comments/7": build_comment_call(
-        HERE, WAZAA, at(CommentKind.REVIEW_COMMENT)
-    ),
-    "/repos/acme/WAZAA": build_repository_call(HERE, WAZAA),
-    "/repos/acme/WAZAA/collaborators": reader.build_collaborators_call(HERE, WAZAA),
-    "/app": build_app_call(),
-    "/users/ann": reader.build_user_call(HERE, "ann"),
-    "/users/ecos%5Bbot%5D": build_bot_user_call(HERE, "ecos"),
-    "/app/installations": build_installations_call(),
-    "/installation/repositories": build_installation_repositories_call(HERE),
-    "/repos/acme/WAZAA/installation": build_repository_installation_call(WAZAA),
-}
 
 
 def selected(outcome: Outcome) -> bool:

@@ -9,7 +9,7 @@ from bot.github.limits import MINUTE, RateLimits
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.vocabulary import HOUR
-from tests.github.test_pacer import COMMENT, ONE, READ, T, instant_after, send_until_throttled
+from tests.github.pacer_harness import COMMENT, ONE, READ, T, instant_after, send_until_throttled
 
 SECONDARY = GitHubAnswer(403, {"retry-after": "60"})
 

@@ -16,7 +16,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.record.action import Refresh, Reply
 from bot.record.message import HelpShown
 from bot.vocabulary import Relation
-from tests.github.test_performer import comment_as_app, comment_as_person
+from tests.github.performer_harness import comment_as_app, comment_as_person
 from tests.github.virtual import ActionHarness
 from tests.lab.sandbox.client import app_jwt
 from tests.replica.harness import ReplicaHarness, parse_issue_name

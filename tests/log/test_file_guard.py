@@ -14,7 +14,7 @@ from bot.errors import Misconfigured
 from bot.log.errors import OutcomeUnknown, Stopped
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
-from tests.log.test_ledger import commit_entries
+from tests.log.harness import commit_entries
 
 
 @pytest.fixture

@@ -14,25 +14,11 @@ from bot.log.history import Change, Slot, Vote
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.record.entry import MAX_ENTRY_BYTES
-from bot.record.text import Text, make_salted_text
+from bot.record.text import make_salted_text
 from bot.vocabulary import Index, Instant, ReplicaId, Term
+from tests.log.harness import commit_entries, make_slots
 
 SECRET = make_salted_text("words that somebody takes back", b"s" * 16)
-
-
-def make_slots(first: int, last: int, *texts: Text, size: int = 100) -> list[Slot]:
-    """Return log slots with the indexes ``first`` to ``last``, each of which carries ``texts``."""
-    return [
-        Slot(
-            Index(i), Term(1), "received", f"key {i}", f"{i:04} ".encode() * size, Instant(i), texts
-        )
-        for i in range(first, last + 1)
-    ]
-
-
-def commit_entries(ledger: Ledger, first: int, last: int, *texts: Text) -> None:
-    """Write and commit entries with the indexes ``first`` to ``last``, each of which carries ``texts``."""
-    ledger.write(Change(slots=make_slots(first, last, *texts), commit_to=Index(last)))
 
 
 def everything_on_disk(path: Path) -> bytes:

@@ -12,6 +12,7 @@ from bot.lab.sandbox import acts
 from bot.messaging.access import ROLE_CACHE_TTL_MS, RepositoryAccess
 from bot.record.clients import Grant
 from bot.vocabulary import Visibility
+from tests.messaging.harness import close_issue, make_harness_with_bodies
 from tests.messaging.heard import (
     HarnessGitHub,
     make_user_grant,
@@ -19,24 +20,7 @@ from tests.messaging.heard import (
     read_event_lines,
     request_events,
 )
-from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
-
-
-def close_issue(harness: ReplicaHarness, where: str) -> None:
-    harness.act(
-        acts.CloseIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number)
-    )
-    harness.run_until_idle()
-
-
-def make_harness_with_bodies(*texts: tuple[str, str]) -> ReplicaHarness:
-    """Return a harness in which each given item has been edited to have the given body, in order."""
-    harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
-    harness.run_until_idle()
-    for where, text in texts:
-        harness.rewrite("anna", where, text)
-        harness.run_until_idle()
-    return harness
+from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 
 def make_harness_with_private_blocker() -> ReplicaHarness:

@@ -26,8 +26,8 @@ from bot.record.payload import Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import Instant
 from tests.features.claims.repairs.repair_harness import ISSUE, RepairHarness
+from tests.messaging.harness import close_issue, make_harness_with_bodies
 from tests.messaging.heard import parse_events, request_events
-from tests.messaging.test_events import close_issue, make_harness_with_bodies
 
 GOLDEN = Path(__file__).with_name("golden")
 

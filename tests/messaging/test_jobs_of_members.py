@@ -31,9 +31,9 @@ from tests.cli.living import STORY, WAZAA, LiveSandbox, open_live_sandbox
 from tests.cluster.group.bots import open_bot_group
 from tests.cluster.meshes import Meshes, open_meshes, until
 from tests.crews.provider import Provider
+from tests.end_to_end.operator_of_drafts_harness import DOCS, PLAN
 from tests.end_to_end.process import ecos
-from tests.end_to_end.test_operator_of_drafts import DOCS, PLAN
-from tests.end_to_end.test_worker import run_worker
+from tests.end_to_end.worker_harness import run_worker
 
 pytestmark = pytest.mark.anyio
 

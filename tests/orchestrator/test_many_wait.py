@@ -3,10 +3,8 @@
 import asyncio
 import sys
 from collections.abc import AsyncIterator, Callable, Sequence
-from dataclasses import replace
 from heapq import heappop, heappush
 from itertools import count
-from types import FrameType
 from typing import Any
 
 import pytest
@@ -28,33 +26,25 @@ from bot.orchestrator.sync.reconcile_worker import WebhookInbox
 from bot.record import codec
 from bot.record.action import BLOCKED_LABEL, Action, React, Reaction, Refresh, Reply
 from bot.record.entry import CommittedEntry, Entry, Proposal
-from bot.record.fact import Fact, Imported, InstallationObserved, ItemObserved, RepositoryObserved
-from bot.record.inbound import ItemDeleted, ItemSnapshot, Source
-from bot.record.link import Link, LinkDeclared, Provenance
+from bot.record.fact import InstallationObserved
+from bot.record.inbound import ItemDeleted, Source
 from bot.record.message import HelpShown
-from bot.record.payload import Attempting, Decided, DeliveryMissed, PolicyAdopted, Received
-from bot.system.garbage_collector import pause_garbage_collector
+from bot.record.payload import Attempting, Decided, DeliveryMissed, Received
 from bot.vocabulary import (
     AttemptId,
     DeliveryId,
     Index,
     Instant,
     IssueId,
-    IssueRef,
-    ItemKind,
-    ItemState,
-    Permission,
-    Relation,
     ReplicaId,
     Term,
-    TextId,
 )
 from tests.conftest import LONG
-from tests.orchestrator.decider import APP, HERE, OWNER, POLICY, WAZAA
+from tests.orchestrator.decider import APP, HERE, OWNER, WAZAA
+from tests.orchestrator.harness import build_log_with_outbox, count_function_calls, make_issue_ids
 from tests.state.logs import START, LogBuilder
 
 FEW, MANY = 100, 5_000 if LONG else 1_000
-CHORES = 10_000
 
 
 @pytest.fixture(autouse=True)
@@ -143,60 +133,6 @@ class Replica:
         await asyncio.sleep(0.01)
         assert answer is not None
         return answer
-
-
-def count_function_calls(work: Callable[[], None]) -> int:
-    """Return how many functions ``work`` calls, including C functions, so that each visited entry costs at least one.
-
-    The garbage collector is paused, since it would call the finalizers of objects that earlier tests left.
-    """
-    counted = 0
-
-    def count(frame: FrameType, event: str, arg: Any) -> None:
-        nonlocal counted
-        counted += event in ("call", "c_call")
-
-    with pause_garbage_collector():
-        sys.setprofile(count)
-        try:
-            work()
-        finally:
-            sys.setprofile(None)
-    return counted
-
-
-def make_issue_ids(number: int) -> list[IssueId]:
-    """Return the ids of the first ``number`` issues of WAZAA."""
-    return [IssueId(WAZAA.id, nth) for nth in range(1, number + 1)]
-
-
-def build_log_with_outbox(*actions: Action) -> LogBuilder:
-    """Return a log with an installation and ``actions`` in its outbox. The item of each action depends on an
-    open issue.
-
-    Each item has a blocker of its own: a roll-up may cost as much as it shows, so its content must not grow
-    with the outbox.
-    """
-    log = LogBuilder()
-    masters = tuple(IssueRef(WAZAA.name, master.number) for master in make_issue_ids(5))
-    log.write(PolicyAdopted("0f", replace(POLICY, masters=masters)), "policy")
-    log.record_decision(
-        InstallationObserved(HERE, OWNER.id, OWNER.login), RepositoryObserved(WAZAA, HERE)
-    )
-    log.record_decision(Imported(WAZAA.id, log.state.imports[WAZAA.id]))
-    waiting = sorted({action.item for action in actions})
-    log.record_decision(*(fact for item in waiting for fact in blocked(item)), do=actions)
-    return log
-
-
-def blocked(item: IssueId) -> tuple[Fact, ...]:
-    chore = IssueId(WAZAA.id, CHORES + item.number)
-    seen = ItemSnapshot(
-        chore, ItemKind.ISSUE, ItemState.OPEN, TextId("a"), None, OWNER, START, START
-    )
-    by = Provenance(OWNER.id, OWNER.login, Permission.ADMIN)
-    link = LinkDeclared(Link(item, Relation.DEPENDS_ON, chore), None, by)
-    return ItemObserved(replace(seen, id=item)), ItemObserved(seen), link
 
 
 def hearing(number: int) -> LogBuilder:

@@ -19,29 +19,18 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.state import snapshot
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
-from tests.data_folders import OWN_DATA
 from tests.end_to_end.process import ecos, run_ecos_serve
+from tests.promises.older_ledgers_harness import LEDGERS, LEFT
+from tests.promises.older_ledgers_harness import data as data
 from tests.promises.told import describe_ledger
 
 pytestmark = pytest.mark.anyio
 
 
-LEFT = {
-    "8268549-first": "ledger",
-    "8268549-ecosystem": "ledger",
-    "72cb5ce3-ecosystem": "ledger",
-    "72cb5ce3-raft": "a",
-    "72cb5ce3-pbft": "executor",
-    "0a5284c1-polling": "ledger",
-    "0a5284c1-runs": "ledger",
-}
-"""Each archive, with the data folder in it that is opened."""
 ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]
 """The others lack the keys of their groups, so no bot can go on in their folders."""
 POLLED = [name for name in LEFT if name.startswith("0a5284c1")]
 """Left by a bot with a user's token. They have claims, questions, runs and a split."""
-LEDGERS = OWN_DATA / "ledgers"
-"""The archives, and what each release told of them: its ``ecos status --json``, and the output of ``told.py``."""
 
 
 def marked(names: Iterable[str]) -> list[object]:
@@ -55,16 +44,6 @@ def marked(names: Iterable[str]) -> list[object]:
 def left(request: pytest.FixtureRequest) -> str:
     name: str = request.param
     return name
-
-
-@pytest.fixture
-def data(left: str, tmp_path: Path) -> Path:
-    """The folder as it was left, for a bot to go on in."""
-    packed = LEDGERS / f"{left}.tar.gz"
-    with tarfile.open(packed) as archive:
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-        archive.extractall(tmp_path)
-    return tmp_path / LEFT[left]
 
 
 def find_losses(then: Any, now: Any, path: str = "") -> Iterator[str]:

@@ -44,8 +44,8 @@ from bot.record.leaving import ThreadLeft
 from bot.state import snapshot, tables
 from bot.vocabulary import Language
 from tests.promises.shapes import describe_type
-from tests.promises.test_what_was_offered import _render_group_metrics
 from tests.promises.visit import BotProbe, start_probed_bot
+from tests.promises.what_was_offered_harness import _render_group_metrics
 
 GOLDEN = Path(__file__).parent / "surface"
 SENT: dict[str, Any] = {

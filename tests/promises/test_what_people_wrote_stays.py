@@ -26,7 +26,7 @@ from bot.text.section import strip_sections
 from bot.vocabulary import Instant, IssueRef
 from tests.conftest import LONG
 from tests.github.virtual import REPOSITORY_NAME, ActionHarness
-from tests.promises.test_every_action_under_every_fault import CASES, LABEL, TROUBLES
+from tests.promises.every_action_under_every_fault_harness import CASES, LABEL, TROUBLES
 
 CLOSING = ("a finished issue", "an issue that a merge closes")
 EDITING = "edited lines"

@@ -17,15 +17,12 @@ from typing import Any
 import click
 import httpx
 import pytest
-from prometheus_client import CollectorRegistry, generate_latest
 from websockets.asyncio.client import connect
 from websockets.exceptions import InvalidStatus
 
 from bot.cli import main
 from bot.cli.main import ecos
-from bot.cluster.group.status import GroupMetricsCollector, GroupStatus
 from bot.cluster.mesh.mesh import PROTOCOL_VERSION
-from bot.cluster.untrusted.status import DroppedMessagesCollector
 from bot.commands.catalogue import list_command_specs
 from bot.config import agent_rules, agents, profiles
 from bot.config.file_keys import KEYS_BY_FILE_KIND
@@ -50,10 +47,11 @@ from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import StateHash
 from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.data_folders import OWN_DATA
-from tests.end_to_end.demo.test_demo_of_pbft import FIELDS as FIELDS_WITH_PBFT
-from tests.end_to_end.demo.test_demo_of_replicas import FIELDS as FIELDS_WITH_REPLICAS
+from tests.end_to_end.demo.demo_of_pbft_harness import FIELDS as FIELDS_WITH_PBFT
+from tests.end_to_end.demo.demo_of_replicas_harness import FIELDS as FIELDS_WITH_REPLICAS
 from tests.end_to_end.process import ecos as run
 from tests.programs import find_free_ports
+from tests.promises.what_was_offered_harness import _render_group_metrics
 
 pytestmark = pytest.mark.anyio
 
@@ -297,15 +295,6 @@ def _fields(params: type) -> tuple[set[str], set[str]]:
     return {*known}, {
         name for name, parameter in known.items() if parameter.default is parameter.empty
     }
-
-
-def _render_group_metrics() -> str:
-    """Return the Prometheus text of the metrics that only a member of a group exports."""
-    status = GroupStatus("group", "pbft", "a", "a", 1, True, 1, True, None, ())
-    registry = CollectorRegistry()
-    registry.register(GroupMetricsCollector(lambda: status))
-    registry.register(DroppedMessagesCollector(dict))
-    return generate_latest(registry).decode()
 
 
 def story(line: str) -> bool:

@@ -13,7 +13,7 @@ from bot.record.link import Link
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
 from tests.messaging.heard import make_user_grant, parse_events, request_events
-from tests.properties.test_hidden_traffic import (
+from tests.properties.hidden_traffic_harness import (
     DOINGS,
     FOLLOWS,
     OPENLY,
@@ -26,7 +26,7 @@ from tests.properties.test_hidden_traffic import (
     played,
     says,
 )
-from tests.properties.test_who_may_know import VisibleSetup
+from tests.properties.who_may_know_harness import VisibleSetup
 from tests.replica.harness import ReplicaHarness
 
 LINKING = tuple(text for text in OPENLY if "#" in text)

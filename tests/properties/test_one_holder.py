@@ -31,29 +31,24 @@ from tests.properties.claim_model import (
     advance_time,
     list_possible_states,
 )
+from tests.properties.one_holder_harness import AGENTS, GAPS, ModelMismatch
 from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
 ITEMS = ("gerivdb/WAZAA#31", "gerivdb/WAZAA#32")
 WAZAA = parse_issue_name(ITEMS[0]).repo
-AGENTS = ("ada", "bob", "toms")
 SEEDS = (0, 3, 307, 376)
 """These find each planted bug, so they also find it in the shipped code."""
 ROUNDS = 30
 ROUND, EXPIRY = 9, 6
 LASTINGS = (6, 15, 15, 24)
 """Minutes. Like a person's hour, each ends at ``EXPIRY`` in a round; the issues are looked at 20 s before and after."""
-GAPS = (0, 0, 0, 3, 8, 100, 300)
 COMMENTS = ("Any news?", "Any news?", "/ecos claim for 1h", "/ecos release")
 ENDINGS = {"Release": "release", "Done": "done", "Ask": "asked", "Block": "blocked"}
 ALONE = ("label", "abandon", "merge", "reopen")
 """These take ecos several steps, and the model one, so nobody calls meanwhile."""
 
 Begun = tuple[str, Any, asyncio.Task[JsonObject]]
-
-
-class ModelMismatch(AssertionError):
-    """No state of the reference model explains what was observed."""
 
 
 class Play:

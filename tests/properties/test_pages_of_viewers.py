@@ -35,8 +35,8 @@ from bot.messaging.events.record import EventRecord
 from bot.record.policy import Agent
 from bot.vocabulary import DAY, Instant, Permission, RepoName
 from tests.conftest import LONG
-from tests.dashboard.test_web import open_event_stream
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
+from tests.dashboard.web_harness import open_event_stream
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.properties.all_pages import (
     CHORE,
@@ -52,7 +52,7 @@ from tests.properties.all_pages import (
     start_agent_attempt,
     to_json_path,
 )
-from tests.properties.test_rights_of_agents import (
+from tests.properties.rights_of_agents_harness import (
     RELATIONS,
     PropertyViolated,
     build_change_to_private,

@@ -20,8 +20,8 @@ from tests.conftest import LONG
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.repairs.repair_harness import ISSUE, OPEN_PULL_ACT, PULL, RepairHarness
 from tests.properties.claim_model import UNKNOWN_TOKEN, Call
-from tests.properties.test_one_holder import AGENTS, GAPS, ModelMismatch
-from tests.properties.test_rights_of_agents import CASES, PropertyViolated, World
+from tests.properties.one_holder_harness import AGENTS, GAPS, ModelMismatch
+from tests.properties.rights_of_agents_harness import CASES, PropertyViolated, World
 from tests.replica.virtual import SimulationSettings
 
 ROUNDS = 40

@@ -31,8 +31,8 @@ from bot.state.fold import facts
 from bot.text.hidden_text import QUOTE_MARK
 from bot.vocabulary import CommentId, Permission
 from tests.conftest import LONG
+from tests.features.claims.agent_rules_harness import LABEL, STRICT, harness_with, wait_for_poll
 from tests.features.claims.harness import build_grant
-from tests.features.claims.test_agent_rules import LABEL, STRICT, harness_with, wait_for_poll
 from tests.replica.harness import parse_issue_name
 
 PLAN, PULL, CHORE = "WAZAA#29", "WAZAA#30", "WAZAA#31"

@@ -1,8 +1,5 @@
 """A bug in handling one event, text or worker parks only that work, and everything else continues."""
 
-from collections.abc import Callable
-from typing import Any
-
 import pytest
 
 from bot.features.checks import follow_up
@@ -10,30 +7,8 @@ from bot.features.config_files.watcher import ConfigFileWatcher
 from bot.features.drafts.writers import master_progress
 from bot.features.rollup import write_planning
 from bot.orchestrator.inputs import text_parsing
-from bot.record.payload import ParkedChoice, Unparked
-from bot.state.views import list_parked_causes
+from tests.replica.bugs_harness import list_parked_reasons, plant_exception, retry_parked_events
 from tests.replica.harness import ReplicaHarness, build_test_policy
-
-
-def plant_exception(
-    patch: pytest.MonkeyPatch, module: object, name: str, should_raise: Callable[..., bool]
-) -> None:
-    """Patch the function ``name`` of ``module`` to raise ZeroDivisionError if ``should_raise`` accepts its
-    arguments.
-    """
-    original = getattr(module, name)
-
-    def planted(*arguments: Any) -> Any:
-        if should_raise(*arguments):
-            raise ZeroDivisionError("somebody's words")
-        return original(*arguments)
-
-    patch.setattr(module, name, planted)
-
-
-def list_parked_reasons(harness: ReplicaHarness) -> list[str | None]:
-    """Return the reason for each event that is parked now."""
-    return [row.parked for row in list_parked_causes(harness.state)]
 
 
 def measured(harness: ReplicaHarness) -> float:
@@ -44,13 +19,6 @@ def measured(harness: ReplicaHarness) -> float:
         for sample in family.samples
     )
     return next(sample.value for sample in samples if sample.labels == {"what": "parked"})
-
-
-def retry_parked_events(harness: ReplicaHarness) -> None:
-    """Retry every parked event as an operator would, and run until the replica is idle."""
-    for row in list_parked_causes(harness.state):
-        harness.propose(Unparked(row.cause, ParkedChoice.RETRY, "anna"), row.cause)
-    harness.run_until_idle()
 
 
 def test_a_bug_in_the_parser_parks_one_event_and_the_next_command_is_answered() -> None:

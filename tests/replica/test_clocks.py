@@ -10,8 +10,8 @@ from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.record.draft import DraftEngine, ModelUsage
 from bot.record.payload import Done
 from bot.vocabulary import DAY, HOUR
-from tests.features.drafts.test_drafts import DOCS, start_with_plan
-from tests.orchestrator.sync.test_missed import comment_and_lose_webhook
+from tests.features.drafts.drafts_harness import DOCS, start_with_plan
+from tests.orchestrator.sync.missed_harness import comment_and_lose_webhook
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 

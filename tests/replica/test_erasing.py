@@ -17,19 +17,13 @@ from bot.state.fold.evolve import fold_entries_up_to
 from bot.state.snapshot import compute_state_hash, serialize_state
 from bot.vocabulary import RepoName
 from tests.conftest import LONG
-from tests.features.drafts.test_drafts import DOCS, start_with_plan, start_with_proposal
+from tests.features.drafts.drafts_harness import DOCS, start_with_plan, start_with_proposal
+from tests.replica.erasing_harness import list_stored_texts
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import FakeCrew, SimulationSettings, draft_without_steps
 
 SHOP = RepoName("partner", "Shop")
 GOSSIP = "Depends on FLUENCE#20, as a little bird told me"
-
-
-def list_stored_texts(harness: ReplicaHarness) -> list[str]:
-    """Return the texts that are still in the text store, the table beside the log."""
-    return [
-        words for text in harness.words if (words := harness.history.get_text(text)) is not None
-    ]
 
 
 def erased(harness: ReplicaHarness) -> list[Erased]:

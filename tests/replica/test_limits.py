@@ -21,7 +21,7 @@ from bot.record.message import HelpShown, Message
 from bot.record.payload import Decided, Done, Failed, Parked
 from bot.state.fold import evolve, outbox
 from bot.vocabulary import Duration, Instant
-from tests.orchestrator.decide.test_commit import count_uncommitted_decisions
+from tests.orchestrator.decide.commit_harness import count_uncommitted_decisions
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 

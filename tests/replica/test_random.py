@@ -21,23 +21,9 @@ from bot.text.section import strip_sections
 from bot.vocabulary import CommentId, Duration, Visibility
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.replica.random_harness import PEOPLE, PLACES, TEXTS
 from tests.replica.virtual import SimulationSettings
 
-PEOPLE = ("anna", "tom", "rita", "stranger", "renobot")
-PLACES = ("WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20", "ECOYSTEM#236", "Vault#7")
-TEXTS = (
-    "Depends on FLUENCE#20",
-    "Part-Of: WAZAA#29\n\n- **Uses** : `DevTools` #162",
-    "see #31 and gerivdb/ECOYSTEM#236",
-    "/ecos help",
-    "/ecos link FLUENCE#20 as uses",
-    "/ecos unlink FLUENCE#20",
-    "/ecos status\n/ecos why",
-    "/ecos hlep",
-    "> Depends on #31",
-    "Depends-On: Vault#7",
-    "thank you",
-)
 PLAN = "The plan of all.\n\n- [ ] Protocols (FLUENCE#20)\n- [x] A chore (#31)\n- [ ] The rest\n"
 OPENED = "The plan of all."
 DRAFTS = (

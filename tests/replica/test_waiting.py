@@ -5,7 +5,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.vocabulary import HOUR
-from tests.orchestrator.act.test_older_servers import FOR_EVER, run_with_missing_endpoint
+from tests.orchestrator.act.older_servers_harness import FOR_EVER, run_with_missing_endpoint
 from tests.replica.harness import ReplicaHarness
 
 MINUTE = 60_000

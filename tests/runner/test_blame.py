@@ -15,7 +15,7 @@ from bot.lab.sandbox import acts
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.git.base_copy import BaseCommit
 from bot.vocabulary import RepoName
-from tests.runner.test_attempts import run_runner_cli
+from tests.runner.attempts_harness import run_runner_cli
 
 pytestmark = pytest.mark.anyio
 long = pytest.mark.long

@@ -20,7 +20,7 @@ from bot.lab.sandbox import acts
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import RepoName
 from tests.runner.agents.jobs import is_running
-from tests.runner.test_attempts import (
+from tests.runner.attempts_harness import (
     find_workspace_files,
     list_attempt_endings,
     run_runner_cli,

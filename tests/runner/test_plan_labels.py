@@ -9,10 +9,10 @@ from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox.direct import Port
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner.pulls import PullRequestClient
+from tests.features.claims.runs.requests_harness import LABEL, STRICT
 from tests.features.claims.runs.run_harness import start_polling
-from tests.features.claims.runs.test_requests import LABEL, STRICT
 from tests.replica.harness import parse_issue_name
-from tests.runner.test_request import FakeTerminalInput
+from tests.runner.request_harness import FakeTerminalInput
 
 
 async def call_bot(harness, operation, asked):

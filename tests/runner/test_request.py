@@ -11,15 +11,9 @@ from bot.features.claims.runs.operations import INSPECT, PREVIEW
 from bot.lab.runs.lab import PROFILE, shop
 from bot.vocabulary import Permission
 from tests.runner import machine as machines
+from tests.runner.request_harness import FakeTerminalInput
 
 pytestmark = pytest.mark.anyio
-
-
-class FakeTerminalInput(io.StringIO):
-    """A standard input with prepared answers that claims to be a terminal."""
-
-    def isatty(self):
-        return True
 
 
 @pytest.fixture(autouse=True)

@@ -8,7 +8,7 @@ from bot.record.inbound import CheckAsked, MergeGroupChanged, Pushed, WorkflowRa
 from bot.vocabulary import IssueId
 from bot.webhooks.translate import Ignored
 from tests.webhooks.deliveries import PULL_REQUEST, REPOSITORY, build_payload
-from tests.webhooks.test_translate import translate_to_inbound, translate_webhook
+from tests.webhooks.harness import translate_to_inbound, translate_webhook
 
 HEAD, BASE = "a" * 40, "b" * 40
 MAIN = REPOSITORY | {"default_branch": "main"}

@@ -1,9 +1,7 @@
 """Tests of translating GitHub's webhook payloads into the inbound events of ecos."""
 
-import json
 from calendar import timegm
 from dataclasses import replace
-from itertools import count
 from typing import Any
 
 import pytest
@@ -46,7 +44,7 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
-from bot.webhooks.translate import Ignored, Malformed, Texts, Translated, translate
+from bot.webhooks.translate import Ignored, Malformed, Translated
 from tests.webhooks.deliveries import (
     COMMENT,
     GUID,
@@ -58,26 +56,11 @@ from tests.webhooks.deliveries import (
     REPOSITORY,
     build_payload,
 )
+from tests.webhooks.harness import translate_to_inbound, translate_webhook
 
 MAYA = Actor(UserId(7), "maya")
 WAZAA = RepositorySnapshot(RepoId(100), RepoName("Stephane", "WAZAA"), UserId(1), Visibility.PUBLIC)
 SOURCE = Source(DeliveryId(GUID), InstallationId(9), WAZAA, MAYA)
-
-
-def translate_webhook(event: str, document: Any) -> Translated | Ignored:
-    """Translate a payload, given as JSON data or as bytes, with the predictable salts 0, 1, 2 and so on for
-    its texts.
-    """
-    salts = count()
-    body = document if isinstance(document, bytes) else json.dumps(document).encode()
-    return translate(event, DeliveryId(GUID), body, Texts(lambda: next(salts).to_bytes(16)))
-
-
-def translate_to_inbound(event: str, document: Any) -> Any:
-    """Translate a payload, assert that it is not ignored, and return the inbound event."""
-    translated = translate_webhook(event, document)
-    assert isinstance(translated, Translated)
-    return translated.inbound
 
 
 def nth(ordinal: int, content: str) -> Any:

@@ -20,16 +20,17 @@ from bot.config.folder import (
     get_local_group_path,
     get_sessions_path,
 )
-from bot.config.pbft import PbftFile, read_member_file
+from bot.config.pbft import PbftFile
 from bot.config.variables import VARIABLES
 from bot.errors import Misconfigured
 from bot.log.history import Change, Slot
 from bot.log.port import TERM_STARTED
 from bot.log.reader import LedgerReader
 from bot.vocabulary import Index, Instant, Term
+from tests.cli.admin.pbft_group_harness import read_pbft_member_file
 from tests.cli.living import build_bot_environment
 from tests.cluster.group.bots import find_free_address
-from tests.end_to_end.admin.test_orchestrate import get_refusal_line
+from tests.end_to_end.admin.orchestrate_harness import get_refusal_line
 
 Captured = pytest.CaptureFixture[str]
 PBFT = "--consensus-algorithm pbft"
@@ -44,12 +45,6 @@ def _in_an_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None
 
 def ecos(words: str, data: str = ".ecos", **more: str) -> int:
     return main(words.split(), {"ECOS_DATA_DIR": data, **more})
-
-
-def read_pbft_member_file(path: Path | str) -> PbftFile:
-    file = read_member_file(Path(path))
-    assert isinstance(file, PbftFile)
-    return file
 
 
 def start(file: PbftFile, data: Path) -> None:

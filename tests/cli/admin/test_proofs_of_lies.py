@@ -3,7 +3,6 @@
 import asyncio
 import json
 import re
-from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
@@ -11,35 +10,18 @@ import httpx
 import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
-from bot.app import open_ledger
 from bot.cli.admin.group_init import init_pbft_group, parse_seat
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.advice import render_advice_on_lies
-from bot.config.folder import get_ledger_path
 from bot.config.settings import read_settings
-from bot.consensus.pbft.committee import Committee
-from bot.consensus.pbft.ed25519 import Ed25519Keys
-from bot.consensus.pbft.messages import Phase, Proof, encode, hash_bytes
-from bot.consensus.pbft.storage import RecordKind
-from bot.log.history import Change
 from bot.replica_lifecycle import run_replica
-from tests.cli.admin.test_pbft_group import read_pbft_member_file
+from tests.cli.admin.pbft_group_harness import read_pbft_member_file
+from tests.cli.admin.proofs_of_lies_harness import store_conflicting_votes
 from tests.cli.living import LONG_TIMEOUTS, open_live_sandbox
 from tests.cluster.group.bots import find_free_address
 
 pytestmark = pytest.mark.anyio
-
-
-def store_conflicting_votes(data: Path, liar: Path) -> None:
-    """Put two contradicting votes of the member whose file is ``liar`` into the ledger in ``data``."""
-    file = read_pbft_member_file(liar)
-    own = Committee(file.group, len(file.members) - 1, file.me, Ed25519Keys(file.key, {}))
-    proof = Proof(
-        *(own.sign_vote(Phase.PREPARE, 0, 7, hash_bytes(batch)) for batch in (b"one", b"other"))
-    )
-    with closing(open_ledger(get_ledger_path(data))) as ledger:
-        ledger.write(Change(records=[(RecordKind.PROOF.value, file.me, encode(proof))]))
 
 
 def verify(shown: str, public_key: bytes) -> None:

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
-from tests.promises.test_older_ledgers import LEDGERS
-from tests.promises.test_older_ledgers import data as data
+from tests.promises.older_ledgers_harness import LEDGERS
+from tests.promises.older_ledgers_harness import data as data
 
 Capture = pytest.CaptureFixture[str]
 

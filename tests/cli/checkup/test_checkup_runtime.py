@@ -16,8 +16,8 @@ from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Index, Instant
 from tests.cli.living import open_live_sandbox
 from tests.end_to_end.process import ecos
-from tests.end_to_end.test_wrong_clock import YEAR, Clock, bot
-from tests.log.test_ledger import commit_entries, make_slots
+from tests.end_to_end.wrong_clock_harness import YEAR, Clock, bot
+from tests.log.harness import commit_entries, make_slots
 
 
 def lines(folder: Path) -> list[str]:

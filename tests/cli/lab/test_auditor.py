@@ -1,7 +1,6 @@
 """The auditor passes a correctly played story, and detects later tampering with the journal or the ledger."""
 
 import json
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -9,6 +8,7 @@ import pytest
 
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.stories.story import Expectation
+from tests.cli.lab.harness import format_audit_failures, iter_requests_with_effect
 from tests.cli.played import JournalLine, PlayedStory
 
 
@@ -17,21 +17,9 @@ def played(small: PlayedStory, tmp_path: Path) -> PlayedStory:
     return small.copy(tmp_path)
 
 
-def iter_requests_with_effect(lines: list[JournalLine], kind: str) -> Iterator[JournalLine]:
-    return (
-        line
-        for line in lines
-        if line["type"] == "request" and line["effect"] and line["effect"]["kind"] == kind
-    )
-
-
 def first_reply(lines: list[JournalLine]) -> JournalLine:
     written = iter_requests_with_effect(lines, "comment-created")
     return next(line for line in written if "ecos:reply" in line["effect"]["content"])
-
-
-def format_audit_failures(played: PlayedStory) -> str:
-    return "\n".join(played.audit().failures)
 
 
 def test_audit_passes_untampered_story(played: PlayedStory) -> None:

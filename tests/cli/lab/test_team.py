@@ -17,7 +17,7 @@ from bot.lab.demo.run import demo_run
 from bot.lab.demo.team import PLAN, Team
 from bot.lab.sandbox import acts
 from bot.operations import TOOLS
-from tests.cli.lab.test_auditor import format_audit_failures, iter_requests_with_effect
+from tests.cli.lab.harness import format_audit_failures, iter_requests_with_effect
 from tests.cli.played import JournalLine, PlayedStory
 
 HELD = ("shop/db#1", "shop/billing#2")

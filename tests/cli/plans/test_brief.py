@@ -8,8 +8,8 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.features.claims.runs import arguments as runs
 from tests.cli.conftest import Ecos
+from tests.features.awareness.digest_harness import add_stalled_dependency
 from tests.features.awareness.team import Team
-from tests.features.awareness.test_digest import add_stalled_dependency
 from tests.features.claims.runs.run_harness import PROFILE, RunHarness
 
 

@@ -31,7 +31,7 @@ from tests.cli.scan.hub import (
     MockedGitHub,
     override_urls_containing,
 )
-from tests.config.test_schema import load_json_schema
+from tests.config.harness import load_json_schema
 
 FILE, SETTINGS = Path("ecosystem.yml"), Path(".ecos/ecos.env")
 OCTO = ("init", "--owner", "octo", "--yes")

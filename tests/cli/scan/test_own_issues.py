@@ -8,7 +8,7 @@ from bot.lab.sandbox import acts
 from bot.vocabulary import Duration, RepoName
 from bot.work.plan import compute_progress
 from bot.work.status import build_work_for_readers
-from tests.dashboard.test_plan_files import start, write
+from tests.dashboard.plan_files_harness import start, write
 from tests.dashboard.visitor import parse_form_fields, sign_in_with_key
 from tests.features.claims.runs.run_harness import start_polling
 from tests.lab.sandbox.client import person

@@ -11,6 +11,7 @@ from bot.errors import BrokenInvariant
 from bot.github.port import Call, GitHubAnswer
 from bot.vocabulary import InstallationId
 from tests.cli.scan.conftest import InProcessCli, expect_error_line
+from tests.cli.scan.harness import fake_gh
 from tests.cli.scan.hub import (
     ANNA,
     LINKS,
@@ -23,11 +24,6 @@ from tests.cli.scan.hub import (
 )
 
 OTHER = "https://other.example"
-
-
-def fake_gh(folder: Path, script: str) -> None:
-    (folder / "gh").write_text(f"#!/bin/sh\n{script}\n")
-    (folder / "gh").chmod(0o755)
 
 
 def collect_hosts_and_authorizations(hub: MockedGitHub) -> set[tuple[str, str | None]]:

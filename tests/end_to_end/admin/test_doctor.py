@@ -16,8 +16,8 @@ from tests.cli.living import (
     run_bot_in_sandbox,
     wait_until_bot_idle,
 )
+from tests.end_to_end.operator_harness import park
 from tests.end_to_end.process import ecos
-from tests.end_to_end.test_operator import park
 
 pytestmark = pytest.mark.anyio
 

@@ -23,8 +23,8 @@ from tests.cli.living import (
     run_bot_in_sandbox,
     wait_until_bot_idle,
 )
+from tests.end_to_end.operator_harness import read_data_folder
 from tests.end_to_end.process import ecos, spawn_ecos
-from tests.end_to_end.test_operator import read_data_folder
 
 pytestmark = pytest.mark.anyio
 SAID = ("one of six", "two of six")

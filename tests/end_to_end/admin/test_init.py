@@ -16,7 +16,7 @@ import httpx
 import pytest
 
 from bot.config.settings_file import read_settings_file
-from tests.end_to_end.admin.test_setup import create_app_on_github, read_line_containing
+from tests.end_to_end.admin.setup_harness import create_app_on_github, read_line_containing
 from tests.end_to_end.process import EcosProcess, ecos, run_ecos_serve, spawn_ecos
 
 pytestmark = pytest.mark.anyio

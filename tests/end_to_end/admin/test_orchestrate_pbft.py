@@ -10,9 +10,9 @@ import pytest
 from bot.cluster.group.local import LocalGroup
 from bot.config.folder import get_local_group_path, get_operator_token_path, get_settings_path
 from bot.config.settings_file import render_settings_file
-from tests.cli.admin.test_proofs_of_lies import store_conflicting_votes
+from tests.cli.admin.proofs_of_lies_harness import store_conflicting_votes
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
-from tests.end_to_end.admin.test_orchestrate import is_process_alive, run_orchestrate
+from tests.end_to_end.admin.orchestrate_harness import is_process_alive, run_orchestrate
 from tests.end_to_end.process import ecos, wait_until
 
 pytestmark = pytest.mark.anyio

@@ -2,13 +2,10 @@
 
 import json
 import os
-import re
 from asyncio.subprocess import PIPE, Process
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from html import unescape
 from pathlib import Path
-from urllib.parse import urljoin
 
 import httpx
 import pytest
@@ -18,6 +15,7 @@ from bot.config.settings_file import read_settings_file
 from bot.lab.sandbox.wire import Observer
 from bot.system.private_files import write_private_file
 from tests.cli.living import LiveSandbox, open_live_sandbox
+from tests.end_to_end.admin.setup_harness import create_app_on_github, read_line_containing
 from tests.end_to_end.process import load_state_from_ledger, run_ecos_serve, spawn_ecos, wait_until
 from tests.programs import find_free_ports
 
@@ -38,50 +36,6 @@ async def run_setup(
         if process.returncode is None:
             process.kill()
         await process.communicate()
-
-
-async def read_line_containing(process: Process, words: str) -> str:
-    """Return the next line of the process's standard output that contains ``words``."""
-    assert process.stdout is not None
-    while words not in (line := (await process.stdout.readline()).decode()):
-        assert line, (await process.communicate())[1]
-    return line
-
-
-async def submit_form(
-    browser: httpx.AsyncClient, page: httpx.Response, **typed: str
-) -> httpx.Response:
-    """Send the form of ``page`` as a browser does, from the origin of that page."""
-    found = re.search('<form method="post" action="([^"]*)"', page.text)
-    assert found, page.text
-    fields = re.findall(r'name="(\w+)" value="([^"]*)"', page.text)
-    form = {name: unescape(value) for name, value in fields} | typed
-    origin = f"{page.url.scheme}://{page.url.netloc.decode()}"
-    url = urljoin(str(page.url), unescape(found[1]))
-    assert_allowed(page, url)
-    answer = await browser.post(url, data=form, headers={"origin": origin})
-    if answer.has_redirect_location:
-        assert_allowed(page, answer.headers["location"])
-    return answer
-
-
-def assert_allowed(page: httpx.Response, url: str) -> None:
-    """Assert that the Content Security Policy of ``page`` allows a form to go to ``url``.
-
-    Browsers refuse a form's target, and the target of its redirect, unless the policy names that site.
-    """
-    allowed = re.search("form-action ([^;]*)", page.headers["content-security-policy"])
-    assert allowed
-    own = f"{page.url.scheme}://{page.url.netloc.decode()}"
-    assert any(url.startswith(source.replace("'self'", own)) for source in allowed[1].split()), url
-
-
-async def create_app_on_github(browser: httpx.AsyncClient, page: str, **typed: str) -> str:
-    """Submit the setup page and GitHub's confirmation form, and return the URL that GitHub redirects back to."""
-    confirm = await submit_form(browser, await browser.get(page))
-    assert confirm.status_code == 200, confirm.text
-    back: str = (await submit_form(browser, confirm, **typed)).headers["location"]
-    return back
 
 
 async def test_setup_creates_a_github_app_with_working_webhooks_and_dashboard_sign_in(

@@ -9,7 +9,7 @@ from urllib.parse import urljoin
 import httpx
 import pytest
 
-from tests.end_to_end.demo.test_demo import (
+from tests.end_to_end.demo.demo_harness import (
     DRAFTS_STORY,
     SMALL_STORY,
     parse_demo_report,

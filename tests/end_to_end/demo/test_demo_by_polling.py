@@ -20,7 +20,12 @@ from bot.lab.demo.run import Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.scenes import as_written
 from bot.lab.sandbox.stage import NamedComment
 from bot.lab.sandbox.stories.story import load_story
-from tests.end_to_end.demo.test_demo import DRAFTS_STORY, SMALL_STORY, parse_demo_report, run_demo
+from tests.end_to_end.demo.demo_harness import (
+    DRAFTS_STORY,
+    SMALL_STORY,
+    parse_demo_report,
+    run_demo,
+)
 
 POLLED = SMALL_STORY.with_name("polled.yml")
 FIRST, ECOSYSTEM, SHOWCASE = map(resolve_story_path, ("first", "ecosystem", "showcase"))

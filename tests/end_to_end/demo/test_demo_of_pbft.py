@@ -4,9 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.end_to_end.demo.test_demo import SMALL_STORY, parse_demo_report, run_demo
-
-FIELDS = {"replicas", "lied", "views", "agree", "equal"}
+from tests.end_to_end.demo.demo_harness import SMALL_STORY, parse_demo_report, run_demo
+from tests.end_to_end.demo.demo_of_pbft_harness import FIELDS
 
 
 @pytest.mark.long

@@ -11,7 +11,7 @@ from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.plan import Plan
 from bot.lab.sandbox import acts
-from tests.end_to_end.demo.test_demo import parse_demo_report, run_demo
+from tests.end_to_end.demo.demo_harness import parse_demo_report, run_demo
 
 
 @pytest.mark.long

@@ -12,11 +12,11 @@ from pathlib import Path
 import pytest
 
 from bot.lab.sandbox import acts
-from tests.dashboard.test_browser import MODULES
-from tests.dashboard.test_browser import chromium as chromium
+from tests.dashboard.browser_harness import MODULES
+from tests.dashboard.browser_harness import chromium as chromium
+from tests.end_to_end.up.harness import PLAN, merge_only_pull, move_chart_to_app
 from tests.end_to_end.up.laptop import AGENT
-from tests.end_to_end.up.test_first_user import PLAN, merge_only_pull, move_chart_to_app
-from tests.test_packaging import wheel as wheel
+from tests.packaging_harness import wheel as wheel
 
 pytestmark = pytest.mark.anyio
 

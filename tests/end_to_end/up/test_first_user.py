@@ -1,35 +1,15 @@
 """The first user's whole path, from an empty home to a finished plan. No file is edited by hand."""
 
-import asyncio
 from pathlib import Path
 
 import httpx
 import pytest
 
 from bot.lab.sandbox import acts
-from tests.end_to_end.up.laptop import AGENT, USER
+from tests.end_to_end.up.harness import PLAN, merge_only_pull, move_chart_to_app
+from tests.end_to_end.up.laptop import AGENT
 
 pytestmark = pytest.mark.anyio
-PLAN = "- [ ] Store harvests\n- [ ] Draw a chart"
-
-
-async def move_chart_to_app(laptop):
-    """Edit the proposal on GitHub: without a model, it has no other repository and no order."""
-    (proposal,) = (c for c in laptop.store.comments.values() if "Proposed issues" in c.body)
-    first, heading, second = proposal.body.partition("### N2")
-    second = second.replace("repository: core", "repository: app").replace("needs:", "needs: N1")
-    # GitHub's times are whole seconds, so posting, editing and approving each need their own.
-    await asyncio.sleep(1)
-    laptop.perform(acts.EditComment(USER, proposal.id, first + heading + second))
-    await asyncio.sleep(1)
-
-
-def merge_only_pull(laptop, repository):
-    """Merge the only pull request of ``repository``, after marking it as ready if it is a draft."""
-    (pull,) = laptop.list_pulls(repository)
-    if pull.branch.draft:
-        laptop.act(acts.MarkReady, repository, pull.at.number)
-    laptop.act(acts.MergePull, repository, pull.at.number)
 
 
 async def test_new_user_finishes_a_plan_with_ecos_up_and_no_prior_configuration(laptop):

@@ -5,8 +5,8 @@ import asyncio
 import pytest
 
 from bot.lab.sandbox import acts
+from tests.end_to_end.up.harness import merge_only_pull
 from tests.end_to_end.up.laptop import AGENT
-from tests.end_to_end.up.test_first_user import merge_only_pull
 
 pytestmark = pytest.mark.anyio
 PATH = "PRD/PRD-007-journal-des-récoltes.md"

@@ -14,7 +14,7 @@ from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Failed, Received
 from bot.vocabulary import HOUR, RepoName, Visibility
 from tests.conftest import LONG
-from tests.features.native.test_native import list_native_relations
+from tests.features.native.native_harness import list_native_relations
 from tests.replica.harness import IssueName, ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 

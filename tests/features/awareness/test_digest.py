@@ -14,17 +14,12 @@ from bot.record.payload import Received
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.snapshot import deserialize_state, serialize_state
 from bot.vocabulary import HOUR
+from tests.features.awareness.digest_harness import add_stalled_dependency
 from tests.features.awareness.team import PLAN, Team
-from tests.orchestrator.say.test_texts import HOSTILE
+from tests.orchestrator.say.harness import HOSTILE
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 THREAD, RULE = "WAZAA#30", "critical-path"
-
-
-def add_stalled_dependency(team: Team, title: str = "A", repo: str = "WAZAA") -> str:
-    first = team.add(title, repo=repo)
-    team.add("B", f"Part of {PLAN}\nDepends on {first}", repo)
-    return first
 
 
 def list_digests(team: Team, where: str = THREAD) -> list[str]:

@@ -6,20 +6,14 @@ from bot.cli.scan.report import PlanReport
 from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.claims.tools.arguments import Claim
 from bot.lab.sandbox import acts
-from bot.orchestrator.say.audience import Audience
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Language
 from tests.dashboard.visitor import Visitor
+from tests.features.awareness.needs_harness import view
 from tests.features.claims.harness import AgentHarness
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, WAZAA, RepairHarness
+from tests.features.claims.runs.faults_harness import report_base
 from tests.features.claims.runs.run_harness import CHORE, PROFILE, RunHarness
-from tests.features.claims.runs.test_faults import report_base
-
-
-def view(harness):
-    return Audience(
-        harness.state, harness.history.get_text, "https://github.com", None, harness.now
-    )
 
 
 def list_rules(harness):

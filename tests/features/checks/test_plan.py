@@ -21,7 +21,7 @@ from bot.vocabulary import (
     TextId,
 )
 from tests.orchestrator.decider import OWNER, WAZAA
-from tests.orchestrator.test_many_wait import count_function_calls
+from tests.orchestrator.harness import count_function_calls
 
 BY = Provenance(OWNER.id, OWNER.login, Permission.ADMIN)
 

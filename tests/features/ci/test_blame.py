@@ -4,26 +4,22 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.awareness.ranking import list_signals, render_signal
 from bot.features.claims.tools.arguments import Claim, Done
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
-from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
-from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.ci_runs import has_passed_all_checks
 from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
 from bot.vocabulary import HOUR, Language, RepoName
 from tests.dashboard.visitor import Visitor
+from tests.features.ci.harness import PAGES, list_reruns, read_brief
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.repairs.repair_harness import NUMBER, PULL, WAZAA, RepairHarness
 from tests.replica.harness import build_seeded_store
 from tests.replica.virtual import SimulationSettings
 
-PAGES = "https://github.com"
 NEW_COMMIT = acts.WriteFile("anna", WAZAA, "fix.py", "fixed")
 REPORTS = [acts.EndWorkflow, acts.EndCheck, acts.SetStatus]
-RULES = ("ci-not-started", "base-fails", "rerun", "unrepaired")
 
 
 class PolledShift(RepairHarness):
@@ -55,17 +51,6 @@ def end_build(end, number=None, report=acts.EndWorkflow):
 
 def list_flaws(shift):
     return list_flaw_names(shift.id(PULL), shift.state)
-
-
-def read_brief(shift, language=None):
-    audience = Audience(shift.state, shift.history.get_text, PAGES, None, shift.now)
-    found = (signal for signal in list_signals(audience) if signal.rule in RULES)
-    return [str(render_signal(signal, audience, language=language)) for signal in found]
-
-
-def list_reruns(shift):
-    requests = (entry for entry in shift.world.journal if isinstance(entry, Requested))
-    return [request for request in requests if "/rerun" in request.path]
 
 
 def deliver_another(shift, name):

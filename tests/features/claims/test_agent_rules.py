@@ -1,6 +1,5 @@
 """``agent_rules``: what agents may take and read, with webhooks and with polling."""
 
-from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -12,34 +11,19 @@ from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import Permission
-from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
-from tests.features.claims.test_news import list_ready_event_causes
-from tests.replica.harness import build_seeded_store, build_test_policy, parse_issue_name
-from tests.replica.virtual import SimulationSettings
-
-LABEL, CHORE, OUTSIDER = "agent-ready", "WAZAA#31", "rita"
-STRICT = {"label": LABEL, "skip_unreadable": True, "approve_filed": True}
-
-
-def harness_with(rules: dict[str, Any], *, polls: bool = False) -> AgentHarness:
-    chosen = replace(build_test_policy(agent_rules=rules), agents=AGENTS)
-    if not polls:
-        return AgentHarness(chosen)
-    store = build_seeded_store()
-    tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
-    course = SimulationSettings(limits=Limits(polling=PollingSettings()), token="ghp_anna")
-    harness = AgentHarness(
-        chosen, course=course, store=replace(store, user_tokens=store.user_tokens.update(tokens))
-    )
-    return wait_for_poll(harness)
-
-
-def wait_for_poll(harness: AgentHarness) -> AgentHarness:
-    harness.wait(4 * MINUTE)
-    return harness
+from tests.features.claims.agent_rules_harness import (
+    CHORE,
+    LABEL,
+    OUTSIDER,
+    STRICT,
+    harness_with,
+    wait_for_poll,
+)
+from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.claims.news_harness import list_ready_event_causes
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 
 def act_without_waiting(harness: AgentHarness, act: Any, by: str, item: str, *more: Any) -> None:

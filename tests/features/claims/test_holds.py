@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 from bot.errors import UserMistake
-from bot.features.awareness import ranking
 from bot.features.claims.tools.arguments import (
     Ask,
     Block,
@@ -18,11 +17,11 @@ from bot.features.claims.tools.arguments import (
     Release,
 )
 from bot.lab.sandbox import acts
-from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Agent, AgentRules
 from bot.state.feature_tables.holds import RELEASES
 from tests.features.claims.harness import AGENT_REPOS, AGENTS, MINUTE, AgentHarness
-from tests.features.polling.test_own_writes import PollingAgentHarness
+from tests.features.claims.holds_harness import render_brief_lines
+from tests.features.polling.own_writes_harness import PollingAgentHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 CHORE, OTHER, SECRET = "WAZAA#31", "FLUENCE#20", "Vault#7"
@@ -44,15 +43,6 @@ def build_harness_with_question(question: str = "UUID or token?") -> AgentHarnes
     assert harness.call("ada", Ask(CHORE, question, claim(harness)))["work_status"] == "on hold"
     harness.settle()
     return harness
-
-
-def render_brief_lines(harness: AgentHarness) -> list[str]:
-    """Return the lines of the brief, which lists the most important awareness signals."""
-    audience = Audience(harness.state, harness.history.get_text, "https://github.com")
-    return [
-        ranking.render_signal(line.signal, audience)
-        for line in ranking.select_brief_lines(ranking.list_signals(audience))
-    ]
 
 
 def read_questions(harness: AgentHarness, item: str = CHORE) -> list[tuple[str, str, str | None]]:

@@ -12,12 +12,12 @@ from bot.features.claims.tools.arguments import Claim, Context, Done, Inbox, Nex
 from bot.features.claims.tools.service import MAX_CLAIMS_PER_AGENT
 from bot.features.claims.tools.waiting_calls import MAX_WAITING_CALLS_PER_AGENT
 from bot.lab.sandbox import acts
-from bot.messaging.events.reader import EventReader
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import Grant
 from bot.record.payload import Received
 from bot.vocabulary import Permission
 from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.claims.news_harness import list_ready_event_causes
 from tests.replica.harness import parse_issue_name
 
 CHORE = "WAZAA#31"
@@ -140,17 +140,6 @@ def test_number_of_waiting_next_calls_per_agent_is_limited(harness: AgentHarness
     with pytest.raises(Outage, match="wait already"):
         harness.call("ada/more", WAITING)
     assert not harness.call("bob", Next(repository="WAZAA", wait=1))["ok"]
-
-
-def list_ready_event_causes(harness: AgentHarness, grant: Grant, item: str) -> list[str | None]:
-    """Return, for each ``ready`` event of ``item``, the item that had blocked it, or None."""
-    while harness.feed.entries_behind:
-        harness.feed._process_next_entry()
-    reader = EventReader(harness.feed, harness._runner.access, grant, frozenset({"ready"}))
-    events = []
-    while page := harness.run(reader.read()):
-        events += [event for event in page if str(event.item) == f"gerivdb/{item}"]
-    return [event.other and str(event.other).removeprefix("gerivdb/") for event in events]
 
 
 def test_ready_event_fires_on_each_unblocking_and_ignores_blockers_hidden_from_the_reader(

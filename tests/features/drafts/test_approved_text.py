@@ -1,22 +1,30 @@
 """An approval applies to the text that the proposal shows at that moment, despite edits and lost or late webhooks."""
 
 from collections.abc import Callable
-from dataclasses import replace
 
 import pytest
 
-from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import WebhookRates
-from bot.lab.sandbox.model.records import Comment, Reaction
+from bot.lab.sandbox.model.records import Reaction
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.inbound import OperatorSpoke
-from bot.record.payload import Decided, Received
+from bot.record.payload import Received
 from bot.text.section import set_section
 from bot.vocabulary import Permission, RepoName
-from tests.features.drafts.test_drafts import (
+from tests.features.drafts.approved_text_harness import (
+    PLAN,
+    REFUSED,
+    WORDS,
+    approve_by_command,
+    approve_by_reaction,
+    find_proposal_comment,
+    list_approvals,
+    reword_proposal,
+    set_webhook_fault,
+)
+from tests.features.drafts.drafts_harness import (
     DOCS,
     read_theory_section,
     start_with_plan,
@@ -25,45 +33,7 @@ from tests.features.drafts.test_drafts import (
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
-PLAN = "WAZAA#29"
 WAZAA = RepoName("gerivdb", "WAZAA")
-WORDS = "A theory of everything"
-REFUSED = "Nothing was approved: no comment shows draft"
-
-
-def find_proposal_comment(harness: ReplicaHarness) -> Comment:
-    (found,) = [
-        comment for comment in harness.own_comments(PLAN) if "👍 on this comment" in comment.body
-    ]
-    return found
-
-
-def reword_proposal(harness: ReplicaHarness, by: str, words: str) -> None:
-    """Edit the proposal as the user ``by``, replacing ``WORDS`` with ``words``."""
-    comment = find_proposal_comment(harness)
-    harness.edit(by, comment.id, comment.body.replace(WORDS, words))
-
-
-def approve_by_command(harness: ReplicaHarness, by: str = "anna") -> str:
-    """Comment ``/ecos approve`` on the plan, and return ecos's replies to it."""
-    before = harness.list_reply_texts(PLAN)
-    harness.say(by, PLAN, "/ecos approve")
-    harness.run_until_idle()
-    return "\n\n".join(harness.list_reply_texts(PLAN)[len(before) :])
-
-
-def approve_by_reaction(harness: ReplicaHarness, by: str = "anna") -> None:
-    """React to the proposal with a thumbs-up, and wait until ecos has read the reactions."""
-    harness.react(by, find_proposal_comment(harness).id, "+1")
-    harness.wait(4 * Limits().thumbs)
-    harness.run_until_idle()
-
-
-def list_approvals(harness: ReplicaHarness) -> list[DraftApproved]:
-    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
-    return [
-        fact for decision in decided for fact in decision.facts if isinstance(fact, DraftApproved)
-    ]
 
 
 def start_with_two_writers() -> ReplicaHarness:
@@ -72,15 +42,6 @@ def start_with_two_writers() -> ReplicaHarness:
     harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
     harness.run_until_idle()
     return harness
-
-
-LOST = {"dropped": WebhookRates(dropped=1.0), "delayed": WebhookRates(delayed=1.0)}
-
-
-def set_webhook_fault(harness: ReplicaHarness, how: str | None = None) -> None:
-    """Make all further webhooks "dropped" or "delayed", or deliver them normally again if ``how`` is None."""
-    rates = WebhookRates() if how is None else LOST[how]
-    harness.world.faults = replace(harness.world.faults, webhooks=rates)
 
 
 def test_reverting_a_proposal_edit_restores_the_original_draft() -> None:

@@ -10,7 +10,7 @@ from bot.crews.settings import DEFAULT_DAY_BUDGET, DEFAULT_RUN_BUDGET, UNBOUNDED
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.record.draft import DraftEngine, ModelUsage
 from bot.state.feature_tables.model_usage import get_model_usage_today
-from tests.features.drafts.test_drafts import DOCS, PLAN, list_plan_proposals, start_with_plan
+from tests.features.drafts.drafts_harness import DOCS, PLAN, list_plan_proposals, start_with_plan
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulatedProcess, SimulationSettings
 

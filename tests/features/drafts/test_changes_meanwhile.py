@@ -10,7 +10,7 @@ from bot.features.drafts.writers import draft_runner, plan_comparison
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits
 from bot.vocabulary import Permission, RepoName, Visibility
-from tests.features.drafts.test_drafts import (
+from tests.features.drafts.drafts_harness import (
     DOCS,
     list_draft_endings,
     list_plan_proposals,

@@ -7,7 +7,7 @@ import pytest
 from bot.crews.brief import Pair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
-from bot.features.drafts.facts import CrewAnswered, Drafted, DraftEnded, Ending
+from bot.features.drafts.facts import CrewAnswered, Drafted, Ending
 from bot.features.drafts.inbounds import CrewStepped
 from bot.features.drafts.table import LINK_THEORY_SECTIONS, OPEN_DRAFTS
 from bot.lab.sandbox import acts
@@ -19,69 +19,20 @@ from bot.orchestrator.say.replies import render_reply as told_as
 from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Received
-from bot.record.policy import Policy
-from bot.text.section import find_section
 from bot.vocabulary import HOUR, Permission, RepoName, UserId, Visibility
 from tests.conftest import LONG
+from tests.features.drafts.drafts_harness import (
+    DOCS,
+    PLAN,
+    PROPOSAL,
+    list_draft_endings,
+    list_plan_proposals,
+    read_theory_section,
+    start_with_plan,
+    start_with_proposal,
+)
 from tests.replica.harness import ReplicaHarness, parse_issue_name
-from tests.replica.harness import build_test_policy as parsed
 from tests.replica.virtual import SimulationSettings
-
-PLAN = """The plan of all.
-
-## Network
-- [ ] Protocols between the agents (FLUENCE#20)
-- [x] CI/CD automation (DevTools#162)
-- [ ] A theory of everything
-"""
-DOCS = "/ecos docs --link-theory"
-PROPOSAL = "<!-- ecos:section draft "
-POLICY = parsed()
-
-
-def start_with_plan(
-    course: SimulationSettings | None = None, policy: Policy = POLICY
-) -> ReplicaHarness:
-    """Return a harness in which WAZAA#29 holds ``PLAN`` and has two linked parts."""
-    harness = ReplicaHarness(course, policy=policy)
-    harness.rewrite("anna", "WAZAA#29", PLAN)
-    harness.say("anna", "FLUENCE#20", "Part of WAZAA#29")
-    harness.say("anna", "DevTools#162", "Part of WAZAA#29")
-    harness.run_until_idle()
-    return harness
-
-
-def list_plan_proposals(harness: ReplicaHarness) -> list[str]:
-    """Return the texts of the proposals that ecos has posted on the plan."""
-    return [reply for reply in harness.list_reply_texts("WAZAA#29") if PROPOSAL in reply]
-
-
-def read_theory_section(harness: ReplicaHarness) -> str | None:
-    """Return the content of the plan's ``link-theory`` section, or None if there is none."""
-    found = find_section(harness.text("WAZAA#29"), "link-theory")
-    return found.content if found else None
-
-
-def start_with_proposal(
-    command: str = DOCS, course: SimulationSettings | None = None
-) -> ReplicaHarness:
-    """Return a harness in which ``command`` has produced exactly one proposal on the plan."""
-    harness = start_with_plan(course)
-    harness.say("anna", "WAZAA#29", command)
-    harness.run_until_idle()
-    assert len(list_plan_proposals(harness)) == 1
-    return harness
-
-
-def list_draft_endings(harness: ReplicaHarness) -> list[Ending]:
-    """Return how each finished draft ended, in the order of the log."""
-    decided = [payload for payload in harness.payloads() if isinstance(payload, Decided)]
-    return [
-        fact.ending
-        for decision in decided
-        for fact in decision.facts
-        if isinstance(fact, DraftEnded)
-    ]
 
 
 def react_to_proposal(harness: ReplicaHarness, by: str, content: str) -> None:

@@ -20,7 +20,7 @@ from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.state.feature_tables.sessions import SESSIONS, SessionContents
 from bot.text.section import find_section, strip_sections
 from bot.vocabulary import HOUR, CommentId, Duration, Instant, Language
-from tests.features.drafts.test_drafts import (
+from tests.features.drafts.drafts_harness import (
     DOCS,
     PLAN,
     list_draft_endings,
@@ -29,20 +29,11 @@ from tests.features.drafts.test_drafts import (
     start_with_plan,
     start_with_proposal,
 )
+from tests.features.drafts.findings_harness import AGAIN, APPROVE, HERE, say
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
-HERE, AGAIN, APPROVE = "WAZAA#29", "/ecos docs --findings", "/ecos approve"
 CLOSE, SESSION = "/ecos session --close", SessionId("1f0c7a2e")
-
-
-def say(harness: ReplicaHarness, *comments: str) -> list[CommentId]:
-    said = []
-    for comment in comments:
-        harness.wait(2_000)
-        said.append(harness.say("anna", HERE, comment))
-        harness.run_until_idle()
-    return said
 
 
 def noted(harness: ReplicaHarness, *notes: str) -> list[CommentId]:

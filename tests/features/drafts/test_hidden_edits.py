@@ -6,7 +6,7 @@ import pytest
 
 from bot.state.feature_tables.silence import get_silence_end
 from bot.text.section import set_section
-from tests.features.drafts.test_approved_text import (
+from tests.features.drafts.approved_text_harness import (
     PLAN,
     REFUSED,
     WORDS,
@@ -16,7 +16,7 @@ from tests.features.drafts.test_approved_text import (
     list_approvals,
     reword_proposal,
 )
-from tests.features.drafts.test_drafts import read_theory_section, start_with_proposal
+from tests.features.drafts.drafts_harness import read_theory_section, start_with_proposal
 from tests.replica.harness import ReplicaHarness
 
 EVIL = "Evil"

@@ -12,7 +12,7 @@ from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar
 from bot.text.section import find_section
 from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
-from tests.features.drafts.test_drafts import DOCS, start_with_plan, start_with_proposal
+from tests.features.drafts.drafts_harness import DOCS, start_with_plan, start_with_proposal
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 from tests.text.statements import find_links

@@ -9,69 +9,11 @@ from bot.features.drafts.lines.diff import LineEdit
 from bot.lab.sandbox import acts
 from bot.text.section import set_section, strip_sections
 from bot.vocabulary import DAY, Permission
-from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
-from tests.replica.harness import ReplicaHarness, parse_issue_name
+from tests.features.drafts.lines_harness import HERE, Plan
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import parse_issue_name
 
-HERE = "WAZAA#29"
-PROPOSAL = "<!-- ecos:section draft "
 WAYS = pytest.mark.parametrize("polls", [False, pytest.param(True, marks=pytest.mark.long)])
-
-
-class Plan:
-    """A plan with four issues: two that its lines name, and two that only declare themselves part of it."""
-
-    def __init__(self, harness: ReplicaHarness | None = None) -> None:
-        self.harness = harness = harness or ReplicaHarness()
-        self.first = harness.open("anna", "WAZAA", "Parser")
-        self.second = harness.open("anna", "WAZAA", "Printer")
-        self.cache = harness.open("anna", "WAZAA", "Cache compiled templates", f"Part of {HERE}")
-        self.mail = harness.open("anna", "FLUENCE", "Send reminders by mail", f"Part of {HERE}")
-        self.text = (
-            "Our plan.  \r\n\r\n## Tasks\r\n"
-            f"- [ ] Read files ({self.first})\r\n"
-            f"- [ ] Write files ({self.second})\r\n"
-            "- [ ] Cache the compiled templates  \r\n"
-            "- [ ] Reminders by mail\r\n"
-            f"\r\n```\r\n- [ ] Read files ({self.first})\r\n```\r\n"
-        )
-        self.write(self.text)
-
-    @property
-    def now(self) -> str:
-        """The plan's current body on GitHub."""
-        return self.harness.text(HERE)
-
-    def settle(self) -> None:
-        self.harness.run_until_idle()
-        self.harness.wait(POLL_ROUND_MS)
-        self.harness.run_until_idle()
-
-    def write(self, text: str) -> None:
-        self.harness.rewrite("anna", HERE, text)
-        self.settle()
-
-    def say(self, words: str, by: str = "anna") -> str:
-        self.harness.say(by, HERE, f"/ecos {words}")
-        self.settle()
-        return self.harness.list_reply_texts(HERE)[-1]
-
-    def close(self, *items: str) -> None:
-        for item in map(parse_issue_name, items):
-            self.harness.act(acts.CloseIssue("anna", item.repo, item.number))
-        self.settle()
-
-    def edit_proposal(self, old: str, new: str) -> None:
-        comment = [
-            comment for comment in self.harness.own_comments(HERE) if PROPOSAL in comment.body
-        ][-1]
-        assert old in comment.body
-        self.harness.edit("anna", comment.id, comment.body.replace(old, new))
-        self.settle()
-
-    def known(self) -> str | None:
-        """Return the plan's body as ecos has stored it."""
-        body = self.harness.state.items[self.harness.id(HERE)].body
-        return self.harness.history.get_text(body) if body else None
 
 
 def ticked(text: str, *words: str) -> str:

@@ -8,7 +8,7 @@ from bot.lab.sandbox import acts
 from bot.text.skills import build_marks
 from bot.work.endings import is_dropped
 from tests.features.claims.harness import AgentHarness
-from tests.features.drafts.test_updates import (
+from tests.features.drafts.updates_harness import (
     HERE,
     THERE,
     approve_and_read_section,

@@ -11,7 +11,7 @@ from bot.record.payload import Done, Received
 from bot.text.section import strip_sections
 from bot.vocabulary import HOUR
 from tests.conftest import LONG
-from tests.features.drafts.test_approved_text import (
+from tests.features.drafts.approved_text_harness import (
     PLAN,
     approve_by_command,
     approve_by_reaction,
@@ -20,13 +20,13 @@ from tests.features.drafts.test_approved_text import (
     reword_proposal,
     set_webhook_fault,
 )
-from tests.features.drafts.test_drafts import (
+from tests.features.drafts.drafts_harness import (
     DOCS,
     read_theory_section,
     start_with_plan,
     start_with_proposal,
 )
-from tests.features.drafts.test_drafts import PLAN as WORDS
+from tests.features.drafts.drafts_harness import PLAN as WORDS
 from tests.replica.harness import ReplicaHarness
 
 FULL = WORDS + "z" * 65_000

@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
-from tests.features.drafts.test_updates import (
+from tests.features.drafts.updates_harness import (
     HERE,
     PLAN,
     THERE,

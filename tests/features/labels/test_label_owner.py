@@ -5,7 +5,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
-from tests.features.native.test_native import (
+from tests.features.native.native_harness import (
     CHORE,
     FLUENCE,
     comment_and_settle,

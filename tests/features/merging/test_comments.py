@@ -15,7 +15,7 @@ from tests.features.merging.desk import (
     MergeHarness,
     build_store,
 )
-from tests.features.merging.test_merging import retarget
+from tests.features.merging.merging_harness import retarget
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.features.standing_back.harness import Installation, list_writers, run_together
 from tests.replica.harness import parse_issue_name

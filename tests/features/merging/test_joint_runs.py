@@ -1,18 +1,17 @@
 """Merging in joint runs: CI cannot see an unmerged dependency, and runners skip pull requests that await a merge."""
 
-from dataclasses import replace
-
 import pytest
 
 from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE_MESSAGE
-from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
+from bot.features.merging.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names
-from tests.features.ci.test_blame import list_reruns, read_brief
+from tests.features.ci.harness import list_reruns, read_brief
 from tests.features.claims.runs.joint_harness import API, WEB, JointHarness
 from tests.features.claims.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.features.merging.desk import MERGE_ENABLED_POLICY
+from tests.features.merging.joint_runs_harness import request_merge
 from tests.replica.harness import parse_issue_name
 
 
@@ -33,15 +32,6 @@ def deliver_two(polls):
 def end_build(harness, pull, conclusion):
     ref = parse_issue_name(pull)
     harness.act(acts.EndWorkflow("anna", ref.repo, "build", conclusion, ref.number))
-    harness.settle()
-
-
-def request_merge(harness, item):
-    harness.policy = replace(harness.policy, merge=True)
-    harness.die()
-    harness.settle()
-    rows = harness.ask(ListMerge(item)).pulls
-    harness.ask(RequestMerge(item, tuple(Shown(row.item, row.head, row.base) for row in rows)))
     harness.settle()
 
 

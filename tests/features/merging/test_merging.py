@@ -22,17 +22,10 @@ from tests.features.merging.desk import (
     MergeHarness,
     build_store,
 )
+from tests.features.merging.merging_harness import retarget, start_waiting
 from tests.replica.harness import parse_issue_name
 
 ALL = list(PULLS)
-
-
-def start_waiting(**options):
-    """Return a desk whose request waits for the checks of all three."""
-    desk = MergeHarness(**options)
-    desk.start_checks()
-    desk.merge()
-    return desk
 
 
 @pytest.mark.parametrize("polls", [False, True])
@@ -57,12 +50,6 @@ def test_merging_needs_opt_in_and_is_unavailable_to_agents():
     assert desk.list_merged() == []
     assert LIST_OPERATION.right is REQUEST_OPERATION.right is Right.TERMINAL
     assert not isinstance(REQUEST_OPERATION, Tool)
-
-
-def retarget(desk, pull):
-    ref = parse_issue_name(pull)
-    desk.act(acts.OpenPull("anna", ref.repo, "Side", "", None, {"s": "1"}, head="side"))
-    desk.do(acts.EditIssue, pull, base="side")
 
 
 CHANGES = {

@@ -8,10 +8,7 @@ from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.merging.desk import MERGE_ENABLED_POLICY, SECOND, MergeHarness
-
-
-def locate(kind, desk):
-    return f"/{kind}/gerivdb/{desk.plan.replace('#', '/')}"
+from tests.features.merging.pages_harness import locate
 
 
 def test_commit_pushed_during_review_makes_the_merge_page_link_back_to_the_review():

@@ -12,7 +12,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import HOUR, RepoName
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, SECOND, MergeHarness
-from tests.features.merging.test_merging import retarget, start_waiting
+from tests.features.merging.merging_harness import retarget, start_waiting
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.features.standing_back.harness import Installation, run_together
 from tests.replica.harness import parse_issue_name

@@ -13,8 +13,8 @@ from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.runs.joint_harness import API, WEB, JointHarness
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness
-from tests.features.merging.test_joint_runs import request_merge
-from tests.features.merging.test_pages import locate
+from tests.features.merging.joint_runs_harness import request_merge
+from tests.features.merging.pages_harness import locate
 from tests.replica.harness import parse_issue_name
 
 

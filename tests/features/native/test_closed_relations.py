@@ -6,7 +6,7 @@ from bot.lab.sandbox import acts
 from bot.record.link import MirrorEnd
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
-from tests.features.native.test_native import (
+from tests.features.native.native_harness import (
     CHORE,
     ECO,
     EITHER,

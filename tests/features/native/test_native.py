@@ -15,88 +15,37 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, LateWrite, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide import relation_recheck
-from bot.orchestrator.say import replies
-from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link, MirrorEnd
-from bot.record.message import WhyShown
 from bot.record.payload import Decided, Done, Failed
-from bot.vocabulary import CommentId, Duration, Relation, Visibility
+from bot.vocabulary import CommentId, Duration, Visibility
 from tests.conftest import LONG
+from tests.features.native.native_harness import (
+    CHORE,
+    ECO,
+    EITHER,
+    FLUENCE,
+    PART,
+    PLAN,
+    WAITS,
+    WORDS,
+    add_native_relation,
+    comment_and_settle,
+    list_native_relations,
+    remove_native_relation,
+    render_why_for_terminal,
+    settle_and_pause,
+    start_idle_harness,
+)
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
-PART, WAITS = "part-of", "depends-on"
-PLAN, CHORE, ECO, FLUENCE = "WAZAA#29", "WAZAA#31", "ECOYSTEM#236", "FLUENCE#20"
 SHOP = "partner/Shop#5"
-EITHER = pytest.mark.parametrize("relation", [PART, WAITS])
-WORDS = {PART: "Part of", WAITS: "Depends on"}
-
-
-def start_idle_harness(
-    course: SimulationSettings | None = None, plan: FaultPlan = NO_FAULTS
-) -> ReplicaHarness:
-    """Return a new harness that has finished its startup work."""
-    return ReplicaHarness(course, plan).run_until_idle()
-
-
-def add_native_relation(
-    harness: ReplicaHarness, relation: str, first: str, second: str, by: str = "anna"
-) -> None:
-    """Add a sub-issue or dependency relation by hand on GitHub, and let ecos process it."""
-    ref, other = parse_issue_name(first), parse_issue_name(second)
-    make = acts.AddSubIssue if relation == PART else acts.Block
-    harness.act(make(by, ref.repo, ref.number, other))
-    settle_and_pause(harness)
-
-
-def remove_native_relation(
-    harness: ReplicaHarness, relation: str, first: str, second: str, by: str = "anna"
-) -> None:
-    """Remove a sub-issue or dependency relation by hand on GitHub, and let ecos process it."""
-    ref, other = parse_issue_name(first), parse_issue_name(second)
-    take = acts.RemoveSubIssue if relation == PART else acts.Unblock
-    harness.act(take(by, ref.repo, ref.number, other))
-    settle_and_pause(harness)
-
-
-def settle_and_pause(harness: ReplicaHarness) -> None:
-    """Run ecos until it is idle, and then let two seconds pass."""
-    harness.run_until_idle()
-    harness.wait(2_000)
-
-
-def comment_and_settle(harness: ReplicaHarness, where: str, text: str, by: str = "anna") -> int:
-    """Post a comment, let ecos process it, and return the comment's id."""
-    comment = harness.say(by, where, text)
-    settle_and_pause(harness)
-    return comment
-
-
-def list_native_relations(harness: ReplicaHarness) -> set[tuple[str, str, str]]:
-    """Return the sub-issue and dependency relations on GitHub, as (source, relation, target)."""
-    known = harness.world.store.relations
-    parts = {(child, PART, parent) for child, parent in known.parents.items()}
-    waits = {(issue, WAITS, on) for issue, every in known.blockers.items() for on in every}
-    return {
-        (harness.format_issue_name(first), relation, harness.format_issue_name(second))
-        for first, relation, second in parts | waits
-    }
 
 
 def list_mirror_results(harness: ReplicaHarness) -> list[MirrorEnd]:
     """Return the outcome of each attempt to mirror a link to GitHub, in the order of the log."""
     done = (payload for payload in harness.payloads() if isinstance(payload, Done))
     return [ended.end for receipt in done for ended in receipt.details.get_all(MirrorEnded)]
-
-
-def link(harness: ReplicaHarness, first: str, relation: str, second: str) -> Link:
-    return Link(harness.id(first), Relation(relation), harness.id(second))
-
-
-def render_why_for_terminal(harness: ReplicaHarness, where: str) -> str:
-    """Return the answer to ``why`` for an issue, as the operator sees it on the terminal."""
-    audience = Audience(harness.state, harness.history.get_text, "")
-    return replies.render_reply((WhyShown(harness.id(where)),), audience)
 
 
 def list_mirror_actions(harness: ReplicaHarness) -> list[Link]:

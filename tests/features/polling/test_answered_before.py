@@ -15,7 +15,7 @@ from bot.record.message import MistakeKind
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR
-from tests.features.polling.test_restore import CHORE, PLAN, WAZAA, Laptop
+from tests.features.polling.restore_harness import CHORE, PLAN, WAZAA, Laptop
 from tests.features.standing_back.harness import Installation
 from tests.features.weeks.people import list_outcome_reactions
 

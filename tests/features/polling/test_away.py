@@ -1,28 +1,26 @@
 """ecos on a laptop treats sleep, shutdown and loss of the network as normal events."""
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import replace
-from unittest.mock import patch
 
 import pytest
 
 from bot.features.awareness.facts import DigestDue
 from bot.features.claims.tools.arguments import Claim
-from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
-from bot.lab.sandbox.direct import Port
+from bot.github.port import Call, GitHubAnswer
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record.payload import Failed, Parked, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR, Duration, Instant
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.drafts import test_drafts as drafts
+from tests.features.drafts.drafts_harness import DOCS as DOCS_COMMAND
+from tests.features.drafts.drafts_harness import PLAN as DRAFTED_PLAN
+from tests.features.drafts.drafts_harness import list_plan_proposals, read_theory_section
+from tests.features.polling.away_harness import fail_github_calls
 from tests.features.polling.harness import POLL_ROUND_MS
 from tests.replica.virtual import SimulationSettings
 
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
-NO_NETWORK = NoAnswer("ConnectError", sent=False)
 RARELY = PollingSettings(active=Duration(MINUTE))
 """Hours pass quickly with it."""
 
@@ -46,20 +44,6 @@ class Laptop(AgentHarness):
             for payload in self.payloads()
             if isinstance(payload, Parked) or (isinstance(payload, Failed) and not payload.retry_at)
         ]
-
-
-@contextmanager
-def fail_github_calls(
-    outcome: Outcome = NO_NETWORK, path: str = "", method: str = ""
-) -> Iterator[None]:
-    """Make GitHub calls end with ``outcome``: all calls, or only those that match ``path`` and ``method``."""
-    send = Port.send
-
-    def failed(port: Port, call: Call, now: Instant) -> Outcome:
-        return outcome if path in call.path and method in call.method else send(port, call, now)
-
-    with patch.object(Port, "send", failed):
-        yield
 
 
 @pytest.fixture
@@ -257,20 +241,18 @@ def test_doctor_does_not_require_event_subscriptions_for_a_polling_app(laptop: L
 
 
 def test_a_proposal_that_was_approved_during_a_long_sleep_does_not_expire(laptop: Laptop) -> None:
-    laptop.rewrite("anna", PLAN, drafts.PLAN)
+    laptop.rewrite("anna", PLAN, DRAFTED_PLAN)
     laptop.say("anna", "FLUENCE#20", f"Part of {PLAN}")
-    laptop.wait(POLL_ROUND_MS).say("anna", PLAN, drafts.DOCS)
+    laptop.wait(POLL_ROUND_MS).say("anna", PLAN, DOCS_COMMAND)
     laptop.wait(POLL_ROUND_MS).sleep(DAY)
-    (proposal,) = (
-        c for c in laptop.own_comments(PLAN) if drafts.list_plan_proposals(laptop)[0] in c.body
-    )
+    (proposal,) = (c for c in laptop.own_comments(PLAN) if list_plan_proposals(laptop)[0] in c.body)
     laptop.react("anna", proposal.id, "+1")
     laptop.sleep(20 * DAY)
     with fail_github_calls():
         laptop.wait(MINUTE)
     laptop.wait(3 * POLL_ROUND_MS)
 
-    assert drafts.read_theory_section(laptop) is not None
+    assert read_theory_section(laptop) is not None
 
 
 def test_the_digest_waits_for_the_end_of_an_outage(laptop: Laptop) -> None:

@@ -10,6 +10,7 @@ from bot.features.claims.teams.model import AssignTasks
 from bot.features.claims.tools.arguments import Claim, Context, Done, Next, Ready
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.direct import Port
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.orchestrator.say.wording import format_minute
 from bot.record.clients import AttemptEnding
@@ -18,7 +19,7 @@ from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.run_harness import PROFILE, RunHarness
-from tests.features.polling.test_away import Port, fail_github_calls
+from tests.features.polling.away_harness import fail_github_calls
 from tests.replica.harness import build_seeded_store, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 

@@ -11,12 +11,10 @@ from bot.orchestrator.runtime.limits import SLOW_POLLING
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR, CommentId, Duration, Instant, ItemState, RepoName, Visibility
+from tests.features.polling.changes_harness import COMMAND, FLUENCE, USES, WAZAA
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
-WAZAA, FLUENCE = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "FLUENCE")
-COMMAND = "/ecos link FLUENCE#20 as uses"
-USES = ("WAZAA#29", "uses", "FLUENCE#20")
 Step = Callable[[ReplicaHarness], object]
 
 

@@ -8,9 +8,9 @@ from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, NoAnswer, Outcome
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.vocabulary import DAY, HOUR, Instant
+from tests.features.polling.away_harness import fail_github_calls
+from tests.features.polling.changes_harness import COMMAND, FLUENCE, USES, WAZAA
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
-from tests.features.polling.test_away import fail_github_calls
-from tests.features.polling.test_changes import COMMAND, FLUENCE, USES, WAZAA
 
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 LIST = "/installation/repositories"

@@ -35,7 +35,7 @@ from tests.cli.living import (
     open_live_sandbox,
     wait_until_bot_idle,
 )
-from tests.cli.scan.test_token import fake_gh
+from tests.cli.scan.harness import fake_gh
 from tests.end_to_end.process import ecos, get_inherited_environment, run_ecos_serve
 from tests.webhooks.deliveries import sign
 

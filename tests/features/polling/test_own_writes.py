@@ -8,7 +8,6 @@ import pytest
 
 from bot.features.claims.tools.arguments import Context, Discovered
 from bot.features.drafts.facts import DraftApproved
-from bot.features.sessions.yjs.store import EditStore
 from bot.github.own.journal import SCHEMA
 from bot.github.own.seal import append_seal
 from bot.github.port import Call
@@ -22,46 +21,30 @@ from bot.lab.sandbox.faults import (
     TimeoutAfter,
     TimeoutBefore,
 )
-from bot.lab.sandbox.model.records import Comment
 from bot.messaging.database import Database
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.inbound import OperatorSpoke
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.claims import CLAIMS
-from bot.vocabulary import HOUR, CommentId, Duration, Index, Permission, RepoName
-from tests.features.claims.harness import AGENTS, AgentHarness
-from tests.features.drafts.test_drafts import DOCS, read_theory_section
-from tests.features.drafts.test_drafts import PLAN as PLAN_TEXT
+from bot.vocabulary import HOUR, CommentId, Duration, Index, Permission
+from tests.features.drafts.drafts_harness import DOCS, read_theory_section
+from tests.features.drafts.drafts_harness import PLAN as PLAN_TEXT
 from tests.features.polling.harness import PollingHarness
+from tests.features.polling.own_writes_harness import (
+    CHORE,
+    FLUENCE,
+    LINKS,
+    PLAN,
+    WAZAA,
+    WORK,
+    PollingAgentHarness,
+    find_roll_up_comment,
+    start_with_each_kind_of_write,
+)
 from tests.replica.harness import build_test_policy, parse_issue_name
 
-WAZAA, FLUENCE = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "FLUENCE")
-PLAN, CHORE = "WAZAA#29", "WAZAA#31"
-LINKS = {(CHORE, "part-of", PLAN), (CHORE, "depends-on", "FLUENCE#20")}
-WORK = "/ecos link #29 as part-of\n/ecos link FLUENCE#20 as depends-on"
-"""It leads to a reply, two reactions, a roll-up, a label, a sub-issue and a dependency."""
 KINDS = {"comment-created", "reaction-created", "label-added", "sub-issue-added", "blocker-added"}
-
-
-class PollingAgentHarness(PollingHarness, AgentHarness):
-    """A replica that polls with Anna's token and also serves agents."""
-
-    def __init__(self) -> None:
-        self._edits = EditStore(None)
-        PollingHarness.__init__(self, "anna", policy=replace(build_test_policy(), agents=AGENTS))
-
-
-def start_with_each_kind_of_write(plan: FaultPlan = FaultPlan()) -> PollingHarness:
-    """Return a harness in which Tom's commands made ecos do one write of each kind. Anna has done nothing."""
-    harness = PollingHarness("anna", plan)
-    harness.say("tom", CHORE, WORK)
-    return harness.catch_up().catch_up()
-
-
-def find_roll_up_comment(harness: PollingHarness) -> Comment:
-    (comment,) = [comment for comment in harness.own_comments(PLAN) if "ecos:links" in comment.body]
-    return comment
 
 
 def assert_written_once_and_not_by_anna(harness: PollingHarness) -> None:

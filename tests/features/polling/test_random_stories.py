@@ -15,7 +15,7 @@ from bot.vocabulary import CommentId, IssueRef, RepoName
 from tests.conftest import LONG
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
-from tests.replica.test_random import PEOPLE, PLACES, TEXTS
+from tests.replica.random_harness import PEOPLE, PLACES, TEXTS
 
 PROSE = (*(text for text in TEXTS if "/ecos" not in text), "Part of WAZAA#29")
 COMMANDS = (*(text for text in TEXTS if "/ecos" in text), "/ecos claim", "/ecos waive")

@@ -7,13 +7,12 @@ import pytest
 
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.features.claims.hold_facts import AnswerSubmitted
-from bot.features.claims.tools.arguments import Ask, Claim, Context, Discovered, Done
+from bot.features.claims.tools.arguments import Claim, Context, Discovered
 from bot.features.drafts.split import recognition
 from bot.features.drafts.split.origin import parse_split_origin
 from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.links.order import OVERRULED_PREDECESSORS
-from bot.features.sessions.yjs.store import EditStore
 from bot.github.own.seal import append_seal
 from bot.github.writes.marker import build_counted_commands_mark, build_reply_marker
 from bot.lab.sandbox import acts
@@ -22,15 +21,18 @@ from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
 from bot.text.escape import escape_for_github, unescape_github_text
-from bot.vocabulary import DAY, Index, RepoName
-from tests.features.claims.harness import AGENTS, AgentHarness
-from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import build_test_policy
+from bot.vocabulary import DAY, RepoName
+from tests.features.polling.restore_harness import (
+    CHORE,
+    GUIDE,
+    LINES,
+    PLAN,
+    QUESTION,
+    TOUR,
+    WAZAA,
+    Laptop,
+)
 
-WAZAA = RepoName("gerivdb", "WAZAA")
-PLAN, CHORE, GUIDE, TOUR = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"
-LINES = "- [ ] Write the guide (requires FLUENCE#20)\n- [ ] Record a tour\n"
-QUESTION = "May I drop `orders` (all_of it)?\n\nIt costs $5, says @tom in #3."
 long = pytest.mark.long
 WAYS = pytest.mark.parametrize(
     ("way", "loss"),
@@ -44,49 +46,6 @@ WAYS = pytest.mark.parametrize(
         pytest.param("webhooks", "old backup", marks=long),
     ],
 )
-
-
-class Laptop(PollingHarness, AgentHarness):
-    """A replica with agents that can lose its data, by a restore from a backup or by a new data folder."""
-
-    def __init__(self, way, language="en"):
-        self._edits = EditStore(None)
-        rules = replace(
-            build_test_policy(language=language, agent_rules={"label": "ready"}), agents=AGENTS
-        )
-        PollingHarness.__init__(self, "anna" if way == "token" else None, policy=rules)
-        if way == "webhooks":
-            self.restart(None, None)
-        self.rewrite("anna", PLAN, LINES)
-        self.act(acts.AddLabel("anna", WAZAA, 31, "ready"))
-        self.catch_up().back_up()
-
-    def back_up(self):
-        self.backup = self.state.applied
-
-    def tell(self, text, where=PLAN, by="anna"):
-        self.say(by, where, text)
-        self.catch_up()
-
-    def lose(self, loss):
-        self.catch_up().sleep(20 * DAY if loss == "old backup" else 60_000)
-        if loss == "new folder":
-            self.restore(Index(0), None)
-        else:
-            self.restore(self.backup, self.own_writes)
-        self.catch_up()
-
-    def ask(self, not_planned=False):
-        token = self.call("ada", Claim(CHORE))["token"]
-        dropping = Done(CHORE, token, QUESTION, not_planned=True)
-        self.call("ada", dropping if not_planned else Ask(CHORE, QUESTION, token))
-        self.catch_up()
-
-    def is_on_hold(self, where=CHORE):
-        return find_open_question(self.id(where), self.state) is not None
-
-    def count_issues(self):
-        return len(self.world.store.issues)
 
 
 @WAYS

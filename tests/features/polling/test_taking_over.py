@@ -13,7 +13,7 @@ from bot.state.feature_tables.silence import get_silence_end
 from bot.state.imports import is_synthetic_installation
 from bot.vocabulary import HOUR, Permission
 from tests.features.polling.harness import PollingHarness
-from tests.features.polling.test_own_writes import (
+from tests.features.polling.own_writes_harness import (
     CHORE,
     FLUENCE,
     LINKS,

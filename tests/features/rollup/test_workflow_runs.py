@@ -10,7 +10,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.record.inbound import RunSnapshot
 from bot.state.feature_tables.ci_runs import RunObserved, make_repository_item_id
 from bot.vocabulary import DAY, Instant, IssueId, Relation, RepoName, TextId
-from tests.features.rollup.test_rollup import PLAN, build_scene_with_plan
+from tests.features.rollup.harness import PLAN, build_scene_with_plan
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
 FAILING = "**Failing workflows**"

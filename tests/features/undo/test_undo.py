@@ -7,7 +7,7 @@ from bot.record.payload import Received
 from bot.vocabulary import DAY, HOUR
 from tests.conftest import LONG
 from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
-from tests.features.native.test_native import add_native_relation, list_native_relations
+from tests.features.native.native_harness import add_native_relation, list_native_relations
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 

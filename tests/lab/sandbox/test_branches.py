@@ -12,8 +12,8 @@ from bot.lab.sandbox.stage import play
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from tests.lab.sandbox.client import START, Client, payloads, person, world_from
+from tests.lab.sandbox.commits_harness import REPO, WAZAA
 from tests.lab.sandbox.conftest import SMALL
-from tests.lab.sandbox.test_commits import REPO, WAZAA
 
 PULLS = f"{REPO}/pulls"
 SIDE = "change-30"

@@ -9,30 +9,9 @@ from bot.lab.sandbox import acts, control
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant, RepoName
+from bot.vocabulary import Instant
+from tests.lab.sandbox.checks_harness import BUTTON, NOTE, REPO, RUNS, WAZAA, head, written
 from tests.lab.sandbox.client import START, Client, events, payloads
-
-WAZAA = RepoName("gerivdb", "WAZAA")
-REPO = "/repos/gerivdb/WAZAA"
-RUNS = f"{REPO}/check-runs"
-NOTE = {
-    "path": "a.md",
-    "start_line": 1,
-    "end_line": 2,
-    "annotation_level": "warning",
-    "message": "Why?",
-}
-BUTTON = {"label": "Check again", "description": "Look once more", "identifier": "again"}
-
-
-def head(me: Client, number: int = 30) -> str:
-    sha: str = me.json("GET", f"{REPO}/pulls/{number}")["head"]["sha"]
-    return sha
-
-
-def written(me: Client, number: int = 30, **given: Any) -> Any:
-    run = {"name": "ecos / dependencies", "head_sha": head(me, number)}
-    return me.json("POST", RUNS, run | given)
 
 
 def test_a_check_begins_and_ends(world: World, client: Client) -> None:

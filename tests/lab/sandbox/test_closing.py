@@ -9,8 +9,8 @@ from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
 from bot.vocabulary import Permission, RepoName
 from tests.lab.sandbox.client import START, Client, events, payloads, person
+from tests.lab.sandbox.commits_harness import REPO, WAZAA
 from tests.lab.sandbox.conftest import SMALL
-from tests.lab.sandbox.test_commits import REPO, WAZAA
 
 KEYWORDS = "close closes closed fix fixes fixed resolve resolves resolved"
 TEXTS = {

@@ -5,11 +5,8 @@ from base64 import b64decode
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
-from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import START, Client, events, payloads
-
-WAZAA = RepoName("gerivdb", "WAZAA")
-REPO = "/repos/gerivdb/WAZAA"
+from tests.lab.sandbox.commits_harness import REPO, WAZAA
 
 
 def test_a_push_changes_the_newest_commit(world: World, client: Client) -> None:

@@ -4,8 +4,8 @@ from bot.github.changes import EDITORS_QUERY
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, IssueRef, RepoName
+from tests.lab.sandbox.checks_harness import REPO, WAZAA
 from tests.lab.sandbox.client import START, person
-from tests.lab.sandbox.test_checks import REPO, WAZAA
 
 SECRET = IssueRef(RepoName("gerivdb", "Vault"), 1)
 

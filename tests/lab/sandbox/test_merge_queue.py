@@ -6,8 +6,8 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
+from tests.lab.sandbox.checks_harness import REPO, RUNS, WAZAA, head
 from tests.lab.sandbox.client import START, Client, payloads
-from tests.lab.sandbox.test_checks import REPO, RUNS, WAZAA, head
 
 
 def groups(world: World) -> list[tuple[str, int, str | None, Any]]:

@@ -13,7 +13,7 @@ from bot.vocabulary import CommentId
 from tests.conformance.observer import GitHubObserver
 from tests.lab.sandbox.client import START, Client, world_from
 from tests.lab.sandbox.conftest import SMALL
-from tests.lab.sandbox.web.test_site import PAGE, WAZAA, get, post, text
+from tests.lab.sandbox.web.site_harness import PAGE, WAZAA, get, post, text
 
 API = "/repos/gerivdb/WAZAA"
 

@@ -8,9 +8,9 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.merging import missing
 from bot.lab.sandbox.world import World
+from tests.lab.sandbox.checks_harness import REPO, WAZAA
 from tests.lab.sandbox.client import START, Client, person
-from tests.lab.sandbox.test_checks import REPO, WAZAA
-from tests.lab.sandbox.web.test_site_checks import get
+from tests.lab.sandbox.web.site_checks_harness import get
 
 
 def head(anna: Client) -> str:

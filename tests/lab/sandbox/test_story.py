@@ -12,9 +12,9 @@ from bot.lab.sandbox.stories.story import load_story, parse_story
 from bot.text.relations import RELATION_WORDS, normalize_words
 from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, IssueId, Visibility
 from tests.conformance.observer import GitHubObserver
+from tests.lab.sandbox.checks_harness import BUTTON, written
 from tests.lab.sandbox.client import Client, world_from
 from tests.lab.sandbox.conftest import SMALL
-from tests.lab.sandbox.test_checks import BUTTON, written
 
 FIRST = Path(stories.__file__).with_name("first.yml")
 ECOSYSTEM = FIRST.with_name("ecosystem.yml")

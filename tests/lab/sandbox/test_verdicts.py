@@ -6,8 +6,8 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId
+from tests.lab.sandbox.checks_harness import REPO, WAZAA
 from tests.lab.sandbox.client import START, payloads, person
-from tests.lab.sandbox.test_checks import REPO, WAZAA
 
 
 def opened(world: World) -> int:

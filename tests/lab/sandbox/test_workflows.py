@@ -9,8 +9,8 @@ from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
 from bot.vocabulary import Permission
+from tests.lab.sandbox.checks_harness import REPO, WAZAA, head
 from tests.lab.sandbox.client import START, Client, payloads, person
-from tests.lab.sandbox.test_checks import REPO, WAZAA, head
 
 MINUTE = 60_000
 

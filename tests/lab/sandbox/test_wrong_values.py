@@ -5,9 +5,9 @@ import pytest
 from bot.lab.sandbox.acts import EndWorkflow
 from bot.lab.sandbox.routes import ROUTES, Route
 from bot.lab.sandbox.stories.story import parse_story
+from tests.lab.sandbox.checks_harness import WAZAA
 from tests.lab.sandbox.client import START, Client, world_from
 from tests.lab.sandbox.conftest import SMALL
-from tests.lab.sandbox.test_checks import WAZAA
 
 VALUES: tuple[object, ...] = (
     None,

@@ -23,7 +23,7 @@ from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Done, Failed
 from bot.vocabulary import CommentId, Instant, Term
 from tests.orchestrator.decider import HERE, OWNER
-from tests.orchestrator.test_many_wait import build_log_with_outbox, make_issue_ids
+from tests.orchestrator.harness import build_log_with_outbox, make_issue_ids
 from tests.state.logs import START, LogBuilder
 
 FIRST, SECOND, THIRD = make_issue_ids(3)

@@ -3,8 +3,6 @@
 The requests are counted from the sandbox's journal, not by the pacer.
 """
 
-import re
-from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
@@ -13,17 +11,24 @@ from immutables import Map
 from bot.github.limits import RateLimits as Allowance
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
-from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.payload import Done, Failed
-from bot.vocabulary import HOUR, IssueId, RepoName
+from bot.vocabulary import HOUR, IssueId
 from tests.lab.sandbox.client import START
+from tests.orchestrator.act.backlog_harness import (
+    MINUTE,
+    SECOND,
+    WAZAA,
+    assert_rate_limits_respected,
+    is_content,
+    list_installation_requests,
+    measure_help_latency_ms,
+    most,
+)
 from tests.replica.harness import ReplicaHarness, build_seeded_store
 from tests.replica.virtual import SimulationSettings
 
-WAZAA = RepoName("gerivdb", "WAZAA")
-SECOND, MINUTE = 1_000, 60_000
 REFUSED = r"[02468]1/(labels|dependencies/blocked_by)$"
 """Of the issues that wait for another, each has an odd number: these are one in ten."""
 
@@ -37,53 +42,6 @@ def waiting(pairs: int) -> Store:
     for hook in world.due_webhooks(START):
         world.delivered(hook, 202, START)
     return replace(world.store, deliveries=Map())
-
-
-def list_installation_requests(harness: ReplicaHarness) -> list[Requested]:
-    """Return the requests of the installation that covers WAZAA and most other repositories, in order of arrival."""
-    every = [entry for entry in harness.world.journal if isinstance(entry, Requested)]
-    (caller,) = {request.caller for request in every if "/WAZAA/" in request.path}
-    return [request for request in every if request.caller == caller]
-
-
-def is_content(call: Requested) -> bool:
-    return call.method != "GET" and not re.search("/(labels|reactions|check-runs)", call.path)
-
-
-def most(span: int, weights: Iterator[tuple[int, int]]) -> int:
-    """The highest sum of weights within ``span`` ms."""
-    spent: list[tuple[int, int]] = []
-    highest = 0
-    for at, weight in weights:
-        spent = [spending for spending in spent if spending[0] > at - span] + [(at, weight)]
-        highest = max(highest, sum(spending[1] for spending in spent))
-    return highest
-
-
-def assert_rate_limits_respected(harness: ReplicaHarness) -> None:
-    """Assert that the requests stayed within GitHub's rate limits, and that none was answered with 403 or 429."""
-    requests = list_installation_requests(harness)
-    assert not [request for request in requests if request.status in (403, 429)]
-    assert most(HOUR, ((request.at, 1) for request in requests)) <= 5_000
-    assert (
-        most(MINUTE, ((request.at, 1 if request.method == "GET" else 5) for request in requests))
-        <= 900
-    )
-    assert most(MINUTE, ((request.at, 1) for request in requests if is_content(request))) <= 80
-    assert most(HOUR, ((request.at, 1) for request in requests if is_content(request))) <= 500
-    assert (
-        most(10 * SECOND, ((request.at, 1) for request in requests if request.method != "GET"))
-        <= 20
-    )
-
-
-def measure_help_latency_ms(harness: ReplicaHarness, where: str) -> int:
-    """Post ``/ecos help`` in the thread ``where`` and return the milliseconds until the reply appears."""
-    before, asked_at = len(harness.list_reply_texts(where)), harness.now
-    harness.say("tom", where, "/ecos help")
-    while len(harness.list_reply_texts(where)) == before:
-        harness.step()
-    return harness.now - asked_at
 
 
 @pytest.mark.long

@@ -12,22 +12,14 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.vocabulary import IssueId, RepoName
 from tests.lab.sandbox.client import START
-from tests.orchestrator.sync.test_import import build_store_with_history, drop_webhooks_from_store
+from tests.orchestrator.act.older_servers_harness import FOR_EVER, MINUTE, run_with_missing_endpoint
+from tests.orchestrator.sync.import_harness import (
+    build_store_with_history,
+    drop_webhooks_from_store,
+)
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
-FOR_EVER = 10**6
 HOUR = 3_600_000
-MINUTE = 60_000
-
-
-def run_with_missing_endpoint(path: str, harness: ReplicaHarness | None = None) -> ReplicaHarness:
-    """Make GitHub answer 404 to every request that matches ``path``, wait until all else is done, and return
-    the harness.
-    """
-    harness = harness or ReplicaHarness(store=build_store_with_history(4))
-    harness.world.faults = FaultPlan(rules=(Rule(Status(404), "*", path, times=FOR_EVER),))
-    harness.wait(10 * MINUTE)
-    return harness
 
 
 def about(harness: ReplicaHarness, what: str) -> list[str]:

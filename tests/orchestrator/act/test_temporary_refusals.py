@@ -6,8 +6,8 @@ from bot.lab.sandbox.faults import API_END, Collision, FaultPlan, Rates, Rule, S
 from bot.lab.sandbox.journal import Happened, Requested
 from bot.record.payload import Failed
 from bot.vocabulary import Duration
-from tests.features.native.test_full_issues import parts, related, stated
-from tests.features.native.test_native import (
+from tests.features.native.full_issues_harness import parts, related, stated
+from tests.features.native.native_harness import (
     CHORE,
     ECO,
     PART,

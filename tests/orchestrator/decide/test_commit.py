@@ -4,23 +4,12 @@ import pytest
 
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.locks import StateKeyLocks
-from bot.record import codec
-from bot.record.entry import Proposal
-from bot.record.payload import Decided
+from tests.orchestrator.decide.commit_harness import count_uncommitted_decisions
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
 PLACES = ("WAZAA#30", "WAZAA#31", "ECOYSTEM#236", "FLUENCE#20", "DevTools#162")
 LOG_IS_SLOW = SimulationSettings(commit=500)
-
-
-def count_uncommitted_decisions(harness: ReplicaHarness) -> int:
-    """Return the number of decisions that were proposed and are not yet in the log."""
-    kind = codec.get_kind_name(Decided)
-    proposed = sum(
-        isinstance(effect, Proposal) and effect.kind == kind for effect in harness.effects
-    )
-    return proposed - sum(committed.entry.kind == kind for committed in harness.history.read())
 
 
 def most_in_flight(harness: ReplicaHarness) -> int:

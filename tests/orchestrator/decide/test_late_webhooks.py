@@ -9,7 +9,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.wire import Webhook
 from bot.log.history import Change
 from bot.vocabulary import Index, RepoName, Visibility
-from tests.orchestrator.sync.test_missed import HOUR, MINUTE, start_idle_harness
+from tests.orchestrator.sync.missed_harness import HOUR, MINUTE, start_idle_harness
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 SHOP, FLUENCE = RepoName("partner", "Shop"), RepoName("gerivdb", "FLUENCE")

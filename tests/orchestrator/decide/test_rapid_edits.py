@@ -11,7 +11,7 @@ import pytest
 from bot.lab.demo.chaos import TIMEOUTS, Chaos
 from bot.lab.sandbox import acts
 from tests.conftest import LONG
-from tests.features.native.test_native import (
+from tests.features.native.native_harness import (
     CHORE,
     ECO,
     FLUENCE,

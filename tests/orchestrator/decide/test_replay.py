@@ -3,16 +3,14 @@
 import os
 import subprocess
 import sys
-from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import replace
-from hashlib import sha256
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.orchestrator.decide.replay import ReplayOutcome, ReplayResult, replay_decisions
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs import situation
 from bot.orchestrator.inputs.incoming_text import list_incoming_texts
 from bot.orchestrator.rules import ruleset
@@ -21,8 +19,8 @@ from bot.orchestrator.rules.track import track_snapshots
 from bot.record import codec
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Parked, ParkedChoice, PolicyAdopted, Received, Unparked
-from bot.state import snapshot
 from bot.vocabulary import ItemState, TextId, Visibility
+from tests.orchestrator.decide.replay_harness import digest
 from tests.orchestrator.decider import (
     ANNA,
     BOB,
@@ -85,21 +83,12 @@ def test_replay_reproduces_every_decision(decider: Decider) -> None:
     assert outcomes(decider) == [ReplayOutcome.SAME] * decisions(decider)
 
 
-def digest(decider: Decider, again: list[ReplayResult]) -> str:
-    """Return one line with a hash of the log and its folded state, and the counts of the replay's outcomes."""
-    spelled = b"".join(
-        committed.entry.payload for committed in decider.entries
-    ) + snapshot.serialize_state(decider.state)
-    counted = Counter(replayed.outcome.value for replayed in again)
-    return f"{sha256(spelled).hexdigest()} {sorted(counted.items())}"
-
-
 SAY_DIGEST = """
 from bot.feature_list import register_features
 register_features()
 from bot.orchestrator.decide.replay import replay_decisions
 
-from tests.orchestrator.decide.test_replay import digest
+from tests.orchestrator.decide.replay_harness import digest
 from tests.orchestrator.decider import a_decider
 
 decider = a_decider()

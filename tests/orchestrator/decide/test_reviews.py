@@ -10,15 +10,15 @@ from bot.orchestrator.decide.github_lookups import GitHubLookups
 from bot.record.comment import split_comment_id
 from bot.vocabulary import CommentId, Instant
 from tests.lab.sandbox.client import START
-from tests.orchestrator.decide.test_stale_webhooks import (
+from tests.orchestrator.decide.stale_webhooks_harness import (
     Order,
     count_get_requests,
     deliver_webhooks_in_order,
     in_order,
     start_idle_harness,
 )
+from tests.replica.erasing_harness import list_stored_texts
 from tests.replica.harness import ReplicaHarness, parse_issue_name
-from tests.replica.test_erasing import list_stored_texts
 
 CHANGE = parse_issue_name("WAZAA#30")
 at_line = pytest.mark.parametrize("at_line", [False, True], ids=["a review", "at a line"])

@@ -4,19 +4,24 @@ These tests deliver the webhooks to the endpoint themselves, in the order that t
 """
 
 import json
-from collections.abc import Callable
 
 import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
-from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.orchestrator.decide.github_lookups import GitHubLookups
 from bot.record.fact import InstallationObserved
 from bot.record.inbound import CommentWritten, InstallationChanged
 from bot.record.payload import Decided, Received
 from bot.vocabulary import CommentId, Instant, RepoName, Visibility
+from tests.orchestrator.decide.stale_webhooks_harness import (
+    Order,
+    count_get_requests,
+    deliver_webhooks_in_order,
+    in_order,
+    start_idle_harness,
+)
 from tests.replica.harness import (
     ECOSYSTEM,
     ReplicaHarness,
@@ -26,33 +31,7 @@ from tests.replica.harness import (
     replace_webhook_body,
 )
 
-Order = Callable[[list[Webhook]], list[Webhook]]
 CHORE = parse_issue_name("WAZAA#31")
-in_order = pytest.mark.parametrize(
-    "order", [list, lambda hooks: hooks[::-1]], ids=["in order", "the other way round"]
-)
-
-
-def start_idle_harness() -> ReplicaHarness:
-    """Return a new harness that has finished its start-up work."""
-    harness = ReplicaHarness()
-    harness.run_until_idle()
-    return harness
-
-
-def deliver_webhooks_in_order(harness: ReplicaHarness, order: Order) -> None:
-    """Deliver all pending webhooks in ``order``, and let each be decided before the next one arrives."""
-    for hook in order(list(harness.world.due_webhooks(harness.now))):
-        harness._undelivered_webhooks.append(hook)
-        harness.run_until_idle()
-
-
-def count_get_requests(harness: ReplicaHarness, path: str) -> int:
-    """Return the number of GET requests whose path contains ``path``."""
-    return sum(
-        isinstance(entry, Requested) and entry.method == "GET" and path in entry.path
-        for entry in harness.world.journal
-    )
 
 
 def comment_twice(harness: ReplicaHarness, pause: int, order: Order) -> CommentId:

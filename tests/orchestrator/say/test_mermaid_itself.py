@@ -13,7 +13,7 @@ import pytest
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import Relation
-from tests.features.rollup.test_rollup import PLAN, REPO, build_scene_with_plan
+from tests.features.rollup.harness import PLAN, REPO, build_scene_with_plan
 
 LIBRARY = Path(__file__).parents[3] / ".clients/node_modules/mermaid/dist/mermaid.min.js"
 TITLES = [

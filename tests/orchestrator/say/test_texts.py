@@ -17,11 +17,11 @@ from bot.record.message import Message, MistakeKind
 from bot.state.feature_tables.attempts import InterventionReason
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
 from bot.vocabulary import CheckLevel, Language
+from tests.orchestrator.say.harness import HOSTILE
 from tests.record.nouns import list_record_subclasses
 
 ROOT = Path(__file__).parents[3]
 FILES = sorted((ROOT / "bot").rglob("texts.en.md"))
-HOSTILE = "@anna #12 GH-3 octo/docs#4 https://evil.example www.evil.example <b>x</b> `y` $z$ [a](b)"
 CHOSEN: dict[str, tuple[object, ...]] = {
     "relation": ("part-of", "depends-on"),
     "state": ("open",),

@@ -9,7 +9,7 @@ from bot.record import codec
 from bot.record.payload import DeliveryMissed
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.vocabulary import Visibility
-from tests.orchestrator.sync.test_missed import (
+from tests.orchestrator.sync.missed_harness import (
     HOUR,
     MINUTE,
     count_redelivery_requests,
@@ -17,7 +17,7 @@ from tests.orchestrator.sync.test_missed import (
     list_missed_delivery_keys,
     start_idle_harness,
 )
-from tests.orchestrator.sync.test_outages import make_offline_wait
+from tests.orchestrator.sync.outages_harness import make_offline_wait
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
 WAZAA = parse_issue_name("WAZAA#31").repo

@@ -3,11 +3,9 @@
 import re
 from collections.abc import Iterator
 from dataclasses import replace
-from functools import cache
 from typing import Any
 
 import pytest
-from immutables import Map
 
 from bot.github import reader
 from bot.lab.sandbox import acts
@@ -27,32 +25,20 @@ from bot.record.payload import Received
 from bot.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from tests.conftest import LONG
 from tests.lab.sandbox.client import START
+from tests.orchestrator.sync.import_harness import (
+    MANY,
+    WAZAA,
+    build_store_with_history,
+    drop_webhooks_from_store,
+)
+from tests.replica.bugs_harness import list_parked_reasons, plant_exception, retry_parked_events
 from tests.replica.harness import (
     ReplicaHarness,
     build_seeded_store,
     build_test_policy,
     parse_issue_name,
 )
-from tests.replica.test_bugs import list_parked_reasons, plant_exception, retry_parked_events
 from tests.replica.virtual import SimulationSettings
-
-MANY = 300
-WAZAA = RepoName("gerivdb", "WAZAA")
-
-
-@cache
-def build_store_with_history(issue_count: int = MANY) -> Store:
-    """Return a sandbox store with ``issue_count`` more issues, each with a comment, and no record of their webhooks."""
-    world = World(build_seeded_store())
-    for nth in range(issue_count):
-        opened = world.act(acts.OpenIssue("tom", WAZAA, f"Work {nth}", "Part of #29"), START)
-        assert opened.number is not None
-        text = f"Depends on FLUENCE#20\n\n/ecos link #31 as uses\n\n{nth}"
-        by = ("anna", "tom", "rita", "renobot")[nth % 4]
-        world.act(acts.Comment(by, WAZAA, opened.number, text), START)
-    for hook in world.due_webhooks(START):
-        world.delivered(hook, 202, START)
-    return replace(world.store, deliveries=Map())
 
 
 def came(
@@ -239,13 +225,6 @@ def test_import_pauses_while_live_events_are_waiting(
     assert (crowded <= 2) is (few == MAX_UNDECIDED_CAUSES), (
         "one of each installation was on its way"
     )
-
-
-def drop_webhooks_from_store(world: World) -> Store:
-    """Return the store of ``world`` without any pending or recorded webhook deliveries."""
-    for hook in world.due_webhooks(START):
-        world.delivered(hook, 202, START)
-    return replace(world.store, deliveries=Map())
 
 
 def test_import_skips_parsing_lookups_and_logging_for_texts_without_references(

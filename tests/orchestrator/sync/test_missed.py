@@ -5,7 +5,7 @@ processed.
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status, WebhookRates
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
@@ -14,6 +14,17 @@ from bot.record.payload import DeliveryMissed, Received, Reconciled
 from bot.replica import App
 from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
 from tests.lab.sandbox.client import START
+from tests.orchestrator.sync.missed_harness import (
+    HOUR,
+    LOST,
+    MINUTE,
+    TALK,
+    comment_and_lose_webhook,
+    count_redelivery_requests,
+    list_entry_kinds,
+    list_missed_delivery_keys,
+    start_idle_harness,
+)
 from tests.replica import virtual
 from tests.replica.harness import (
     ReplicaHarness,
@@ -22,30 +33,7 @@ from tests.replica.harness import (
     parse_issue_name,
 )
 
-MINUTE = 60_000
-HOUR = 60 * MINUTE
 DAY = 24 * HOUR
-LOST = FaultPlan(webhooks=WebhookRates(dropped=1.0))
-TALK = "Depends on #31\n\n/ecos help"
-
-
-def start_idle_harness() -> ReplicaHarness:
-    """Return a new harness that has finished its start-up work."""
-    harness = ReplicaHarness()
-    harness.run_until_idle()
-    return harness
-
-
-def comment_and_lose_webhook(
-    harness: ReplicaHarness, text: str = TALK, where: str = "WAZAA#29"
-) -> str:
-    """Post a comment whose webhook never arrives, and return the log key that the webhook would have had."""
-    before = set(harness.world.store.deliveries)
-    harness.world.faults = LOST
-    harness.say("tom", where, text)
-    harness.world.faults = FaultPlan()
-    (guid,) = set(harness.world.store.deliveries) - before
-    return f"{harness.world.store.app.id}:{guid}"
 
 
 def refuse(harness: ReplicaHarness, status: int) -> str:
@@ -59,28 +47,6 @@ def refuse(harness: ReplicaHarness, status: int) -> str:
 def refuses(self: ReplicaHarness, webhook: Webhook) -> None:
     """Whatever comes, in place of our endpoint."""
     self.world.delivered(webhook, 400, self.now)
-
-
-def list_missed_delivery_keys(harness: ReplicaHarness) -> list[str]:
-    """Return the keys of the log's ``delivery-missed`` entries, in order."""
-    return [
-        committed.entry.key
-        for committed in harness.history.read()
-        if committed.entry.kind == "delivery-missed"
-    ]
-
-
-def count_redelivery_requests(harness: ReplicaHarness) -> int:
-    """Return how often ecos asked GitHub to redeliver a webhook."""
-    return sum(
-        isinstance(entry, Requested) and entry.method == "POST" and "/attempts" in entry.path
-        for entry in harness.world.journal
-    )
-
-
-def list_entry_kinds(harness: ReplicaHarness, cause: str) -> list[str]:
-    """Return the kinds of the log entries that have the key ``cause``, in order."""
-    return [committed.entry.kind for committed in harness.history.find_entries_by_key(cause)]
 
 
 def test_lost_webhook_is_detected_redelivered_and_processed() -> None:

@@ -1,7 +1,7 @@
 """After any outage, ecos ends where it would be if it had received every webhook."""
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from contextlib import suppress
 
 import pytest
@@ -9,7 +9,8 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates, within
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.vocabulary import CommentId, Instant, IssueId, ItemState
+from bot.vocabulary import CommentId, IssueId, ItemState
+from tests.orchestrator.sync.outages_harness import Wait, make_offline_wait
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
 MINUTE = 60_000
@@ -21,7 +22,6 @@ PLACES = ("DevTools#162", "FLUENCE#20", "ECOYSTEM#236", "WAZAA#31", "WAZAA#30")
 """Each may depend on those before it, so no cycle makes the order of writes matter."""
 BY_HAND = ("WAZAA#32", "WAZAA#33", "FLUENCE#21")
 """Between these, people make GitHub's own relations."""
-Wait = Callable[[int], object]
 
 
 class Story:
@@ -81,17 +81,6 @@ class Story:
 
     def _dice(self, what: str, sides: int) -> int:
         return within(sides - 1, self.seed, what, self.acts)
-
-
-def make_offline_wait(harness: ReplicaHarness) -> Wait:
-    """Return a function that advances time as if ecos were down, so that all pending webhook deliveries fail."""
-
-    def wait(duration: int) -> None:
-        for hook in harness.world.due_webhooks(harness.now):
-            harness.world.delivered(hook, 0, harness.now)
-        harness.now = Instant(harness.now + duration)
-
-    return wait
 
 
 def told(

@@ -11,6 +11,7 @@ from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.state.feature_tables.branches import BRANCHES
 from bot.vocabulary import Instant, Permission
 from tests.features.claims.harness import MINUTE
+from tests.features.claims.repairs.harness import PolledShift
 from tests.features.claims.repairs.repair_harness import (
     ISSUE,
     NUMBER,
@@ -19,7 +20,6 @@ from tests.features.claims.repairs.repair_harness import (
     WAZAA,
     RepairHarness,
 )
-from tests.features.claims.repairs.test_polled import PolledShift
 from tests.replica.virtual import SimulationSettings
 
 PUSH = acts.Push("anna", WAZAA, NUMBER)

@@ -12,14 +12,10 @@ from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import MINUTE
+from tests.features.claims.repairs.harness import PolledShift
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 from tests.replica.harness import build_seeded_store
 from tests.replica.virtual import SimulationSettings
-
-
-class PolledShift(RepairHarness):
-    def settle(self) -> None:
-        self.wait(3 * MINUTE)
 
 
 @pytest.fixture(params=["ghp_anna", None], ids=["token", "App"])

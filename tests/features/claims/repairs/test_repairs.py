@@ -11,6 +11,7 @@ from bot.lab.sandbox import acts
 from bot.state.feature_tables.repairs import MAX_FAILED_REPAIRS, REPAIRS
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import AGENTS, MINUTE
+from tests.features.claims.holds_harness import render_brief_lines
 from tests.features.claims.repairs.repair_harness import (
     ISSUE,
     NUMBER,
@@ -19,7 +20,6 @@ from tests.features.claims.repairs.repair_harness import (
     WAZAA,
     RepairHarness,
 )
-from tests.features.claims.test_holds import render_brief_lines
 from tests.replica.harness import build_test_policy
 
 FAILED, CHANGES, ASKED = ["checks-failed"], ["changes-requested"], ["repair-requested"]

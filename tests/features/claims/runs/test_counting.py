@@ -9,8 +9,8 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
 from tests.features.claims.harness import MINUTE
+from tests.features.claims.holds_harness import render_brief_lines
 from tests.features.claims.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
-from tests.features.claims.test_holds import render_brief_lines
 
 PULL = f"WAZAA#{NUMBER}"
 

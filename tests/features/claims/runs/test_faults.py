@@ -2,20 +2,15 @@
 
 import pytest
 
-from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from tests.features.claims.harness import MINUTE
-from tests.features.claims.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
+from tests.features.claims.runs.faults_harness import report_base
+from tests.features.claims.runs.run_harness import NUMBER, WAZAA, RunHarness, start_polling
 
 
 def count_attempts(harness):
     return [row.attempts for row in harness.listing().runs]
-
-
-def report_base(harness, failure):
-    """Report the runner's check of the base branch: the name of a failure, or None if it passed."""
-    return harness.ask(runs.BaseReport(PROFILE, "laptop", "gerivdb/WAZAA", failure))
 
 
 def test_agent_outage_refunds_attempts_but_keeps_their_cost():

@@ -22,8 +22,8 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Instant
 from tests.features.claims.harness import AGENTS, MINUTE
+from tests.features.claims.holds_harness import render_brief_lines
 from tests.features.claims.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
-from tests.features.claims.test_holds import render_brief_lines
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 long = pytest.mark.long

@@ -11,14 +11,10 @@ from bot.features.claims.runs.operations import INSPECT, PREVIEW, REQUEST
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.clients import AttemptEnding
-from bot.record.policy import AgentRules, Profile
-from tests.features.claims.harness import AGENTS, MINUTE, build_grant
+from bot.record.policy import Profile
+from tests.features.claims.harness import MINUTE, build_grant
+from tests.features.claims.runs.requests_harness import LABEL, STRICT
 from tests.features.claims.runs.run_harness import PROFILE, RunHarness, start_polling
-from tests.replica.harness import build_test_policy
-
-LABEL = "agent-ready"
-RULES = AgentRules(label=LABEL, skip_unreadable=True, approve_filed=True, obey_roster=True)
-STRICT = replace(build_test_policy(), agents=AGENTS, agent_rules=RULES)
 
 
 def preview(harness, who="terminal", profile=PROFILE, **more):

@@ -16,9 +16,9 @@ from bot.text.section import find_section
 from bot.vocabulary import Language
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
-from tests.features.drafts.research.test_references import CITING
-from tests.features.drafts.test_drafts import list_plan_proposals
-from tests.features.drafts.test_findings import APPROVE, HERE, say
+from tests.features.drafts.drafts_harness import list_plan_proposals
+from tests.features.drafts.findings_harness import APPROVE, HERE, say
+from tests.features.drafts.research.harness import CITING
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 

@@ -5,26 +5,13 @@ import pytest
 from bot.features.drafts.research.matcher import ReferenceVerdict, match_closest_paper
 from bot.features.drafts.research.references import Reference, find_references
 from bot.orchestrator.runtime.paper_library import Paper
+from tests.features.drafts.research.harness import CITING
 from tests.features.drafts.research.judge import (
     load_labelled_data,
     load_works,
     matches_label,
     score_data_set,
 )
-
-CITING = """\
-## 📚 Références Académiques
-
-### **Papers Fondamentaux**
-1. **"Distributed Consensus and Fault Tolerance"** - Lamport, 2019
-   - Raft consensus pour coordination agents
-2. **"Multi-Agent Reinforcement Learning"** - Tampuu et al., 2017
-3. **"Session Management in Distributed Systems"** - Terry et al., 2013
-
-### **Implémentations Référence**
-- **Apache Kafka** : Event streaming pour messaging
-- **HashiCorp Raft** - HashiCorp, 2014
-"""
 
 
 def test_papers_are_parsed_as_references_but_software_entries_are_not() -> None:

@@ -26,8 +26,8 @@ from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.wire import Response
 from bot.orchestrator.runtime.paper_library import PaperQuery, PaperService, ServiceUnavailable
 from bot.vocabulary import Language
+from tests.features.drafts.research.harness import CITING
 from tests.features.drafts.research.served import ResearchHarness, serve_fake_paper_services
-from tests.features.drafts.research.test_references import CITING
 
 pytestmark = pytest.mark.anyio
 

@@ -4,8 +4,8 @@ from bot.features.drafts.split import comment
 from bot.lab.sandbox import acts
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
-from tests.features.drafts.split.test_changed_plans import FIRST, LAST, MIDDLE, PLAN
-from tests.features.drafts.split.test_split import HERE, WAZAA, start_with_split_proposal
+from tests.features.drafts.split.changed_plans_harness import FIRST, LAST, MIDDLE, PLAN
+from tests.features.drafts.split.split_harness import HERE, WAZAA, start_with_split_proposal
 from tests.features.polling.harness import PollingHarness
 
 

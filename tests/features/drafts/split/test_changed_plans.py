@@ -6,19 +6,11 @@ from bot.features.drafts.split import comment
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from bot.vocabulary import Permission
-from tests.features.drafts.split.test_split import HERE, WAZAA, start_with_split_proposal
+from tests.features.drafts.split.changed_plans_harness import FIRST, LAST, MIDDLE, PLAN
+from tests.features.drafts.split.split_harness import HERE, WAZAA, start_with_split_proposal
 
 long = pytest.mark.long
-PLAN = """## Tâches
-
-| ID | Tâche | Dépôt | Dépend de | Statut |
-|---|---|---|---|---|
-| T1 | Générer les codes | WAZAA | - | À faire |
-| T2 | Exposer le solde | WAZAA | T1 | À faire |
-| T3 | Afficher un reçu | FLUENCE | T2 | À faire |
-"""
 MARK_OF_FILE = f"\n<!-- ecos:file {'0' * 20} {'0' * 20} 00000o -->"
-FIRST, LAST, MIDDLE = "WAZAA#32", "FLUENCE#21", "WAZAA#33"
 
 
 def split_again_for_the_middle():

@@ -11,7 +11,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftEngine
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from bot.vocabulary import Permission
-from tests.features.drafts.split.test_split import HERE, WAZAA, SplitHarness
+from tests.features.drafts.split.split_harness import HERE, WAZAA, SplitHarness
 from tests.replica.virtual import SimulationSettings
 
 long = pytest.mark.long

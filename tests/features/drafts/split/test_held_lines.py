@@ -6,9 +6,9 @@ from bot.crews.port import Finished
 from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
 from bot.features.drafts.split import comment
 from bot.record.draft import DraftEngine
-from tests.features.drafts.split.test_changed_plans import PLAN
-from tests.features.drafts.split.test_shapes_of_plans import read_needs
-from tests.features.drafts.split.test_split import HERE, SplitHarness, start_with_split_proposal
+from tests.features.drafts.split.changed_plans_harness import PLAN
+from tests.features.drafts.split.shapes_of_plans_harness import read_needs
+from tests.features.drafts.split.split_harness import HERE, SplitHarness, start_with_split_proposal
 from tests.replica.virtual import SimulationSettings
 
 

@@ -5,8 +5,8 @@ import pytest
 from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
 from bot.features.drafts.split import comment
 from bot.state.repo_settings import list_masters_in_order
-from tests.features.drafts.split.test_split import HERE, start_with_split_proposal
-from tests.features.drafts.test_lines import Plan
+from tests.features.drafts.lines_harness import Plan
+from tests.features.drafts.split.split_harness import HERE, start_with_split_proposal
 from tests.features.polling.harness import PollingHarness
 
 NESTED = """- [ ] Gift cards

@@ -15,7 +15,7 @@ from tests.crews.split.script import (
     join_message_contents,
     reply_in_order,
 )
-from tests.end_to_end.test_worker import run_worker
+from tests.end_to_end.worker_harness import run_worker
 
 pytestmark = pytest.mark.anyio
 

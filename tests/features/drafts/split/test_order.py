@@ -14,7 +14,7 @@ from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import FactId
-from tests.features.drafts.split.test_split import (
+from tests.features.drafts.split.split_harness import (
     BODY,
     FIRST,
     HERE,

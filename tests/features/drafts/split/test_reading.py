@@ -6,20 +6,15 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.port import Finished, Step
-from bot.crews.proposal import FileQuestion, Lookup, Proposal, ProposedIssue, Question
+from bot.crews.proposal import FileQuestion, Lookup, Proposal, Question
 from bot.crews.split.step_order import dump_prompt_json
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.lab.sandbox.stories.seed import Identity, seed
-from bot.lab.sandbox.stories.story import parse_story
-from bot.orchestrator.runtime.limits import Limits
 from bot.record.draft import DraftEngine
 from bot.text.credential_files import may_hold_credentials, redact_file_for_model
 from bot.vocabulary import Duration, RepoName
-from tests.lab.sandbox.client import APP_ID, MORE_PERMISSIONS, SECRET, public_key
-from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_test_policy
-from tests.replica.virtual import SimulationSettings
+from tests.features.drafts.split.reading_harness import World, propose
 
 PUBLIC_PLAN, PRIVATE_PLAN = "WAZAA#29", "Vault#7"
 JOINED = [["gerivdb/WAZAA", "gerivdb/Vault", "gerivdb/Inner"]]
@@ -30,43 +25,6 @@ COMMENTS = Question(Lookup.COMMENTS, "10000")
 
 def ask_files(lookup, repository, path="", words=""):
     return Question(lookup, dump_prompt_json(FileQuestion(repository, path, words)))
-
-
-def propose(key, repository, title, body):
-    body = f"{body}\n\n- A test covers it."
-    return ProposedIssue(key, repository, title, body, (), (), "Sell gift cards", ())
-
-
-class World(ReplicaHarness):
-    """Its crew asks ``questions`` and proposes ``issues``. A function among the questions is called instead."""
-
-    def __init__(self, *, reads_code=True, **keys):
-        self.questions, self.issues, self.answers = [], [], []
-        permissions = {"metadata": "read", "issues": "write", "pull_requests": "write"}
-        identity = Identity(APP_ID, public_key(), SECRET, permissions | MORE_PERMISSIONS)
-        store = seed(parse_story(ECOSYSTEM, "harness"), identity)
-        course = SimulationSettings(crew=self._plan, limits=Limits(model_reads_code=reads_code))
-        super().__init__(course, policy=build_test_policy(**keys), store=store)
-
-    async def _plan(self, job):
-        for question in self.questions:
-            if callable(question):
-                question()
-            else:
-                self.answers.append(json.loads(await job.ask(question)))
-        return (), Finished((), DraftEngine.CREW, proposal=Proposal(tuple(self.issues), ()))
-
-    def write(self, repository, files):
-        for path, text in files.items():
-            self.act(acts.WriteFile("anna", RepoName("gerivdb", repository), path, text))
-
-    def split(self, plan, questions, issues=()):
-        self.questions, self.answers = questions, []
-        self.issues = issues or [propose("N1", plan.partition("#")[0], "Sell cards", "Do it.")]
-        self.rewrite("anna", plan, "Sell gift cards.")
-        self.say("anna", plan, "/ecos split")
-        self.run_until_idle()
-        return self.list_reply_texts(plan)[-1]
 
 
 def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_private_code():

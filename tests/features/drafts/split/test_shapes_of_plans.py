@@ -8,7 +8,8 @@ from bot.features.drafts.split import comment
 from bot.features.drafts.split.plan_header import find_awaited_plans
 from bot.github.own.seal import append_seal
 from bot.vocabulary import Instant
-from tests.features.drafts.split.test_split import HERE, SplitHarness, start_with_split_proposal
+from tests.features.drafts.split.shapes_of_plans_harness import read_issues, read_needs
+from tests.features.drafts.split.split_harness import HERE, SplitHarness, start_with_split_proposal
 
 long = pytest.mark.long
 
@@ -53,16 +54,6 @@ TAGGED = """## Phase 1: Setup
 ## Phase 4: Polish
 - [ ] T007 [P] Describe coupons
 """
-
-
-def read_issues(world):
-    return comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues
-
-
-def read_needs(world):
-    issues = read_issues(world)
-    titles = {issue.key: issue.title for issue in issues}
-    return {issue.title: [titles.get(need, need) for need in issue.needs] for issue in issues}
 
 
 def test_table_rows_become_issues_with_details_and_count_once_in_the_progress():

@@ -5,85 +5,34 @@ from dataclasses import replace
 
 import pytest
 
-from bot.crews.port import Finished, Job, Step
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
+from bot.crews.port import Finished
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal
 from bot.features.claims.barriers import find_policy_barrier
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.split.line_tracking import match_moved_lines
 from bot.lab.sandbox import acts, faults
-from bot.lab.sandbox.model.records import Comment, Issue
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.draft import CrewFault, DraftEngine
-from bot.record.policy import Policy
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL, find_current_approval
 from bot.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
 from bot.work.plan import compute_progress
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
+from tests.features.drafts.split.split_harness import (
+    BODY,
+    FIRST,
+    HERE,
+    PLAN,
+    WAZAA,
+    SplitHarness,
+    long,
+    start_with_crew_answer,
+    start_with_split_proposal,
+)
 from tests.features.polling.harness import PollingHarness
-from tests.replica.harness import ReplicaHarness, build_test_policy
+from tests.replica.harness import build_test_policy
 from tests.replica.virtual import SimulationSettings
-
-PLAN = """We need to know how fast agents are.
-
-- [x] Consensus
-- [ ] Load tests by @anna
-- [ ] Latency report (requires FLUENCE#20)
-- [ ] Alerts on slow agents
-- [ ] DevTools#162
-"""
-HERE = "WAZAA#29"
-WAZAA = RepoName("gerivdb", "WAZAA")
-POLICY = build_test_policy()
-long = pytest.mark.long
-
-
-class SplitHarness(ReplicaHarness):
-    """A replica harness with shortcuts for requesting, editing and approving a split of ``HERE``."""
-
-    def tell(self, text: str, by: str = "anna", where: str = HERE) -> str:
-        """Post a comment, wait until ecos is idle, and return its last reply in that thread."""
-        self.wait(Duration(2_000))
-        self.say(by, where, text)
-        self.run_until_idle()
-        return self.list_reply_texts(where)[-1]
-
-    def proposal(self) -> Comment:
-        """Return the newest proposal comment on the plan."""
-        return [
-            comment for comment in self.own_comments(HERE) if "ecos:section draft" in comment.body
-        ][-1]
-
-    def change(self, *pairs: tuple[str, str], by: str = "anna") -> None:
-        """Edit the newest proposal, replacing the first occurrence of each old text with the new text."""
-        proposal = self.proposal()
-        text = proposal.body
-        for old, new in pairs:
-            assert old in text
-            text = text.replace(old, new, 1)
-        self.wait(Duration(2_000))
-        self.edit(by, proposal.id, text)
-        self.run_until_idle()
-
-    def filed(self) -> list[Issue]:
-        """Return the issues that ecos has opened, oldest first."""
-        store = self.world.store
-        own = (issue for issue in store.issues.values() if issue.author == store.app.user)
-        return sorted(own, key=lambda issue: issue.id)
-
-    def counts(self) -> tuple[int, int]:
-        """Return the plan's total number of pieces of work, and how many of them have no issue or pull request."""
-        found = compute_progress(self.id(HERE), build_work_for_readers(self.state, None))
-        return found.total, len(found.tasks)
-
-
-def start_with_split_proposal(plan: str = PLAN, rules: Policy = POLICY) -> SplitHarness:
-    """Return a harness in which ecos has proposed a split of ``plan`` without a model."""
-    world = SplitHarness(policy=rules)
-    world.rewrite("anna", HERE, plan)
-    world.tell("/ecos split", by="tom")
-    return world
 
 
 def test_split_proposal_is_unaffected_by_a_transient_failure_to_read_the_authors_permission() -> (
@@ -406,22 +355,6 @@ def test_undo_while_a_split_is_being_filed_leaves_no_issue_open() -> None:
 
     assert not any(issue.open for issue in world.filed())
     assert world.counts() == (5, 4)
-
-
-BODY = "Run many agents.\n\n- It prints the rate of `a < b`."
-FIRST = ProposedIssue("N1", "flu", "Measure load", BODY, (), (), "how fast agents", (FactId("T1"),))
-
-
-def start_with_crew_answer(finished: Finished, plan: str = PLAN) -> SplitHarness:
-    """Return a harness in which a split of ``plan`` was requested and the crew answered with ``finished``."""
-
-    def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
-        return (), finished
-
-    world = SplitHarness(SimulationSettings(crew=crew))
-    world.rewrite("anna", HERE, plan)
-    world.tell("/ecos split")
-    return world
 
 
 @long

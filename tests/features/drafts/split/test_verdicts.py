@@ -22,8 +22,9 @@ from bot.github.files.tree import FileTree
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, DraftEngine
 from bot.vocabulary import RepoName
-from tests.features.drafts.split import test_reading as reading
-from tests.features.drafts.split.test_split import (
+from tests.features.drafts.split.reading_harness import World as CodeWorld
+from tests.features.drafts.split.reading_harness import propose as propose_issue
+from tests.features.drafts.split.split_harness import (
     FIRST,
     HERE,
     PLAN,
@@ -210,9 +211,9 @@ def test_split_approval_is_refused_if_the_target_repository_disabled_issues():
 
 @pytest.mark.parametrize("reads_code", [False, pytest.param(True, marks=long)])
 def test_planner_is_warned_of_missing_paths_once_and_only_if_it_may_read_code(reads_code):
-    world = reading.World(reads_code=reads_code)
+    world = CodeWorld(reads_code=reads_code)
     world.write("WAZAA", {"cards/balance.py": "pass"})
-    issue = reading.propose("N1", "WAZAA", "Sell cards", "Edit `src/balance.py`.")
+    issue = propose_issue("N1", "WAZAA", "Sell cards", "Edit `src/balance.py`.")
     done = LeftOut("Sell gift cards", "It is there.", Verdict.DONE, ("WAZAA:gone.py",))
     check = Question(Lookup.CHECK, dump_prompt_json(Proposal((issue,), (done,))))
 

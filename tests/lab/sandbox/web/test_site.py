@@ -2,29 +2,13 @@
 
 import re
 from dataclasses import replace
-from urllib.parse import urlencode
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.web import site
-from bot.lab.sandbox.wire import Request, Response
+from bot.lab.sandbox.wire import Response
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Instant, IssueRef, RepoName
 from tests.lab.sandbox.client import START, Client
-
-WAZAA = RepoName("gerivdb", "WAZAA")
-PAGE = "/gerivdb/WAZAA/issues/29"
-
-
-def get(world: World, path: str, **query: str) -> Response:
-    return site.respond(world, Request("GET", path, query), START)
-
-
-def post(world: World, path: str, **form: str) -> Response:
-    return site.respond(world, Request("POST", path, body=urlencode(form).encode()), START)
-
-
-def text(response: Response) -> str:
-    return response.body.decode()
+from tests.lab.sandbox.web.site_harness import PAGE, WAZAA, get, post, text
 
 
 def read(response: Response) -> str:

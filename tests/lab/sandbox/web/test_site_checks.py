@@ -8,14 +8,9 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.web import site
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
+from tests.lab.sandbox.checks_harness import BUTTON, NOTE, REPO, WAZAA, head, written
 from tests.lab.sandbox.client import START, Client, events
-from tests.lab.sandbox.test_checks import BUTTON, NOTE, REPO, WAZAA, head, written
-
-PAGE = "/gerivdb/WAZAA/pull/30"
-
-
-def get(world: World, path: str = f"{PAGE}/thread") -> str:
-    return site.respond(world, Request("GET", path), START).body.decode()
+from tests.lab.sandbox.web.site_checks_harness import PAGE, get
 
 
 def press(world: World, do: str, by: str = "anna", body: str = "") -> Response:

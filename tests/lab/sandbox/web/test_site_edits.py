@@ -10,7 +10,7 @@ from bot.lab.sandbox.wire import Response
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, IssueId, IssueRef
 from tests.lab.sandbox.client import START, Client, events
-from tests.lab.sandbox.web.test_site import PAGE, WAZAA, get, post, text
+from tests.lab.sandbox.web.site_harness import PAGE, WAZAA, get, post, text
 
 SECRET = "/gerivdb/Vault/issues/1"
 

@@ -1,0 +1,11 @@
+"""Helpers that ``test_pbft_group.py`` shares with other tests."""
+
+from pathlib import Path
+
+from bot.config.pbft import PbftFile, read_member_file
+
+
+def read_pbft_member_file(path: Path | str) -> PbftFile:
+    file = read_member_file(Path(path))
+    assert isinstance(file, PbftFile)
+    return file

@@ -1,0 +1,17 @@
+"""Helpers that ``test_plan_files.py`` shares with other tests."""
+
+from bot.lab.sandbox import acts
+from bot.orchestrator.runtime.limits import Limits
+from tests.features.claims.harness import AgentHarness
+from tests.replica.virtual import SimulationSettings
+
+PLAN = "# Le panier\n\n## Tâches\n\n- [ ] Ajouter un panier\n- [ ] Ajouter une recherche\n"
+
+
+def start(**more):
+    return AgentHarness(course=SimulationSettings(limits=Limits(finds_plan_files=True)), **more)
+
+
+def write(harness, repo, path, body=PLAN):
+    harness.act(acts.WriteFile("anna", repo, path, body))
+    harness.settle()

@@ -1,0 +1,3 @@
+"""Helpers that ``test_demo_of_replicas.py`` shares with other tests."""
+
+FIELDS = {"replicas", "kills", "agree"}

@@ -1,0 +1,35 @@
+"""Helpers that ``test_operator.py`` shares with other tests."""
+
+import asyncio
+from pathlib import Path
+
+from bot.log.ledger import Ledger
+from bot.log.solo import SoloLog
+from bot.record import codec
+from bot.record.inbound import OperatorSpoke
+from bot.record.payload import Parked, Received
+from bot.replica import DEDUPLICATED_KINDS
+from bot.system.clock import wall_clock
+from bot.vocabulary import ReplicaId
+from tests.cli.living import LiveSandbox
+
+
+def read_data_folder(life: LiveSandbox) -> str:
+    """Return the contents of all files in the data folder as one string."""
+    files = Path(life.environment["ECOS_DATA_DIR"]).iterdir()
+    return "".join(file.read_bytes().decode("utf-8", "replace") for file in files)
+
+
+async def park(life: LiveSandbox, *causes: str) -> None:
+    """A ledger in which ``causes`` are parked, as a bot leaves it whose rules broke."""
+    settings = life.settings()
+    await asyncio.to_thread(settings.data_dir.mkdir, parents=True)
+    ledger = Ledger(settings.ledger_path, DEDUPLICATED_KINDS)
+    agreement = SoloLog(ledger, ReplicaId("past"), wall_clock)
+    await agreement.claim_leadership()
+    for cause in causes:
+        asked = Received(OperatorSpoke("anna", ("help",)))
+        for payload in (asked, Parked(cause, "a rule broke")):
+            await agreement.append([codec.encode(payload, cause)])
+    await agreement.close()
+    ledger.close()

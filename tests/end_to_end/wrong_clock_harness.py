@@ -1,0 +1,29 @@
+"""Helpers that ``test_wrong_clock.py`` shares with other tests."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, replace
+
+from bot.app import Adapters
+from bot.replica_lifecycle import Running, run_replica
+from bot.system.clock import wall_clock
+from bot.vocabulary import DAY, Instant
+from tests.cli.living import LONG_TIMEOUTS, LiveSandbox
+
+YEAR = 365 * DAY
+
+
+@dataclass
+class Clock:
+    ahead: int = 0
+
+    def __call__(self) -> Instant:
+        return Instant(wall_clock() + self.ahead)
+
+
+@asynccontextmanager
+async def bot(life: LiveSandbox, clock: Clock, **changed: str) -> AsyncIterator[Running]:
+    settings = replace(life, environment=life.environment | changed).settings()
+    async with run_replica(replace(settings, crews=None), LONG_TIMEOUTS, Adapters(clock)) as run:
+        life.box.webhook_url = f"{run.url}/webhooks"
+        yield run

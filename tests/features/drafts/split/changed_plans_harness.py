@@ -1,0 +1,11 @@
+"""Helpers that ``test_changed_plans.py`` shares with other tests."""
+
+PLAN = """## Tâches
+
+| ID | Tâche | Dépôt | Dépend de | Statut |
+|---|---|---|---|---|
+| T1 | Générer les codes | WAZAA | - | À faire |
+| T2 | Exposer le solde | WAZAA | T1 | À faire |
+| T3 | Afficher un reçu | FLUENCE | T2 | À faire |
+"""
+FIRST, LAST, MIDDLE = "WAZAA#32", "FLUENCE#21", "WAZAA#33"

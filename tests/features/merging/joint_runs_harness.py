@@ -1,0 +1,14 @@
+"""Helpers that ``test_joint_runs.py`` shares with other tests."""
+
+from dataclasses import replace
+
+from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
+
+
+def request_merge(harness, item):
+    harness.policy = replace(harness.policy, merge=True)
+    harness.die()
+    harness.settle()
+    rows = harness.ask(ListMerge(item)).pulls
+    harness.ask(RequestMerge(item, tuple(Shown(row.item, row.head, row.base) for row in rows)))
+    harness.settle()

@@ -1,0 +1,21 @@
+"""Helpers that ``test_ledger.py`` shares with other tests."""
+
+from bot.log.history import Change, Slot
+from bot.log.ledger import Ledger
+from bot.record.text import Text
+from bot.vocabulary import Index, Instant, Term
+
+
+def make_slots(first: int, last: int, *texts: Text, size: int = 100) -> list[Slot]:
+    """Return log slots with the indexes ``first`` to ``last``, each of which carries ``texts``."""
+    return [
+        Slot(
+            Index(i), Term(1), "received", f"key {i}", f"{i:04} ".encode() * size, Instant(i), texts
+        )
+        for i in range(first, last + 1)
+    ]
+
+
+def commit_entries(ledger: Ledger, first: int, last: int, *texts: Text) -> None:
+    """Write and commit entries with the indexes ``first`` to ``last``, each of which carries ``texts``."""
+    ledger.write(Change(slots=make_slots(first, last, *texts), commit_to=Index(last)))

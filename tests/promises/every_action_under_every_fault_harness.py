@@ -1,0 +1,591 @@
+"""Helpers that ``test_every_action_under_every_fault.py`` shares with other tests."""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Any
+
+from bot.features.branches.closing import CloseMerged
+from bot.features.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
+from bot.features.checks.facts import QUEUE_CHECK
+from bot.features.ci.rerun import Rerun
+from bot.features.claims.discoveries.filing import FileIssue
+from bot.features.claims.holds.ending import EndQuestion
+from bot.features.claims.runs.comment.feature import RUN_COMMENT
+from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
+from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
+from bot.features.config_files.check import ConfigCheckPlan
+from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
+from bot.features.drafts.lines.facts import EditLines
+from bot.features.drafts.plan_files.rules import FilePlan
+from bot.features.drafts.proposal_closing import CloseProposal
+from bot.features.drafts.section import SectionWritePlan
+from bot.features.drafts.split.writes import ClosePart, FilePart, IssueAsFiled
+from bot.features.folding.write import Minimize
+from bot.features.native.facts import Mirror
+from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.features.rollup.pin import PinEnd, PinPlan
+from bot.github.port import Call
+from bot.github.writes import marker
+from bot.github.writes.check_run import Annotation, CheckRun, Conclusion
+from bot.github.writes.label import Label
+from bot.github.writes.marker import strip_marker
+from bot.github.writes.new_issue import NewIssue
+from bot.github.writes.own_comments import build_thread_path
+from bot.github.writes.task import Performed, Task
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.acts import Comment, EditIssue, OpenIssue
+from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.model.records import Issue
+from bot.record.action import (
+    BLOCKED_LABEL,
+    Action,
+    ActionKind,
+    Aspect,
+    CleanUp,
+    React,
+    Reaction,
+    Refresh,
+    Reply,
+    Restore,
+    Unreact,
+    Withdraw,
+)
+from bot.record.detail import CheckKept
+from bot.record.draft import DraftPurpose
+from bot.record.inbound import Actor
+from bot.record.leaving import DeleteReplies
+from bot.record.link import Link
+from bot.record.message import HelpShown
+from bot.record.policy import Alias, FileKind
+from bot.state.feature_tables.claims import Holder
+from bot.text.section import hash_section_content, set_section
+from bot.vocabulary import CommentId, DraftId, Duration, IssueId, Language, Relation, TextId
+from tests.github.virtual import REPOSITORY_NAME, START, TOKEN, ActionHarness
+
+TEXT, OLDER = "Links of this item", "Links as they were"
+LABEL = "blocked"
+PLAN, NEWER_PLAN = "What I want:\r\n\r\n- all of it  \n", "What I want now:\r\n\r\n- half of it  \n"
+CROSSED = "Two edits crossed."
+CRASHED_IN_FLIGHT = Duration(24_000)
+"""A request that was held for the client's time-out and took effect 14 s after its connection broke."""
+
+
+@dataclass(frozen=True)
+class Case:
+    """``write`` is the method of the call on which the faults strike. ``anew``: what goes is no twin."""
+
+    kind: ActionKind
+    write: str
+    task: Callable[[ActionHarness], Task]
+    shown: Callable[[ActionHarness], object]
+    wanted: object
+    anew: bool = False
+
+
+def a_reply(stage: ActionHarness) -> Task:
+    return stage.task(Reply(stage.item, (HelpShown(),)), text=TEXT)
+
+
+def a_reaction(stage: ActionHarness) -> Task:
+    return stage.task(React(stage.item, None, Reaction.EYES))
+
+
+def a_reaction_to_a_comment(stage: ActionHarness) -> Task:
+    said = stage.world.act(Comment("anna", REPOSITORY_NAME, 29, "/ecos help"), stage.now)
+    return stage.task(React(stage.item, CommentId(said.id), Reaction.ROCKET))
+
+
+def a_reaction_taken_back(stage: ActionHarness) -> Task:
+    stage.do(a_reaction(stage))
+    return stage.task(Unreact(stage.item, None, Reaction.EYES))
+
+
+def reactions_to_the_comment(stage: ActionHarness) -> list[str]:
+    (said,) = (c.id for c in stage.world.store.comments_on(stage.item) if c.author != stage.me)
+    return stage.reactions(said)
+
+
+def a_withdrawal(stage: ActionHarness) -> Task:
+    done = stage.do(a_reply(stage)).result
+    assert isinstance(done, Performed)
+    assert done.comment
+    return stage.task(Withdraw(stage.item, done.comment))
+
+
+def an_outdated_reply(stage: ActionHarness) -> Task:
+    stage.do(a_reply(stage))
+    (reply,) = (
+        comment
+        for comment in stage.world.store.comments_on(stage.item)
+        if comment.author == stage.me
+    )
+    return stage.task(Minimize(stage.item, reply.id))
+
+
+def a_rerun(stage: ActionHarness) -> Task:
+    run = stage.world.act(
+        acts.EndWorkflow("anna", REPOSITORY_NAME, "CI", "never_started"), stage.now
+    )
+    store = stage.world.store
+    token = store.tokens[TOKEN]
+    token = replace(token, permissions={**token.permissions, "actions": "write"})
+    stage.world.store = replace(store, tokens=store.tokens.set(TOKEN, token))
+    return stage.task(Rerun(stage.item, run.id, 1))
+
+
+def count_attempts(stage: ActionHarness) -> list[int]:
+    return [len(run.jobs) for run in stage.world.store.workflows.values()]
+
+
+def shown_and_folded(stage: ActionHarness) -> list[tuple[str, bool]]:
+    return [
+        (strip_marker(comment.body), comment.minimized)
+        for comment in stage.world.store.comments_on(stage.item)
+    ]
+
+
+def brought_along(stage: ActionHarness) -> Task:
+    """What ecos wrote before the issue was moved: a reply, a roll-up, and a section among a person's words."""
+    stage.do(a_reply(stage))
+    older_links(stage)
+    written(stage, sectioned(OLDER))
+    return stage.task(CleanUp(stage.item, until=stage.now, replies=True))
+
+
+def a_closed_proposal(stage: ActionHarness) -> Task:
+    stage.do(replace(a_reply(stage), text=f"{TEXT}\n\n<sub>`/ecos approve 1f0c7a2e`</sub>"))
+    action = CloseProposal(stage.item, DraftId("1f0c7a2e"), DraftPurpose.SUMMARY, approved=True)
+    return stage.task(action, text="Approved.")
+
+
+def an_ended_question(stage: ActionHarness) -> Task:
+    asked = stage.do(replace(a_reply(stage), text="Ada asks:\n\n> Why?\n\nSay `/ecos release`."))
+    return stage.task(EndQuestion(stage.item, asked.result.comment, "anna"), text="Ended.")
+
+
+def replies_deleted(stage: ActionHarness) -> Task:
+    stage.do(written := a_reply(stage))
+    return stage.task(DeleteReplies(stage.item, ((written.id, marker.hash_text(TEXT)),)))
+
+
+def links(stage: ActionHarness, **more: Any) -> Task:
+    return stage.task(Refresh(stage.item, ROLL_UP_ASPECT), **more)
+
+
+def older_links(stage: ActionHarness) -> CommentId:
+    done = stage.do(links(stage, text=OLDER)).result
+    assert isinstance(done, Performed)
+    assert done.comment
+    return done.comment
+
+
+def label(stage: ActionHarness, present: bool) -> Task:
+    return stage.task(Refresh(stage.item, BLOCKED_LABEL), plan=Label(LABEL), present=present)
+
+
+def label_off(stage: ActionHarness) -> Task:
+    stage.do(label(stage, present=True))
+    return label(stage, present=False)
+
+
+def planned(stage: ActionHarness, action: Action, method: str, path: str, **body: Any) -> Task:
+    task = stage.task(action)
+    return replace(
+        task, plan=Call(task.installation, method, build_thread_path(task) + path, body=body)
+    )
+
+
+def a_discovery(stage: ActionHarness) -> Task:
+    action = FileIssue(stage.item, Holder("ada"), TextId(""), None)
+    return stage.task(action, plan=NewIssue("New"), text=TEXT)
+
+
+def a_part(stage: ActionHarness) -> Task:
+    action = FilePart(stage.item, DraftId("1f0c7a2e"), "N1", stage.item.repo)
+    return stage.task(action, plan=NewIssue("New", ("skill:rust",)), text=TEXT)
+
+
+def a_master_issue_of_a_file(stage: ActionHarness) -> Task:
+    action = FilePlan(stage.item, TextId(""), TextId(""))
+    return stage.task(action, plan=NewIssue("New"), text=TEXT)
+
+
+def an_undone_part(stage: ActionHarness) -> Task:
+    stage.do(a_part(stage))
+    (new,) = (issue for issue in stage.world.store.issues.values() if issue.title == "New")
+    action = ClosePart(stage.item, DraftId("1f0c7a2e"), "N1")
+    return stage.task(
+        action, plan=IssueAsFiled(new.at.number, "New", frozenset({"skill:rust"})), text=TEXT
+    )
+
+
+def new_issues(stage: ActionHarness) -> int:
+    return sum(issue.open and issue.title == "New" for issue in stage.world.store.issues.values())
+
+
+def related(stage: ActionHarness, relation: Relation, present: bool = True) -> Task:
+    """The plan is to be a part of, or to depend on, another issue."""
+    if stage.other is None:
+        made = stage.world.act(OpenIssue("anna", REPOSITORY_NAME, "Another"), stage.now)
+        stage.other = IssueId(stage.item.repo, made.number or 0)
+    link = Link(stage.item, relation, stage.other)
+    return stage.task(Mirror(link), other=REPOSITORY_NAME, present=present)
+
+
+def unrelated(stage: ActionHarness, relation: Relation) -> Task:
+    stage.do(related(stage, relation))
+    return related(stage, relation, present=False)
+
+
+def relations(stage: ActionHarness) -> int:
+    known = stage.world.store.relations
+    return (stage.item in known.parents) + len(known.blocked_by(stage.item))
+
+
+def pinned_links(stage: ActionHarness) -> Task:
+    return links(stage, text=TEXT, plan=PinPlan(True))
+
+
+def links_pinned_late(stage: ActionHarness) -> Task:
+    """They stood before anybody pinned them, as a proposal did."""
+    return links(stage, text=TEXT, comment=older_links(stage), plan=PinPlan(True))
+
+
+def pinned_links_anew(stage: ActionHarness) -> Task:
+    done = stage.do(links(stage, text=OLDER, plan=PinPlan(True))).result
+    assert isinstance(done, Performed)
+    plan = PinPlan(True, PinEnd.PINNED)
+    return links(stage, text=TEXT, comment=done.comment, plan=plan, anew=True)
+
+
+def shown_and_pinned(stage: ActionHarness) -> list[tuple[str, bool]]:
+    store = stage.world.store
+    own = [comment for comment in store.comments_on(stage.item) if comment.author == stage.me]
+    return [(strip_marker(comment.body), comment.pin is not None) for comment in own]
+
+
+def forgotten_links(stage: ActionHarness) -> Task:
+    older_links(stage)
+    return links(stage, text=TEXT)
+
+
+def written(stage: ActionHarness, body: str) -> None:
+    stage.world.act(EditIssue("anna", REPOSITORY_NAME, 29, body=body), stage.now)
+
+
+def section(stage: ActionHarness, text: str | None = TEXT, **more: Any) -> Task:
+    """The plan has a body, and a person's last word in it."""
+    if not body(stage):
+        written(stage, PLAN)
+    return stage.task(
+        Refresh(stage.item, LINK_THEORY_ASPECT), text=text, plan=SectionWritePlan(**more)
+    )
+
+
+def other_section(stage: ActionHarness, text: str | None = TEXT) -> Task:
+    written(stage, sectioned(OLDER))
+    return section(stage, text, wrote=hash_section_content(OLDER))
+
+
+def second_section(aspect: Aspect, stage: ActionHarness) -> Task:
+    written(stage, sectioned(OLDER))
+    return stage.task(Refresh(stage.item, aspect), text=TEXT, plan=SectionWritePlan())
+
+
+def edited_section(stage: ActionHarness) -> Task:
+    written(stage, sectioned(OLDER).replace("were", "should be"))
+    return section(stage, wrote=hash_section_content(OLDER), by_hand=True)
+
+
+def sectioned(text: str) -> str:
+    return set_section(PLAN, LINK_THEORY_ASPECT, text)
+
+
+def body(stage: ActionHarness) -> str | None:
+    return stage.world.store.issues[stage.item].body
+
+
+def a_lost_edit(stage: ActionHarness) -> Task:
+    """Words that our section's write has replaced."""
+    written(stage, sectioned(TEXT))
+    return restoring(stage)
+
+
+def another_lost_edit(stage: ActionHarness) -> Task:
+    """Words that our putting back of others has replaced."""
+    written(stage, sectioned(TEXT))
+    return restoring(stage, crossed=True)
+
+
+def restoring(stage: ActionHarness, crossed: bool = False) -> Task:
+    action = Restore(stage.item, TextId("new"), TextId("old"), crossed)
+    return stage.task(action, text=CROSSED, restored=NEWER_PLAN, over=PLAN)
+
+
+def edited_lines(stage: ActionHarness, found: str = PLAN) -> Task:
+    written(stage, set_section(found, LINK_THEORY_ASPECT, TEXT))
+    action = EditLines(stage.item, TextId("old"), TextId("new"), Actor(stage.me, "anna"), START)
+    return stage.task(action, text=CROSSED, restored=PLAN.replace("it", "it (#3)"), over=PLAN)
+
+
+def an_edit_that_crossed(stage: ActionHarness) -> Task:
+    written(stage, "Other words again.")
+    return restoring(stage)
+
+
+def restored(stage: ActionHarness) -> object:
+    return body(stage), stage.comments()
+
+
+def pull(stage: ActionHarness) -> Issue:
+    """A pull request that brings a wrong configuration file."""
+    files = {".github/ecos.yml": "checks: maybe\n"}
+    opened = acts.OpenPull("anna", REPOSITORY_NAME, "Settings", files=files)
+    number = stage.world.act(opened, stage.now).number
+    return stage.world.store.issues[IssueId(stage.item.repo, number or 0)]
+
+
+def a_check(stage: ActionHarness, aspect: Aspect = DEPENDENCIES_CHECK, **more: Any) -> Task:
+    pull_request = pull(stage)
+    assert pull_request.branch is not None
+    run = CheckRun("ecos", pull_request.branch.head, Conclusion.FAILURE, TEXT, "Why.", **more)
+    return stage.task(Refresh(pull_request.at, aspect), plan=run)
+
+
+def another_check(stage: ActionHarness) -> Task:
+    """The same run says something else."""
+    before = a_check(stage)
+    done = stage.do(before).result
+    assert isinstance(done, Performed)
+    assert isinstance(before.plan, CheckRun)
+    run = replace(before.plan, summary="Still.", known=done.details.get(CheckKept))
+    return stage.task(before.action, plan=run)
+
+
+def a_configuration_check(stage: ActionHarness) -> Task:
+    pull_request = pull(stage)
+    assert pull_request.branch is not None
+    taken: dict[FileKind, tuple[Alias, ...]] = {FileKind.REPOSITORY: ()}
+    plan = ConfigCheckPlan(pull_request.branch.head, Language.ENGLISH, taken, None, None)
+    return stage.task(Refresh(pull_request.at, CONFIGURATION_CHECK), plan=plan)
+
+
+def newest_check(stage: ActionHarness) -> object:
+    newest = max(stage.world.store.checks.values(), key=lambda run: run.id)
+    return newest.conclusion, len(newest.output.annotations)
+
+
+LINKS, BLOCKED = (Refresh, ROLL_UP_ASPECT), (Refresh, BLOCKED_LABEL)
+MIRROR, SECTION, RESTORE = (Mirror, None), (Refresh, LINK_THEORY_ASPECT), (Restore, None)
+CASES = {
+    "a reply": Case((Reply, None), "POST", a_reply, ActionHarness.comments, [TEXT]),
+    "a reaction": Case((React, None), "POST", a_reaction, ActionHarness.reactions, ["eyes"]),
+    "a reaction to a comment": Case(
+        (React, None), "POST", a_reaction_to_a_comment, reactions_to_the_comment, ["rocket"]
+    ),
+    "a reaction taken back": Case(
+        (Unreact, None), "DELETE", a_reaction_taken_back, ActionHarness.reactions, []
+    ),
+    "a withdrawal": Case((Withdraw, None), "DELETE", a_withdrawal, ActionHarness.comments, []),
+    "a re-run": Case((Rerun, None), "POST", a_rerun, count_attempts, [2]),
+    "a folded reply": Case(
+        (Minimize, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]
+    ),
+    "a closed proposal": Case(
+        (CloseProposal, None),
+        "PATCH",
+        a_closed_proposal,
+        ActionHarness.comments,
+        [f"{TEXT}\n\n<sub>Approved.</sub>"],
+    ),
+    "an ended question": Case(
+        (EndQuestion, None),
+        "PATCH",
+        an_ended_question,
+        ActionHarness.comments,
+        ["Ada asks:\n\n> Why?\n\nEnded. <!-- ecos:ended -->"],
+    ),
+    "no replies": Case(
+        (DeleteReplies, None), "DELETE", replies_deleted, ActionHarness.comments, []
+    ),
+    "old comments": Case((CleanUp, None), "DELETE", brought_along, restored, (PLAN, []), anew=True),
+    "an old section": Case(
+        (CleanUp, None), "PATCH", brought_along, restored, (PLAN, []), anew=True
+    ),
+    "new links": Case(LINKS, "POST", lambda s: links(s, text=TEXT), ActionHarness.comments, [TEXT]),
+    "other links": Case(
+        LINKS,
+        "PATCH",
+        lambda s: links(s, text=TEXT, comment=older_links(s)),
+        ActionHarness.comments,
+        [TEXT],
+    ),
+    "pinned links": Case(LINKS, "POST", pinned_links, shown_and_pinned, [(TEXT, True)]),
+    "a pin on new links": Case(LINKS, "PUT", pinned_links, shown_and_pinned, [(TEXT, True)]),
+    "a pin on other links": Case(LINKS, "PUT", links_pinned_late, shown_and_pinned, [(TEXT, True)]),
+    "pinned links anew": Case(
+        LINKS, "POST", pinned_links_anew, shown_and_pinned, [(TEXT, True)], anew=True
+    ),
+    "forgotten links": Case(LINKS, "PATCH", forgotten_links, ActionHarness.comments, [TEXT]),
+    "no links": Case(
+        LINKS, "DELETE", lambda s: links(s, comment=older_links(s)), ActionHarness.comments, []
+    ),
+    "the comment of a run": Case(
+        (Refresh, RUN_COMMENT),
+        "POST",
+        lambda s: s.task(Refresh(s.item, RUN_COMMENT), text=TEXT),
+        ActionHarness.comments,
+        [TEXT],
+    ),
+    "a label": Case(
+        BLOCKED, "POST", lambda s: label(s, present=True), ActionHarness.labels, [LABEL]
+    ),
+    "no label": Case(BLOCKED, "DELETE", label_off, ActionHarness.labels, []),
+    "the label of a claim": Case(
+        (Refresh, CLAIM_LABEL_ASPECT),
+        "POST",
+        lambda s: s.task(Refresh(s.item, CLAIM_LABEL_ASPECT), plan=Label(LABEL), present=True),
+        ActionHarness.labels,
+        [LABEL],
+    ),
+    "an assignment": Case(
+        (Assign, None),
+        "POST",
+        lambda s: planned(s, Assign(s.item, "anna"), "POST", "/assignees", assignees=["anna"]),
+        lambda s: len(s.world.store.issues[s.item].assignees),
+        1,
+    ),
+    "a finished issue": Case(
+        (Close, None),
+        "PATCH",
+        lambda s: planned(s, Close(s.item, s.now), "PATCH", "", state="closed"),
+        lambda s: s.world.store.issues[s.item].open,
+        False,
+    ),
+    "an issue that a merge closes": Case(
+        (CloseMerged, None),
+        "PATCH",
+        lambda s: planned(s, CloseMerged(s.item, s.now), "PATCH", "", state="closed"),
+        lambda s: s.world.store.issues[s.item].open,
+        False,
+    ),
+    "a discovered issue": Case(
+        (FileIssue, None),
+        "POST",
+        a_discovery,
+        new_issues,
+        1,
+        anew=True,
+    ),
+    "an issue of a split": Case((FilePart, None), "POST", a_part, new_issues, 1, anew=True),
+    "the master issue of a file": Case(
+        (FilePlan, None), "POST", a_master_issue_of_a_file, new_issues, 1, anew=True
+    ),
+    "an undone issue of a split": Case((ClosePart, None), "PATCH", an_undone_part, new_issues, 0),
+    "a section": Case(SECTION, "PATCH", section, body, sectioned(TEXT)),
+    "another section": Case(SECTION, "PATCH", other_section, body, sectioned(TEXT)),
+    "a section approved anew": Case(SECTION, "PATCH", edited_section, body, sectioned(TEXT)),
+    **{
+        f"a second section, {aspect}": Case(
+            (Refresh, aspect),
+            "PATCH",
+            partial(second_section, aspect),
+            body,
+            set_section(sectioned(OLDER), aspect, TEXT),
+        )
+        for aspect in SECTION_ASPECTS.values()
+        if aspect != LINK_THEORY_ASPECT
+    },
+    "no section": Case(SECTION, "PATCH", lambda s: other_section(s, None), body, PLAN),
+    "edited lines": Case(
+        (EditLines, None),
+        "PATCH",
+        edited_lines,
+        restored,
+        (set_section(PLAN.replace("it", "it (#3)"), LINK_THEORY_ASPECT, TEXT), []),
+    ),
+    "lines that changed meanwhile": Case(
+        (EditLines, None),
+        "POST",
+        lambda s: edited_lines(s, NEWER_PLAN),
+        restored,
+        (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
+    ),
+    "an edit put back": Case(
+        RESTORE,
+        "PATCH",
+        a_lost_edit,
+        restored,
+        (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), []),
+    ),
+    "another edit put back": Case(
+        RESTORE,
+        "PATCH",
+        another_lost_edit,
+        restored,
+        (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
+    ),
+    "an edit that crossed": Case(
+        RESTORE, "POST", an_edit_that_crossed, restored, ("Other words again.", [CROSSED])
+    ),
+    "a check": Case((Refresh, DEPENDENCIES_CHECK), "POST", a_check, newest_check, ("failure", 0)),
+    "another check": Case(
+        (Refresh, DEPENDENCIES_CHECK), "PATCH", another_check, newest_check, ("failure", 0)
+    ),
+    "a check with many remarks": Case(
+        (Refresh, QUEUE_CHECK),
+        "PATCH",
+        lambda s: a_check(s, QUEUE_CHECK, annotations=(Annotation("a", 1, "", "b"),) * 60),
+        newest_check,
+        ("failure", 60),
+    ),
+    "a check of a file": Case(
+        (Refresh, CONFIGURATION_CHECK), "POST", a_configuration_check, newest_check, ("failure", 1)
+    ),
+    "a parent": Case(MIRROR, "POST", lambda s: related(s, Relation.PART_OF), relations, 1),
+    "no parent": Case(MIRROR, "DELETE", lambda s: unrelated(s, Relation.PART_OF), relations, 0),
+    "a blocker": Case(MIRROR, "POST", lambda s: related(s, Relation.DEPENDS_ON), relations, 1),
+    "no blocker": Case(MIRROR, "DELETE", lambda s: unrelated(s, Relation.DEPENDS_ON), relations, 0),
+}
+
+
+@dataclass(frozen=True)
+class Trouble:
+    """Rules for writes ("WRITE") or reads; ``lost_answers``: 5xx after the write."""
+
+    rules: tuple[Rule, ...] = ()
+    lost_answers: int = 0
+
+    def plan(self, write: str, stale_lists: int) -> FaultPlan:
+        rules = (
+            Rule(r.fault, write if r.method == "WRITE" else r.method, times=r.times)
+            for r in self.rules
+        )
+        return FaultPlan(rules=tuple(rules), stale_lists=Duration(stale_lists))
+
+
+def once(fault: Any, times: int = 1) -> Trouble:
+    return Trouble((Rule(fault, "WRITE", times=times),))
+
+
+TROUBLES = {
+    "none": Trouble(),
+    "5xx before": once(Status(502)),
+    "5xx before, often": once(Status(503), times=6),
+    "5xx after": Trouble(lost_answers=1),
+    "5xx after, twice": Trouble(lost_answers=2),
+    "time-out before": once(TimeoutBefore()),
+    "time-out after": once(TimeoutAfter()),
+    "broken, then done at once": once(LateWrite(Duration(0))),
+    "broken, then done 5 s later": once(LateWrite(Duration(5_000))),
+    "broken, then done 15 s later": once(LateWrite(Duration(15_000))),
+    "broken twice": once(LateWrite(Duration(15_000)), times=2),
+    "429": once(Status(429, retry_after_s=60)),
+    "secondary limit": once(Status(403, retry_after_s=30)),
+    "secondary limit without a date": once(Status(403)),
+    "time-out after, and then no lookup": Trouble(
+        (Rule(TimeoutAfter(), "WRITE"), Rule(Status(502), "GET", times=3))
+    ),
+    "in flight when the process died": once(LateWrite(CRASHED_IN_FLIGHT)),
+}

@@ -1,0 +1,31 @@
+"""Helpers that ``test_older_ledgers.py`` shares with other tests."""
+
+import tarfile
+from pathlib import Path
+
+import pytest
+
+from tests.data_folders import OWN_DATA
+
+LEFT = {
+    "8268549-first": "ledger",
+    "8268549-ecosystem": "ledger",
+    "72cb5ce3-ecosystem": "ledger",
+    "72cb5ce3-raft": "a",
+    "72cb5ce3-pbft": "executor",
+    "0a5284c1-polling": "ledger",
+    "0a5284c1-runs": "ledger",
+}
+"""Each archive, with the data folder in it that is opened."""
+LEDGERS = OWN_DATA / "ledgers"
+"""The archives, and what each release told of them: its ``ecos status --json``, and the output of ``told.py``."""
+
+
+@pytest.fixture
+def data(left: str, tmp_path: Path) -> Path:
+    """The folder as it was left, for a bot to go on in."""
+    packed = LEDGERS / f"{left}.tar.gz"
+    with tarfile.open(packed) as archive:
+        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
+        archive.extractall(tmp_path)
+    return tmp_path / LEFT[left]
